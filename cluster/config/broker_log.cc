@@ -54,10 +54,10 @@ constexpr ConfigDef kLogRows[] = {
      Update::kReadOnly, Effect::kYes,
      "The default of log.flush.interval.ms.  Logs are looked at every second."},
     {"log.flush.offset.checkpoint.interval.ms", Type::kInt, "60000", at_least(0), Update::kReadOnly,
-     Effect::kNotYet,
+     Effect::kNoPart,
      "How often the recovery points are written, behind which a restart does not read."},
     {"log.flush.start.offset.checkpoint.interval.ms", Type::kInt, "60000", at_least(0),
-     Update::kReadOnly, Effect::kNotYet, "How often the log start offsets are written."},
+     Update::kReadOnly, Effect::kNoPart, "How often the log start offsets are written."},
     {"log.preallocate", Type::kBoolean, "false", any(), Update::kClusterWide, Effect::kYes,
      "Whether the file that follows a full segment gets its whole size at once. It keeps what it "
      "has used."},
@@ -72,7 +72,7 @@ constexpr ConfigDef kLogRows[] = {
      {},
      true},
     {"log.dir.failure.timeout.ms", Type::kLong, "30000", at_least(1), Update::kReadOnly,
-     Effect::kNotYet,
+     Effect::kNoFeature,
      "How long a broker with a failed directory waits to tell the controller before it "
      "stops."},
     {"num.recovery.threads.per.data.dir", Type::kInt, "2", at_least(1), Update::kClusterWide,
@@ -121,11 +121,11 @@ constexpr ConfigDef kLogRows[] = {
     {"log.cleaner.max.compaction.lag.ms", Type::kLong, "9223372036854775807", at_least(1),
      Update::kClusterWide, Effect::kYes, "How long a record stays uncompacted at most."},
     {"log.local.retention.ms", Type::kLong, "-2", at_least(-2), Update::kClusterWide,
-     Effect::kNotYet,
+     Effect::kNoFeature,
      "How long records stay on local disk under tiered storage; -2 as log.retention.ms "
      "says."},
     {"log.local.retention.bytes", Type::kLong, "-2", at_least(-2), Update::kClusterWide,
-     Effect::kNotYet,
+     Effect::kNoFeature,
      "How much of a partition stays on local disk under tiered storage; -2 as "
      "log.retention.bytes says."},
 };

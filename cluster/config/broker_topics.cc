@@ -18,9 +18,9 @@ constexpr ConfigDef kTopicsRows[] = {
     {"unclean.leader.election.enable", Type::kBoolean, "false", any(), Update::kClusterWide,
      Effect::kYes, "Whether a replica that may lack records can lead when no other is left."},
     {"create.topic.policy.class.name", Type::kClass, kNull, any(), Update::kReadOnly,
-     Effect::kNotYet, "A Java class that may refuse the creation of a topic."},
+     Effect::kNoPart, "A Java class that may refuse the creation of a topic."},
     {"alter.config.policy.class.name", Type::kClass, kNull, any(), Update::kReadOnly,
-     Effect::kNotYet, "A Java class that may refuse the change of a config."},
+     Effect::kNoPart, "A Java class that may refuse the change of a config."},
     {"config.providers", Type::kList, "", any(), Update::kClusterWide, Effect::kYes,
      "Names of Java classes that replace variables in values."},
 };

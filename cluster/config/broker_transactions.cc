@@ -30,7 +30,7 @@ constexpr ConfigDef kTransactionsRows[] = {
      Update::kClusterWide, Effect::kYes,
      "Whether a partition asks the coordinator if a transaction may write to it."},
     {"transaction.two.phase.commit.enable", Type::kBoolean, "false", any(), Update::kReadOnly,
-     Effect::kNotYet,
+     Effect::kNoFeature,
      "Whether a producer may leave its transaction open without a timeout (KIP-939)."},
     {"add.partitions.to.txn.retry.backoff.ms", Type::kInt, "20", at_least(1), Update::kReadOnly,
      Effect::kYes, "Pause between attempts to add a partition to a transaction."},

@@ -32,8 +32,12 @@ std::string_view type_name(Type type);
 // Where a property may be changed while the broker runs.
 enum class Update : uint8_t { kReadOnly, kPerBroker, kClusterWide };
 
-// Whether Odradek obeys the property, or only knows it.
-enum class Effect : uint8_t { kYes, kNotYet };
+// Whether Odradek obeys the property, or why it only knows it.
+enum class Effect : uint8_t {
+  kYes,
+  kNoPart,     // it tunes a part of Apache Kafka or the JVM that this broker works without
+  kNoFeature,  // it belongs to a feature that this version lacks
+};
 
 enum class Scope : uint8_t { kBroker, kTopic, kGroup, kClientMetrics };
 
@@ -84,7 +88,7 @@ struct ConfigDef {
   const char* default_value = kNull;
   Valid valid;
   Update update = Update::kReadOnly;
-  Effect effect = Effect::kNotYet;
+  Effect effect = Effect::kNoFeature;
   // What it means, in a sentence or two.
   std::string_view documentation;
   // Of a topic or group property: the broker properties that give its default, the first that is

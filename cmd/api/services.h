@@ -54,11 +54,13 @@ namespace api {
 
 class AccessControl;
 class AddressWatch;
+class BrokerConfigCheck;
 class ConversionMemory;
 class Forwarding;
 class ImageWatch;
 class ProduceMemory;
 class RequestMetrics;
+class TopicCreator;
 
 struct Services {
   // What reads and writes records: of the role `broker`.
@@ -103,13 +105,17 @@ struct Services {
 
   const wire::Clock* clock = nullptr;
   cluster::Timers* timers = nullptr;
-  storage::DiskExecutor* disk = nullptr;  // for reads that may block
+  storage::DiskExecutor* disk = nullptr;    // for reads that may block
+  storage::DiskExecutor* logins = nullptr;  // for steps of a login that may block
 
   // The newest published image: replaced as a whole, so hold the pointer while iterating across
   // calls.
   std::shared_ptr<const cluster::metadata::MetadataImage> image;
   // Tells when an image that has something (a topic just created) is published.
   ImageWatch* image_watch = nullptr;
+  TopicCreator* topic_creator = nullptr;
+  // Tries a change of this node's dynamic configs before it is stored; null: values alone are checked.
+  BrokerConfigCheck* config_check = nullptr;
   ApiVersionsCache api_versions_cache;
 
   Records records;

@@ -53,7 +53,7 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
     def test_configs_that_have_an_effect_are_read(self):
         row = '    {"%s", Type::kInt, "1", at_least(1), Update::kReadOnly,\n     Effect::%s, "What it does."},\n'
-        table = {'cluster/config/broker_a.cc': row % ('a.ms', 'kYes') + row % ('b.ms', 'kNotYet')}
+        table = {'cluster/config/broker_a.cc': row % ('a.ms', 'kYes') + row % ('b.ms', 'kNoFeature')}
         self.assertEqual(['cluster/config/broker_a.cc: a.ms is said to have an effect, and nothing reads it'], breaches('configs', table))
         self.assertEqual([], breaches('configs', {**table, 'cluster/config/a.cc': 'get("a.ms")\n'}))
         self.assertEqual([], breaches('configs', {**table, 'cmd/a.cc': 'get(prefix + ".ms")\n'}))

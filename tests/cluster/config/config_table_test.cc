@@ -180,7 +180,7 @@ TEST(ConfigTable, HasNoEffectWhereAGuardIsMissing) {
   int guards = 0;
   for (const ConfigDef* row : configs(Scope::kBroker)) {
     if (!is_missing_guard(row->name)) continue;
-    EXPECT_EQ(row->effect, Effect::kNotYet) << row->name;
+    EXPECT_NE(row->effect, Effect::kYes) << row->name;
     ++guards;
   }
   EXPECT_EQ(guards, 3);
