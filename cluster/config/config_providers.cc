@@ -13,6 +13,7 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/java_options.h"
 
 namespace cluster::config {
 namespace {
@@ -260,13 +261,10 @@ std::optional<std::vector<std::string>> automatic_providers(const Properties& pr
   if (const auto set = properties.find(kAutomatic); set != properties.end()) {
     return names_in(set->second);
   }
-  const auto options = environment.find("KAFKA_OPTS");
-  if (options == environment.end()) return std::nullopt;
-  const std::string definition = fmt::format("-D{}=", kAutomatic);
-  const size_t begin = options->second.rfind(definition);
-  if (begin == std::string::npos) return std::nullopt;
-  const std::string_view rest = std::string_view(options->second).substr(begin + definition.size());
-  return names_in(rest.substr(0, rest.find_first_of(" \t\n")));
+  const Properties system_properties = java_system_properties(environment);
+  const auto set = system_properties.find(kAutomatic);
+  if (set == system_properties.end()) return std::nullopt;
+  return names_in(set->second);
 }
 
 Result<Providers> make_providers(const Properties& properties, const ProviderInputs& inputs,

@@ -11,13 +11,13 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/java_options.h"
 #include "cluster/config/listeners.h"
 #include "cluster/security/first_users.h"
 
 namespace cluster::config {
 namespace {
 
-constexpr std::string_view kLoginFile = "-Djava.security.auth.login.config=";
 constexpr std::string_view kFileSuffix = "_FILE";
 
 // Files in /etc/kafka/secrets; of the credentials the content counts.
@@ -86,10 +86,8 @@ class Reading {
       : environment_(environment), read_file_(read_file), told_(told) {}
 
   wire::Result<Properties> read() {
-    if (const auto options = environment_.find("KAFKA_OPTS"); options != environment_.end()) {
-      if (std::string path = login_file_of(options->second); !path.empty())
-        properties_["odradek.jaas.file"] = std::move(path);
-    }
+    if (std::string path = jaas_file_path(java_system_properties(environment_)); !path.empty())
+      properties_["odradek.jaas.file"] = std::move(path);
     read_secret_files();
     if (is_any_set(kStoreVariables)) read_stores();
     if (is_any_set(kLoginVariables)) read_logins();
@@ -290,18 +288,9 @@ std::string quote_jaas(std::string_view text) {
   return result + '"';
 }
 
-std::string login_file_of(std::string_view options) {
-  const size_t at = options.find(kLoginFile);
-  if (at == std::string_view::npos) return {};
-  std::string_view path = options.substr(at + kLoginFile.size());
-  // A second equals sign: no other file counts.
-  while (path.starts_with('=') || path.starts_with('"') || path.starts_with('\''))
-    path.remove_prefix(1);
-  return std::string(path.substr(0, path.find_first_of(" \t\"'")));
-}
-
 bool is_of_image_security(std::string_view variable, std::string_view value) {
-  if (variable == "KAFKA_OPTS") return !login_file_of(value).empty();
+  const Environment alone = {{std::string(variable), std::string(value)}};
+  if (!jaas_file_path(java_system_properties(alone)).empty()) return true;
   return names(kLoginVariables, variable) || names(kStoreVariables, variable) ||
          std::any_of(kSecretFiles.begin(), kSecretFiles.end(),
                      [&](const SecretFile& row) { return row.variable == variable; });

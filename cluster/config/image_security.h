@@ -15,9 +15,6 @@
 
 namespace cluster::config {
 
-// The file of -Djava.security.auth.login.config in options for a JVM; empty if there is none.
-std::string login_file_of(std::string_view options);
-
 // Whether the variable is one of those, and of use.
 bool is_of_image_security(std::string_view variable, std::string_view value);
 

@@ -1,5 +1,7 @@
 #include "cmd/security/jaas.h"
 
+#include <algorithm>
+#include <array>
 #include <cctype>
 #include <optional>
 #include <utility>
@@ -12,6 +14,7 @@ namespace security {
 namespace {
 
 using cluster::config::invalid_config;
+using cluster::config::Properties;
 
 struct Token {
   enum class Kind { kWord, kText, kSign, kEnd, kUnclosed };
@@ -141,6 +144,119 @@ wire::Result<LoginModule> read_module(std::string name, Tokens& tokens) {
   }
 }
 
+// As Java's PropertyExpander: ${{...}} and an unclosed ${ stay, and replacements are not expanded again.
+wire::Result<std::string> expand(std::string_view value, const Properties& system_properties) {
+  std::string expanded;
+  for (size_t begin = value.find("${"); begin != std::string_view::npos; begin = value.find("${")) {
+    const bool is_literal = value.substr(begin).starts_with("${{");
+    const size_t end = value.find(is_literal ? "}}" : "}", begin);
+    if (end == std::string_view::npos) break;
+    if (is_literal) {
+      expanded += value.substr(0, end + 2);
+      value.remove_prefix(end + 2);
+      continue;
+    }
+    const std::string_view name = value.substr(begin + 2, end - begin - 2);
+    const auto found = system_properties.find(name);
+    if (name != "/" && found == system_properties.end()) {
+      return invalid_config(fmt::format(
+          "the system property of ${{{0}}} is not set: add -D{0}=VALUE to KAFKA_OPTS", name));
+    }
+    expanded += value.substr(0, begin);
+    expanded += name == "/" ? name : std::string_view(found->second);
+    value.remove_prefix(end + 1);
+  }
+  expanded += value;
+  return expanded;
+}
+
+wire::Status expand_options(LoginModule& module, const Properties& system_properties) {
+  for (auto& [key, value] : module.options) {
+    auto expanded = expand(value, system_properties);
+    if (!expanded.ok()) {
+      return invalid_config(
+          fmt::format("JAAS: {} of {}: {}", key, shown(module.name), expanded.error().detail));
+    }
+    // An unset shell variable in -Dname=$VARIABLE must not become an empty password.
+    if (expanded->empty() && !value.empty()) {
+      return invalid_config(fmt::format(
+          "JAAS: {} of {} is empty after {} is replaced: give the system property a value", key,
+          shown(module.name), value));
+    }
+    value = *std::move(expanded);
+  }
+  return {};
+}
+
+constexpr std::string_view kPlain = "org.apache.kafka.common.security.plain.PlainLoginModule";
+constexpr std::string_view kScram = "org.apache.kafka.common.security.scram.ScramLoginModule";
+constexpr std::string_view kOAuth =
+    "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule";
+constexpr std::string_view kKerberos = "com.sun.security.auth.module.Krb5LoginModule";
+// It has no part in Kafka's mechanisms.
+constexpr std::string_view kZooKeeper = "org.apache.zookeeper.server.auth.DigestLoginModule";
+
+// A name without a package stands for the known class.
+bool is_class(const LoginModule& module, std::string_view name) {
+  return module.name == name || module.name == name.substr(name.rfind('.') + 1);
+}
+
+std::string_view class_of(std::string_view mechanism) {
+  if (mechanism == "PLAIN") return kPlain;
+  if (mechanism == "GSSAPI") return kKerberos;
+  return mechanism == "OAUTHBEARER" ? kOAuth : kScram;
+}
+
+wire::Status check_classes(std::string_view mechanism, const std::vector<LoginModule>& modules) {
+  constexpr std::array kKnown = {kPlain, kScram, kOAuth, kKerberos, kZooKeeper};
+  for (const LoginModule& module : modules) {
+    const auto is_it = [&](std::string_view name) { return is_class(module, name); };
+    if (std::any_of(kKnown.begin(), kKnown.end(), is_it)) continue;
+    return invalid_config(
+        fmt::format("JAAS: the login module {} is a Java class, which Odradek cannot run: remove "
+                    "it, and use {} for {}",
+                    module.name, class_of(mechanism), mechanism));
+  }
+  return {};
+}
+
+// The first module of one of two classes that has a username; null if there is none.
+const LoginModule* find_username(const std::vector<LoginModule>& modules, std::string_view one,
+                                 std::string_view other) {
+  const auto found = std::find_if(modules.begin(), modules.end(), [&](const LoginModule& module) {
+    return (is_class(module, one) || is_class(module, other)) &&
+           module.option("username") != nullptr;
+  });
+  return found == modules.end() ? nullptr : &*found;
+}
+
+bool has_user(const LoginModule& users, const LoginModule& client) {
+  const std::string* const expected = users.option("user_" + *client.option("username"));
+  const std::string* const password = client.option("password");
+  return expected != nullptr && password != nullptr && *expected == *password;
+}
+
+std::optional<LoginModule> select_password_login(std::string_view wanted,
+                                                 const std::vector<LoginModule>& modules) {
+  LoginModule login{std::string(wanted), {}};
+  bool has_module = false;
+  for (const LoginModule& module : modules) {
+    if (!is_class(module, wanted)) continue;
+    has_module = true;
+    login.options.insert(module.options.begin(), module.options.end());
+  }
+  const LoginModule* const first = find_username(modules, kPlain, kScram);
+  if (first == nullptr) return has_module ? std::optional(login) : std::nullopt;
+  // Java always takes the first.  That of the mechanism's own module is what the operator meant, unless
+  // only the first can log in.
+  const LoginModule* client = find_username(modules, wanted, wanted);
+  if (client == nullptr || (has_user(login, *first) && !has_user(login, *client))) client = first;
+  for (const char* const key : {"username", "password"}) {
+    if (const std::string* const value = client->option(key)) login.options[key] = *value;
+  }
+  return login;
+}
+
 }  // namespace
 
 const std::string* LoginModule::option(std::string_view key) const {
@@ -165,7 +281,7 @@ wire::Result<LoginModule> parse_jaas_config(std::string_view text) {
   return module;
 }
 
-wire::Result<JaasFile> parse_jaas_file(std::string_view text) {
+wire::Result<JaasFile> parse_jaas_file(std::string_view text, const Properties& system_properties) {
   Tokens tokens(text);
   JaasFile file;
   for (Token name = tokens.next(); name.kind != Token::Kind::kEnd; name = tokens.next()) {
@@ -180,12 +296,39 @@ wire::Result<JaasFile> parse_jaas_file(std::string_view text) {
       }
       auto read = read_module(std::move(module.text), tokens);
       if (!read.ok()) return read.error();
+      if (auto expanded = expand_options(*read, system_properties); !expanded.ok())
+        return expanded.error();
       modules.push_back(*std::move(read));
     }
     if (!tokens.next().is(';'))
       return invalid_config(fmt::format("JAAS: the context {} ends with }};", name.text));
   }
   return file;
+}
+
+wire::Result<std::optional<LoginModule>> select_login(std::string_view mechanism,
+                                                      const std::vector<LoginModule>& modules) {
+  if (auto checked = check_classes(mechanism, modules); !checked.ok()) return checked.error();
+  const std::string_view wanted = class_of(mechanism);
+  if (wanted == kPlain || wanted == kScram) return select_password_login(wanted, modules);
+  std::optional<LoginModule> login;
+  for (const LoginModule& module : modules) {
+    if (!is_class(module, wanted)) continue;
+    if (!login) {
+      login = module;
+    } else if (wanted == kOAuth) {
+      // The second one's rules for tokens would be dropped.
+      return invalid_config(
+          "JAAS: a context has more than one OAuthBearerLoginModule: put all options into one");
+    }
+  }
+  if (login && wanted == kKerberos) {
+    for (const LoginModule& module : modules) {
+      if (const std::string* const name = module.option("serviceName"))
+        login->options.emplace("serviceName", *name);
+    }
+  }
+  return login;
 }
 
 }  // namespace security

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "cluster/config/properties.h"
 #include "wire/base/result.h"
 
 namespace security {
@@ -27,6 +29,18 @@ wire::Result<LoginModule> parse_jaas_config(std::string_view text);
 
 // Contexts by name: KafkaServer, internal.KafkaServer, KafkaClient.
 using JaasFile = std::map<std::string, std::vector<LoginModule>, std::less<>>;
-wire::Result<JaasFile> parse_jaas_file(std::string_view text);
+// Replaces ${name} in values by that system property, as Java does in files and not in sasl.jaas.config.
+// A name without a value is an error.
+wire::Result<JaasFile> parse_jaas_file(std::string_view text,
+                                       const cluster::config::Properties& system_properties);
+
+// The login for `mechanism` out of the modules of one context, or out of the one of sasl.jaas.config.
+// - PLAIN has the users of all PlainLoginModules; for a repeated name the first password counts.
+// - PLAIN and SCRAM take username and password from their own module, else from the other's, as Java
+//   keeps them in one Subject.
+// Nothing if no module fits.  INVALID_CONFIG if a module is a class that this program does not implement:
+// any module of a context can replace the check of credentials.
+wire::Result<std::optional<LoginModule>> select_login(std::string_view mechanism,
+                                                      const std::vector<LoginModule>& modules);
 
 }  // namespace security

@@ -56,7 +56,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   } else if (kind == 4) {
     (void)security::parse_jaas_config(text);
   } else if (kind == 5) {
-    (void)security::parse_jaas_file(text);
+    if (const auto file = security::parse_jaas_file(text, {{"a", "b"}, {"empty", ""}}); file.ok()) {
+      for (const auto& [name, modules] : *file) (void)security::select_login("PLAIN", modules);
+    }
   } else if (kind == 6) {
     (void)security::check_token(text, {}, 1'700'000'000'000);
     (void)security::TokenKeys::parse(text);

@@ -13,12 +13,13 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include "cluster/config/image_security.h"
+#include "cluster/config/java_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/shims/shims.h"
 #include "cmd/cli/shims/stand_in_ports.h"
 #include "cmd/cli/shims/tool.h"
 #include "cmd/cli/text_file.h"
+#include "cmd/security/broker_jaas.h"
 
 namespace cli::shims {
 namespace {
@@ -179,8 +180,7 @@ int kafka_server_start(const Words& words) {
     }
   }
   if (serve.empty()) return failed(kServerUsage);
-  const char* const java_options = std::getenv("KAFKA_OPTS");
-  if (std::string logins = cluster::config::login_file_of(java_options ? java_options : "");
+  if (std::string logins = cluster::config::jaas_file_path(security::process_system_properties());
       !logins.empty()) {
     serve.insert(serve.begin(), {"--set", "odradek.jaas.file=" + std::move(logins)});
   }

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cluster/config/java_options.h"
+
 namespace cluster::config {
 namespace {
 
@@ -28,6 +30,21 @@ TEST(ImageSecurity, FindsTheLoginFileAmongTheOptionsOfJava) {
   EXPECT_THAT(properties_of(environment),
               UnorderedElementsAre(Pair("odradek.jaas.file", "/etc/kafka/jaas.conf")));
   EXPECT_FALSE(is_of_image_security("KAFKA_OPTS", "-Xmx1g"));
+}
+
+TEST(ImageSecurity, FindsTheLoginFileInEachVariableThatReachesJava) {
+  for (const JavaOptionsVariable& variable : kJavaOptionsVariables) {
+    EXPECT_THAT(properties_of({{variable.name, "-Djava.security.auth.login.config==file:/a.conf"}}),
+                UnorderedElementsAre(Pair("odradek.jaas.file", "/a.conf")));
+  }
+}
+
+TEST(JavaOptions, TheLastDefinitionWinsAndOnlyJavaReadsQuotes) {
+  EXPECT_THAT(java_system_properties({{"JAVA_TOOL_OPTIONS", "-Da=1 -Db='two words' -Dflag"},
+                                      {"KAFKA_OPTS", "-Da=2\n-Xmx1g -Da=3 -Dc=it's=so"},
+                                      {"OTHER_OPTS", "-Dd=4"}}),
+              UnorderedElementsAre(Pair("a", "3"), Pair("b", "two words"), Pair("flag", ""),
+                                   Pair("c", "it's=so")));
 }
 
 TEST(ImageSecurity, StoresOfConfluentsImageAreInTheFolderOfSecrets) {

@@ -32,7 +32,8 @@ KafkaServer {
 /* and of
    clients */
 KafkaClient { org.apache.kafka.common.security.plain.PlainLoginModule required username=anna; };
-)");
+)",
+                                    {});
   ASSERT_TRUE(file.ok()) << file.error().detail;
   ASSERT_EQ(file->size(), 2U);
   ASSERT_EQ(file->at("KafkaServer").size(), 2U);
@@ -50,6 +51,68 @@ TEST(Jaas, KeepsPasswordsOutOfItsErrors) {
     ASSERT_FALSE(login.ok()) << text;
     EXPECT_THAT(login.error().detail, Not(HasSubstr("pssst")));
   }
+}
+
+wire::Result<JaasFile> file_with_password(const std::string& password) {
+  return parse_jaas_file(
+      "KafkaServer { PlainLoginModule required user_anna=\"" + password + "\"; };",
+      {{"secret", "s3"}, {"nested", "${secret}"}, {"empty", ""}});
+}
+
+TEST(Jaas, ReplacesSystemPropertiesInAFile) {
+  for (const auto& [written, meant] :
+       std::map<std::string, std::string>{{"${secret}", "s3"},
+                                          {"a${/}${secret}${empty}b", "a/s3b"},
+                                          {"${nested}", "${secret}"},
+                                          {"${{secret}}${secret}", "${{secret}}s3"},
+                                          {"$secret ${secret", "$secret ${secret"},
+                                          {"", ""}}) {
+    const auto file = file_with_password(written);
+    ASSERT_TRUE(file.ok()) << file.error().detail;
+    EXPECT_EQ(*file->at("KafkaServer")[0].option("user_anna"), meant);
+  }
+}
+
+TEST(Jaas, RefusesASystemPropertyWithoutAValue) {
+  for (const std::string name : {"unknown", "empty"}) {
+    const auto file = file_with_password("${" + name + "}");
+    ASSERT_FALSE(file.ok());
+    EXPECT_THAT(file.error().detail, HasSubstr("${" + name + "}"));
+  }
+}
+
+wire::Result<std::optional<LoginModule>> select(std::string_view mechanism,
+                                                const std::string& modules) {
+  const auto file = parse_jaas_file("KafkaServer {" + modules + "};", {});
+  if (!file.ok()) return file.error();
+  return select_login(mechanism, file->at("KafkaServer"));
+}
+
+TEST(Jaas, PlainHasTheUsersOfAllItsModules) {
+  const auto login = select("PLAIN",
+                            "ScramLoginModule required username=node password=n user_eve=e;"
+                            "PlainLoginModule required user_anna=first;"
+                            "PlainLoginModule optional user_anna=second user_ben=b;");
+  ASSERT_TRUE(login.ok() && login->has_value());
+  EXPECT_THAT((*login)->options,
+              UnorderedElementsAre(Pair("username", "node"), Pair("password", "n"),
+                                   Pair("user_anna", "first"), Pair("user_ben", "b")));
+}
+
+TEST(Jaas, AMechanismLogsInAsTheUserOfItsModule) {
+  const std::string scram = "ScramLoginModule required username=s password=x;";
+  const std::string plain = "PlainLoginModule required username=p password=y ";
+  EXPECT_EQ(*(*select("SCRAM-SHA-256", plain + ";" + scram))->option("username"), "s");
+  EXPECT_EQ(*(*select("PLAIN", scram + plain + "user_p=y;"))->option("username"), "p");
+  EXPECT_EQ(*(*select("PLAIN", scram + plain + "user_s=x;"))->option("username"), "s");
+  EXPECT_FALSE(select("GSSAPI", scram)->has_value());
+}
+
+TEST(Jaas, RefusesLoginModulesOfOthers) {
+  const auto login = select(
+      "PLAIN", "PlainLoginModule required user_anna=a; com.example.PlainLoginModule required;");
+  ASSERT_FALSE(login.ok());
+  EXPECT_THAT(login.error().detail, HasSubstr("com.example.PlainLoginModule"));
 }
 
 }  // namespace
