@@ -36,6 +36,11 @@ static_library(deps_rocksdb rocksdb)
 target_link_libraries(deps_rocksdb INTERFACE "${deps_snappy_snappy}" "${deps_lz4_lz4}" "${deps_zstd_zstd}"
   "${deps_zlib_z}" "${deps_bz2_bz2}" Threads::Threads dl)
 
+# Boost.Beast and the Asio below it are headers only.
+find_path(beast_folder boost/beast/http.hpp REQUIRED)
+add_library(deps_beast INTERFACE)
+target_include_directories(deps_beast SYSTEM INTERFACE "${beast_folder}")
+
 # Kerberos has no archives; odradek-kerberos alone is linked to it.
 pkg_check_modules(kerberos REQUIRED IMPORTED_TARGET krb5-gssapi krb5)
 add_library(deps_kerberos INTERFACE)

@@ -17,11 +17,14 @@ file(GLOB_RECURSE cmd_sources CONFIGURE_DEPENDS *.cc)
 list(FILTER cmd_sources EXCLUDE REGEX "/main\\.cc$|/cmd/cli/")
 file(GLOB sources_alone CONFIGURE_DEPENDS api/*.cc api/records/*.cc api/security/login.cc server/pending_authentications.cc security/*.cc server/node_security.cc console/own_names.cc console/leader_elections.cc console/replication_metrics.cc api/security/delegation_tokens.cc server/peer_login.cc)
 add_library(cmd STATIC ${cmd_sources} $<TARGET_OBJECTS:cmd_cli>)
-target_link_libraries(cmd PUBLIC cluster PRIVATE deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL nlohmann_json::nlohmann_json)
+target_link_libraries(cmd PUBLIC cluster PRIVATE deps_beast deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL nlohmann_json::nlohmann_json)
 target_precompile_headers(cmd REUSE_FROM wire)
 compile_in_batches(cmd 4)
 # What serves every request, and produces and fetches, is touched most: each alone.
 set_source_files_properties(${sources_alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Boost's headers are large: only the sources that use them include them.
+file(GLOB http_sources CONFIGURE_DEPENDS http/*.cc)
+set_source_files_properties(${http_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 if(NOT EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/main.cc")
   return()

@@ -1,0 +1,147 @@
+#include "cmd/http/client_socket.h"
+
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <cstring>
+#include <limits>
+#include <memory>
+#include <string>
+#include <thread>
+#include <utility>
+
+#include <netdb.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace http {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::steady_clock;
+
+// poll() takes an int.
+steady_clock::time_point time_after(wire::DurationMs ms) {
+  return steady_clock::now() +
+         milliseconds(std::clamp<wire::DurationMs>(ms, 0, std::numeric_limits<int>::max()));
+}
+
+wire::Error system_failure(int error) {
+  if (error == EINTR) return {wire::ErrorCode::kOperationNotAttempted, "interrupted by a signal"};
+  return {wire::ErrorCode::kNetworkException, std::strerror(error)};
+}
+
+// getaddrinfo() has no timeout and cannot be cancelled.  It runs on a thread that may outlive the request.
+struct Lookup {
+  Lookup() = default;
+  Lookup(const Lookup&) = delete;
+  Lookup& operator=(const Lookup&) = delete;
+  ~Lookup() {
+    if (addresses != nullptr) ::freeaddrinfo(addresses);
+    if (finished >= 0) ::close(finished);
+  }
+
+  void run(const Url& url) {
+    addrinfo hints{};
+    hints.ai_socktype = SOCK_STREAM;
+    error = ::getaddrinfo(url.host.c_str(), url.port.c_str(), &hints, &addresses);
+    ::eventfd_write(finished, 1);
+  }
+
+  const int finished = ::eventfd(0, EFD_CLOEXEC);
+  addrinfo* addresses = nullptr;
+  std::atomic<int> error = 0;  // its store publishes `addresses`
+};
+
+}  // namespace
+
+ClientSocket::ClientSocket(const ClientOptions& options)
+    : options_(options), end_(time_after(options.timeout_ms)) {}
+
+ClientSocket::~ClientSocket() {
+  close();
+}
+
+void ClientSocket::close() {
+  tls_.reset();
+  if (socket_ >= 0) ::close(std::exchange(socket_, -1));
+}
+
+wire::Status ClientSocket::wait(int fd, short events, Time end) const {
+  const auto left = std::chrono::ceil<milliseconds>(end - steady_clock::now());
+  if (left.count() <= 0) return system_failure(ETIMEDOUT);
+  pollfd polled[] = {{fd, events, 0}, {options_.cancelled, POLLIN, 0}};
+  const int ready = ::poll(polled, 2, static_cast<int>(left.count()));
+  if (ready < 0) return system_failure(errno);
+  if (polled[1].revents != 0) return system_failure(ECANCELED);
+  if (ready == 0) return system_failure(ETIMEDOUT);
+  return {};
+}
+
+wire::Status ClientSocket::connect(const Url& url) {
+  const auto lookup = std::make_shared<Lookup>();
+  if (lookup->finished < 0) return system_failure(errno);
+  std::thread([lookup, url] { lookup->run(url); }).detach();
+  if (auto found = wait(lookup->finished, POLLIN, end_); !found.ok()) return found;
+  if (const int error = lookup->error; error != 0)
+    return wire::Error{wire::ErrorCode::kNetworkException, ::gai_strerror(error)};
+
+  wire::Status connected = system_failure(EADDRNOTAVAIL);
+  for (const addrinfo* address = lookup->addresses; address != nullptr;
+       address = address->ai_next) {
+    connected = connect_to(*address);
+    if (connected.ok() || connected.error().code != wire::ErrorCode::kNetworkException) break;
+  }
+  if (connected.ok() && url.has_tls)
+    tls_.emplace(options_.tls, socket_, security::TlsStream::Side::kClient, url.host);
+  return connected;
+}
+
+wire::Status ClientSocket::connect_to(const addrinfo& address) {
+  close();
+  socket_ = ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+  if (socket_ < 0) return system_failure(errno);
+  if (::connect(socket_, address.ai_addr, address.ai_addrlen) == 0) return {};
+  if (errno != EINPROGRESS) return system_failure(errno);
+  const Time end = std::min(end_, time_after(options_.connect_timeout_ms));
+  if (auto ready = wait(socket_, POLLOUT, end); !ready.ok()) return ready;
+  int error = 0;
+  socklen_t size = sizeof(error);
+  ::getsockopt(socket_, SOL_SOCKET, SO_ERROR, &error, &size);
+  if (error != 0) return system_failure(error);
+  return {};
+}
+
+wire::Error ClientSocket::failure(int error) const {
+  // A certificate that is refused now is refused on a retry, too.
+  if (tls_ && !tls_->failure().empty()) return {wire::ErrorCode::kInvalidConfig, tls_->failure()};
+  return system_failure(error);
+}
+
+wire::Result<size_t> ClientSocket::write_some(std::string_view bytes) {
+  const iovec piece{const_cast<char*>(bytes.data()), bytes.size()};
+  while (true) {
+    const ssize_t sent =
+        tls_ ? tls_->send({&piece, 1}) : ::send(socket_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (sent >= 0) return static_cast<size_t>(sent);
+    if (errno != EAGAIN) return failure(errno);
+    // During the handshake it is the server's turn.
+    const short events = tls_ && !tls_->is_established() ? POLLIN : POLLOUT;
+    if (auto ready = wait(socket_, events, end_); !ready.ok()) return ready.error();
+  }
+}
+
+wire::Result<size_t> ClientSocket::read_some(std::span<char> into) {
+  const iovec piece{into.data(), into.size()};
+  while (true) {
+    const ssize_t size =
+        tls_ ? tls_->receive({&piece, 1}) : ::recv(socket_, into.data(), into.size(), 0);
+    if (size >= 0) return static_cast<size_t>(size);
+    if (errno != EAGAIN) return failure(errno);
+    if (auto ready = wait(socket_, POLLIN, end_); !ready.ok()) return ready.error();
+  }
+}
+
+}  // namespace http
