@@ -84,7 +84,7 @@ int dev(const DevOptions& options) {
   if (options.secure) {
     const auto secrets = dev_secrets(options);
     if (!secrets.ok()) return fail(secrets.error().detail);
-    secure_clients_listener(*secrets, properties);
+    secure_listeners(*secrets, properties);
     const std::string address = fmt::format("localhost:{}", options.port);
     properties.insert_or_assign("advertised.listeners", "SASL_SSL://" + address);
     when_ready = [advice =

@@ -105,7 +105,7 @@ wire::Result<DevSecrets> keep_dev_secrets(const std::string& directory) {
   return DevSecrets{absolute + "/ca.pem", *std::move(key), *std::move(chain), *password};
 }
 
-void secure_clients_listener(const DevSecrets& secrets, cluster::config::Properties& node) {
+void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& node) {
   const std::string login = fmt::format(
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"{0}\" "
       "password=\"{1}\" user_{0}=\"{1}\";",
@@ -113,11 +113,15 @@ void secure_clients_listener(const DevSecrets& secrets, cluster::config::Propert
   const std::string listeners = replaced(node["listeners"], "PLAINTEXT://", "SASL_SSL://");
   for (const auto& [name, value] : std::initializer_list<std::pair<const char*, std::string>>{
            {"listeners", listeners},
-           {"listener.security.protocol.map", "SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT"},
+           {"listener.security.protocol.map", "SASL_SSL:SASL_SSL,CONTROLLER:SASL_SSL"},
            {"inter.broker.listener.name", "SASL_SSL"},
            {"sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"},
            {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
            {"listener.name.sasl_ssl.plain.sasl.jaas.config", login},
+           // Not SCRAM: its credentials are in the metadata, which needs this listener first.
+           {"listener.name.controller.sasl.enabled.mechanisms", "PLAIN"},
+           {"sasl.mechanism.controller.protocol", "PLAIN"},
+           {"listener.name.controller.plain.sasl.jaas.config", login},
            {"ssl.keystore.key", secrets.key},
            {"ssl.keystore.certificate.chain", secrets.chain},
            {"ssl.truststore.location", secrets.authority_path},

@@ -1,4 +1,4 @@
-// `--secure` of `odradek dev` and `odradek up`: TLS and a login for clients, and what these need to use it.
+// `--secure` of `odradek dev` and `odradek up`: TLS and a login on every listener, and the configs for clients.
 #pragma once
 
 #include <string>
@@ -19,8 +19,9 @@ struct DevSecrets {
 // Made at the first start and kept in `directory`.  Brokers that start at the same time get the same.
 wire::Result<DevSecrets> keep_dev_secrets(const std::string& directory);
 
-// Gives the node a listener SASL_SSL in place of PLAINTEXT.
-void secure_clients_listener(const DevSecrets& secrets, cluster::config::Properties& node);
+// Makes both listeners SASL_SSL.  Nodes log in to each other as the clients' user, so ACLs work with
+// super.users=User:dev.
+void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& node);
 
 // Configs for clients, to be printed.
 std::string client_advice(const DevSecrets& secrets, const std::string& bootstrap);

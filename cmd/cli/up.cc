@@ -215,7 +215,7 @@ int up(const UpOptions& options) {
   std::vector<LocalNode> nodes;
   for (int id = 1; id <= layout->nodes(); ++id) {
     Properties properties = node_properties(options, *layout, id, *cluster_id);
-    if (secrets) secure_clients_listener(*secrets, properties);
+    if (secrets) secure_listeners(*secrets, properties);
     auto status = apply_settings(options.broker.settings, properties);
     if (status.ok()) status = format(options.broker, id, *cluster_id);
     if (!status.ok()) return fail(status.error().detail);
