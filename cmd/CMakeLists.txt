@@ -6,7 +6,7 @@ target_link_libraries(cmd_cli
 compile_quickly(cmd_cli)
 precompile_common_headers(cmd_cli <CLI/CLI.hpp>)
 compile_in_batches(cmd_cli 24)
-set_source_files_properties(cli/acl.cc cli/client_security.cc cli/admin/acls.cc cli/admin/longest_replica.cc cli/secure_dev.cc cli/shims/kafka_acls.cc cli/shims/kafka_delegation_tokens.cc cli/own_broker.cc cli/shims/redpanda_security.cc cli/shims/rpk_users.cc cli/shims/rpk_connection.cc
+set_source_files_properties(cli/acl.cc cli/client_security.cc cli/admin/acls.cc cli/admin/longest_replica.cc cli/secure_dev.cc cli/shims/kafka_acls.cc cli/shims/kafka_delegation_tokens.cc cli/shims/redpanda_security.cc cli/shims/rpk_users.cc cli/shims/rpk_connection.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(cli/admin/replica_directories.cc cli/records/transaction.cc cli/shims/current_assignment.cc cli/shims/jackson.cc cli/shims/java_exception.cc cli/shims/kafka_reassign_partitions.cc
   cli/shims/quorum_changes.cc cli/shims/reassignment_file.cc cli/shims/reassignment_proposal.cc cli/shims/reassignment_states.cc cli/shims/reassignment_throttles.cc

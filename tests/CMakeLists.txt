@@ -23,6 +23,8 @@ endfunction()
 # Each alone, as their sources are.
 file(GLOB alone CONFIGURE_DEPENDS cluster/security/*_test.cc cluster/config/image_security_test.cc cmd/broken_pipes.cc cmd/security/*_test.cc cmd/server/pending_authentications_test.cc cmd/console/own_names_test.cc cmd/console/replication_metrics_test.cc cmd/cli/reassignment_test.cc cmd/api/security/login_test.cc cmd/api/records/fetch_rights_test.cc cmd/api/configs/config_rights_test.cc cmd/api/cluster/next_controller_test.cc cmd/server/moved_host_test.cc cluster/controller/delegation_tokens_test.cc cluster/retry_backoff_test.cc cmd/api/security/delegation_tokens_test.cc cmd/cli/own_broker_test.cc cmd/cli/redpanda_security_test.cc cmd/cli/rpk_connection_test.cc cmd/api/records/refused_batches_test.cc cmd/api/records/idle_fetch_test.cc cluster/replica/idle_partition_test.cc)
 set_source_files_properties(${alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+file(GLOB http_tests CONFIGURE_DEPENDS cmd/http/*_test.cc cmd/cli/secure_dev_test.cc)
+set_source_files_properties(${http_tests} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # One test program a level; tests/<level>/ mirrors the sources.
 foreach(level wire storage cluster cmd)

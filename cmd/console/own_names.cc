@@ -40,7 +40,7 @@ bool OwnNames::has(std::string_view host) const {
                      [&](std::string_view end) { return host.ends_with(end); });
 }
 
-std::string OwnNames::refusal(const HttpRequest& request) const {
+std::string OwnNames::refusal(const http::ServerRequest& request) const {
   const std::string host = lowered(request.host);
   const std::string_view name = without_port(host);
   if (!has(name)) {

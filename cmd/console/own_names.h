@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/console/http_request.h"
+#include "cmd/http/server.h"
 
 namespace console {
 
@@ -18,7 +18,7 @@ class OwnNames {
   explicit OwnNames(std::set<std::string, std::less<>> names) : names_(std::move(names)) {}
 
   // Empty: it may be answered.
-  std::string refusal(const HttpRequest& request) const;
+  std::string refusal(const http::ServerRequest& request) const;
 
  private:
   bool has(std::string_view host) const;

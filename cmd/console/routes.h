@@ -10,9 +10,8 @@
 #include <utility>
 
 #include "cmd/api/services.h"
-#include "cmd/console/http_answer.h"
-#include "cmd/console/http_request.h"
 #include "cmd/console/metrics_page.h"
+#include "cmd/http/server.h"
 #include "wire/base/reply.h"
 
 namespace console {
@@ -26,7 +25,7 @@ class Routes {
   Routes(api::Services& services, MetricsOptions metrics, WhyNotReady why_not_ready)
       : metrics_(services, std::move(metrics)), why_not_ready_(std::move(why_not_ready)) {}
 
-  void serve(const HttpRequest& request, wire::Reply<HttpAnswer> reply);
+  void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
  private:
   MetricsPage metrics_;

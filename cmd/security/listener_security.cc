@@ -89,7 +89,7 @@ wire::DurationMs to_duration(const std::optional<std::string>& text, wire::Durat
   return text ? std::clamp<wire::DurationMs>(to_long(*text), 0, kLongest) : otherwise;
 }
 
-wire::Status open_remote_keys(const HttpUrl& url, const Endpoint& endpoint,
+wire::Status open_remote_keys(const http::Url& url, const Endpoint& endpoint,
                               const LoginModule& login, const ListenerProperties& properties,
                               const SecurityInputs& inputs, TokenRules& rules) {
   const auto duration = [&](const char* name, wire::DurationMs otherwise) {
@@ -165,7 +165,7 @@ wire::Status read_token_rules(const Endpoint& endpoint, const LoginModule& login
     return {};
   }
   constexpr std::string_view kFile = "file://";
-  const auto remote = parse_http_url(*url);
+  const auto remote = http::parse_url(*url);
   if (!remote && !url->starts_with(kFile)) {
     // Not repeated: a URL may have a password in it.
     return invalid_config(

@@ -67,7 +67,7 @@ struct SecurityInputs {
   JaasFile jaas;  // of odradek.jaas.file
   // The keys of an address, which are already there; null: this node has no network.
   std::function<wire::Result<std::shared_ptr<RemoteKeys>>(
-      const std::string& listener, const HttpUrl& url, std::shared_ptr<const TlsContext> tls,
+      const std::string& listener, const http::Url& url, std::shared_ptr<const TlsContext> tls,
       const KeySchedule::Options& schedule)>
       remote_keys;
 };

@@ -9,7 +9,6 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "cmd/security/http_document.h"
 #include "wire/base/log.h"
 
 namespace security {
@@ -25,9 +24,26 @@ wire::DurationMs now_ms() {
 // How long a start waits for the address.
 constexpr wire::DurationMs kFirstWaitMsMax = 30'000;
 
+// NETWORK_EXCEPTION: a retry may work.
+wire::Result<std::string> fetch_document(const http::Url& url, const http::ClientOptions& options) {
+  auto response =
+      http::send({.url = url, .headers = {{"Accept", "application/json, */*;q=0.5"}}}, options);
+  if (!response.ok()) return response.error();
+  const int status = response->status;
+  if (status == 200) return std::move(response->body);
+  if (status / 100 == 3) {
+    return wire::Error{wire::ErrorCode::kInvalidConfig,
+                       fmt::format("it redirects (status {}): set the final address", status)};
+  }
+  const bool is_retriable = status >= 500 || status == 429;
+  return wire::Error{
+      is_retriable ? wire::ErrorCode::kNetworkException : wire::ErrorCode::kInvalidConfig,
+      fmt::format("it responds with status {}", status)};
+}
+
 }  // namespace
 
-RemoteKeys::RemoteKeys(HttpUrl url, std::shared_ptr<const TlsContext> tls,
+RemoteKeys::RemoteKeys(http::Url url, std::shared_ptr<const TlsContext> tls,
                        const KeySchedule::Options& options)
     : url_(std::move(url)),
       first_wait_ms_(std::min(options.backoff_max_ms, kFirstWaitMsMax)),
@@ -66,7 +82,7 @@ wire::Status RemoteKeys::fetch() {
     const std::lock_guard lock(mutex_);
     tls = tls_;
   }
-  const auto document = fetch_document(url_, tls, {.cancelled = cancelled_});
+  const auto document = fetch_document(url_, {.tls = tls, .cancelled = cancelled_});
   auto keys = document.ok() ? TokenKeys::parse(*document) : document.error();
   const std::lock_guard lock(mutex_);
   if (!keys.ok()) {

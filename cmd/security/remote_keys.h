@@ -11,7 +11,7 @@
 #include <string_view>
 #include <thread>
 
-#include "cmd/security/http_response.h"
+#include "cmd/http/client.h"
 #include "cmd/security/key_schedule.h"
 #include "cmd/security/tls_context.h"
 #include "cmd/security/token_keys.h"
@@ -21,7 +21,7 @@ namespace security {
 
 class RemoteKeys {
  public:
-  RemoteKeys(HttpUrl url, std::shared_ptr<const TlsContext> tls,
+  RemoteKeys(http::Url url, std::shared_ptr<const TlsContext> tls,
              const KeySchedule::Options& options);
   // Ends a fetch that is under way.
   ~RemoteKeys();
@@ -42,7 +42,7 @@ class RemoteKeys {
   wire::Status fetch();
   void fetch_again_and_again();
 
-  const HttpUrl url_;
+  const http::Url url_;
   const wire::DurationMs first_wait_ms_;
   const int cancelled_;  // an eventfd
 

@@ -1,21 +1,15 @@
 #include "cmd/server/http_server.h"
 
-#include <algorithm>
 #include <utility>
 
-#include <sys/socket.h>
-#include <unistd.h>
-
-#include "cmd/server/http_connection.h"
+#include "cmd/server/listener.h"
 
 namespace server {
 
 HttpServer::HttpServer(Shard& shard, HttpOptions options, Handler handler)
-    : shard_(shard), options_(std::move(options)), handler_(std::move(handler)) {}
-
-HttpServer::~HttpServer() {
-  while (!connections_.empty()) connections_.back()->close();
-}
+    : shard_(shard),
+      options_(std::move(options)),
+      handler_(std::make_shared<const Handler>(std::move(handler))) {}
 
 wire::Status HttpServer::open() {
   ListenerOptions options;
@@ -23,29 +17,23 @@ wire::Status HttpServer::open() {
   options.host = options_.host;
   options.port = options_.port;
   options.setting = "odradek.http.listener";
-  auto listener = Listener::open(shard_, std::move(options));
+  const auto listener = Listener::open(shard_, std::move(options));
   if (!listener.ok()) return listener.error();
-  listener_ = std::move(*listener);
-  return listener_->accept_to([this](int socket) { accept(socket); });
-}
-
-void HttpServer::accept(int socket) {
-  if (connections_.size() >= options_.connections_max) {
-    // Whoever does not take it at once goes without.
-    const console::HttpAnswer answer =
-        console::plain_answer(503, "too many connections: odradek.http.max.connections");
-    const std::string bytes =
-        console::head_of(answer, console::AfterAnswer::kClose) + answer.body.front();
-    ::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-    ::close(socket);
-    return;
-  }
-  connections_.push_back(std::make_shared<HttpConnection>(*this, socket));
-  connections_.back()->start();
-}
-
-void HttpServer::forget(const HttpConnection& connection) {
-  std::erase_if(connections_, [&](const auto& each) { return each.get() == &connection; });
+  address_ = (*listener)->address();
+  port_ = (*listener)->port();
+  const auto socket = (*listener)->listen_elsewhere();
+  if (!socket.ok()) return socket.error();
+  auto started = http::Server::start(
+      *socket, options_.limits,
+      [&shard = shard_, weak = std::weak_ptr(handler_)](http::ServerRequest request,
+                                                        wire::Reply<http::ServerResponse> reply) {
+        shard.post([weak, request = std::move(request), reply = std::move(reply)]() mutable {
+          if (const auto handler = weak.lock()) (*handler)(request, std::move(reply));
+        });
+      });
+  if (!started.ok()) return started.error();
+  server_ = *std::move(started);
+  return {};
 }
 
 }  // namespace server

@@ -1,61 +1,51 @@
-// The small HTTP port: who listens, who is connected, within which limits.
+// The HTTP port of a node (odradek.http.listener).
 //
-// Lives on shard 0, and must not disturb it: few connections, short heads, one answer at a time each.
-// What is answered is the handler's business (cmd/console/routes.h).
+// The sockets are served on a thread of their own (cmd/http/server.h).  Only the handler runs on the shard,
+// so /healthz responds only while the shard works.  Lives on that shard.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <vector>
+#include <string>
 
-#include "cmd/console/http_answer.h"
-#include "cmd/console/http_request.h"
-#include "cmd/server/listener.h"
+#include "cmd/http/server.h"
 #include "cmd/server/shard.h"
 #include "wire/base/reply.h"
 #include "wire/base/result.h"
 
 namespace server {
 
-class HttpConnection;
-
 struct HttpOptions {
   std::string host;
-  uint16_t port = 0;                     // 0: any that is free
-  size_t connections_max = 32;           // odradek.http.max.connections
-  wire::DurationMs timeout_ms = 15'000;  // odradek.http.timeout.ms
+  uint16_t port = 0;  // 0: any that is free
+  http::ServerOptions limits = {};
 };
 
 class HttpServer {
  public:
   using Handler =
-      std::function<void(const console::HttpRequest&, wire::Reply<console::HttpAnswer>)>;
+      std::function<void(const http::ServerRequest&, wire::Reply<http::ServerResponse>)>;
 
   // REQUIRES: shard outlives this.
   HttpServer(Shard& shard, HttpOptions options, Handler handler);
-  // Closes every connection.  Replies that come later are dropped.
-  ~HttpServer();
+  // Closes every connection.  The handler is not called again, and later replies are dropped.
+  ~HttpServer() = default;
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
   wire::Status open();
   // REQUIRES: open().
-  uint16_t port() const { return listener_->port(); }
-  const std::string& address() const { return listener_->address(); }
-  size_t count() const { return connections_.size(); }
+  uint16_t port() const { return port_; }
+  const std::string& address() const { return address_; }
 
  private:
-  friend class HttpConnection;
-
-  void accept(int socket);
-  void forget(const HttpConnection& connection);
-
   Shard& shard_;
   const HttpOptions options_;
-  const Handler handler_;
-  std::unique_ptr<Listener> listener_;
-  std::vector<std::shared_ptr<HttpConnection>> connections_;
+  const std::shared_ptr<const Handler> handler_;  // requests in the shard's inbox may outlive it
+  std::string address_;
+  uint16_t port_ = 0;
+  std::unique_ptr<http::Server> server_;
 };
 
 }  // namespace server

@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <fmt/core.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -193,6 +194,13 @@ wire::Status Listener::accept_to(wire::Callback<void(int socket)> take) {
   CHECK(uv_poll_init(shard_.loop(), poll_, socket_) == 0);
   poll();
   return {};
+}
+
+wire::Result<int> Listener::listen_elsewhere() {
+  if (::listen(socket_, options_.backlog) != 0) return cannot_listen(options_, errno);
+  const int copy = ::fcntl(socket_, F_DUPFD_CLOEXEC, 0);
+  if (copy < 0) return cannot_listen(options_, errno);
+  return copy;
 }
 
 void Listener::poll() {

@@ -43,6 +43,8 @@ class Listener {
   void resume();
   // Hands each accepted socket, which does not block, to `take`.
   wire::Status accept_to(wire::Callback<void(int socket)> take);
+  // Listens, and returns a copy of the socket for another event loop.  The caller closes it.
+  wire::Result<int> listen_elsewhere();
   const ListenerOptions& options() const { return options_; }
   // For clients that come from now on.
   void secure(std::shared_ptr<const security::ListenerSecurity> security) {

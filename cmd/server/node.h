@@ -4,7 +4,7 @@
 //           registered -> metadata read -> logs loaded -> coordinators -> unfenced -> first topics
 //           created -> clients' listeners accept: ready
 //   stop    clients' listeners closed -> leave granted by the controller -> waiting requests answered
-//           -> logs closed, clean-shutdown marker -> quorum replica, the controller's listeners
+//           -> HTTP port, logs closed, clean-shutdown marker -> quorum replica, the controller's listeners
 //
 // process.roles says which of it there is: a mere controller ends with its listeners, a mere broker
 // has a controller that is never active, and a replica that never votes.
@@ -79,7 +79,7 @@ class Node {
   // The port of the first listener for clients.
   uint16_t port() const { return listeners_.client_port(); }
   const ClientConnections& connections() const { return *connections_; }
-  // The port of odradek.http.listener; null: there is none.
+  // The port of odradek.http.listener; null: there is none, or the node has stopped.
   const HttpServer* http() const { return http_.get(); }
 
  private:
@@ -99,6 +99,7 @@ class Node {
   wire::Status open_log_directories();
   wire::Status lock_metadata_directory();
   wire::Status open_http();
+  void close_http();
   std::string why_not_ready() const;
   void open_store();
   ConnectionLimits limits_of(api::ListenerKind kind) const;

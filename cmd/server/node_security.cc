@@ -78,7 +78,7 @@ bool NodeSecurity::refresh(const cluster::metadata::ConfigsImage& configs) {
 
 // The first time the node waits for them, as it serves nobody yet.
 wire::Result<std::shared_ptr<security::RemoteKeys>> NodeSecurity::open_keys(
-    const std::string& listener, const security::HttpUrl& url,
+    const std::string& listener, const http::Url& url,
     std::shared_ptr<const security::TlsContext> tls,
     const security::KeySchedule::Options& schedule) {
   if (const auto found = token_keys_.find(listener); found != token_keys_.end()) {

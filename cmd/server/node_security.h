@@ -39,7 +39,7 @@ class NodeSecurity {
   // Reads a file, and notes what it looks like.
   wire::Result<std::string> read_file(const std::string& path);
   wire::Result<std::shared_ptr<security::RemoteKeys>> open_keys(
-      const std::string& listener, const security::HttpUrl& url,
+      const std::string& listener, const http::Url& url,
       std::shared_ptr<const security::TlsContext> tls,
       const security::KeySchedule::Options& schedule);
   bool has_other_nodes() const;

@@ -1,5 +1,5 @@
 // What clients send before anybody knows them, what people write into configs for it, and what the server with the keys
-// of tokens responds: SASL's messages, tokens, JAAS, the rules for names and HTTP.  The first byte says which.
+// of tokens responds: SASL's messages, tokens, JAAS, the rules for names and URLs.  The first byte says which.
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/security/http_response.h"
+#include "cmd/http/client.h"
 #include "cmd/security/jaas.h"
 #include "cmd/security/principal_rules.h"
 #include "cmd/security/sasl_server.h"
@@ -62,9 +62,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   } else if (kind == 6) {
     (void)security::check_token(text, {}, 1'700'000'000'000);
     (void)security::TokenKeys::parse(text);
-    (void)security::parse_http_url(text);
-    security::HttpResponse response;
-    if (response.take(text).ok()) (void)response.finish();
+    (void)http::parse_url(text);
   } else if (const auto rules = security::PrincipalRules::parse(text); rules.ok()) {
     (void)rules->apply("CN=anna,OU=ops,O=Example,C=DE");
   }

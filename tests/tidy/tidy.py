@@ -135,6 +135,15 @@ def rule_rocksdb(tree):
                     yield '%s:%d: rocksdb/ is for storage/kv only' % (path, number)
 
 
+def rule_boost(tree):
+    """Boost's headers are slow to compile: only sources of cmd/http include them."""
+    for path in tree.cpp():
+        if not (path.startswith('cmd/http/') and path.endswith('.cc')):
+            for number, target in includes(tree, path):
+                if target.startswith('boost/'):
+                    yield '%s:%d: boost/ is for the sources of cmd/http only' % (path, number)
+
+
 def rule_json(tree):
     """The JSON library is for build time, tools and the files that are JSON: wire has its own writer."""
     for path in tree.cpp('wire', 'storage', 'cluster'):

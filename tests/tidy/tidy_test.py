@@ -27,6 +27,8 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('libuv', 'cmd/server/shard.h', '#include <uv.h>\n')
         self.planted('rocksdb', 'cluster/groups/a.cc', '#include <rocksdb/db.h>\n')
         self.allowed('rocksdb', 'storage/kv/a.cc', '#include <rocksdb/db.h>\n')
+        self.planted('boost', 'cmd/http/a.h', '#include <boost/beast.hpp>\n')
+        self.allowed('boost', 'cmd/http/a.cc', '#include <boost/beast.hpp>\n')
         self.planted('json', 'cluster/a.cc', '#include <nlohmann/json.hpp>\n')
         self.allowed('json', 'wire/codegen/a.cc', '#include <nlohmann/json.hpp>\n')
 

@@ -6,8 +6,9 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include "cmd/cli/http_get.h"
+#include "cluster/security/base64.h"
 #include "cmd/cli/shims/tool.h"
+#include "cmd/http/client.h"
 
 namespace cli::shims {
 namespace {
@@ -45,6 +46,7 @@ constexpr Service kServices[] = {{"sr-ready", "/config", "compatibilityLevel"},
                                  {"control-center-ready", "/", "Control Center"}};
 
 constexpr useconds_t kAskAgainMicroseconds = 200'000;
+constexpr wire::DurationMs kServiceTimeoutMs = 30'000;
 
 std::optional<int64_t> number(const std::string& text) {
   int64_t value = 0;
@@ -134,19 +136,25 @@ int service_ready(const ToolOptions& options, const Service& service) {
   }
   const std::string& host = arguments[0];
   const std::string& port = arguments[1];
+  http::Request request{
+      .url = {.has_tls = false, .host = host, .port = port, .target = service.path}};
+  if (options.has("username") || options.has("password")) {
+    const std::string credentials =
+        options.value_or("username", "") + ":" + options.value_or("password", "");
+    request.headers.emplace_back("Authorization",
+                                 "Basic " + cluster::security::encode_base64(credentials));
+  }
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(*seconds);
-  while (!reach(host, port).ok()) {
+  const http::ClientOptions limits{.timeout_ms = kServiceTimeoutMs};
+  auto response = http::send(request, limits);
+  while (!response.ok() && response.error().code == wire::ErrorCode::kNetworkException) {
     if (std::chrono::steady_clock::now() >= deadline) {
       return failed(fmt::format("{} cannot be reached on port {}.", host, port));
     }
     usleep(kAskAgainMicroseconds);
+    response = http::send(request, limits);
   }
-  std::string credentials;
-  if (options.has("username") || options.has("password")) {
-    credentials = options.value_or("username", "") + ":" + options.value_or("password", "");
-  }
-  const auto response = http_get(host, port, service.path, credentials);
-  if (!response.ok()) return failed(response.error().detail);
+  if (!response.ok()) return failed(fmt::format("{}:{}: {}", host, port, response.error().detail));
   if (response->status / 100 == 2 && response->body.find(service.expected) != std::string::npos) {
     return 0;
   }

@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/console/http_answer.h"
 #include "cmd/console/process_facts.h"
 
 namespace console {
@@ -22,16 +21,6 @@ TEST(Exposition, WritesAFamilyWithItsHelpAndType) {
 
 TEST(Exposition, EscapesLabels) {
   EXPECT_EQ(escaped_label("a\\b\"c\nd"), "a\\\\b\\\"c\\nd");
-}
-
-TEST(HttpAnswer, SaysHowLongItIs) {
-  const HttpAnswer answer{.status = 200, .body = {"ab", "cde"}};
-  EXPECT_EQ(
-      head_of(answer, AfterAnswer::kKeepAlive),
-      "HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 5\r\n\r\n");
-  EXPECT_EQ(head_of(refusal_answer(405), AfterAnswer::kClose),
-            "HTTP/1.1 405 Method Not Allowed\r\nContent-Type: text/plain; charset=utf-8\r\n"
-            "Content-Length: 19\r\nAllow: GET, HEAD\r\nConnection: close\r\n\r\n");
 }
 
 TEST(ProcessFacts, ReadsWhatTheKernelWrites) {

@@ -7,7 +7,7 @@ namespace {
 
 bool answers(const std::string& host, const std::string& origin = "") {
   const OwnNames names({"kafka.example.com"});
-  HttpRequest request;
+  http::ServerRequest request;
   request.host = host;
   request.origin = origin;
   return names.refusal(request).empty();
@@ -25,7 +25,7 @@ TEST(OwnNames, AnswersWhoCallsTheBrokerByAnAddressOrANameOfItsOwn) {
 TEST(OwnNames, RefusesOtherPublicNames) {
   EXPECT_FALSE(answers("example.org:9644"));
   EXPECT_FALSE(answers("127.0.0.1.example.org"));
-  HttpRequest request;
+  http::ServerRequest request;
   request.host = "example.org";
   EXPECT_EQ(OwnNames({"*"}).refusal(request), "");
 }

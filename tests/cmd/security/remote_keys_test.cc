@@ -83,7 +83,7 @@ class RemoteKeysTest : public testing::Test {
     settings.trust_store = {
         .location = path_of(authority), .type = {}, .password = "secret1", .pem = {}};
     return std::make_unique<RemoteKeys>(
-        HttpUrl{.has_tls = true, .host = host, .port = port_, .path = "/keys"},
+        http::Url{.has_tls = true, .host = host, .port = port_, .target = "/keys"},
         *TlsContext::for_client(settings, cli::read_bytes),
         KeySchedule::Options{.refresh_ms = 3'600'000, .backoff_ms = 1, .backoff_max_ms = 10});
   }
@@ -129,6 +129,16 @@ TEST_F(RemoteKeysTest, AreRefusedFromAServerThatIsNotTheirs) {
   EXPECT_THAT(make("127.0.0.1", "client.pem")->open().error().detail, HasSubstr("authority"));
   respond_with("{}");
   EXPECT_THAT(make()->open().error().detail, HasSubstr("JWKS"));
+}
+
+TEST_F(RemoteKeysTest, ComeOnlyWithStatus200) {
+  respond("HTTP/1.1 302 Found\r\nLocation: /\r\n\r\n" + keys_named("first"));
+  EXPECT_THAT(make()->open().error().detail, HasSubstr("redirects (status 302)"));
+  respond("HTTP/1.1 404 Not Found\r\n\r\n" + keys_named("first"));
+  EXPECT_EQ(make()->open().error(),
+            (wire::Error{wire::ErrorCode::kInvalidConfig, "it responds with status 404"}));
+  respond("HTTP/1.1 429 Too Many Requests\r\n\r\n");
+  EXPECT_EQ(make()->open().error().code, wire::ErrorCode::kNetworkException);
 }
 
 }  // namespace

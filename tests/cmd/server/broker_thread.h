@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <functional>
 #include <future>
 #include <string>
 #include <thread>
@@ -55,11 +56,16 @@ class BrokerThread {
   // Waits until the running broker fails: the error with which its process would end.
   std::string wait_for_failure() { return later_failure_.get_future().get(); }
 
-  // Stops cleanly, unless it has failed.
-  void stop() {
+  // Stops cleanly, unless it has failed.  `when_stopped` runs on the broker's thread.
+  void stop(const std::function<void(const Node&)>& when_stopped = nullptr) {
     if (!thread_.joinable()) return;
     if (failure_.empty() && !failed_later_) {
-      shard_->post([this] { node_->stop([this] { shard_->stop(); }); });
+      shard_->post([this, when_stopped] {
+        node_->stop([this, when_stopped] {
+          if (when_stopped) when_stopped(*node_);
+          shard_->stop();
+        });
+      });
     }
     thread_.join();
   }

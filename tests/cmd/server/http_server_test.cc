@@ -2,7 +2,8 @@
 // broker's metrics.
 #include "cmd/server/http_server.h"
 
-#include <future>
+#include <chrono>
+#include <functional>
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -39,11 +40,12 @@ class HttpServerTest : public testing::Test {
         shard_,
         HttpOptions{.host = "127.0.0.1",
                     .port = 0,
-                    .connections_max = connections_max,
-                    .timeout_ms = timeout_ms},
-        [this](const console::HttpRequest& request, wire::Reply<console::HttpAnswer> reply) {
+                    .limits = {.connections_max = connections_max, .timeout_ms = timeout_ms}},
+        [this](const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
+          EXPECT_TRUE(shard_.on_own_thread());
+          requests_.push_back(request);
           if (request.path == "/later") return later_.push_back(std::move(reply));
-          reply(console::plain_answer(200, request.path));
+          reply(http::plain_response(200, request.path));
         });
     ASSERT_TRUE(server_->open().ok());
   }
@@ -64,10 +66,11 @@ class HttpServerTest : public testing::Test {
   // What comes until it ends with `end`, or the server closes ("|" is added), or says nothing more.
   std::string receive(int socket, std::string_view end = "|") {
     std::string text;
-    for (int turns = 0; turns < 500 && !std::string_view(text).ends_with(end); ++turns) {
+    const auto deadline = std::chrono::steady_clock::now() + kLongest;
+    while (!text.ends_with(end) && std::chrono::steady_clock::now() < deadline) {
       shard_.run_once(false);
       pollfd wanted{socket, POLLIN, 0};
-      if (::poll(&wanted, 1, turns < 50 ? 0 : 1) <= 0) continue;
+      if (::poll(&wanted, 1, 1) <= 0) continue;
       char piece[65536];
       const ssize_t got = ::recv(socket, piece, sizeof(piece), MSG_DONTWAIT);
       if (got <= 0) return text + "|";
@@ -75,10 +78,24 @@ class HttpServerTest : public testing::Test {
     }
     return text;
   }
+  void wait_for_later() {
+    while (later_.empty()) shard_.run_once(true);
+  }
+  // The status of the response, after which the server must close the connection.
+  std::string refusal_of(const std::string& bytes) {
+    const int socket = client();
+    send(socket, bytes);
+    const std::string response = receive(socket);
+    EXPECT_THAT(response, EndsWith("|")) << bytes;
+    return response.size() < 12 ? response : response.substr(9, 3);
+  }
+
+  static constexpr std::chrono::seconds kLongest{20};
 
   Shard shard_;
+  std::vector<http::ServerRequest> requests_;
   std::optional<HttpServer> server_;
-  std::vector<wire::Reply<console::HttpAnswer>> later_;
+  std::vector<wire::Reply<http::ServerResponse>> later_;
   std::vector<int> sockets_;
 };
 
@@ -105,10 +122,11 @@ TEST_F(HttpServerTest, ReadsNothingMoreWhileAnAnswerIsAwaited) {
   start();
   const int socket = client();
   send(socket, "GET /later HTTP/1.1\r\n\r\nGET /b HTTP/1.1\r\n\r\n");
-  for (int i = 0; i < 20 && later_.empty(); ++i) shard_.run_once(false);
+  wait_for_later();
   ASSERT_EQ(later_.size(), 1u);
   shard_.run_once(false);
-  later_.front()(console::plain_answer(200, "now"));
+  EXPECT_EQ(requests_.size(), 1u);
+  later_.front()(http::plain_response(200, "now"));
   const std::string answers = receive(socket, "/b\n");
   EXPECT_THAT(answers, HasSubstr("\r\n\r\nnow\nHTTP/1.1 200 OK\r\n"));
 }
@@ -117,7 +135,7 @@ TEST_F(HttpServerTest, ClosesWhenNoAnswerIsGiven) {
   start();
   const int socket = client();
   send(socket, "GET /later HTTP/1.1\r\n\r\n");
-  for (int i = 0; i < 20 && later_.empty(); ++i) shard_.run_once(false);
+  wait_for_later();
   later_.clear();
   EXPECT_EQ(receive(socket), "|");
 }
@@ -129,6 +147,7 @@ TEST_F(HttpServerTest, RefusesAndCloses) {
   const std::string answer = receive(socket);
   EXPECT_THAT(answer, StartsWith("HTTP/1.1 405 "));
   EXPECT_THAT(answer, HasSubstr("Connection: close\r\n"));
+  EXPECT_THAT(answer, HasSubstr("Allow: GET, HEAD\r\n"));
   EXPECT_THAT(answer, EndsWith("|"));
 }
 
@@ -145,17 +164,110 @@ TEST_F(HttpServerTest, TurnsAwayWhoIsTooMany) {
 TEST_F(HttpServerTest, ClosesWhoSendsNoWholeRequestInTime) {
   start(32, 100);
   const int socket = client();
-  std::string heard;
+  pollfd closed{socket, POLLIN, 0};
   // A byte now and then does not help.
-  for (int i = 0; i < 60 && heard.empty(); ++i) {
+  for (int i = 0; i < 2'000 && ::poll(&closed, 1, 5) == 0; ++i)
     ::send(socket, "G", 1, MSG_NOSIGNAL);
-    pollfd nothing{-1, 0, 0};
-    ::poll(&nothing, 1, 5);
-    shard_.run_once(false);
-    char byte = 0;
-    if (::recv(socket, &byte, 1, MSG_DONTWAIT) == 0) heard = "end";
+  EXPECT_NE(closed.revents, 0);
+  EXPECT_EQ(receive(socket), "|");
+}
+
+TEST_F(HttpServerTest, ClosesWhoDoesNotReadTheResponse) {
+  start(1, 100);
+  send(client(), "GET /later HTTP/1.1\r\n\r\n");
+  wait_for_later();
+  later_.front()({.body = {std::string(size_t{32} << 20, 'x')}});
+  // Its place is free again.
+  std::string response;
+  for (int i = 0; i < 400 && !response.starts_with("HTTP/1.1 200 "); ++i) {
+    ::poll(nullptr, 0, 25);
+    const int socket = client();
+    ::send(socket, "GET / HTTP/1.0\r\n\r\n", 18, MSG_NOSIGNAL);
+    response = receive(socket);
   }
-  EXPECT_EQ(server_->count(), 0u);
+  EXPECT_THAT(response, StartsWith("HTTP/1.1 200 "));
+}
+
+TEST_F(HttpServerTest, WritesALargeResponseOfManyPieces) {
+  start();
+  const int socket = client();
+  send(socket, "GET /later HTTP/1.0\r\n\r\n");
+  wait_for_later();
+  later_.front()({.body = std::vector<std::string>(100, std::string(80'000, 'x'))});
+  const std::string response = receive(socket);
+  EXPECT_NE(response.find("Content-Length: 8000000\r\n"), std::string::npos);
+  EXPECT_EQ(response.size() - response.find("\r\n\r\n"), 4 + 8'000'000u + 1);
+}
+
+TEST_F(HttpServerTest, GivesTheHandlerPathHostAndOrigin) {
+  start();
+  const int socket = client();
+  const std::string request =
+      "GET /a?verbose=1 HTTP/1.0\r\nhost: broker:9644\r\nOrigin: null\r\nContent-Length: 0\r\n"
+      "Connection: Keep-Alive\r\n\r\nGET /b HTTP/1.1\r\nconnection: TE , close\r\n\r\n";
+  for (const char byte : request) send(socket, {&byte, 1});
+  EXPECT_THAT(receive(socket), EndsWith("/b\n|"));
+  ASSERT_EQ(requests_.size(), 2u);
+  EXPECT_EQ(requests_[0].path, "/a");
+  EXPECT_EQ(requests_[0].host, "broker:9644");
+  EXPECT_EQ(requests_[0].origin, "null");
+}
+
+TEST_F(HttpServerTest, RefusesWhatIsNoRequest) {
+  start();
+  for (const char* line :
+       {"", "GET", "GET /", "GET /  ", "G\x01T / HTTP/1.1", "GET metrics HTTP/1.1",
+        "GET http://a/ HTTP/1.1", "GET /\x7f HTTP/1.1", "GET / HTTPS/1.1", "GET / a HTTP/1.1"}) {
+    // Beast looks at the version when it has 8 bytes of it.
+    EXPECT_EQ(refusal_of(std::string(line) + "\r\nHost: broker\r\n\r\n"), "400") << line;
+  }
+  EXPECT_EQ(refusal_of("PRI * HTTP/2.0\r\n\r\n"), "505");
+  EXPECT_EQ(requests_.size(), 0u);
+}
+
+TEST_F(HttpServerTest, RefusesFieldsThatHideARequest) {
+  start();
+  for (const char* field :
+       {"no colon", " Folded: line", "Name : value", "Content-Length: 5", "content-length: 0, 5",
+        "Transfer-Encoding: chunked", "Transfer-Encoding: gzip", "Host: a\r\nHost: b"}) {
+    EXPECT_EQ(refusal_of(std::string("GET / HTTP/1.1\r\n") + field +
+                         "\r\n\r\nGET /hidden HTTP/1.1\r\n\r\n"),
+              "400")
+        << field;
+  }
+  EXPECT_EQ(requests_.size(), 0u);
+}
+
+TEST_F(HttpServerTest, LimitsTheHeader) {
+  start();
+  const std::string target(http::Server::kTargetBytesMax, 'a');
+  EXPECT_EQ(refusal_of("GET /" + target + " HTTP/1.1\r\n\r\n"), "414");
+  EXPECT_EQ(refusal_of("GET /" + std::string(http::Server::kHeaderBytesMax, 'a')), "414");
+  const std::string field = "X: " + std::string(1000, 'x') + "\r\n";
+  std::string header = "GET / HTTP/1.1\r\n";
+  while (header.size() <= http::Server::kHeaderBytesMax) header += field;
+  EXPECT_EQ(refusal_of(header + "\r\n"), "431");
+  EXPECT_EQ(refusal_of(header + header.substr(16)), "431");
+  std::string fields = "GET / HTTP/1.1\r\n";
+  for (size_t i = 0; i <= http::Server::kFieldsMax; ++i) fields += "X: y\r\n";
+  EXPECT_EQ(refusal_of(fields + "\r\n"), "431");
+}
+
+TEST_F(HttpServerTest, DropsRequestsAndRepliesWhenItIsClosed) {
+  start(2);
+  const int waiting = client();
+  send(waiting, "GET /later HTTP/1.1\r\n\r\n");
+  wait_for_later();
+  const int queued = client();
+  send(queued, "GET /a HTTP/1.1\r\n\r\n");
+  // The shard stands still; the server's thread does not.
+  pollfd refused{client(), POLLIN, 0};
+  ASSERT_EQ(::poll(&refused, 1, 20'000), 1);
+  server_.reset();
+  later_.front()(http::plain_response(200, "too late"));
+  EXPECT_EQ(receive(waiting), "|");
+  EXPECT_EQ(receive(queued), "|");
+  EXPECT_EQ(requests_.size(), 1u);
 }
 
 // --- A whole broker.
@@ -230,6 +342,13 @@ TEST(Http, LeavesOutTheSeriesThatAreTooMany) {
   EXPECT_THAT(page, Not(HasSubstr("kafka_log_log_size{topic=\"tweets\",partition=\"2\"}")));
   EXPECT_THAT(page, HasSubstr("kafka_server_replicamanager_leadercount 3\n"));
   EXPECT_THAT(page, HasSubstr("odradek_metrics_omitted_series 13\n"));
+}
+
+TEST(Http, ClosesBeforeTheLogsAreFreed) {
+  BrokerThread broker(kAnyHttpPort);
+  ASSERT_EQ(broker.failure(), "");
+  // The node is still there when it has stopped: it may wait for the quorum.
+  broker.stop([](const Node& node) { EXPECT_EQ(node.http(), nullptr); });
 }
 
 TEST(Http, SaysWhatIsWrongWithItsAddress) {
