@@ -71,6 +71,12 @@ def test_settings_of_other_clients(make, tmp_path):
             [odradek.PROGRAM, 'kafka-topics', '--list', '--bootstrap-server', broker.bootstrap_servers, '--command-config', configs], text=True)
 
 
+def test_secure_cluster_takes_acls():
+    settings = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:dev'}
+    with odradek.testing.Cluster(3, settings, topics='fixture:1:3', secure=True) as cluster:
+        assert round_trip(**cluster.kafka_python) == {0}
+
+
 def test_start_is_quick():
     def start():
         started = time.monotonic()
