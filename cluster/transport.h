@@ -20,6 +20,7 @@
 #include "wire/api/broker_heartbeat.h"
 #include "wire/api/broker_registration.h"
 #include "wire/api/controller_registration.h"
+#include "wire/api/create_topics.h"
 #include "wire/api/end_quorum_epoch.h"
 #include "wire/api/envelope.h"
 #include "wire/api/fetch.h"
@@ -42,7 +43,7 @@ using PeerRequest = std::variant<
     wire::AddRaftVoterRequest, wire::RemoveRaftVoterRequest, wire::UpdateRaftVoterRequest,
     wire::ApiVersionsRequest, wire::WriteTxnMarkersRequest, wire::AddPartitionsToTxnRequest,
     wire::AssignReplicasToDirsRequest, wire::ControllerRegistrationRequest,
-    wire::ListOffsetsRequest, wire::EnvelopeRequest>;
+    wire::ListOffsetsRequest, wire::EnvelopeRequest, wire::CreateTopicsRequest>;
 using PeerResponse = std::variant<
     wire::VoteResponse, wire::BeginQuorumEpochResponse, wire::EndQuorumEpochResponse,
     wire::FetchResponse, wire::FetchSnapshotResponse, wire::BrokerRegistrationResponse,
@@ -50,7 +51,7 @@ using PeerResponse = std::variant<
     wire::AddRaftVoterResponse, wire::RemoveRaftVoterResponse, wire::UpdateRaftVoterResponse,
     wire::ApiVersionsResponse, wire::WriteTxnMarkersResponse, wire::AddPartitionsToTxnResponse,
     wire::AssignReplicasToDirsResponse, wire::ControllerRegistrationResponse,
-    wire::ListOffsetsResponse, wire::EnvelopeResponse>;
+    wire::ListOffsetsResponse, wire::EnvelopeResponse, wire::CreateTopicsResponse>;
 
 // A node in one of its roles.  They have an address each: controllers are known from the quorum's
 // voters, brokers from their registrations.  A node with both roles serves the Fetch of the metadata

@@ -18,9 +18,9 @@ constexpr ConfigDef kOdradekRows[] = {
      "Id of the cluster that a node which is alone founds on empty log directories. If not set, a "
      "random one. Directories that have an id keep it."},
     {"odradek.create.topics", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
-     "Topics to create at the start unless they exist, before clients are served: "
+     "Topics to create at the start unless they exist: "
      "name[:partitions[:replicas[:cleanup.policy]]], separated by commas, semicolons or line "
-     "breaks."},
+     "breaks. A topic that needs more brokers is created when they are there."},
     {"odradek.internal.topics.wait.ms", Type::kLong, "-1", at_least(-1), Update::kReadOnly,
      Effect::kYes,
      "How long after the start of the last broker the topics of offsets and transactions wait for "

@@ -1,6 +1,7 @@
 // From a client's request to an operation of the active controller, wherever that is.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -34,12 +35,14 @@ struct ForwardedClient {
   std::string client_id;
   std::string principal;
   std::string host;
+  std::shared_ptr<RequestCharge> charge;  // null: no client has a quota
 };
 
 inline ForwardedClient forwarded_client(const RequestContext& context) {
   return {.client_id = std::string(context.client_id_or_empty()),
           .principal = context.connection.principal,
-          .host = context.connection.client_host};
+          .host = context.connection.client_host,
+          .charge = context.slot.charge()};
 }
 
 // The response where no controller decides in time.
@@ -69,7 +72,7 @@ void forward(Forwarding& forwarding, const ForwardedClient& client, int16_t vers
   envelope.request_principal = envelope_principal(client.principal);
   envelope.client_host_address = envelope_address(client.host);
   forwarding.send(
-      std::move(envelope), [version, request = std::move(request),
+      std::move(envelope), [version, request = std::move(request), charge = client.charge,
                             reply = std::move(reply)](wire::Result<wire::Bytes> result) mutable {
         if (!result.ok()) return reply(undecided<Response>(request, result.error().code));
         wire::Reader reader(*std::move(result));
@@ -79,6 +82,9 @@ void forward(Forwarding& forwarding, const ForwardedClient& client, int16_t vers
         response.decode(reader, version);
         if (!reader.ok())
           response = undecided<Response>(request, wire::ErrorCode::kUnknownServerError);
+        if constexpr (requires { response.throttle_time_ms; }) {
+          if (charge != nullptr) charge->note_controller_throttle(response.throttle_time_ms);
+        }
         reply(std::move(response));
       });
 }

@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 
+#include "cluster/controller/refusals.h"
 #include "wire/control/default_principal_data.h"
 #include "wire/reader.h"
 #include "wire/writer.h"
@@ -57,6 +58,27 @@ void Forwarding::attempt(const std::shared_ptr<Pending>& pending) {
       });
 }
 
+void Forwarding::send_as_broker(wire::CreateTopicsRequest request,
+                                wire::Reply<wire::CreateTopicsResponse> reply) {
+  const wire::NodeId controller = ports_.controller();
+  auto refusal = cluster::controller::refused(request, ErrorCode::kNotController);
+  if (controller == wire::kNoNode) {
+    for (auto& topic : refusal.topics) topic.error_message = "There is no active controller.";
+    return reply(std::move(refusal));
+  }
+  ports_.transport.send(cluster::controller_peer(controller), std::move(request),
+                        [refusal = std::move(refusal), reply = std::move(reply)](
+                            wire::Result<cluster::PeerResponse> result) mutable {
+                          if (result.ok())
+                            return reply(std::get<wire::CreateTopicsResponse>(*std::move(result)));
+                          for (auto& topic : refusal.topics) {
+                            topic.error_code = result.error().code;
+                            topic.error_message = result.error().detail;
+                          }
+                          reply(std::move(refusal));
+                        });
+}
+
 wire::Bytes envelope_principal(const std::string& principal) {
   const size_t colon = principal.find(':');
   wire::DefaultPrincipalData data;
@@ -83,7 +105,8 @@ wire::Bytes envelope_address(const std::string& host) {
   if (inet_pton(AF_INET, host.c_str(), address.data()) == 1)
     return wire::Bytes::copy(std::string_view(address.data(), sizeof(in_addr)));
   // Not an address: in a test, or of a listener without one.
-  if (inet_pton(AF_INET6, host.c_str(), address.data()) != 1) address.fill(0);
+  if (inet_pton(AF_INET6, host.substr(0, host.find('%')).c_str(), address.data()) != 1)
+    address.fill(0);
   return wire::Bytes::copy(std::string_view(address.data(), sizeof(in6_addr)));
 }
 

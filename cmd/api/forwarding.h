@@ -14,6 +14,7 @@
 #include "wire/api/envelope.h"
 #include "wire/base/callback.h"
 #include "wire/base/clock.h"
+#include "wire/base/reply.h"
 #include "wire/base/result.h"
 
 namespace api {
@@ -40,6 +41,10 @@ class Forwarding {
   // `done` gets the response with its header, as the client would get it; or REQUEST_TIMED_OUT, or what
   // the controller has against the envelope.
   void send(wire::EnvelopeRequest request, Done done);
+  // Without an Envelope, so the controller sees the principal of this broker's connection.  Sent once:
+  // the response has NOT_CONTROLLER or NETWORK_EXCEPTION if no controller has decided.
+  void send_as_broker(wire::CreateTopicsRequest request,
+                      wire::Reply<wire::CreateTopicsResponse> reply);
   bool is_alone() const { return ports_.is_alone(); }
   // Expires with this.
   std::weak_ptr<const bool> lifetime() const { return alive_; }

@@ -58,6 +58,12 @@ bool RequestCharge::may_change(int32_t partitions) {
   return !may_refuse || excess_ms == 0;
 }
 
+void RequestCharge::note_controller_throttle(wire::DurationMs throttle_ms) {
+  if (!refused_since(request_.api_key)) return;
+  change_excess_ms_ = throttle_ms;
+  changed_ms_ = clock_.monotonic_ms();
+}
+
 int32_t RequestCharge::fetch_bytes_max() const {
   return to_int32(quotas_.most_at_once(Rate::kFetchedBytes, client_));
 }
@@ -88,7 +94,7 @@ int32_t RequestCharge::settle(bool silent) {
           quotas_.count(Rate::kProducedBytes, client_, static_cast<double>(request_.bytes));
     }
     if (change_excess_ms_ > 0) throttle_ms_ = std::max(throttle_ms_, left_of_change());
-    if (!silent) throttle_ms_ = std::max(throttle_ms_, charge_time());
+    if (!silent && !request_.is_forwarded) throttle_ms_ = std::max(throttle_ms_, charge_time());
   }
   return to_int32(static_cast<double>(throttle_ms_));
 }

@@ -21,6 +21,8 @@ class RequestCharge {
     wire::ApiKey api_key;
     int16_t api_version;
     size_t bytes;  // with its header
+    // In an Envelope: the broker charges the request's time, the controller its topic changes.
+    bool is_forwarded = false;
   };
   // REQUIRES: quotas and clock outlive this.
   RequestCharge(cluster::quota::ClientQuotas& quotas, const wire::Clock& clock,
@@ -32,6 +34,8 @@ class RequestCharge {
   // For topics that are made or deleted (KIP-599): false if there may be no more changes now, and
   // the client knows THROTTLING_QUOTA_EXCEEDED.  Who only asked about a topic does not wait for it.
   bool may_change(int32_t partitions);
+  // The active controller is another node, and has charged the changes there.
+  void note_controller_throttle(wire::DurationMs throttle_ms);
   // For consumers' fetches, when their records are there: how many bytes at most are worth reading,
   // and whether the client may have those that were read.  If not, they are not charged.
   int32_t fetch_bytes_max() const;

@@ -112,6 +112,10 @@ struct Delivery {
         context<wire::ControllerRegistrationRequest>(), std::move(request),
         reply_to<wire::ControllerRegistrationResponse>(std::move(done), self));
   }
+  void operator()(wire::CreateTopicsRequest& request) {
+    controller.create_topics(context<wire::CreateTopicsRequest>(), std::move(request),
+                             reply_to<wire::CreateTopicsResponse>(std::move(done), self));
+  }
   void operator()(wire::AddPartitionsToTxnRequest& request) {
     to_handler(api::handle_add_partitions_to_txn, request);
   }

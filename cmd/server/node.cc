@@ -7,7 +7,6 @@
 #include "cluster/config/listeners.h"
 #include "cluster/config/replication_throttles.h"
 #include "cluster/coordinator/partition_hash.h"
-#include "cmd/api/topics/topic_creation.h"
 #include "cmd/security/authorizer_options.h"
 #include "cmd/server/advertised_addresses.h"
 #include "cmd/server/connection_limits.h"
@@ -117,6 +116,7 @@ Node::Node(Shard& shard, BrokerConfig config)
   services_.disk = &read_disk_;
   services_.config = &config_;
   services_.image_watch = &image_watch_;
+  services_.topic_creator = &topic_creator_;
   services_.clients.request_metrics = &request_metrics_;
   services_.clients.address_watch = &address_watch_;
   services_.clients.quotas = &client_quotas_;
@@ -251,7 +251,8 @@ void Node::continue_start() {
     shard_.update_clock();
     start_coordinators();
     // On a turn of its own, too.
-    lifecycle_->ready([this] { shard_.post([this] { create_first_topics(); }); });
+    lifecycle_->ready(
+        [this] { shard_.post([this] { startup_topics_.start([this] { serve_clients(); }); }); });
   });
 }
 
@@ -364,21 +365,8 @@ void Node::start_coordinators() {
   loader_->add_listener(coordinators_->cluster_view());
   loader_->add_listener(*replicas_);
   coordinators_->listen(*loader_);
+  loader_->add_listener(startup_topics_);
   loader_->add_listener(image_watch_);
-}
-
-void Node::create_first_topics() {
-  const auto& topics = config_.first_topics();
-  if (stopping_ || topics.empty()) return serve_clients();
-  api::create_first_topics(
-      services_, topics, [this](const std::map<std::string, wire::ErrorCode>& errors) {
-        for (const auto& [topic, code] : errors) {
-          wire::log::warn("topic {} of odradek.create.topics was not created: {}", topic,
-                          wire::error_name(code));
-        }
-        // On a turn of its own: this may be called while an image is published.
-        shard_.post([this] { serve_clients(); });
-      });
 }
 
 void Node::serve_clients() {
@@ -394,10 +382,6 @@ void Node::serve_clients() {
   const wire::DurationMs interval = config_.get_long("log.retention.check.interval.ms");
   apply_retention_after(std::min(config_.get_long("log.initial.task.delay.ms"), interval));
   start_cleaner();
-  if (const auto wait = config_.get_long("odradek.internal.topics.wait.ms"); wait >= 0) {
-    internal_topics_timer_ =
-        shard_.schedule(wait, [this] { api::create_internal_topics_on_fewer_brokers(services_); });
-  }
   tell_ready();
 }
 
@@ -454,7 +438,7 @@ void Node::stop(wire::Callback<void()> stopped) {
   stopped_ = std::move(stopped);
   listeners_.close(api::ListenerKind::kBroker);
   shard_.cancel(retention_timer_);
-  shard_.cancel(internal_topics_timer_);
+  startup_topics_.stop();
   if (lifecycle_ == nullptr) return finish_stop();
   lifecycle_->begin_shutdown([this] {
     // On a turn of its own: this may be called while an image is published.

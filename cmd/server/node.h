@@ -2,7 +2,7 @@
 //
 //   start   directories locked -> quorum replica, controller, its listeners accept -> broker
 //           registered -> metadata read -> logs loaded -> coordinators -> unfenced -> first topics
-//           created -> clients' listeners accept: ready
+//           tried once -> clients' listeners accept: ready
 //   stop    clients' listeners closed -> leave granted by the controller -> waiting requests answered
 //           -> HTTP port, logs closed, clean-shutdown marker -> quorum replica, the controller's listeners
 //
@@ -36,6 +36,7 @@
 #include "cmd/api/request_metrics.h"
 #include "cmd/api/services.h"
 #include "cmd/api/topics/image_watch.h"
+#include "cmd/api/topics/startup_topics.h"
 #include "cmd/api/transactions/producer_ids.h"
 #include "cmd/console/leader_elections.h"
 #include "cmd/console/routes.h"
@@ -124,7 +125,6 @@ class Node {
   void start_replication();
   void start_verifier();
   void start_coordinators();
-  void create_first_topics();
   void serve_clients();
   void tell_ready();
   void checkpoint_every_second();
@@ -173,6 +173,8 @@ class Node {
   std::unique_ptr<ClientConnections> controller_connections_;
   ImageHolder image_holder_;
   console::LeaderElections elections_;
+  api::TopicCreator topic_creator_{services_};
+  api::StartupTopics startup_topics_{services_};
   api::ImageWatch image_watch_;
   api::ConversionMemory conversion_memory_;
   Listeners listeners_;
@@ -208,7 +210,6 @@ class Node {
   cluster::TimerId watch_timer_ = cluster::kNoTimer;
   cluster::TimerId security_timer_ = cluster::kNoTimer;
   cluster::TimerId retention_timer_ = cluster::kNoTimer;
-  cluster::TimerId internal_topics_timer_ = cluster::kNoTimer;
   cluster::TimerId drain_timer_ = cluster::kNoTimer;
   wire::Callback<void()> ready_;
   wire::Callback<void(wire::Error)> failed_;

@@ -25,6 +25,7 @@ wire::DurationMs timeout_of(const cluster::PeerRequest& request, PeerRole role,
                              std::is_same_v<Request, wire::AllocateProducerIdsRequest> ||
                              std::is_same_v<Request, wire::AlterPartitionRequest> ||
                              std::is_same_v<Request, wire::AssignReplicasToDirsRequest> ||
+                             std::is_same_v<Request, wire::CreateTopicsRequest> ||
                              std::is_same_v<Request, wire::EnvelopeRequest>) {
           return timeouts.controller_ms;
         } else if constexpr (std::is_same_v<Request, wire::ListOffsetsRequest>) {

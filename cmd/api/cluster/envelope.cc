@@ -7,6 +7,7 @@
 #include "cmd/api/api_table.h"
 #include "cmd/api/cluster/handlers.h"
 #include "cmd/api/forwarding.h"
+#include "cmd/api/request_charge.h"
 #include "cmd/api/response_errors.h"
 #include "wire/control/request_header.h"
 #include "wire/reader.h"
@@ -54,6 +55,21 @@ class EnvelopeSlot final : public ResponseSlot {
   ErrorCode error_ = ErrorCode::kNone;
 };
 
+// controller_mutation_rate is enforced where the changes are decided (KIP-599).
+void charge_forwarded(RequestContext& context) {
+  cluster::quota::ClientQuotas* const quotas = context.services.clients.quotas;
+  if (quotas == nullptr || !quotas->any()) return;
+  const std::string& principal = context.connection.principal;
+  context.slot.set_charge(std::make_shared<RequestCharge>(
+      *quotas, *context.services.clock,
+      cluster::quota::QuotaClient{.user = principal.substr(principal.find(':') + 1),
+                                  .client_id = std::string(context.client_id_or_empty())},
+      RequestCharge::Request{.api_key = context.api_key,
+                             .api_version = context.api_version,
+                             .bytes = 0,
+                             .is_forwarded = true}));
+}
+
 }  // namespace
 
 void handle_envelope(RequestContext& context, wire::EnvelopeRequest request,
@@ -86,6 +102,7 @@ void handle_envelope(RequestContext& context, wire::EnvelopeRequest request,
                        .api_version = version,
                        .correlation_id = header.correlation_id,
                        .client_id = std::move(header.client_id)};
+  charge_forwarded(inner);
   row->serve(inner, reader);
 }
 

@@ -11,7 +11,7 @@
 #include "cmd/api/groups/handlers.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/leader_hint.h"
-#include "cmd/api/topics/topic_creation.h"
+#include "cmd/api/topics/topic_creator.h"
 
 namespace api {
 namespace {
@@ -97,9 +97,9 @@ void handle_find_coordinator(RequestContext& context, wire::FindCoordinatorReque
     reply(make_response(std::move(found), version));
   };
   if (context.services.image->topic(topic) != nullptr) return respond();
-  create_topics_on_demand(
-      context.services, {}, {std::string(topic)},
-      [respond = std::move(respond)](std::map<std::string, ErrorCode>) mutable { respond(); });
+  context.services.topic_creator->create_internal(
+      std::string(topic),
+      [respond = std::move(respond)](const TopicCreator::Failures&) mutable { respond(); });
 }
 
 }  // namespace api

@@ -19,13 +19,12 @@
 #include "cluster/metadata/image.h"
 #include "cmd/api/address_watch.h"
 #include "cmd/api/authorized_operations.h"
-#include "cmd/api/controller_call.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/leader_hint.h"
 #include "cmd/api/partition_view.h"
 #include "cmd/api/topics/handlers.h"
 #include "cmd/api/topics/image_watch.h"
-#include "cmd/api/topics/topic_creation.h"
+#include "cmd/api/topics/topic_creator.h"
 
 namespace api {
 namespace {
@@ -99,9 +98,9 @@ MetadataResponse::MetadataResponseTopic describe_topic(const PendingMetadata& pe
   return described;
 }
 
-MetadataResponse::MetadataResponseTopic missing_topic(
-    const PendingMetadata& pending, const std::string& name,
-    const std::map<std::string, ErrorCode>& errors) {
+MetadataResponse::MetadataResponseTopic missing_topic(const PendingMetadata& pending,
+                                                      const std::string& name,
+                                                      const TopicCreator::Failures& errors) {
   MetadataResponse::MetadataResponseTopic described;
   described.name = name;
   described.is_internal = is_internal_topic(name);
@@ -110,8 +109,8 @@ MetadataResponse::MetadataResponseTopic missing_topic(
   if (error != errors.end()) {
     // Apache's response leaves before the controller refuses the topic (a name too like another's,
     // too few brokers), and so does not have that error.
-    described.error_code = error->second == ErrorCode::kLeaderNotAvailable
-                               ? error->second
+    described.error_code = error->second.code == ErrorCode::kLeaderNotAvailable
+                               ? ErrorCode::kLeaderNotAvailable
                                : ErrorCode::kUnknownTopicOrPartition;
   } else {
     described.error_code = cluster::controller::invalid_topic_name(name)
@@ -157,7 +156,7 @@ void add_cluster(const PendingMetadata& pending, const MetadataImage& image,
 }
 
 MetadataResponse make_response(const PendingMetadata& pending,
-                               const std::map<std::string, ErrorCode>& errors) {
+                               const TopicCreator::Failures& errors) {
   const auto image = pending.services.image;
   MetadataResponse response;
   add_cluster(pending, *image, response);
@@ -211,10 +210,8 @@ ErrorCode read_topics(PendingMetadata& pending) {
 
 bool may_create(const PendingMetadata& pending) {
   const Services& services = pending.services;
-  const bool has_controller =
-      services.quorum.controller != nullptr || services.quorum.forwarding != nullptr;
-  if (!pending.request.allow_auto_topic_creation || !has_controller) return false;
-  return services.config == nullptr || services.config->get_bool("auto.create.topics.enable");
+  return pending.request.allow_auto_topic_creation && services.topic_creator != nullptr &&
+         services.config->get_bool("auto.create.topics.enable");
 }
 
 std::vector<std::string> missing_names(const PendingMetadata& pending) {
@@ -273,12 +270,12 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   watch(context, *pending);
   auto missing = may_create(*pending) ? missing_names(*pending) : std::vector<std::string>();
   if (missing.empty()) return reply(make_response(*pending, {}));
-  Services& services = context.services;
-  create_topics_on_demand(services, operation_context(context), missing,
-                          [pending = std::move(pending), reply = std::move(reply)](
-                              std::map<std::string, ErrorCode> errors) mutable {
-                            reply(make_response(*pending, errors));
-                          });
+  context.services.topic_creator->create_automatic(
+      context, missing,
+      [pending = std::move(pending),
+       reply = std::move(reply)](const TopicCreator::Failures& errors) mutable {
+        reply(make_response(*pending, errors));
+      });
 }
 
 }  // namespace api

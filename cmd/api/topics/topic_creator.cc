@@ -1,0 +1,343 @@
+#include "cmd/api/topics/topic_creator.h"
+
+#include <algorithm>
+#include <limits>
+
+#include "cluster/config/broker_config.h"
+#include "cluster/controller/controller.h"
+#include "cluster/metadata/image.h"
+#include "cmd/api/controller_call.h"
+#include "cmd/api/internal_topics.h"
+#include "cmd/api/topics/image_watch.h"
+#include "cmd/api/topics/open_files.h"
+#include "wire/base/log.h"
+
+namespace api {
+namespace {
+
+using cluster::config::BrokerConfig;
+using cluster::metadata::MetadataImage;
+using wire::ErrorCode;
+
+constexpr int16_t kControllersDefault = -1;
+constexpr wire::DurationMs kLogIntervalMs = 60'000;
+constexpr size_t kLoggedFailuresMax = 100;  // in that interval
+
+void add_config(TopicCreator::Topic& topic, std::string name, std::string value) {
+  auto& config = topic.configs.emplace_back();
+  config.name = std::move(name);
+  config.value = std::move(value);
+}
+
+// As in Apache Kafka 4.3: the broker's value counts where it is set, else the controller's.
+int32_t broker_default(const BrokerConfig& config, const std::string& name) {
+  return config.given().contains(name) ? config.get_int(name) : kControllersDefault;
+}
+
+TopicCreator::Topic default_topic(const BrokerConfig& config, const std::string& name) {
+  TopicCreator::Topic topic;
+  topic.name = name;
+  topic.num_partitions = broker_default(config, "num.partitions");
+  topic.replication_factor = static_cast<int16_t>(std::clamp<int32_t>(
+      broker_default(config, "default.replication.factor"), std::numeric_limits<int16_t>::min(),
+      std::numeric_limits<int16_t>::max()));
+  return topic;
+}
+
+TopicCreator::Topic offsets_topic(const BrokerConfig& config) {
+  TopicCreator::Topic topic;
+  topic.name = kOffsetsTopic;
+  topic.num_partitions = config.get_int("offsets.topic.num.partitions");
+  topic.replication_factor =
+      static_cast<int16_t>(config.get_int("offsets.topic.replication.factor"));
+  add_config(topic, "cleanup.policy", "compact");
+  add_config(topic, "compression.type", "producer");
+  add_config(topic, "segment.bytes", std::to_string(config.get_int("offsets.topic.segment.bytes")));
+  return topic;
+}
+
+TopicCreator::Topic transaction_topic(const BrokerConfig& config) {
+  TopicCreator::Topic topic;
+  topic.name = kTransactionTopic;
+  topic.num_partitions = config.get_int("transaction.state.log.num.partitions");
+  topic.replication_factor =
+      static_cast<int16_t>(config.get_int("transaction.state.log.replication.factor"));
+  add_config(topic, "cleanup.policy", "compact");
+  add_config(topic, "compression.type", "uncompressed");
+  add_config(topic, "segment.bytes",
+             std::to_string(config.get_int("transaction.state.log.segment.bytes")));
+  add_config(topic, "min.insync.replicas",
+             std::to_string(config.get_int("transaction.state.log.min.isr")));
+  add_config(topic, "unclean.leader.election.enable", "false");
+  return topic;
+}
+
+// Of the partitions that these topics are to have, those that the image lacks.
+size_t missing_partitions(const MetadataImage& image, const std::map<std::string, size_t>& wanted) {
+  size_t missing = 0;
+  for (const auto& [name, count] : wanted) {
+    const auto topic = image.topic(name);
+    missing += count - std::min(count, topic == nullptr ? 0 : topic->partitions.size());
+  }
+  return missing;
+}
+
+bool has_with_leaders(const MetadataImage& image, const std::vector<std::string>& names) {
+  for (const std::string& name : names) {
+    const auto topic = image.topic(name);
+    if (topic == nullptr) return false;
+    for (const auto& partition : topic->partitions) {
+      if (!partition->has_leader()) return false;
+    }
+  }
+  return true;
+}
+
+auto& results_of(wire::CreateTopicsResponse& response) {
+  return response.topics;
+}
+auto& results_of(wire::CreatePartitionsResponse& response) {
+  return response.results;
+}
+
+std::optional<wire::Error> failure_of(
+    const wire::CreateTopicsResponse::CreatableTopicResult& result) {
+  std::string message = result.error_message.value_or("");
+  if (message.empty()) message = wire::error_message(result.error_code);
+  switch (result.error_code) {
+    case ErrorCode::kNone:
+    case ErrorCode::kTopicAlreadyExists:
+      return std::nullopt;
+    case ErrorCode::kNotController:
+    case ErrorCode::kNetworkException:
+    case ErrorCode::kRequestTimedOut:
+    case ErrorCode::kThrottlingQuotaExceeded:
+      return wire::Error{ErrorCode::kLeaderNotAvailable, std::move(message)};
+    default:
+      return wire::Error{result.error_code, std::move(message)};
+  }
+}
+
+// Ends with the image that follows the controller's response, or with its timer.
+struct PendingCreation {
+  TopicCreator::Done done;
+  TopicCreator::Failures failures;
+  cluster::TimerId timer = cluster::kNoTimer;
+
+  void finish() {
+    if (done) std::exchange(done, nullptr)(std::move(failures));
+  }
+};
+
+}  // namespace
+
+std::string_view advice_for_failed_creation(ErrorCode code) {
+  switch (code) {
+    case ErrorCode::kInvalidReplicationFactor:
+      return " Start more brokers, or lower the replication factor in this broker's configuration.";
+    case ErrorCode::kTopicAuthorizationFailed:
+    case ErrorCode::kClusterAuthorizationFailed:
+      return " The controller's log names the principal that it denied. A broker's principal "
+             "belongs in super.users, or needs the ACLs ClusterAction and Create on the cluster.";
+    default:
+      return {};
+  }
+}
+
+TopicCreator::Topic TopicCreator::first_topic(const cluster::config::FirstTopic& first) const {
+  Topic topic = default_topic(*services_.config, first.name);
+  if (first.partitions > 0) topic.num_partitions = first.partitions;
+  if (first.replicas > 0) topic.replication_factor = first.replicas;
+  if (!first.cleanup_policy.empty()) add_config(topic, "cleanup.policy", first.cleanup_policy);
+  return topic;
+}
+
+TopicCreator::Topic TopicCreator::configured_topic(const std::string& name) const {
+  const BrokerConfig& config = *services_.config;
+  if (name == kOffsetsTopic) return offsets_topic(config);
+  if (name == kTransactionTopic) return transaction_topic(config);
+  for (cluster::config::FirstTopic first : config.first_topics()) {
+    if (first.name != name) continue;
+    // A client needs a first topic that still waits for brokers.  Compose files with one broker ask
+    // for three replicas, and rely on the automatic creation.
+    if (std::cmp_greater(first.replicas, services_.image->cluster().brokers.size()))
+      first.replicas = kControllersDefault;
+    return first_topic(first);
+  }
+  return default_topic(config, name);
+}
+
+// --- File descriptors
+
+TopicCreator::Reservation TopicCreator::reservation_for(
+    const wire::CreateTopicsRequest& request) const {
+  Reservation wanted;
+  for (const Topic& topic : request.topics) {
+    if (services_.image->topic(topic.name) != nullptr) continue;
+    // A broker does not know the controller's default; mostly it is the same as its own.
+    const int32_t count = topic.num_partitions == kControllersDefault
+                              ? services_.config->get_int("num.partitions")
+                              : std::max(topic.num_partitions, 0);
+    wanted[topic.name] =
+        topic.assignments.empty() ? static_cast<size_t>(count) : topic.assignments.size();
+  }
+  return wanted;
+}
+
+TopicCreator::Reservation TopicCreator::reservation_for(
+    const wire::CreatePartitionsRequest& request) const {
+  Reservation wanted;
+  for (const auto& topic : request.topics) {
+    if (services_.image->topic(topic.name) != nullptr)
+      wanted[topic.name] = static_cast<size_t>(std::max(topic.count, 0));
+  }
+  return wanted;
+}
+
+std::optional<std::string> TopicCreator::why_no_descriptors(const Reservation& wanted) {
+  std::erase_if(reservations_, [](const auto& reservation) { return reservation.expired(); });
+  // A mere controller opens no logs.
+  if (!services_.config->is_broker() || missing_partitions(*services_.image, wanted) == 0)
+    return std::nullopt;
+  // Many clients may ask for the same topic: it counts once.
+  Reservation all = wanted;
+  for (const auto& pending : reservations_) {
+    const auto reservation = pending.lock();
+    for (const auto& [name, count] : *reservation) all[name] = std::max(all[name], count);
+  }
+  return why_too_many_partitions(services_, missing_partitions(*services_.image, all));
+}
+
+template <typename Request, typename Response>
+bool TopicCreator::admit(const Request& request, wire::Reply<Response>& reply) {
+  auto reservation = std::make_shared<Reservation>(reservation_for(request));
+  if (const auto why = why_no_descriptors(*reservation)) {
+    Response refusal = cluster::controller::refused(request, ErrorCode::kInvalidPartitions);
+    for (auto& result : results_of(refusal)) result.error_message = why;
+    reply(std::move(refusal));
+    return false;
+  }
+  if (request.validate_only || !services_.config->is_broker()) return true;
+  reservations_.push_back(reservation);
+  reply = wire::Reply<Response>([&services = services_, reservation, reply = std::move(reply)](
+                                    std::optional<Response> response) mutable {
+    if (!response) return;
+    for (const auto& result : results_of(*response)) {
+      if (result.error_code != ErrorCode::kNone) reservation->erase(result.name);
+    }
+    // The condition holds the reservation until the image has followed.
+    services.image_watch->wait(
+        services.image,
+        [reservation = std::move(reservation)](const MetadataImage& image) {
+          return missing_partitions(image, *reservation) == 0;
+        },
+        kWaitMs, [](bool) {});
+    reply(*std::move(response));
+  });
+  return true;
+}
+
+// --- Requests
+
+void TopicCreator::create_topics(RequestContext& context, wire::CreateTopicsRequest request,
+                                 wire::Reply<wire::CreateTopicsResponse> reply) {
+  if (!admit(request, reply)) return;
+  ask_controller(context, &cluster::controller::Controller::create_topics, std::move(request),
+                 std::move(reply));
+}
+
+void TopicCreator::create_partitions(RequestContext& context, wire::CreatePartitionsRequest request,
+                                     wire::Reply<wire::CreatePartitionsResponse> reply) {
+  if (!admit(request, reply)) return;
+  ask_controller(context, &cluster::controller::Controller::create_partitions, std::move(request),
+                 std::move(reply));
+}
+
+void TopicCreator::create_automatic(RequestContext& context, const std::vector<std::string>& names,
+                                    Done done) {
+  std::vector<Topic> topics;
+  topics.reserve(names.size());
+  for (const std::string& name : names) topics.push_back(configured_topic(name));
+  wire::CreateTopicsRequest request = request_for(std::move(topics));
+  auto reply = await_topics(request, log_failures(std::move(done)));
+  // As if the client had sent CreateTopics.
+  RequestContext creation = context;
+  creation.api_key = wire::CreateTopicsRequest::kApiKey;
+  creation.api_version = wire::CreateTopicsRequest::kMaxVersion;
+  create_topics(creation, std::move(request), std::move(reply));
+}
+
+void TopicCreator::create_internal(const std::string& name, Done done) {
+  create_as_broker(configured_topic(name), log_failures(std::move(done)));
+}
+
+void TopicCreator::create_as_broker(Topic topic, Done done) {
+  wire::CreateTopicsRequest request = request_for({std::move(topic)});
+  auto reply = await_topics(request, std::move(done));
+  if (!admit(request, reply)) return;
+  if (is_forwarded(services_, ListenerKind::kBroker))
+    return services_.quorum.forwarding->send_as_broker(std::move(request), std::move(reply));
+  services_.quorum.controller->create_topics({.version = wire::CreateTopicsRequest::kMaxVersion},
+                                             std::move(request), std::move(reply));
+}
+
+wire::CreateTopicsRequest TopicCreator::request_for(std::vector<Topic> topics) const {
+  wire::CreateTopicsRequest request;
+  request.topics = std::move(topics);
+  // A controller refuses a request without time.
+  request.timeout_ms = std::max(services_.config->get_int("request.timeout.ms"), 1);
+  return request;
+}
+
+wire::Reply<wire::CreateTopicsResponse> TopicCreator::await_topics(
+    const wire::CreateTopicsRequest& request, Done done) {
+  const auto pending = std::make_shared<PendingCreation>();
+  pending->done = std::move(done);
+  for (const Topic& topic : request.topics) {
+    pending->failures.emplace(topic.name, wire::Error{ErrorCode::kLeaderNotAvailable,
+                                                      "No active controller has responded."});
+  }
+  pending->timer = services_.timers->schedule(kWaitMs, [pending] { pending->finish(); });
+  return wire::Reply<wire::CreateTopicsResponse>(
+      [&services = services_, pending](std::optional<wire::CreateTopicsResponse> response) {
+        if (!pending->done) return;
+        std::vector<std::string> created;
+        for (const auto& result : response.value_or(wire::CreateTopicsResponse()).topics) {
+          if (auto failure = failure_of(result)) {
+            pending->failures.insert_or_assign(result.name, *std::move(failure));
+          } else {
+            pending->failures.erase(result.name);
+            created.push_back(result.name);
+          }
+        }
+        services.image_watch->wait(
+            services.image,
+            [created = std::move(created)](const MetadataImage& image) {
+              return has_with_leaders(image, created);
+            },
+            kWaitMs,
+            [&timers = *services.timers, pending](bool) {
+              timers.cancel(pending->timer);
+              pending->finish();
+            });
+      });
+}
+
+TopicCreator::Done TopicCreator::log_failures(Done done) {
+  return [this, done = std::move(done)](Failures failures) mutable {
+    const wire::DurationMs now_ms = services_.clock->monotonic_ms();
+    if (now_ms - logged_since_ms_ >= kLogIntervalMs) {
+      logged_.clear();
+      logged_since_ms_ = now_ms;
+    }
+    for (const auto& [name, error] : failures) {
+      if (logged_.size() >= kLoggedFailuresMax || !logged_.emplace(name, error.code).second)
+        continue;
+      wire::log::warn("topic {} was not created for a client: {}{}", name, error.detail,
+                      advice_for_failed_creation(error.code));
+    }
+    done(std::move(failures));
+  };
+}
+
+}  // namespace api

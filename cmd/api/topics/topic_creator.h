@@ -1,0 +1,89 @@
+// The one path on which this node has topics and partitions created.
+//
+//   topic      asked for by                      principal at the controller
+//   explicit   CreateTopics, CreatePartitions    the client's, with its quota
+//   automatic  Metadata                          the client's, with its quota
+//   internal   FindCoordinator                   the broker's own login
+//   first      odradek.create.topics             the broker's own login
+//
+// Every request passes the check of file descriptors (open_files.h) before it goes to the active
+// controller.  Lives on shard 0.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/config/first_topics.h"
+#include "cmd/api/request_context.h"
+#include "wire/api/create_partitions.h"
+#include "wire/api/create_topics.h"
+#include "wire/base/callback.h"
+#include "wire/base/reply.h"
+#include "wire/base/result.h"
+
+namespace api {
+
+class TopicCreator {
+ public:
+  using Topic = wire::CreateTopicsRequest::CreatableTopic;
+  // By topic.  That a topic exists is no failure.  LEADER_NOT_AVAILABLE stands for every error that
+  // passes by itself: no active controller, a timeout, a used-up quota.
+  using Failures = std::map<std::string, wire::Error>;
+  // Called when the image has the new topics with their leaders, because old clients take the first
+  // response about a topic for final; after kWaitMs at the latest.
+  using Done = wire::Callback<void(Failures)>;
+  static constexpr wire::DurationMs kWaitMs = 5'000;
+
+  // REQUIRES: services outlives this, and this outlives the controller and the image watch.
+  explicit TopicCreator(Services& services) : services_(services) {}
+  TopicCreator(const TopicCreator&) = delete;
+  TopicCreator& operator=(const TopicCreator&) = delete;
+
+  void create_topics(RequestContext& context, wire::CreateTopicsRequest request,
+                     wire::Reply<wire::CreateTopicsResponse> reply);
+  void create_partitions(RequestContext& context, wire::CreatePartitionsRequest request,
+                         wire::Reply<wire::CreatePartitionsResponse> reply);
+  // The caller checks auto.create.topics.enable.  Failures are logged.
+  void create_automatic(RequestContext& context, const std::vector<std::string>& names, Done done);
+  // Failures are logged.
+  void create_internal(const std::string& name, Done done);
+  // Under the broker's own login.  One attempt; the caller reports a failure.
+  void create_as_broker(Topic topic, Done done);
+
+  // A topic as this broker's configuration wants it.
+  Topic configured_topic(const std::string& name) const;
+  Topic first_topic(const cluster::config::FirstTopic& first) const;
+
+ private:
+  // How many partitions each topic of a pending request will have.  They count as taken until the
+  // image has them, so that concurrent requests cannot pass the check together.
+  using Reservation = std::map<std::string, size_t>;
+
+  Reservation reservation_for(const wire::CreateTopicsRequest& request) const;
+  Reservation reservation_for(const wire::CreatePartitionsRequest& request) const;
+  std::optional<std::string> why_no_descriptors(const Reservation& wanted);
+  // False if the request is refused, and `reply` has been called.  Otherwise `reply` is replaced by
+  // one that holds the request's reservation.
+  template <typename Request, typename Response>
+  bool admit(const Request& request, wire::Reply<Response>& reply);
+  wire::CreateTopicsRequest request_for(std::vector<Topic> topics) const;
+  wire::Reply<wire::CreateTopicsResponse> await_topics(const wire::CreateTopicsRequest& request,
+                                                       Done done);
+  Done log_failures(Done done);
+
+  Services& services_;
+  std::vector<std::weak_ptr<const Reservation>> reservations_;
+  // Clients ask again and again: a failure is logged once a minute.
+  std::set<std::pair<std::string, wire::ErrorCode>> logged_;
+  wire::DurationMs logged_since_ms_ = 0;
+};
+
+// What an operator can do about a failure, as a sentence; empty if the error says it all.
+std::string_view advice_for_failed_creation(wire::ErrorCode code);
+
+}  // namespace api
