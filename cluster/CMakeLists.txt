@@ -8,4 +8,5 @@ set_source_files_properties(config/image_security.cc controller/delegation_token
 set_source_files_properties(config/java_options.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 file(GLOB security_sources CONFIGURE_DEPENDS security/*.cc)
 set_source_files_properties(${security_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(config/lifecycle_options.cc raft/leader_endpoint.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 compile_in_batches(cluster 4)

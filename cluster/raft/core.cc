@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/raft/election.h"
+#include "cluster/raft/leader_endpoint.h"
 #include "cluster/raft/protocol.h"
 #include "cluster/raft/replication.h"
 #include "cluster/raft/snapshot.h"
@@ -138,11 +139,8 @@ Core::Core(Config config, Recovered recovered) : state_(std::move(config)) {
   apply_control_changes(state_, std::move(recovered.log_control));
   if (!snapshots.empty()) state_.high_watermark = snapshots.rbegin()->first.end_offset;
   restore_role(state_, recovered.election);
-  for (const Voter& voter : state_.voters.current()) {
-    if (voter.endpoints.empty() || voter.key.id == state_.config.node_id) continue;
-    state_.out.endpoints.push_back(
-        {voter.key.id, voter.endpoints.front().host, voter.endpoints.front().port});
-  }
+  for (const Voter& voter : state_.voters.current())
+    state_.learn_endpoints(voter.key.id, voter.endpoints);
 }
 
 Actions Core::step(Instant now, Event event) {
@@ -196,6 +194,7 @@ Actions Core::step(Instant now, Event event) {
              event);
   poll();
   announce_leader();
+  add_leader_endpoints(state_);
   return std::exchange(state_.out, {});
 }
 
@@ -221,6 +220,8 @@ void Core::poll() {
 
 void Core::handle(Receive event) {
   const CallId call = event.call;
+  if (!event.listener.empty() && event.listener != state_.config.listener)
+    state_.call_listeners.emplace(call, std::move(event.listener));
   std::visit(
       Overloaded{
           [&](const wire::VoteRequest& r) { handle_vote(state_, call, r); },

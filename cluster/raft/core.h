@@ -36,6 +36,7 @@ struct Tick {};
 struct Receive {
   CallId call = 0;
   Request request;
+  std::string listener = {};  // on which it came in; empty: Config::listener
 };
 struct Answered {
   RequestId id = 0;

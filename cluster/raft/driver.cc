@@ -274,29 +274,31 @@ void Driver::fail(const wire::Error& error) {
 // --- Requests and answers ----------------------------------------------------------------------
 
 template <typename RequestT, typename ResponseT>
-void Driver::receive(RequestT request, wire::Reply<ResponseT> reply) {
+void Driver::receive(RequestT request, wire::Reply<ResponseT> reply, std::string_view listener) {
   const CallId call = next_call_++;
   replies_.emplace(call, PendingReply(std::move(reply)));
-  step(Receive{call, std::move(request)});
+  step(Receive{call, std::move(request), std::string(listener)});
 }
 
-void Driver::handle(wire::VoteRequest request, wire::Reply<wire::VoteResponse> reply) {
-  receive(std::move(request), std::move(reply));
+void Driver::handle(wire::VoteRequest request, wire::Reply<wire::VoteResponse> reply,
+                    std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
 void Driver::handle(wire::BeginQuorumEpochRequest request,
-                    wire::Reply<wire::BeginQuorumEpochResponse> reply) {
-  receive(std::move(request), std::move(reply));
+                    wire::Reply<wire::BeginQuorumEpochResponse> reply, std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
 void Driver::handle(wire::EndQuorumEpochRequest request,
-                    wire::Reply<wire::EndQuorumEpochResponse> reply) {
-  receive(std::move(request), std::move(reply));
+                    wire::Reply<wire::EndQuorumEpochResponse> reply, std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
-void Driver::handle(wire::FetchRequest request, wire::Reply<wire::FetchResponse> reply) {
-  receive(std::move(request), std::move(reply));
+void Driver::handle(wire::FetchRequest request, wire::Reply<wire::FetchResponse> reply,
+                    std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
 void Driver::handle(wire::FetchSnapshotRequest request,
-                    wire::Reply<wire::FetchSnapshotResponse> reply) {
-  receive(std::move(request), std::move(reply));
+                    wire::Reply<wire::FetchSnapshotResponse> reply, std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
 void Driver::handle(wire::AddRaftVoterRequest request,
                     wire::Reply<wire::AddRaftVoterResponse> reply) {
@@ -307,8 +309,8 @@ void Driver::handle(wire::RemoveRaftVoterRequest request,
   receive(std::move(request), std::move(reply));
 }
 void Driver::handle(wire::UpdateRaftVoterRequest request,
-                    wire::Reply<wire::UpdateRaftVoterResponse> reply) {
-  receive(std::move(request), std::move(reply));
+                    wire::Reply<wire::UpdateRaftVoterResponse> reply, std::string_view listener) {
+  receive(std::move(request), std::move(reply), listener);
 }
 wire::DescribeQuorumResponse Driver::handle(const wire::DescribeQuorumRequest& request) const {
   return core_.describe(now(), request);

@@ -87,17 +87,22 @@ class Driver final : public metadata::MetadataLog {
                               std::span<const wire::Bytes> records) override;
 
   // --- Requests, as the controller listener receives them.  Fetch may wait for max_wait_ms.
-  void handle(wire::VoteRequest request, wire::Reply<wire::VoteResponse> reply);
+  // `listener`: on which the request came in; the response has the leader's endpoint for it.
+  void handle(wire::VoteRequest request, wire::Reply<wire::VoteResponse> reply,
+              std::string_view listener = {});
   void handle(wire::BeginQuorumEpochRequest request,
-              wire::Reply<wire::BeginQuorumEpochResponse> reply);
-  void handle(wire::EndQuorumEpochRequest request, wire::Reply<wire::EndQuorumEpochResponse> reply);
-  void handle(wire::FetchRequest request, wire::Reply<wire::FetchResponse> reply);
-  void handle(wire::FetchSnapshotRequest request, wire::Reply<wire::FetchSnapshotResponse> reply);
+              wire::Reply<wire::BeginQuorumEpochResponse> reply, std::string_view listener = {});
+  void handle(wire::EndQuorumEpochRequest request, wire::Reply<wire::EndQuorumEpochResponse> reply,
+              std::string_view listener = {});
+  void handle(wire::FetchRequest request, wire::Reply<wire::FetchResponse> reply,
+              std::string_view listener = {});
+  void handle(wire::FetchSnapshotRequest request, wire::Reply<wire::FetchSnapshotResponse> reply,
+              std::string_view listener = {});
   void handle(wire::AddRaftVoterRequest request, wire::Reply<wire::AddRaftVoterResponse> reply);
   void handle(wire::RemoveRaftVoterRequest request,
               wire::Reply<wire::RemoveRaftVoterResponse> reply);
   void handle(wire::UpdateRaftVoterRequest request,
-              wire::Reply<wire::UpdateRaftVoterResponse> reply);
+              wire::Reply<wire::UpdateRaftVoterResponse> reply, std::string_view listener = {});
   wire::DescribeQuorumResponse handle(const wire::DescribeQuorumRequest& request) const;
 
   const Core& core() const { return core_; }
@@ -122,7 +127,7 @@ class Driver final : public metadata::MetadataLog {
 
   Instant now() const;
   template <typename RequestT, typename ResponseT>
-  void receive(RequestT request, wire::Reply<ResponseT> reply);
+  void receive(RequestT request, wire::Reply<ResponseT> reply, std::string_view listener = {});
   void step(Event event);
   void perform_queued();
   // Whether the actions may go on; false while the vote is on its way to the disk.

@@ -40,7 +40,6 @@ wire::FetchResponse fetch_response(const State& state) {
   partition.current_leader.leader_id = state.leader.value_or(wire::kNoNode);
   partition.current_leader.leader_epoch = state.epoch;
   partition.records = wire::Bytes();
-  add_leader_endpoint(state, response);
   return response;
 }
 
@@ -78,10 +77,15 @@ void follow_hint(State& state, const LeaderHint& hint) {
     return;
   }
   if (state.as<Follower>() != nullptr) {
-    if (hint.endpoints.size() > state.leader_endpoints.size()) {
+    const auto has_ours = [&](const std::vector<Endpoint>& endpoints) {
+      return find_endpoint(endpoints, state.config.listener) != nullptr;
+    };
+    const bool is_better = has_ours(hint.endpoints) == has_ours(state.leader_endpoints)
+                               ? hint.endpoints.size() > state.leader_endpoints.size()
+                               : has_ours(hint.endpoints);
+    if (is_better) {
       state.leader_endpoints = hint.endpoints;
-      state.out.endpoints.push_back(
-          {hint.leader_id, hint.endpoints.front().host, hint.endpoints.front().port});
+      state.learn_endpoints(hint.leader_id, hint.endpoints);
     }
     return;
   }

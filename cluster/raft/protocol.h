@@ -29,16 +29,7 @@ wire::ErrorCode leader_request_error(const State& state, wire::Epoch epoch);
 // Whether a request that says for which voter it is meant, is meant for us.
 bool is_meant_for_us(const State& state, wire::NodeId voter_id, const wire::Uuid& directory_id);
 
-// --- Answers that we give
-
-template <typename Response>
-void add_leader_endpoint(const State& state, Response& response) {
-  if (!state.leader || state.leader_endpoints.empty()) return;
-  auto& node = response.node_endpoints.emplace_back();
-  node.node_id = *state.leader;
-  node.host = state.leader_endpoints.front().host;
-  node.port = state.leader_endpoints.front().port;
-}
+// --- Answers that we give.  leader_endpoint.h adds the leader's address.
 
 // VoteResponse, BeginQuorumEpochResponse, EndQuorumEpochResponse.
 template <typename Response>
@@ -51,7 +42,6 @@ Response quorum_response(const State& state, wire::ErrorCode error) {
   partition.error_code = error;
   partition.leader_id = state.leader.value_or(wire::kNoNode);
   partition.leader_epoch = state.epoch;
-  add_leader_endpoint(state, response);
   return response;
 }
 
@@ -74,11 +64,7 @@ std::vector<Endpoint> leader_endpoints_in(const State& state, const Response& re
                                           wire::NodeId leader) {
   for (const auto& node : response.node_endpoints) {
     if (node.node_id != leader) continue;
-    Endpoint endpoint;
-    if (!state.config.endpoints.empty()) endpoint.name = state.config.endpoints.front().name;
-    endpoint.host = node.host;
-    endpoint.port = static_cast<uint16_t>(node.port);
-    return {endpoint};
+    return {Endpoint{state.config.listener, node.host, static_cast<uint16_t>(node.port)}};
   }
   return state.endpoints_of(leader);
 }

@@ -19,7 +19,6 @@ wire::FetchSnapshotResponse snapshot_response(const State& state, wire::ErrorCod
   partition.error_code = error;
   partition.current_leader.leader_id = state.leader.value_or(wire::kNoNode);
   partition.current_leader.leader_epoch = state.epoch;
-  add_leader_endpoint(state, response);
   return response;
 }
 

@@ -128,6 +128,20 @@ std::vector<Endpoint> State::endpoints_of(wire::NodeId node) const {
   return voter == nullptr ? std::vector<Endpoint>{} : voter->endpoints;
 }
 
+void State::learn_endpoints(wire::NodeId node, const std::vector<Endpoint>& endpoints) {
+  if (node == config.node_id || endpoints.empty()) return;
+  const Endpoint* endpoint = find_endpoint(endpoints, config.listener);
+  if (endpoint != nullptr) {
+    located.insert(node);
+  } else if (located.contains(node)) {
+    return;
+  } else {
+    // Nodes may have different names for the same listener.
+    endpoint = &endpoints.front();
+  }
+  out.endpoints.push_back({node, endpoint->host, endpoint->port});
+}
+
 bool State::is_reachable(wire::NodeId node, const std::vector<Endpoint>& endpoints) const {
   return !endpoints.empty() || voters.current().find(node) != nullptr;
 }
@@ -227,9 +241,7 @@ void State::become_follower(wire::Epoch new_epoch, wire::NodeId new_leader,
     voted.reset();
   }
   leader = new_leader;
-  if (!endpoints.empty()) {
-    out.endpoints.push_back({new_leader, endpoints.front().host, endpoints.front().port});
-  }
+  learn_endpoints(new_leader, endpoints);
   leader_endpoints = std::move(endpoints);
   Follower follower;
   follower.fetch_deadline = monotonic() + config.fetch_timeout_ms;

@@ -45,8 +45,10 @@ struct Config {
   VoterSet static_voters;                     // controller.quorum.voters
   std::vector<wire::NodeId> bootstrap_nodes;  // controller.quorum.bootstrap.servers, as the
                                               // transport names them; the voters if empty
-  std::vector<Endpoint> endpoints;            // our controller listeners, the default one first
+  std::vector<Endpoint> endpoints;            // our controller listeners
   bool auto_join = false;                     // controller.quorum.auto.join.enable (KIP-1186)
+  // The listener at which this node reaches controllers: the first of controller.listener.names.
+  std::string listener = "CONTROLLER";
 
   wire::DurationMs election_timeout_ms = 1000;
   wire::DurationMs fetch_timeout_ms = 2000;
@@ -258,6 +260,9 @@ struct State {
   bool shutting_down = false;
 
   std::map<wire::NodeId, Connection> connections;
+  // The listener on which each pending request came in, where that is not config.listener.
+  std::map<CallId, std::string> call_listeners;
+  std::set<wire::NodeId> located;  // nodes whose endpoint for config.listener has been learned
   RequestId next_request = 1;
   wire::DurationMs deadline = kNever;
   bool started = false;
@@ -299,6 +304,8 @@ struct State {
   std::optional<wire::NodeId> ready_bootstrap_node();
   // The endpoints of `node` as the voter set knows them.
   std::vector<Endpoint> endpoints_of(wire::NodeId node) const;
+  // Tells the transport at which of these endpoints it reaches the node.
+  void learn_endpoints(wire::NodeId node, const std::vector<Endpoint>& endpoints);
   bool is_reachable(wire::NodeId node, const std::vector<Endpoint>& endpoints) const;
 
   // Role changes.  Those that alter epoch, vote or leader are durable: they fill out.store_vote.

@@ -17,6 +17,13 @@ void forget_entries_before(std::map<wire::Offset, T>& entries, wire::Offset offs
 
 }  // namespace
 
+const Endpoint* find_endpoint(const std::vector<Endpoint>& endpoints, std::string_view listener) {
+  for (const Endpoint& endpoint : endpoints) {
+    if (endpoint.name == listener) return &endpoint;
+  }
+  return nullptr;
+}
+
 bool Voter::matches(const ReplicaKey& other) const {
   if (key.id != other.id) return false;
   return key.directory_id.is_zero() || key.directory_id == other.directory_id;

@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "wire/base/types.h"
@@ -32,6 +33,9 @@ struct Endpoint {
 
   bool operator==(const Endpoint&) const = default;
 };
+
+// Null if there is none for this listener.
+const Endpoint* find_endpoint(const std::vector<Endpoint>& endpoints, std::string_view listener);
 
 struct Voter {
   ReplicaKey key;

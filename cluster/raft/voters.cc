@@ -77,10 +77,6 @@ wire::UpdateRaftVoterResponse update_response(const State& state, wire::ErrorCod
   response.error_code = error;
   response.current_leader.leader_id = state.leader.value_or(wire::kNoNode);
   response.current_leader.leader_epoch = state.epoch;
-  if (state.leader && !state.leader_endpoints.empty()) {
-    response.current_leader.host = state.leader_endpoints.front().host;
-    response.current_leader.port = state.leader_endpoints.front().port;
-  }
   return response;
 }
 
@@ -95,10 +91,7 @@ std::vector<Endpoint> endpoints_from(const Listeners& listeners) {
 
 // The peers reach a voter on the listener that is the default one here.
 bool has_default_listener(const State& state, const std::vector<Endpoint>& endpoints) {
-  if (state.config.endpoints.empty()) return !endpoints.empty();
-  const std::string& name = state.config.endpoints.front().name;
-  return std::any_of(endpoints.begin(), endpoints.end(),
-                     [&name](const Endpoint& endpoint) { return endpoint.name == name; });
+  return find_endpoint(endpoints, state.config.listener) != nullptr;
 }
 
 bool is_caught_up(const State& state, const Leader& leading, const ReplicaKey& replica) {
@@ -142,13 +135,7 @@ void handle_add_voter(State& state, CallId call, const wire::AddRaftVoterRequest
                                                "The voter id " + std::to_string(voter.key.id) +
                                                    " is already part of the set of voters."));
   }
-  const Endpoint* address = &voter.endpoints.front();
-  for (const Endpoint& endpoint : voter.endpoints) {
-    if (!state.config.endpoints.empty() && endpoint.name == state.config.endpoints.front().name) {
-      address = &endpoint;
-    }
-  }
-  state.out.endpoints.push_back({voter.key.id, address->host, address->port});
+  state.learn_endpoints(voter.key.id, voter.endpoints);
   wire::ApiVersionsRequest probe;
   probe.client_software_name = "odradek";
   probe.client_software_version = "0";
@@ -298,9 +285,8 @@ void handle_update_voter_response(State& state, const wire::UpdateRaftVoterRespo
   const auto& current = response.current_leader;
   LeaderHint hint{current.leader_id, current.leader_epoch, {}};
   if (current.leader_id >= 0 && !current.host.empty()) {
-    std::string name =
-        state.config.endpoints.empty() ? std::string() : state.config.endpoints.front().name;
-    hint.endpoints.push_back({std::move(name), current.host, static_cast<uint16_t>(current.port)});
+    hint.endpoints.push_back(
+        {state.config.listener, current.host, static_cast<uint16_t>(current.port)});
   }
   if (handle_common_response(state, response.error_code, hint)) return;
   auto* follower = state.as<Follower>();
@@ -365,9 +351,11 @@ void apply_control_changes(State& state, std::vector<ControlChange> changes) {
     if (change.kraft_version) state.voters.add_version(change.offset, *change.kraft_version);
     if (!change.voters) continue;
     for (const Voter& voter : *change.voters) {
-      if (voter.endpoints.empty() || voter.key.id == state.config.node_id) continue;
-      state.out.endpoints.push_back(
-          {voter.key.id, voter.endpoints.front().host, voter.endpoints.front().port});
+      // A node that catches up reads old voter sets, and must not lose the leader over them.
+      const bool is_followed =
+          state.as<Follower>() != nullptr && state.leader == voter.key.id &&
+          find_endpoint(state.leader_endpoints, state.config.listener) != nullptr;
+      if (!is_followed) state.learn_endpoints(voter.key.id, voter.endpoints);
     }
     state.voters.add_voters(change.offset, std::move(*change.voters));
   }

@@ -84,13 +84,11 @@ bool Node::is_only_voter_by_default() const {
 
 // Who votes until the log or its snapshot says so, and whom to ask (KIP-853).
 void Node::name_voters(cluster::raft::Config& quorum) {
-  const std::string listener =
-      cluster::config::upper(config_.get_list("controller.listener.names").front());
   std::vector<cluster::raft::Voter> voters;
   for (const auto& voter : config_.quorum_voters()) {
     auto& added = voters.emplace_back();
     added.key.id = voter.id;
-    added.endpoints.push_back({.name = listener, .host = voter.host, .port = voter.port});
+    added.endpoints.push_back({.name = quorum.listener, .host = voter.host, .port = voter.port});
   }
   if (voters.empty() && is_only_voter_by_default()) {
     auto& self = voters.emplace_back();
@@ -131,6 +129,7 @@ cluster::raft::DriverOptions Node::quorum_options() {
   quorum.directory_id = metadata_directory_id_;
   quorum.cluster_id = services_.cluster_id;
   quorum.can_be_voter = config_.is_controller();
+  quorum.listener = cluster::config::upper(config_.get_list("controller.listener.names").front());
   quorum.auto_join = config_.get_bool("controller.quorum.auto.join.enable");
   for (const auto& endpoint : controller_endpoints()) {
     quorum.endpoints.push_back(

@@ -11,6 +11,7 @@ import time
 
 import networks
 from cluster import Cluster, brokers, report
+from controller_listeners import second_listener_dynamic, second_listener_static
 from stories import run_stories
 from traffic import LIBRARIES, Traffic
 from up import development_cluster, lost_broker, moves
@@ -196,7 +197,8 @@ def isolated():
     measured('isolated', disturb, networks.make(3))
 
 
-QUICK = {story.__name__: story for story in (static_quorum, dynamic_quorum, growing_quorum, all_killed, separate_roles, development_cluster, lost_broker, moves, each_killed)}
+QUICK = {story.__name__: story for story in (static_quorum, dynamic_quorum, growing_quorum, all_killed, separate_roles, second_listener_static,
+                                                 second_listener_dynamic, development_cluster, lost_broker, moves, each_killed)}
 LONG = {story.__name__: story for story in (killed, restarted, all_restarted, isolated)}
 
 

@@ -20,14 +20,16 @@ using wire::ErrorCode;
 constexpr int8_t kEndpointsOfBrokers = 1;
 constexpr int8_t kEndpointsOfControllers = 2;
 
-void add_controllers(const MetadataImage& image, wire::DescribeClusterResponse& response) {
+void add_controllers(const MetadataImage& image, const std::string& listener,
+                     wire::DescribeClusterResponse& response) {
   for (const auto& [id, controller] : image.cluster().controllers) {
-    if (controller->endpoints.empty()) continue;
-    const auto& endpoint = controller->endpoints.front();
-    auto& node = response.brokers.emplace_back();
-    node.broker_id = id;
-    node.host = endpoint.host;
-    node.port = endpoint.port;
+    for (const auto& endpoint : controller->endpoints) {
+      if (endpoint.name != listener) continue;
+      auto& node = response.brokers.emplace_back();
+      node.broker_id = id;
+      node.host = endpoint.host;
+      node.port = endpoint.port;
+    }
   }
 }
 
@@ -64,7 +66,7 @@ void handle_describe_cluster(RequestContext& context, wire::DescribeClusterReque
   response.cluster_id = services.cluster_id;
   const MetadataImage& image = *services.image;
   if (to_controller) {
-    add_controllers(image, response);
+    add_controllers(image, context.connection.view->listener, response);
     const auto* const raft = services.quorum.raft;
     response.controller_id = raft == nullptr ? wire::kNoNode : raft->leader().leader_id;
   } else {

@@ -8,7 +8,8 @@ namespace api {
 
 void handle_begin_quorum_epoch(RequestContext& context, wire::BeginQuorumEpochRequest request,
                                wire::Reply<wire::BeginQuorumEpochResponse> reply) {
-  context.services.quorum.raft->handle(std::move(request), std::move(reply));
+  context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                       context.connection.view->listener);
 }
 
 }  // namespace api

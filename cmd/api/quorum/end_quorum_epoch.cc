@@ -8,7 +8,8 @@ namespace api {
 
 void handle_end_quorum_epoch(RequestContext& context, wire::EndQuorumEpochRequest request,
                              wire::Reply<wire::EndQuorumEpochResponse> reply) {
-  context.services.quorum.raft->handle(std::move(request), std::move(reply));
+  context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                       context.connection.view->listener);
 }
 
 }  // namespace api

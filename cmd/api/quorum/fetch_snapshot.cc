@@ -8,7 +8,8 @@ namespace api {
 
 void handle_fetch_snapshot(RequestContext& context, wire::FetchSnapshotRequest request,
                            wire::Reply<wire::FetchSnapshotResponse> reply) {
-  context.services.quorum.raft->handle(std::move(request), std::move(reply));
+  context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                       context.connection.view->listener);
 }
 
 }  // namespace api

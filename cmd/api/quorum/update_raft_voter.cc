@@ -8,7 +8,8 @@ namespace api {
 
 void handle_update_raft_voter(RequestContext& context, wire::UpdateRaftVoterRequest request,
                               wire::Reply<wire::UpdateRaftVoterResponse> reply) {
-  context.services.quorum.raft->handle(std::move(request), std::move(reply));
+  context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                       context.connection.view->listener);
 }
 
 }  // namespace api

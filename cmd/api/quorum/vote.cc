@@ -8,7 +8,8 @@ namespace api {
 
 void handle_vote(RequestContext& context, wire::VoteRequest request,
                  wire::Reply<wire::VoteResponse> reply) {
-  context.services.quorum.raft->handle(std::move(request), std::move(reply));
+  context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                       context.connection.view->listener);
 }
 
 }  // namespace api

@@ -486,7 +486,8 @@ void handle_fetch(RequestContext& context, wire::FetchRequest request,
       refusal.error_code = ErrorCode::kClusterAuthorizationFailed;
       return reply(std::move(refusal));
     }
-    return context.services.quorum.raft->handle(std::move(request), std::move(reply));
+    return context.services.quorum.raft->handle(std::move(request), std::move(reply),
+                                                context.connection.view->listener);
   }
   FetchContext session =
       context.services.records.fetch_sessions->begin(request, context.api_version);

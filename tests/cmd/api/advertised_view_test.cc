@@ -68,6 +68,27 @@ class AdvertisedViewTest : public testing::Test {
   UnusedSlot slot_;
 };
 
+TEST_F(AdvertisedViewTest, ControllersAreDescribedOnTheListenerOfTheRequest) {
+  cluster::metadata::MetadataDelta delta(services_.image);
+  for (const wire::NodeId id : {7, 8}) {
+    wire::RegisterControllerRecord controller;
+    controller.controller_id = id;
+    controller.end_points.push_back({"CONTROLLER", "controller", 9093, 0});
+    if (id == 8) controller.end_points.push_back({"SECURE", "controller", 9094, 1});
+    ASSERT_TRUE(delta.replay({controller, 0}, 1).ok());
+  }
+  services_.image = std::move(delta).build({});
+  connection_.kind = ListenerKind::kController;
+  connection_.view =
+      std::make_shared<AdvertisedView>(AdvertisedView{.listener = "SECURE", .own = std::nullopt});
+  wire::DescribeClusterRequest request;
+  request.endpoint_type = 2;
+  Addresses told;
+  for (const auto& node : call(handle_describe_cluster, request).brokers)
+    told[node.broker_id] = text_of(node);
+  EXPECT_THAT(told, ElementsAre(Pair(8, "controller:9094")));
+}
+
 TEST_F(AdvertisedViewTest, IsInMetadata) {
   Addresses told;
   for (const auto& broker : call(handle_metadata, wire::MetadataRequest()).brokers)
