@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "cluster/registration.h"
 #include "wire/base/log.h"
 
@@ -10,6 +12,9 @@ namespace cluster {
 using wire::ErrorCode;
 
 namespace {
+
+constexpr wire::DurationMs kFirstWaitLogMs = 5'000;
+constexpr wire::DurationMs kWaitLogIntervalMs = 30'000;
 
 bool is_unfenced(const metadata::MetadataImage& image, wire::NodeId id) {
   const auto* self = image.broker(id);
@@ -50,14 +55,64 @@ BrokerLifecycle::BrokerLifecycle(BrokerLifecycleOptions options, const metadata:
       retries_(options_.retry_ms, options_.heartbeat_interval_ms) {}
 
 BrokerLifecycle::~BrokerLifecycle() {
-  timers_.cancel(timer_);
-  timers_.cancel(shutdown_timer_);
-  timers_.cancel(silence_timer_);
+  cancel_timers();
 }
 
 void BrokerLifecycle::start() {
   started_ = true;
+  log_wait_after(kFirstWaitLogMs);
+  registration_timer_ =
+      limit_start("initial.broker.registration.timeout.ms", options_.registration_timeout_ms);
+  startup_timer_ = limit_start("server.max.startup.time.ms", options_.startup_timeout_ms);
   communicate();
+}
+
+std::string BrokerLifecycle::awaited() const {
+  const wire::NodeId controller = log_.leader().leader_id;
+  if (controller == wire::kNoNode) {
+    return "an active controller: most controllers must be running, and reachable as "
+           "controller.quorum.voters or controller.quorum.bootstrap.servers says";
+  }
+  const std::string error = last_error_.empty() ? "" : fmt::format(" ({})", last_error_);
+  if (!registered_) return fmt::format("controller {} to register it{}", controller, error);
+  if (state_ == State::kStarting || !ready_) {
+    return fmt::format("the metadata of controller {}, which it has read up to offset {}{}",
+                       controller, loader_.image()->provenance().last_offset, error);
+  }
+  return fmt::format("controller {} to unfence it{}", controller, error);
+}
+
+void BrokerLifecycle::log_wait_after(wire::DurationMs delay_ms) {
+  wait_timer_ = timers_.schedule(delay_ms, [this] {
+    wire::log::info("broker {} is waiting for {}", options_.node_id, awaited());
+    log_wait_after(kWaitLogIntervalMs);
+  });
+}
+
+TimerId BrokerLifecycle::limit_start(const char* setting,
+                                     std::optional<wire::DurationMs> timeout_ms) {
+  if (!timeout_ms) return kNoTimer;
+  return timers_.schedule(*timeout_ms, [this, setting, limit_ms = *timeout_ms] {
+    fail({ErrorCode::kRequestTimedOut,
+          fmt::format("broker {} gives up its start after {}={}. It was waiting for {}",
+                      options_.node_id, setting, limit_ms, awaited())});
+  });
+}
+
+void BrokerLifecycle::fail(wire::Error error) {
+  if (failed_) std::exchange(failed_, nullptr)(std::move(error));
+}
+
+void BrokerLifecycle::cancel_start_timers() {
+  for (TimerId* timer : {&wait_timer_, &registration_timer_, &startup_timer_})
+    timers_.cancel(std::exchange(*timer, kNoTimer));
+}
+
+void BrokerLifecycle::cancel_timers() {
+  cancel_start_timers();
+  for (TimerId* timer : {&timer_, &shutdown_timer_, &silence_timer_})
+    timers_.cancel(std::exchange(*timer, kNoTimer));
+  for (const auto& [directory, timer] : std::exchange(unreported_, {})) timers_.cancel(timer);
 }
 
 void BrokerLifecycle::ready(wire::Callback<void()> running) {
@@ -69,6 +124,8 @@ void BrokerLifecycle::ready(wire::Callback<void()> running) {
 void BrokerLifecycle::begin_shutdown(wire::Callback<void()> stopped) {
   stopped_ = std::move(stopped);
   if (!registered_ || state_ == State::kStopped) return stop();
+  if (!options_.controlled_shutdown) return leave_unasked("controlled.shutdown.enable is false");
+  cancel_start_timers();
   state_ = State::kLeaving;
   shutdown_timer_ = timers_.schedule(options_.shutdown_timeout_ms, [this] {
     leave_unasked("no controller has let it go in time");
@@ -93,7 +150,17 @@ void BrokerLifecycle::on_quorum_ended() {
 }
 
 void BrokerLifecycle::report_offline(const wire::Uuid& directory) {
-  if (offline_.insert(directory).second) communicate();
+  if (state_ == State::kStopped || !offline_.insert(directory).second) return;
+  // Until the controller knows, the directory's partitions get no other leader (KIP-858).
+  unreported_[directory] = timers_.schedule(options_.log_dir_failure_timeout_ms, [this, directory] {
+    fail(
+        {ErrorCode::kKafkaStorageError,
+         fmt::format("the log directory with the id {} has failed, and no controller could be told "
+                     "within log.dir.failure.timeout.ms={}. The broker ends, so that its "
+                     "partitions get other leaders",
+                     directory.to_string(), options_.log_dir_failure_timeout_ms)});
+  });
+  communicate();
 }
 
 void BrokerLifecycle::set_cordoned(std::vector<wire::Uuid> directories) {
@@ -155,7 +222,9 @@ void BrokerLifecycle::schedule(wire::DurationMs delay_ms) {
   });
 }
 
-void BrokerLifecycle::retry(const char* request, ErrorCode code) {
+void BrokerLifecycle::retry(const char* request, ErrorCode code,
+                            const wire::Result<PeerResponse>& result) {
+  last_error_ = result.ok() ? std::string(wire::error_name(code)) : result.error().detail;
   if (retries_.on_failure(code)) {
     const std::string_view way_out = way_out_of(code);
     if (way_out.empty()) {
@@ -189,7 +258,9 @@ void BrokerLifecycle::on_registered(const wire::Result<PeerResponse>& result) {
   if (state_ == State::kStopped) return;
   const auto* response = result ? std::get_if<wire::BrokerRegistrationResponse>(&*result) : nullptr;
   const ErrorCode code = response != nullptr ? response->error_code : ErrorCode::kNetworkException;
-  if (code != ErrorCode::kNone) return retry("registration", code);
+  if (code != ErrorCode::kNone) return retry("registration", code, result);
+  timers_.cancel(std::exchange(registration_timer_, kNoTimer));
+  last_error_.clear();
   retries_.on_success();
   registered_ = true;
   epoch_ = response->broker_epoch;
@@ -204,6 +275,7 @@ void BrokerLifecycle::send_heartbeat(wire::NodeId controller) {
   request.want_fence = !ready_;
   request.want_shut_down = state_ == State::kLeaving;
   request.offline_log_dirs.assign(offline_.begin(), offline_.end());
+  offline_in_heartbeat_ = offline_;
   // Which directories are cordoned is a dynamic config: known once the metadata has been read.
   if (state_ != State::kStarting &&
       loader_.image()->features().metadata_version().cordoned_log_dirs_supported()) {
@@ -222,11 +294,15 @@ void BrokerLifecycle::on_heartbeat(const wire::Result<PeerResponse>& result) {
   const ErrorCode code = response != nullptr ? response->error_code : ErrorCode::kNetworkException;
   if (code == ErrorCode::kNone) {
     retries_.on_success();
+    last_error_.clear();
+    for (const wire::Uuid& directory : offline_in_heartbeat_) {
+      if (const auto reported = unreported_.extract(directory)) timers_.cancel(reported.mapped());
+    }
     return advance(*response);
   }
   // The controller knows another registration, or none: tell it again who this is.
   if (code == ErrorCode::kStaleBrokerEpoch && state_ != State::kLeaving) registered_ = false;
-  retry("heartbeat", code);
+  retry("heartbeat", code, result);
 }
 
 void BrokerLifecycle::advance(const wire::BrokerHeartbeatResponse& response) {
@@ -242,6 +318,7 @@ void BrokerLifecycle::advance(const wire::BrokerHeartbeatResponse& response) {
   }
   if (state_ == State::kRecovery && !response.is_fenced) {
     state_ = State::kRunning;
+    cancel_start_timers();
     wire::log::info("broker {} is running, epoch {}", options_.node_id, epoch_);
     // The answer of another node may be here before the metadata that says the same: no client is to be
     // told of a cluster without this broker.
@@ -255,9 +332,7 @@ void BrokerLifecycle::advance(const wire::BrokerHeartbeatResponse& response) {
 
 void BrokerLifecycle::stop() {
   state_ = State::kStopped;
-  timers_.cancel(std::exchange(timer_, kNoTimer));
-  timers_.cancel(std::exchange(shutdown_timer_, kNoTimer));
-  timers_.cancel(std::exchange(silence_timer_, kNoTimer));
+  cancel_timers();
   if (stopped_) std::exchange(stopped_, nullptr)();
 }
 

@@ -9,6 +9,7 @@
 // broker.heartbeat.interval.ms. Lives on shard 0.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -40,6 +41,12 @@ struct BrokerLifecycleOptions {
   wire::DurationMs shutdown_timeout_ms = 60'000;  // leaves unasked after that
   // So it does when no controller has answered for so long: the others may have left before.
   wire::DurationMs silence_timeout_ms = 5'000;
+  bool controlled_shutdown = true;                       // controlled.shutdown.enable
+  wire::DurationMs log_dir_failure_timeout_ms = 30'000;  // log.dir.failure.timeout.ms
+  // From start() on; nothing: no limit.
+  std::optional<wire::DurationMs>
+      registration_timeout_ms;                         // initial.broker.registration.timeout.ms
+  std::optional<wire::DurationMs> startup_timeout_ms;  // server.max.startup.time.ms
 };
 
 class BrokerLifecycle final : public metadata::ImageListener {
@@ -51,7 +58,9 @@ class BrokerLifecycle final : public metadata::ImageListener {
                   metadata::ImageLoader& loader, Transport& transport, Timers& timers);
   ~BrokerLifecycle() override;
 
-  // Registers, as soon as there is a controller.
+  // Called when one of the timeouts of the options is over: the process should end.  Call before start().
+  void on_failure(wire::Callback<void(wire::Error)> failed) { failed_ = std::move(failed); }
+  // Registers, as soon as there is a controller.  Logs what it waits for until the broker is running.
   void start();
   // The listeners are open and the logs recovered: may be unfenced.  `running` is called once it
   // is.
@@ -79,7 +88,14 @@ class BrokerLifecycle final : public metadata::ImageListener {
  private:
   void communicate();
   void schedule(wire::DurationMs delay_ms);
-  void retry(const char* request, wire::ErrorCode code);
+  void retry(const char* request, wire::ErrorCode code, const wire::Result<PeerResponse>& result);
+  // What keeps the broker from running.
+  std::string awaited() const;
+  void log_wait_after(wire::DurationMs delay_ms);
+  TimerId limit_start(const char* setting, std::optional<wire::DurationMs> timeout_ms);
+  void cancel_start_timers();
+  void cancel_timers();
+  void fail(wire::Error error);
   void expect_answer();
   void leave_unasked(const char* why);
   void send_registration(wire::NodeId controller);
@@ -104,12 +120,20 @@ class BrokerLifecycle final : public metadata::ImageListener {
   RetryBackoff retries_;
   bool again_ = false;  // something to tell came up while a request was in flight
   std::set<wire::Uuid> offline_;
+  std::set<wire::Uuid> offline_in_heartbeat_;  // of the last one that was sent
+  // Failed directories that no controller has acknowledged, with their timers.
+  std::map<wire::Uuid, TimerId> unreported_;
+  std::string last_error_;  // of the last request, if it has failed
   std::vector<wire::Uuid> cordoned_;
+  wire::Callback<void(wire::Error)> failed_;
   wire::Callback<void()> running_;
   wire::Callback<void()> stopped_;
   TimerId timer_ = kNoTimer;
   TimerId shutdown_timer_ = kNoTimer;
   TimerId silence_timer_ = kNoTimer;
+  TimerId wait_timer_ = kNoTimer;
+  TimerId registration_timer_ = kNoTimer;
+  TimerId startup_timer_ = kNoTimer;
   // Answers hold it weakly: one that arrives after this is gone does nothing.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -25,7 +25,7 @@ set_source_files_properties(${sources_alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSI
 # Boost's headers are large: only the sources that use them include them.
 file(GLOB http_sources CONFIGURE_DEPENDS http/*.cc)
 set_source_files_properties(${http_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-set_source_files_properties(api/topics/startup_topics.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(api/topics/startup_topics.cc server/config_timer.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 if(NOT EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/main.cc")
   return()

@@ -55,9 +55,12 @@ constexpr ConfigDef kLogRows[] = {
      "The default of log.flush.interval.ms.  Logs are looked at every second."},
     {"log.flush.offset.checkpoint.interval.ms", Type::kInt, "60000", at_least(0), Update::kReadOnly,
      Effect::kNoPart,
-     "How often the recovery points are written, behind which a restart does not read."},
+     "How often Apache Kafka writes the recovery points. This broker writes them within a second "
+     "of a change."},
     {"log.flush.start.offset.checkpoint.interval.ms", Type::kInt, "60000", at_least(0),
-     Update::kReadOnly, Effect::kNoPart, "How often the log start offsets are written."},
+     Update::kReadOnly, Effect::kNoPart,
+     "How often Apache Kafka writes the log start offsets. This broker writes them within a second "
+     "of a change."},
     {"log.preallocate", Type::kBoolean, "false", any(), Update::kClusterWide, Effect::kYes,
      "Whether the file that follows a full segment gets its whole size at once. It keeps what it "
      "has used."},
@@ -72,9 +75,8 @@ constexpr ConfigDef kLogRows[] = {
      {},
      true},
     {"log.dir.failure.timeout.ms", Type::kLong, "30000", at_least(1), Update::kReadOnly,
-     Effect::kNoFeature,
-     "How long a broker with a failed directory waits to tell the controller before it "
-     "stops."},
+     Effect::kYes,
+     "A broker that cannot tell the controller of a failed log directory for so long ends."},
     {"num.recovery.threads.per.data.dir", Type::kInt, "2", at_least(1), Update::kClusterWide,
      Effect::kYes, "Threads a directory that read logs at the start, which matters after a crash."},
     {"message.max.bytes", Type::kInt, "1048588", at_least(0), Update::kClusterWide, Effect::kYes,

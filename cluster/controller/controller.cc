@@ -25,6 +25,17 @@ namespace cluster::controller {
 using metadata::MetadataRecord;
 using wire::ErrorCode;
 
+namespace {
+
+// A run of elections that has reached its limit goes on soon, as in Apache Kafka.
+wire::DurationMs next_run_ms(const std::vector<MetadataRecord>& elections,
+                             wire::DurationMs interval_ms) {
+  constexpr wire::DurationMs kSoonMs = 10;
+  return elections.size() >= kMaxElectionsPerRun ? kSoonMs : interval_ms;
+}
+
+}  // namespace
+
 Controller::Controller(ControllerOptions options, metadata::MetadataLog& log,
                        metadata::ImageLoader& loader, const ConfigValidator& configs,
                        const wire::Clock& clock, Timers& timers, wire::Random& random)
@@ -325,7 +336,9 @@ void Controller::activate(wire::Epoch epoch) {
   if (!append(activation_records(*state_, loader_.in_transaction()), /*atomic=*/false)) return;
   if (!append(own_registration(*state_), /*atomic=*/true)) return;
   schedule_session_check();
-  schedule_elections();
+  schedule_unclean_elections(options_.unclean_election_interval_ms);
+  if (options_.auto_leader_rebalance)
+    schedule_leader_rebalance(options_.leader_imbalance_check_interval_ms);
   schedule_token_expiry();
 }
 
@@ -333,7 +346,8 @@ void Controller::resign() {
   if (is_active()) wire::log::info("controller {} is no longer active", options_.node_id);
   state_.reset();
   timers_.cancel(std::exchange(session_timer_, kNoTimer));
-  timers_.cancel(std::exchange(election_timer_, kNoTimer));
+  timers_.cancel(std::exchange(unclean_election_timer_, kNoTimer));
+  timers_.cancel(std::exchange(rebalance_timer_, kNoTimer));
   timers_.cancel(std::exchange(token_timer_, kNoTimer));
   auto waiting = std::exchange(pending_, {});
   for (Pending& pending : waiting) pending.finish(false);
@@ -378,19 +392,22 @@ void Controller::on_broker_disconnected(wire::NodeId broker) {
   if (is_active()) state_->sessions.doubt(broker);
 }
 
-void Controller::schedule_elections() {
-  election_timer_ = timers_.schedule(options_.leader_imbalance_check_interval_ms, [this] {
-    election_timer_ = kNoTimer;
-    run_elections();
+void Controller::schedule_unclean_elections(wire::DurationMs delay_ms) {
+  unclean_election_timer_ = timers_.schedule(delay_ms, [this] {
+    unclean_election_timer_ = kNoTimer;
+    const auto records = elect_unclean_leaders(fresh_state());
+    if (!append(records, /*atomic=*/false)) return;
+    schedule_unclean_elections(next_run_ms(records, options_.unclean_election_interval_ms));
   });
 }
 
-void Controller::run_elections() {
-  if (!append(elect_unclean_leaders(fresh_state()), /*atomic=*/false)) return;
-  if (options_.auto_leader_rebalance) {
-    if (!append(rebalance_leaders(fresh_state()), /*atomic=*/false)) return;
-  }
-  schedule_elections();
+void Controller::schedule_leader_rebalance(wire::DurationMs delay_ms) {
+  rebalance_timer_ = timers_.schedule(delay_ms, [this] {
+    rebalance_timer_ = kNoTimer;
+    const auto records = rebalance_leaders(fresh_state());
+    if (!append(records, /*atomic=*/false)) return;
+    schedule_leader_rebalance(next_run_ms(records, options_.leader_imbalance_check_interval_ms));
+  });
 }
 
 void Controller::schedule_token_expiry() {

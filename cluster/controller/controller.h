@@ -181,9 +181,9 @@ class Controller final : public metadata::MetadataLogListener {
   void activate(wire::Epoch epoch);
   void resign();
   void fence_expired_brokers();
-  void run_elections();
   void schedule_session_check();
-  void schedule_elections();
+  void schedule_unclean_elections(wire::DurationMs delay_ms);
+  void schedule_leader_rebalance(wire::DurationMs delay_ms);
   void schedule_token_expiry();
 
   const ControllerOptions options_;
@@ -204,7 +204,8 @@ class Controller final : public metadata::MetadataLogListener {
   std::deque<Pending> pending_;  // by offset
   TimerId session_timer_ = kNoTimer;
   wire::DurationMs session_check_ms_ = 0;  // when session_timer_ fires
-  TimerId election_timer_ = kNoTimer;
+  TimerId unclean_election_timer_ = kNoTimer;
+  TimerId rebalance_timer_ = kNoTimer;
   DelegationTokenOptions tokens_;
   TimerId token_timer_ = kNoTimer;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <functional>
 
+#include "wire/base/log.h"
+
 namespace cluster::replica {
 namespace {
 
@@ -24,7 +26,7 @@ void ReplicaFetchers::follow(const std::shared_ptr<Partition>& partition, wire::
     if (is_same) return;
     unfollow(*partition);
   }
-  following_[partition.get()] = {slot, partition->leader_epoch()};
+  following_[partition.get()] = {slot, partition->leader_epoch(), partition};
   Fetchers& fetchers = fetchers_[slot];
   if (fetchers.main == nullptr) {
     fetchers.main =
@@ -54,6 +56,25 @@ void ReplicaFetchers::unfollow(const Partition& partition) {
   fetchers.main->remove(partition);
   for (const auto& fetcher : fetchers.newcomers) fetcher->remove(partition);
   following_.erase(known);
+}
+
+void ReplicaFetchers::resize(int32_t fetchers) {
+  fetchers = std::max(fetchers, 1);
+  if (fetchers == options_.fetchers) return;
+  wire::log::info("num.replica.fetchers changes from {} to {}", options_.fetchers, fetchers);
+  options_.fetchers = fetchers;
+  std::vector<std::pair<std::shared_ptr<Partition>, wire::NodeId>> followed;
+  for (const auto& [key, following] : following_) {
+    if (auto partition = following.partition.lock())
+      followed.emplace_back(std::move(partition), following.slot.first);
+  }
+  // The order of the hash map depends on addresses, and simulations must be repeatable.
+  std::sort(followed.begin(), followed.end(),
+            [](const auto& a, const auto& b) { return a.first->name() < b.first->name(); });
+  for (const auto& [partition, leader] : followed) follow(partition, leader);
+  std::erase_if(fetchers_, [fetchers](const auto& entry) {
+    return std::cmp_greater_equal(entry.first.second, fetchers);
+  });
 }
 
 wire::Offset ReplicaFetchers::lag_max() const {

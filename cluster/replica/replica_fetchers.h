@@ -33,6 +33,8 @@ class ReplicaFetchers {
                  wire::Callback<void()> done);
   // It leads here, has no leader, or is gone.
   void unfollow(const Partition& partition);
+  // num.replica.fetchers has changed: spreads the partitions over so many fetchers for each leader.
+  void resize(int32_t fetchers);
   // Of the partition that is furthest behind its leader, in records.
   wire::Offset lag_max() const;
 
@@ -45,6 +47,7 @@ class ReplicaFetchers {
   struct Following {
     Slot slot;
     wire::Epoch leader_epoch = wire::kNoEpoch;
+    std::weak_ptr<Partition> partition;
   };
 
   std::unique_ptr<ReplicaFetcher> make(const Slot& slot, FetchSessionHandler::Kind kind,
@@ -53,7 +56,7 @@ class ReplicaFetchers {
   void forget_tail(const Partition& partition);
 
   const ReplicaFetcher::Ports ports_;
-  const ReplicaFetchOptions options_;
+  ReplicaFetchOptions options_;
   std::map<Slot, Fetchers> fetchers_;
   std::map<wire::NodeId, TailFetcher> tails_;
   absl::flat_hash_map<const Partition*, Following> following_;

@@ -87,6 +87,7 @@ LeadershipListener* ReplicaSet::listener_of(const std::string& topic) const {
 
 void ReplicaSet::on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr&,
                           const metadata::ImagePtr& image) {
+  if (released_) return;
   services_.image = image;
   for (const auto& [id, name] : changes.deleted_topics) delete_topic(id);
   for (const auto& [id, change] : changes.topics) {
@@ -384,6 +385,8 @@ void ReplicaSet::shut_down() {
     if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
     partition->resign();
   }
+  // Images still arrive, above all without a controlled shutdown: they must start no fetcher.
+  fetchers_ = nullptr;
 }
 
 void ReplicaSet::release_logs() {

@@ -4,11 +4,13 @@
 #include <utility>
 
 #include "cluster/config/config_layers.h"
+#include "cluster/config/lifecycle_options.h"
 #include "cluster/config/listeners.h"
 #include "cluster/config/replication_throttles.h"
 #include "cluster/coordinator/partition_hash.h"
 #include "cmd/security/authorizer_options.h"
 #include "cmd/server/advertised_addresses.h"
+#include "cmd/server/config_timer.h"
 #include "cmd/server/connection_limits.h"
 #include "cmd/server/deferred_store.h"
 #include "cmd/server/state_directory.h"
@@ -49,6 +51,12 @@ wire::NodeId transaction_coordinator(const cluster::metadata::MetadataImage& ima
       topic->partition(cluster::coordinator::partition_for_key(transactional_id, count));
   const auto* leader = partition == nullptr ? nullptr : image.broker(partition->leader);
   return leader != nullptr && !leader->fenced ? partition->leader : wire::kNoNode;
+}
+
+int32_t replica_fetchers(const BrokerConfig& config,
+                         const cluster::metadata::MetadataImage& image) {
+  return static_cast<int32_t>(cluster::config::to_long(cluster::config::broker_value(
+      "num.replica.fetchers", cluster::config::layers_of(config, image.configs()))));
 }
 
 void warn_of_unreachable_address(const api::AddressWatch::UnreachedAddress& address) {
@@ -175,19 +183,17 @@ void Node::open_store() {
 }
 
 void Node::make_lifecycle() {
-  cluster::BrokerLifecycleOptions options;
-  options.node_id = config_.node_id();
+  cluster::BrokerLifecycleOptions options = cluster::config::lifecycle_options(config_);
   options.cluster_id = services_.cluster_id;
   options.incarnation_id = incarnation_id_;
   options.listeners = listeners_.addresses().registered();
-  options.rack = config_.find("broker.rack");
   for (const auto& directory : directories_->all()) {
     if (directory->online()) options.log_dirs.push_back(directory->id());
   }
   options.previous_broker_epoch = directories_->previous_broker_epoch();
-  options.heartbeat_interval_ms = config_.get_int("broker.heartbeat.interval.ms");
   lifecycle_ = std::make_unique<cluster::BrokerLifecycle>(std::move(options), *raft_, *loader_,
                                                           transport_, shard_);
+  lifecycle_->on_failure([this](wire::Error error) { fail(std::move(error)); });
   producer_ids_ = std::make_unique<api::ProducerIds>(
       transport_, config_.node_id(), [this] { return controller_->active_controller(); },
       [this] { return lifecycle_->epoch(); });
@@ -220,6 +226,8 @@ void Node::ImageHolder::on_image(const cluster::metadata::ImageChanges& changes,
     node_.replication_quotas_.set_limits(cluster::config::replication_limits(
         cluster::config::layers_of(node_.config_, image->configs())));
   }
+  if (of_brokers && node_.fetchers_ != nullptr)
+    node_.fetchers_->resize(replica_fetchers(node_.config_, *image));
   if (!node_.caught_up_) node_.continue_start();
 }
 
@@ -316,7 +324,7 @@ void Node::start_replication() {
                                               .broker_epoch = broker_epoch,
                                               .quota = &replication_quotas_.as_follower},
       cluster::replica::ReplicaFetchOptions{
-          .fetchers = config_.get_int("num.replica.fetchers"),
+          .fetchers = replica_fetchers(config_, *services_.image),
           .min_bytes = config_.get_int("replica.fetch.min.bytes"),
           .max_wait_ms = config_.get_int("replica.fetch.wait.max.ms"),
           .partition_max_bytes = config_.get_int("replica.fetch.max.bytes"),
@@ -418,7 +426,7 @@ void Node::start_cleaner() {
       .disk = cleaner_disk_,
       .schedule =
           [this](wire::DurationMs delay_ms, wire::Callback<void()> action) {
-            shard_.schedule(delay_ms, std::move(action));
+            schedule_or_on_config_change(services_, delay_ms, std::move(action));
           },
       .options =
           [this] {

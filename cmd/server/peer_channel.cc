@@ -18,6 +18,9 @@ namespace {
 // After the first failure to connect; twice as long after each other one.
 constexpr wire::DurationMs kFirstBackoffMs = 5;
 constexpr int kBackoffDoublingsMax = 10;
+// A fetcher uses its connection all the time.  One that rests for so long has lost its fetcher, as when
+// num.replica.fetchers is lowered.
+constexpr wire::DurationMs kSpareFetchLinkMs = 3'000;
 
 }  // namespace
 
@@ -69,6 +72,12 @@ void PeerChannel::advance(Lane& lane) {
     lane.waiting.pop_front();
     waiting_bytes_ -= payload_bytes(call->request);
     begin(*idle, std::move(call));
+  }
+  if (&lane == &lanes_[1] && lane.links.size() > 1) {
+    const wire::DurationMs used_since_ms = ports_.shard.clock().monotonic_ms() - kSpareFetchLinkMs;
+    std::erase_if(lane.links, [&](const Link& link) {
+      return link.call == nullptr && link.connection->ready() && link.idle_since_ms < used_since_ms;
+    });
   }
   const auto opening =
       static_cast<size_t>(std::count_if(lane.links.begin(), lane.links.end(), [](const Link& link) {

@@ -1,5 +1,6 @@
 #include "cmd/server/shard.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <time.h>
@@ -150,7 +151,9 @@ cluster::TimerId Shard::schedule(wire::DurationMs delay_ms, wire::Callback<void(
     });
     return id;
   }
-  const wire::DurationMs deadline_ms = clock_.monotonic_ms() + delay_ms;
+  // Operators write Java's Long.MAX_VALUE for "never", which would overflow the deadline.
+  constexpr wire::DurationMs kLongestDelayMs = wire::DurationMs{1} << 50;
+  const wire::DurationMs deadline_ms = clock_.monotonic_ms() + std::min(delay_ms, kLongestDelayMs);
   const cluster::TimerId id = timers_.add(deadline_ms, std::move(action));
   if (armed_for_ms_ < 0 || deadline_ms < armed_for_ms_) arm_timer();
   return id;

@@ -243,6 +243,7 @@ cluster::NodeOptions SimNode::options() {
   options.controlling.default_min_insync_replicas = settings.min_insync_replicas;
   options.controlling.broker_session_timeout_ms = settings.session_timeout_ms;
   options.controlling.leader_imbalance_check_interval_ms = 5'000;
+  options.controlling.unclean_election_interval_ms = 5'000;
   options.controlling.controller_listeners = {
       {"CONTROLLER", "sim", static_cast<uint16_t>(9'000 + id_)}};
   options.membership.listeners = {{"PLAINTEXT", "sim", static_cast<uint16_t>(8'000 + id_)}};
