@@ -70,14 +70,15 @@ wire::Status GssapiServer::prepare(const LoginModule& login) {
   return {};
 }
 
-GssapiServer::GssapiServer(const LoginModule& login)
-    : login_(login), process_(**acceptor_of(login)), context_(process_.new_context()) {}
-
 GssapiServer::~GssapiServer() {
-  process_.forget(context_);
+  if (process_ != nullptr) process_->forget(context_);
 }
 
 SaslServer::Answer GssapiServer::respond(std::string_view message) {
+  if (process_ == nullptr) {
+    process_ = *acceptor_of(login_);
+    context_ = process_->new_context();
+  }
   switch (step_) {
     case Step::kTokens:
       return take_token(message);
@@ -90,7 +91,7 @@ SaslServer::Answer GssapiServer::respond(std::string_view message) {
 }
 
 SaslServer::Answer GssapiServer::take_token(std::string_view token) {
-  auto response = process_.call(context_, Operation::kStep, token);
+  auto response = process_->call(context_, Operation::kStep, token);
   if (response.outcome == Outcome::kContinues)
     return {Answer::State::kContinues, std::move(response.bytes), {}};
   if (response.outcome != Outcome::kDone) return failure(std::move(response));
@@ -101,21 +102,21 @@ SaslServer::Answer GssapiServer::take_token(std::string_view token) {
 }
 
 SaslServer::Answer GssapiServer::offer_layers() {
-  auto response = process_.call(context_, Operation::kWrap, kLayers);
+  auto response = process_->call(context_, Operation::kWrap, kLayers);
   if (response.outcome != Outcome::kDone) return failure(std::move(response));
   step_ = Step::kChoice;
   return {Answer::State::kContinues, std::move(response.bytes), {}};
 }
 
 SaslServer::Answer GssapiServer::take_choice(std::string_view message) {
-  auto choice = process_.call(context_, Operation::kUnwrap, message);
+  auto choice = process_->call(context_, Operation::kUnwrap, message);
   if (choice.outcome != Outcome::kDone) return failure(std::move(choice));
   // Behind the layer and its size may be another name.  Kafka reads it and takes the one that was proven.
   if (choice.bytes.size() < kLayers.size() || choice.bytes.front() != kNoLayer)
     return failed("it wants a security layer, and there is none");
-  auto peer = process_.call(context_, Operation::kPeer, {});
+  auto peer = process_->call(context_, Operation::kPeer, {});
   if (peer.outcome != Outcome::kDone) return failure(std::move(peer));
-  const auto rules = rules_of(login_, process_);
+  const auto rules = rules_of(login_, *process_);
   auto user = rules.ok() ? rules->apply(peer.bytes) : std::nullopt;
   if (!user) {
     return closed(fmt::format(

@@ -25,9 +25,10 @@ class GssapiServer final : public SaslServer {
   // principal and a keyTab.
   static wire::Status prepare(const LoginModule& login);
   // REQUIRES: prepare() has succeeded with this login, which outlives this.
-  explicit GssapiServer(const LoginModule& login);
+  explicit GssapiServer(const LoginModule& login) : login_(login) {}
   ~GssapiServer() override;
 
+  bool may_block() const override { return true; }
   Answer respond(std::string_view message) override;
 
  private:
@@ -38,8 +39,8 @@ class GssapiServer final : public SaslServer {
   Answer take_choice(std::string_view message);
 
   const LoginModule& login_;
-  KerberosProcess& process_;
-  const uint64_t context_;
+  KerberosProcess* process_ = nullptr;  // from the first message on
+  uint64_t context_ = 0;
   Step step_ = Step::kTokens;
 };
 

@@ -1,5 +1,6 @@
 #include "cmd/security/kerberos_process.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -8,6 +9,7 @@
 #include <utility>
 
 #include <fmt/core.h>
+#include <poll.h>
 #include <spawn.h>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -70,13 +72,24 @@ int spawn(const std::string& path, const std::vector<std::string>& arguments, in
 }  // namespace
 
 wire::Result<std::unique_ptr<KerberosProcess>> KerberosProcess::start(
-    std::vector<std::string> arguments, wire::DurationMs patience_ms) {
-  std::unique_ptr<KerberosProcess> process(new KerberosProcess(std::move(arguments), patience_ms));
-  if (auto running = process->run(); !running.ok()) return running.error();
+    std::vector<std::string> arguments, wire::DurationMs timeout_ms, int cancelled) {
+  std::unique_ptr<KerberosProcess> process(
+      new KerberosProcess(std::move(arguments), timeout_ms, cancelled));
+  auto realm = process->run();
+  if (!realm.ok()) return realm.error();
+  process->default_realm_ = *std::move(realm);
   return process;
 }
 
-wire::Status KerberosProcess::run() {
+bool KerberosProcess::await_response() const {
+  std::array<pollfd, 2> waited{{{socket_, POLLIN, 0}, {cancelled_, POLLIN, 0}}};
+  while (::poll(waited.data(), waited.size(), static_cast<int>(timeout_ms_)) < 0 &&
+         errno == EINTR) {
+  }
+  return waited[0].revents != 0;
+}
+
+wire::Result<std::string> KerberosProcess::run() {
   std::array<int, 2> sockets{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) != 0)
     return invalid_config(fmt::format("no socket for Kerberos: {}", std::strerror(errno)));
@@ -92,15 +105,20 @@ wire::Status KerberosProcess::run() {
                     "and glibc: {}",
                     path, std::strerror(error)));
   }
-  limit_time(socket_, patience_ms_);
+  limit_time(socket_, timeout_ms_);
+  if (!await_response()) {
+    stop();
+    return invalid_config(fmt::format(
+        "Kerberos: no credential within {} ms: check the keytab and the KDCs of krb5.conf",
+        timeout_ms_));
+  }
   Message opened;
   if (!kerberos::receive_message(socket_, opened)) return failure_to_start();
   if (static_cast<Outcome>(opened.code) != Outcome::kDone) {
     stop();
     return invalid_config("Kerberos: " + opened.bytes);
   }
-  default_realm_ = std::move(opened.bytes);
-  return {};
+  return std::move(opened.bytes);
 }
 
 wire::Error KerberosProcess::failure_to_start() {
@@ -127,22 +145,31 @@ int KerberosProcess::stop() {
 KerberosProcess::Response KerberosProcess::call(uint64_t context, Operation operation,
                                                 std::string_view bytes) {
   const std::lock_guard lock(mutex_);
+  std::vector<uint64_t> forgotten;
+  {
+    const std::lock_guard forgotten_lock(forgotten_mutex_);
+    forgotten.swap(forgotten_);
+  }
   if (socket_ < 0) {
     if (auto running = run(); !running.ok()) return {Outcome::kFailed, running.error().detail};
   }
+  const bool has_forgotten = std::all_of(forgotten.begin(), forgotten.end(), [&](uint64_t each) {
+    return kerberos::send_message(socket_, {each, static_cast<uint32_t>(Operation::kForget), {}});
+  });
   Message message{context, static_cast<uint32_t>(operation), std::string(bytes)};
-  if (!kerberos::send_message(socket_, message) || !kerberos::receive_message(socket_, message)) {
+  if (!has_forgotten || !kerberos::send_message(socket_, message) || !await_response() ||
+      !kerberos::receive_message(socket_, message)) {
     stop();
-    return {Outcome::kFailedForNow, "odradek-kerberos does not respond"};
+    return {
+        Outcome::kFailedForNow,
+        fmt::format("odradek-kerberos has ended, or has not responded within {} ms", timeout_ms_)};
   }
   return {static_cast<Outcome>(message.code), std::move(message.bytes)};
 }
 
 void KerberosProcess::forget(uint64_t context) {
-  const std::lock_guard lock(mutex_);
-  if (socket_ < 0) return;
-  const Message message{context, static_cast<uint32_t>(Operation::kForget), {}};
-  if (!kerberos::send_message(socket_, message)) stop();
+  const std::lock_guard lock(forgotten_mutex_);
+  forgotten_.push_back(context);
 }
 
 }  // namespace security

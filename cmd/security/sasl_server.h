@@ -63,6 +63,8 @@ class SaslServer {
   static std::unique_ptr<SaslServer> make(const SaslMechanism& mechanism, Ports ports);
   virtual ~SaslServer() = default;
 
+  // Whether respond() may wait for I/O.  If so, it uses none of the Ports and may run on any thread.
+  virtual bool may_block() const { return false; }
   // Takes the client's next message.  Not called again when the exchange is done or has failed.
   virtual Answer respond(std::string_view message) = 0;
 

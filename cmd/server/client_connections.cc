@@ -148,7 +148,7 @@ void ClientConnections::accept(int socket, const ListenerOptions& listener) {
   const auto& security = listener.security;
   info->sends_files = security == nullptr || security->tls == nullptr;
   if (security != nullptr && security->sasl != nullptr)
-    info->login = std::make_shared<api::Login>(security->sasl);
+    info->login = std::make_shared<api::Login>(security->sasl, info);
   member.run(
       [connections = member.connections.get(),
        client = AcceptedClient{socket, std::move(info), peer.port, !is_welcome,

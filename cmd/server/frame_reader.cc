@@ -142,6 +142,8 @@ void FrameReader::received(size_t size, ReadSlab& slab) {
 FrameReader::Next FrameReader::next(BufferPool& pool, wire::Bytes& frame,
                                     const RequestOrder& order) {
   if (prefix_filled_ < sizeof(prefix_)) {
+    // Until a token is answered, it is open whether a token or a request follows, and their sizes have other limits.
+    if (reads_tokens() && order.is_blocked()) return Next::kMayNotBegin;
     const size_t part = std::min(sizeof(prefix_) - prefix_filled_, rest_.size());
     if (part > 0) {
       std::memcpy(prefix_ + prefix_filled_, rest_.data(), part);

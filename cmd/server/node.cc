@@ -31,6 +31,7 @@ constexpr int kDiskThreads = static_cast<int>(storage::SyncQueue::kJobsMax) + 2;
 constexpr int kCleanerThreadsMax = 8;
 constexpr int kReadThreads = 4;
 constexpr int kValidationThreads = 2;
+constexpr int kLoginThreads = 2;
 // Whatever num.recovery.threads.per.data.dir says.
 constexpr int64_t kRecoveryThreadsMax = 256;
 // How long a stop waits for clients to take their responses.
@@ -91,6 +92,7 @@ Node::Node(Shard& shard, BrokerConfig config)
       disk_(shard, "disk", kDiskThreads),
       read_disk_(shard, "disk reads", kReadThreads),
       validation_pool_(shard, "validation", kValidationThreads),
+      login_pool_(shard, "logins", kLoginThreads),
       cleaner_disk_(shard, "cleaner", kCleanerThreadsMax, DiskPool::Priority::kLow),
       removal_disk_(shard, "file removal", 1, DiskPool::Priority::kLow),
       files_(make_files(durability_, shard.clock())),
@@ -122,6 +124,7 @@ Node::Node(Shard& shard, BrokerConfig config)
   services_.clock = &shard_.clock();
   services_.timers = &shard_;
   services_.disk = &read_disk_;
+  services_.logins = &login_pool_;
   services_.config = &config_;
   services_.image_watch = &image_watch_;
   services_.topic_creator = &topic_creator_;
@@ -149,6 +152,7 @@ Node::~Node() {
   removal_disk_.stop();
   read_disk_.stop();
   validation_pool_.stop();
+  login_pool_.stop();
   disk_.stop();
   shard_.drop_pending();
 }

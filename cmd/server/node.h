@@ -148,6 +148,7 @@ class Node {
   DiskPool disk_;
   DiskPool read_disk_;        // cold fetches: a catch-up must not stand before the group commits
   DiskPool validation_pool_;  // decompresses produced batches: that must not either
+  DiskPool login_pool_;       // steps of logins that may block: Kerberos
   DiskPool cleaner_disk_;
   DiskPool removal_disk_;
   std::unique_ptr<storage::FileSystem> files_;

@@ -1,6 +1,7 @@
 #include "cmd/api/security/login.h"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include <fmt/core.h>
@@ -9,6 +10,7 @@
 #include "cluster/timers.h"
 #include "cmd/api/api_dispatch.h"
 #include "cmd/api/security/delegation_tokens.h"
+#include "storage/disk_executor.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/metadata.h"
 #include "wire/api/sasl_authenticate.h"
@@ -69,6 +71,30 @@ void refuse_out_of_turn(RequestContext& context, wire::Reader& reader, wire::Dur
       fmt::format("it sent {} in the middle of its login", wire::api_name(context.api_key)),
       out_of_turn(request));
 }
+
+// A message that waits for a login thread.  Clients that disconnect leave theirs behind, so the limits of connections do
+// not bound this queue.
+class QueuedStep {
+ public:
+  static bool has_room() { return queued_bytes_ < kQueuedBytesMax; }
+
+  explicit QueuedStep(std::string_view bytes) : message(bytes) { queued_bytes_ += weight(); }
+  ~QueuedStep() { queued_bytes_ -= weight(); }
+  QueuedStep(const QueuedStep&) = delete;
+  QueuedStep& operator=(const QueuedStep&) = delete;
+
+  const std::string message;
+  security::SaslServer::Answer answer;
+
+ private:
+  // 4,096 small messages.
+  static constexpr size_t kQueuedBytesMax = 32 * 1024 * 1024;
+  static constexpr size_t kWeightMin = 8 * 1024;
+
+  size_t weight() const { return std::max(message.size(), kWeightMin); }
+
+  static inline std::atomic<size_t> queued_bytes_ = 0;
+};
 
 }  // namespace
 
@@ -198,11 +224,35 @@ bool Login::is_nobody(const Answer& answer) const {
   return answer.state == Answer::State::kDone && server_->user().empty();
 }
 
+// RequestOrder holds back the connection's next request until the slot is filled, so nothing else uses server_ meanwhile.
+void Login::run_step(const Services& services, ResponseSlot& slot, std::string_view message,
+                     wire::Callback<void(Answer)> then) {
+  auto connection = connection_.lock();
+  if (!server_->may_block() || services.logins == nullptr || connection == nullptr)
+    return then(server_->respond(message));
+  if (!QueuedStep::has_room())
+    return fail_later(services, slot,
+                      fmt::format("too many logins by {} are pending", mechanism_->name));
+  wire::Reply<Answer> reply([&slot, connection = std::move(connection),
+                             then = std::move(then)](std::optional<Answer>&& answer) mutable {
+    answer ? then(*std::move(answer)) : slot.fail("the broker stops");
+  });
+  const auto step = std::make_shared<QueuedStep>(message);
+  services.logins->run(
+      [step, server = server_.get()] { step->answer = server->respond(step->message); },
+      [step, reply = std::move(reply)]() mutable { reply(std::move(step->answer)); });
+}
+
 void Login::authenticate(RequestContext& context, wire::Reader& reader) {
   wire::SaslAuthenticateRequest request;
   request.decode(reader, context.api_version);
   if (!reader.ok()) return context.slot.fail("its body does not parse");
-  Answer answer = server_->respond(request.auth_bytes.view());
+  run_step(
+      context.services, context.slot, request.auth_bytes.view(),
+      [this, context](Answer answer) mutable { finish_authenticate(context, std::move(answer)); });
+}
+
+void Login::finish_authenticate(RequestContext& context, Answer answer) {
   note_refusal(context.connection, answer);
   if (is_nobody(answer)) {
     return fail_later(context.services, context.slot,
@@ -247,7 +297,14 @@ void Login::take_token(Services& services, ConnectionInfo& connection, const wir
     step_ = Step::kTokens;
     slot.set_login_step(LoginStep::kTokensFollow);
   }
-  const Answer answer = server_->respond(token.view());
+  run_step(services, slot, token.view(),
+           [this, &services, &connection, &slot](const Answer& answer) {
+             finish_token(services, connection, slot, answer);
+           });
+}
+
+void Login::finish_token(Services& services, ConnectionInfo& connection, ResponseSlot& slot,
+                         const Answer& answer) {
   note_refusal(connection, answer);
   const bool has_failed = answer.state == Answer::State::kFailed || is_nobody(answer);
   std::string reason = has_failed ? answer.reason : std::string();

@@ -18,13 +18,17 @@
 #include "cmd/security/listener_security.h"
 #include "cmd/security/sasl_server.h"
 #include "wire/base/bytes.h"
+#include "wire/base/callback.h"
 
 namespace api {
 
 class Login {
  public:
-  explicit Login(std::shared_ptr<const security::SaslSettings> settings)
-      : settings_(std::move(settings)) {}
+  // `connection` owns this.  A step that runs on Services::logins keeps it alive, because the client may disconnect
+  // meanwhile.  Without it, all steps run on the caller's thread.
+  explicit Login(std::shared_ptr<const security::SaslSettings> settings,
+                 std::weak_ptr<ConnectionInfo> connection = {})
+      : settings_(std::move(settings)), connection_(std::move(connection)) {}
 
   // Whether this frame is a bare token.
   bool awaits_token(const wire::Bytes& frame) const;
@@ -53,7 +57,14 @@ class Login {
 
   void begin(const security::SaslMechanism& mechanism, const Services& services);
   void shake_hands(RequestContext& context, wire::Reader& reader);
+  // Gives the client's message to the mechanism, off the shard if that may block.  Calls `then` on the shard, or fails
+  // the slot.
+  void run_step(const Services& services, ResponseSlot& slot, std::string_view message,
+                wire::Callback<void(Answer)> then);
   void authenticate(RequestContext& context, wire::Reader& reader);
+  void finish_authenticate(RequestContext& context, Answer answer);
+  void finish_token(Services& services, ConnectionInfo& connection, ResponseSlot& slot,
+                    const Answer& answer);
   // The client is who it says.  Returns for how long, 0: for ever; or why it may not change its name.
   wire::Result<wire::DurationMs> admit(Services& services, ConnectionInfo& connection);
   bool is_nobody(const Answer& answer) const;
@@ -62,6 +73,7 @@ class Login {
   void fail_later(const Services& services, ResponseSlot& slot, std::string reason) const;
 
   const std::shared_ptr<const security::SaslSettings> settings_;
+  const std::weak_ptr<ConnectionInfo> connection_;
   Step step_ = Step::kStart;
   const security::SaslMechanism* mechanism_ = nullptr;
   std::unique_ptr<security::SaslServer> server_;

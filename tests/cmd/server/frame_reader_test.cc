@@ -119,6 +119,23 @@ TEST_F(FrameReaderTest, TakesATokenOfKerberosInsteadOfTheFirstRequestOfALogin) {
   EXPECT_EQ(frames_.size(), 1u);
 }
 
+// Kerberos ends with a token of the client, which sends its first request at once.
+TEST_F(FrameReaderTest, ChecksTheSizeBehindATokenOnlyWhenThatIsAnswered) {
+  reader_->expect(FrameReader::Frames::kTokens, 1000);
+  const std::string bytes = big_endian_text(1) + "x";
+  iovec pieces[2];
+  reader_->prepare(slab_, pool_, pieces);
+  std::memcpy(pieces[0].iov_base, bytes.data(), bytes.size());
+  reader_->received(bytes.size(), slab_);
+  RequestOrder order;
+  order.begin(static_cast<int16_t>(wire::ApiKey::kSaslAuthenticate));
+  wire::Bytes frame;
+  EXPECT_EQ(reader_->next(pool_, frame, order), FrameReader::Next::kMayNotBegin);
+  order.answered(false);
+  reader_->expect(FrameReader::Frames::kRequests, 1000);
+  EXPECT_EQ(reader_->next(pool_, frame, order), FrameReader::Next::kRefused);
+}
+
 // A client that says a megabyte and sends a few bytes costs a few bytes.
 TEST_F(FrameReaderTest, DoesNotAllocateADeclaredSize) {
   feed(big_endian_text(1 << 20) + std::string("\0\x12\0\0....", 8));

@@ -1,12 +1,17 @@
 // Clients that do not keep to the order of a login.
 #include "cmd/api/security/login.h"
 
+#include <cstdio>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
+#include "cmd/security/gssapi_server.h"
+#include "storage/disk_executor.h"
 #include "tests/cluster/manual_timers.h"
 #include "wire/api/metadata.h"
 #include "wire/api/sasl_authenticate.h"
@@ -138,6 +143,42 @@ TEST_F(LoginOrder, OnlyASessionThatEndsIsRenewedAndOnceASecond) {
   EXPECT_EQ(decode<wire::SaslHandshakeResponse>(*slot, 1).error_code, ErrorCode::kIllegalSaslState);
   timers_.advance(1'000);
   log_in();
+}
+
+// A keytab with one key for k@R.
+std::string write_keytab() {
+  using namespace std::string_literals;
+  const std::string entry = "\0\1\0\1R\0\1k\0\0\0\1\0\0\0\0\1\0\x11\0\x10"s + std::string(16, 'k');
+  std::string path = testing::TempDir() + "login_keytab_" + std::to_string(::getpid());
+  std::ofstream(path) << "\5\2\0\0\0"s << static_cast<char>(entry.size()) << entry;
+  return path;
+}
+
+TEST_F(LoginOrder, KerberosRunsOffTheShardAndOutlivesItsConnection) {
+  auto settings = std::make_shared<security::SaslSettings>();
+  auto& mechanism = settings->mechanisms.emplace_back();
+  mechanism.name = "GSSAPI";
+  const std::string keytab = write_keytab();
+  mechanism.login.options = {{"principal", "k@R"}, {"keyTab", keytab}};
+  const auto prepared = security::GssapiServer::prepare(mechanism.login);
+  std::remove(keytab.c_str());
+  ASSERT_TRUE(prepared.ok()) << prepared.error().detail;
+  storage::ManualDiskExecutor threads;
+  services_.logins = &threads;
+  auto connection = std::make_shared<ConnectionInfo>();
+  connection->login = std::make_shared<Login>(settings, connection);
+
+  HeldSlot slot;
+  connection->login->take_token(services_, *connection,
+                                wire::Bytes::copy(std::string_view("\x60 no ticket")), slot);
+  const std::weak_ptr<ConnectionInfo> closed = std::exchange(connection, nullptr);
+  timers_.advance(100);
+  EXPECT_EQ(slot.failure, "");
+  EXPECT_FALSE(closed.expired());
+  threads.run_all();
+  timers_.advance(100);
+  EXPECT_TRUE(slot.failure.starts_with("its login by GSSAPI failed")) << slot.failure;
+  EXPECT_TRUE(closed.expired());
 }
 
 }  // namespace
