@@ -11,6 +11,7 @@ set_source_files_properties(cli/acl.cc cli/client_security.cc cli/admin/acls.cc 
 set_source_files_properties(cli/admin/replica_directories.cc cli/records/transaction.cc cli/shims/current_assignment.cc cli/shims/jackson.cc cli/shims/java_exception.cc cli/shims/kafka_reassign_partitions.cc
   cli/shims/quorum_changes.cc cli/shims/reassignment_file.cc cli/shims/reassignment_proposal.cc cli/shims/reassignment_states.cc cli/shims/reassignment_throttles.cc
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(cli/client_session.cc server/peer_status.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # Everything but main.cc is a library, so that tests link it.
 file(GLOB_RECURSE cmd_sources CONFIGURE_DEPENDS *.cc)

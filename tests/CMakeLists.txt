@@ -27,6 +27,7 @@ file(GLOB http_tests CONFIGURE_DEPENDS cmd/http/*_test.cc cmd/cli/secure_dev_tes
 set_source_files_properties(${http_tests} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(cmd/api/topics/topic_creator_test.cc cluster/lifecycle_settings_test.cc cluster/controller/election_intervals_test.cc
   cluster/raft/listeners_test.cc cluster/replica/replica_fetchers_test.cc cmd/server/config_timer_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(cmd/cli/client_session_test.cc cmd/server/peer_login_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # One test program a level; tests/<level>/ mirrors the sources.
 foreach(level wire storage cluster cmd)

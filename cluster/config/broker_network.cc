@@ -49,10 +49,13 @@ constexpr ConfigDef kNetworkRows[] = {
     {"socket.listen.backlog.size", Type::kInt, "50", at_least(1), Update::kReadOnly, Effect::kYes,
      "How many connections the kernel holds until they are accepted."},
     {"socket.connection.setup.timeout.ms", Type::kLong, "10000", any(), Update::kReadOnly,
-     Effect::kNoFeature, "How long this broker waits for a connection to another one, at first."},
+     Effect::kYes,
+     "How long this node waits for a connection to another one, and for each response of its "
+     "setup. It doubles with each failure in a row. Only a positive value that is set counts; else "
+     "a connection has 2 s and a response 10 s."},
     {"socket.connection.setup.timeout.max.ms", Type::kLong, "30000", any(), Update::kReadOnly,
-     Effect::kNoFeature,
-     "The most that waiting for a connection to another broker grows to after failures."},
+     Effect::kYes,
+     "The limit of that doubling. If neither property is set, the timeouts do not grow."},
     {"max.connections.per.ip", Type::kInt, "2147483647", at_least(0), Update::kClusterWide,
      Effect::kYes, "Connections that one address may have open."},
     {"max.connections.per.ip.overrides", Type::kString, "", any(), Update::kClusterWide,

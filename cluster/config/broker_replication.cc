@@ -20,7 +20,9 @@ constexpr ConfigDef kReplicationRows[] = {
     {"replica.socket.timeout.ms", Type::kInt, "30000", any(), Update::kReadOnly, Effect::kYes,
      "How long a follower waits for its leader's answer."},
     {"replica.socket.receive.buffer.bytes", Type::kInt, "65536", any(), Update::kReadOnly,
-     Effect::kNoFeature, "The SO_RCVBUF of a follower's sockets."},
+     Effect::kYes,
+     "The SO_RCVBUF of a follower's sockets. Only a positive value that is set counts; else the "
+     "kernel tunes the buffer."},
     {"replica.lag.time.max.ms", Type::kLong, "30000", any(), Update::kReadOnly, Effect::kYes,
      "A follower that did not catch up for so long leaves the in-sync replicas."},
     {"replica.high.watermark.checkpoint.interval.ms", Type::kLong, "5000", any(), Update::kReadOnly,

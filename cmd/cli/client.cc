@@ -18,16 +18,13 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include "cmd/cli/client_session.h"
 #include "cmd/cli/interrupt.h"
-#include "cmd/security/gssapi_client.h"
-#include "cmd/security/listener_security.h"
-#include "cmd/security/sasl_client.h"
+#include "cmd/security/client_login.h"
 #include "cmd/security/tls_stream.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/api/find_coordinator.h"
-#include "wire/api/sasl_authenticate.h"
-#include "wire/api/sasl_handshake.h"
 
 namespace cli {
 namespace {
@@ -146,6 +143,13 @@ std::optional<wire::DurationMs> parse_duration(const std::string& text) {
 
 wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::open(
     const std::string& host, int32_t port, const ConnectOptions& options) {
+  if (options.security == nullptr || options.security->login == nullptr)
+    return dial(host, port, options);
+  return ClientSession::open([&] { return dial(host, port, options); }, host, *options.security);
+}
+
+wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::dial(
+    const std::string& host, int32_t port, const ConnectOptions& options) {
   const auto socket = connect_to(host, std::to_string(port));
   if (!socket.ok()) return socket.error();
   if (const int bytes = options.send_buffer_bytes; bytes > 0) {
@@ -159,9 +163,6 @@ wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::open(
       return started.error();
   }
   if (auto learned = connection->learn_versions(); !learned.ok()) return learned.error();
-  if (security != nullptr && !security->mechanism.empty()) {
-    if (auto logged_in = connection->log_in(*security); !logged_in.ok()) return logged_in.error();
-  }
   return connection;
 }
 
@@ -185,36 +186,14 @@ wire::Status BrokerConnection::start_tls(const std::string& host,
                   peer_));
 }
 
-wire::Status BrokerConnection::log_in(const security::ClientSecurity& security) {
-  const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-      std::chrono::system_clock::now().time_since_epoch());
-  auto login = security.mechanism == "GSSAPI"
-                   ? security::GssapiClient::make(security.login, peer_.substr(0, peer_.rfind(':')))
-                   : security::SaslClient::make(security.mechanism, security.login, now.count());
-  if (!login.ok()) return login.error();
-  wire::SaslHandshakeRequest handshake;
-  handshake.mechanism = security.mechanism;
-  const auto agreed = call<wire::SaslHandshakeResponse>(handshake);
-  if (!agreed.ok()) return agreed.error();
-  if (agreed->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{agreed->error_code,
-                       fmt::format("{} does not take the mechanism {}; it takes {}", peer_,
-                                   security.mechanism, fmt::join(agreed->mechanisms, ", "))};
+wire::Status BrokerConnection::renew_session(wire::ApiKey key) {
+  if (session_ == nullptr || key == wire::ApiKey::kSaslHandshake ||
+      key == wire::ApiKey::kSaslAuthenticate) {
+    return {};
   }
-  for (std::string token = (*login)->first_message(); !token.empty();) {
-    wire::SaslAuthenticateRequest request;
-    request.auth_bytes = wire::Bytes::adopt(std::move(token));
-    const auto response = call<wire::SaslAuthenticateResponse>(request);
-    if (!response.ok()) return response.error();
-    if (response->error_code != wire::ErrorCode::kNone) {
-      return wire::Error{response->error_code,
-                         describe(response->error_code, response->error_message)};
-    }
-    auto next = (*login)->respond(response->auth_bytes.view());
-    if (!next.ok()) return next.error();
-    token = *std::move(next);
-  }
-  return {};
+  auto renewed = session_->renew_if_due();
+  has_failed_ = has_failed_ || !renewed.ok();
+  return renewed;
 }
 
 ssize_t BrokerConnection::write_some(const uint8_t* bytes, size_t size) {

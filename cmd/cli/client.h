@@ -30,6 +30,8 @@ class TlsStream;
 
 namespace cli {
 
+class ClientSession;
+
 // Whom the client talks to, and whose addresses it asks for (KIP-919).  A controller knows those of controllers only, and a
 // broker the brokers'.
 enum class Endpoints : int8_t { kBrokers = 1, kControllers = 2 };
@@ -75,6 +77,7 @@ class BrokerConnection {
     const auto version = negotiate(Request::kApiKey, Request::kMinVersion,
                                    std::min(Request::kMaxVersion, version_max));
     if (!version.ok()) return version.error();
+    if (auto renewed = renew_session(Request::kApiKey); !renewed.ok()) return renewed.error();
     wire::Writer writer = begin(Request::kApiKey, *version);
     request.encode(writer, *version);
     auto answer = exchange(writer, Request::kApiKey, *version);
@@ -91,6 +94,7 @@ class BrokerConnection {
     const auto version = negotiate(Request::kApiKey, Request::kMinVersion,
                                    std::min(Request::kMaxVersion, version_max));
     if (!version.ok()) return version.error();
+    if (auto renewed = renew_session(Request::kApiKey); !renewed.ok()) return renewed;
     wire::Writer writer = begin(Request::kApiKey, *version);
     request.encode(writer, *version);
     ++next_correlation_id_;
@@ -107,11 +111,17 @@ class BrokerConnection {
   bool is_lost() const;
 
  private:
+  friend class ClientSession;
+
   BrokerConnection(int socket, std::string peer, std::string client_id);
 
+  // Everything of open() but the login.
+  static wire::Result<std::unique_ptr<BrokerConnection>> dial(const std::string& host, int32_t port,
+                                                              const ConnectOptions& options);
   wire::Status start_tls(const std::string& host, const security::ClientSecurity& security);
   wire::Status learn_versions();
-  wire::Status log_in(const security::ClientSecurity& security);
+  // Before a request of this API: logs in again if the session is about to end.
+  wire::Status renew_session(wire::ApiKey key);
   wire::Result<int16_t> negotiate(wire::ApiKey key, int16_t min, int16_t max) const;
   wire::Writer begin(wire::ApiKey key, int16_t version);
   // Sends the frame and returns a reader at the body of the answer.
@@ -128,6 +138,7 @@ class BrokerConnection {
   const int socket_;
   bool has_failed_ = false;
   std::unique_ptr<security::TlsStream> tls_;  // null: in the clear
+  std::unique_ptr<ClientSession> session_;    // null: no SASL
   const std::string peer_;
   const std::string client_id_;
   int32_t next_correlation_id_ = 1;

@@ -5,17 +5,24 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fmt/core.h>
 
+#include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/java_options.h"
+#include "cluster/config/listeners.h"
+#include "cmd/cli/broker_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/text_file.h"
 
 namespace cli {
 namespace {
 
+using cluster::config::Environment;
 using cluster::config::Properties;
+using security::LoginModule;
 
 // librdkafka's names of what Java has too.
 struct OtherName {
@@ -24,6 +31,9 @@ struct OtherName {
 };
 constexpr OtherName kOtherNames[] = {
     {"sasl.mechanisms", "sasl.mechanism"},
+    {"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.credentials.client.id"},
+    {"sasl.oauthbearer.client.secret", "sasl.oauthbearer.client.credentials.client.secret"},
+    {"sasl.oauthbearer.assertion.jwt.template.file", "sasl.oauthbearer.assertion.template.file"},
     {"ssl.ca.location", "ssl.truststore.location"},
     {"ssl.ca.pem", "ssl.truststore.certificates"},
     {"ssl.certificate.pem", "ssl.keystore.certificate.chain"},
@@ -36,6 +46,11 @@ Properties java_configs(const Properties& configs) {
   for (const OtherName& other : kOtherNames) {
     if (const auto found = configs.find(other.name); found != configs.end())
       named.try_emplace(other.java, found->second);
+  }
+  const auto grant = configs.find("sasl.oauthbearer.grant.type");
+  if (grant != configs.end() && grant->second.ends_with(":jwt-bearer")) {
+    named.try_emplace("sasl.oauthbearer.jwt.retriever.class",
+                      "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever");
   }
   return named;
 }
@@ -68,44 +83,163 @@ std::string protocol_of(const Properties& configs) {
     });
   };
   const bool has_tls = has("ssl.truststore") || has("ssl.keystore");
-  const bool has_kerberos = value_of(configs, "sasl.mechanism") == "GSSAPI";
-  if (has("sasl.jaas.config") || has("sasl.username") || has_kerberos)
+  const std::string mechanism =
+      cluster::config::upper(value_of(configs, "sasl.mechanism").value_or(""));
+  if (has("sasl.jaas.config") || has("sasl.username") || mechanism == "GSSAPI" ||
+      (mechanism == "OAUTHBEARER" && has("sasl.oauthbearer.")))
     return has_tls ? "SASL_SSL" : "SASL_PLAINTEXT";
   return has_tls ? "SSL" : "PLAINTEXT";
 }
 
-// Without a keytab: the tickets of kinit.
-wire::Result<security::LoginModule> read_kerberos_login(const Properties& configs) {
-  security::LoginModule login;
-  if (const auto jaas = value_of(configs, "sasl.jaas.config")) {
-    auto parsed = security::parse_jaas_config(*jaas);
-    if (!parsed.ok()) return parsed;
-    login = *std::move(parsed);
-  } else if (const auto keytab = value_of(configs, "sasl.kerberos.keytab")) {
-    login.options = {{"useKeyTab", "true"},
-                     {"keyTab", *keytab},
-                     {"principal", value_of(configs, "sasl.kerberos.principal").value_or("")}};
+// `pairs`: name=value, with this separator between them.
+std::vector<std::pair<std::string, std::string>> split_pairs(std::string pairs, char separator) {
+  std::replace(pairs.begin(), pairs.end(), separator, ',');
+  std::vector<std::pair<std::string, std::string>> split;
+  for (const std::string& pair : cluster::config::split_list(pairs)) {
+    const size_t equals = std::min(pair.find('='), pair.size());
+    if (!pair.empty())
+      split.emplace_back(pair.substr(0, equals), pair.substr(std::min(equals + 1, pair.size())));
   }
-  login.options.try_emplace("serviceName",
-                            value_of(configs, "sasl.kerberos.service.name").value_or("kafka"));
-  return login;
+  return split;
 }
 
-wire::Result<security::LoginModule> read_login(const Properties& configs) {
+// What librdkafka has as properties and Java as options of OAuthBearerLoginModule.
+wire::Result<LoginModule> oauth_module(const Properties& configs) {
+  LoginModule module;
+  const auto list = [&](std::string_view name) { return value_of(configs, name).value_or(""); };
+  for (auto& [name, value] : split_pairs(list("sasl.oauthbearer.extensions"), ','))
+    module.options["extension_" + name] = std::move(value);
+  if (const auto file = value_of(configs, "https.ca.location"); file && *file != "probe")
+    module.options["ssl.truststore.location"] = *file;
+  if (const auto pem = value_of(configs, "https.ca.pem"))
+    module.options["ssl.truststore.certificates"] = *pem;
+  if (cluster::config::lower(list("sasl.oauthbearer.method")) == "oidc") {
+    if (!list("sasl.oauthbearer.token.endpoint.url").empty()) return module;
+    return wrong("sasl.oauthbearer.method=oidc needs sasl.oauthbearer.token.endpoint.url");
+  }
+  // The unsigned token, for development.  Its scope has commas.
+  std::string words = list("sasl.oauthbearer.config");
+  std::replace(words.begin(), words.end(), ',', '|');
+  for (const auto& [name, value] : split_pairs(words, ' ')) {
+    if (name == "principal") {
+      module.options["unsecuredLoginStringClaim_sub"] = value;
+    } else if (name == "scope") {
+      module.options["unsecuredLoginListClaim_scope"] = "|" + value;
+    } else if (name == "lifeSeconds") {
+      module.options["unsecuredLoginLifetimeSeconds"] = value;
+    } else if (name.starts_with("extension_")) {
+      module.options["unsecuredLoginE" + name.substr(1)] = value;
+    } else {
+      return wrong(
+          "sasl.oauthbearer.config takes principal, scope, lifeSeconds and extension_NAME");
+    }
+  }
+  return module;
+}
+
+// The context KafkaClient of the file that java.security.auth.login.config names.
+wire::Result<std::optional<LoginModule>> module_of_jaas_file(const std::string& mechanism,
+                                                             const Environment& environment) {
+  const Properties system = cluster::config::java_system_properties(environment);
+  const std::string path = cluster::config::jaas_file_path(system);
+  if (path.empty()) return std::optional<LoginModule>();
+  const auto in_file = [&](const wire::Error& error) {
+    return wrong(fmt::format("java.security.auth.login.config={}: {}", path, error.detail));
+  };
+  const auto text = read_bytes(path);
+  if (!text.ok()) return in_file(text.error());
+  const auto file = security::parse_jaas_file(*text, system);
+  if (!file.ok()) return in_file(file.error());
+  const auto context = file->find("KafkaClient");
+  if (context == file->end()) return std::optional<LoginModule>();
+  // Java's default comes first.
+  const std::vector<std::string> mechanisms =
+      mechanism.empty() ? std::vector<std::string>{"GSSAPI", "PLAIN", "OAUTHBEARER"}
+                        : std::vector<std::string>{mechanism};
+  for (const std::string& each : mechanisms) {
+    auto module = security::select_login(each, context->second);
+    if (!module.ok()) return in_file(module.error());
+    if (module->has_value()) return module;
+  }
+  return std::optional<LoginModule>();
+}
+
+// `mechanism` is empty if sasl.mechanism is not set.
+wire::Result<LoginModule> read_module(const std::string& mechanism, const Properties& configs,
+                                      const Environment& environment) {
   if (const auto jaas = value_of(configs, "sasl.jaas.config"))
     return security::parse_jaas_config(*jaas);
-  const auto user = value_of(configs, "sasl.username");
-  if (!user)
-    return wrong("a login is missing: set sasl.jaas.config, or sasl.username and sasl.password");
-  security::LoginModule login;
-  login.options = {{"username", *user},
-                   {"password", value_of(configs, "sasl.password").value_or("")}};
-  return login;
+  LoginModule module;
+  const auto keytab = value_of(configs, "sasl.kerberos.keytab");
+  if (mechanism == "GSSAPI" && keytab) {
+    module.options = {{"useKeyTab", "true"},
+                      {"keyTab", *keytab},
+                      {"principal", value_of(configs, "sasl.kerberos.principal").value_or("")}};
+    return module;
+  }
+  const bool has_password = mechanism != "GSSAPI" && mechanism != "OAUTHBEARER";
+  if (const auto user = value_of(configs, "sasl.username"); user && has_password) {
+    module.options = {{"username", *user},
+                      {"password", value_of(configs, "sasl.password").value_or("")}};
+    return module;
+  }
+  if (mechanism == "OAUTHBEARER" && (configs.contains("sasl.oauthbearer.method") ||
+                                     configs.contains("sasl.oauthbearer.config"))) {
+    return oauth_module(configs);
+  }
+  auto of_file = module_of_jaas_file(mechanism, environment);
+  if (!of_file.ok()) return of_file.error();
+  if (of_file->has_value()) return **std::move(of_file);
+  if (mechanism == "OAUTHBEARER") return oauth_module(configs);
+  if (mechanism == "GSSAPI") return module;  // the tickets of kinit
+  return wrong(
+      "a login is missing: set sasl.jaas.config, or sasl.username and sasl.password, or name a "
+      "JAAS file with the context KafkaClient in "
+      "KAFKA_OPTS=-Djava.security.auth.login.config=FILE");
+}
+
+// Without sasl.mechanism, in the order of preference.  SCRAM comes first because it does not send the password.
+std::vector<std::string> mechanisms_of(const LoginModule& module) {
+  if (module.short_name() == "Krb5LoginModule") return {"GSSAPI"};
+  if (module.short_name() == "OAuthBearerLoginModule") return {"OAUTHBEARER"};
+  if (module.short_name() == "PlainLoginModule") return {"PLAIN"};
+  return {"SCRAM-SHA-256", "SCRAM-SHA-512", "PLAIN"};
+}
+
+wire::Status read_login(const Properties& configs, const Environment& environment,
+                        security::ClientSecurity& security) {
+  const std::string named =
+      cluster::config::upper(value_of(configs, "sasl.mechanism").value_or(""));
+  const auto module = read_module(named, configs, environment);
+  if (!module.ok()) return module.error();
+  const auto find = [&](const std::string& name) -> std::optional<std::string> {
+    if (name != "sasl.kerberos.service.name") return value_of(configs, name);
+    const std::string* const option = module->option("serviceName");
+    return option != nullptr ? *option : value_of(configs, name).value_or("kafka");
+  };
+  std::vector<security::ClientLoginPtr> logins;
+  for (const std::string& mechanism : named.empty() ? mechanisms_of(*module) : std::vector{named}) {
+    auto login = security::ClientLogin::make(mechanism, *module, find, read_bytes);
+    if (!login.ok()) return login.error();
+    logins.push_back(*std::move(login));
+  }
+  // PLAIN is proposed first, so that a broker that has nothing else needs one connection and logs no refusal.
+  security.login = logins.back();
+  if (logins.size() > 1) {
+    security.candidates = std::make_shared<security::LoginCandidates>();
+    security.candidates->logins = std::move(logins);
+  }
+  return {};
 }
 
 }  // namespace
 
-wire::Result<ClientSecurityPtr> read_client_security(const Properties& given) {
+wire::Result<ClientSecurityPtr> read_client_security(const Properties& configs) {
+  return read_client_security(configs, process_environment());
+}
+
+wire::Result<ClientSecurityPtr> read_client_security(const Properties& given,
+                                                     const Environment& environment) {
   Properties configs = java_configs(given);
   const std::string protocol = protocol_of(configs);
   if (protocol == "PLAINTEXT") return ClientSecurityPtr();
@@ -127,10 +261,8 @@ wire::Result<ClientSecurityPtr> read_client_security(const Properties& given) {
     read->tls = *std::move(context);
   }
   if (has_sasl) {
-    read->mechanism = cluster::config::upper(value_of(configs, "sasl.mechanism").value_or("PLAIN"));
-    auto login = read->mechanism == "GSSAPI" ? read_kerberos_login(configs) : read_login(configs);
-    if (!login.ok()) return wrong(login.error().detail);
-    read->login = *std::move(login);
+    if (auto login = read_login(configs, environment, *read); !login.ok())
+      return wrong(login.error().detail);
   }
   return ClientSecurityPtr(std::move(read));
 }
@@ -154,7 +286,9 @@ void add_security_of_environment(Properties& configs) {
 }
 
 bool is_of_security(std::string_view config) {
-  return config == "security.protocol" || config.starts_with("ssl.") || config.starts_with("sasl.");
+  return config == "security.protocol" || config.starts_with("ssl.") ||
+         config.starts_with("sasl.") || config.starts_with("https.ca.") ||
+         config == "enable.sasl.oauthbearer.unsecure.jwt";
 }
 
 }  // namespace cli

@@ -1,14 +1,15 @@
 // How the command line's own client logs in and whether it speaks TLS, from the configs that people have.
 //
 // Java's names and librdkafka's: sasl.jaas.config, or sasl.username and sasl.password; ssl.truststore.location,
-// or ssl.ca.location.
+// or ssl.ca.location.  Without a login in the configs, the context KafkaClient of Java's JAAS file is used.
 #pragma once
 
 #include <memory>
 #include <string_view>
 
+#include "cluster/config/environment.h"
 #include "cluster/config/properties.h"
-#include "cmd/security/listener_security.h"
+#include "cmd/security/client_login.h"
 #include "wire/base/result.h"
 
 namespace cli {
@@ -18,6 +19,9 @@ using ClientSecurityPtr = std::shared_ptr<const security::ClientSecurity>;
 // Null: in the clear, and nobody logs in.  If security.protocol is not set, the other configs tell what it is.
 // INVALID_REQUEST names the config that is wrong.
 wire::Result<ClientSecurityPtr> read_client_security(const cluster::config::Properties& configs);
+// `environment` may name a JAAS file, in KAFKA_OPTS for example.
+wire::Result<ClientSecurityPtr> read_client_security(
+    const cluster::config::Properties& configs, const cluster::config::Environment& environment);
 
 // Lays what $ODRADEK_USER, $ODRADEK_PASSWORD, $ODRADEK_SASL_MECHANISM and $ODRADEK_CA say below the configs.
 void add_security_of_environment(cluster::config::Properties& configs);

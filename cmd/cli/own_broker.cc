@@ -15,6 +15,7 @@
 #include "cmd/cli/cli.h"
 #include "cmd/cli/text_file.h"
 #include "cmd/security/broker_jaas.h"
+#include "cmd/security/listener_security.h"
 #include "cmd/server/ip_address.h"
 
 namespace cli {
@@ -72,7 +73,7 @@ wire::Result<ClientSecurityPtr> security_towards(const Endpoint& endpoint,
 constexpr int kRanks = 3;
 int rank_of(const security::ClientSecurity* security) {
   if (security == nullptr) return 1;
-  return security->mechanism.empty() ? 2 : 0;
+  return security->login == nullptr ? 2 : 0;
 }
 
 // A broker that asks for another certificate than its own has answered, too.
@@ -91,7 +92,7 @@ int check_health(const std::string& path) {
   if (broker->security != nullptr) {
     // Versions are told to who has not logged in yet.  A password may have changed since.
     auto without_login = *broker->security;
-    without_login.mechanism.clear();
+    without_login.login = nullptr;
     options.security = std::make_shared<const security::ClientSecurity>(std::move(without_login));
   }
   const auto client = Client::connect(options);

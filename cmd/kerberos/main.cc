@@ -2,6 +2,7 @@
 //
 //   odradek-kerberos accept PRINCIPAL KEYTAB
 //   odradek-kerberos initiate SERVICE@HOST PRINCIPAL KEYTAB CACHE      (what is empty is left to krb5.conf)
+//   odradek-kerberos resume SERVICE@HOST                               (an initiator that imports its credential)
 //
 // A program of its own, because Debian has Kerberos as shared libraries only: odradek is linked statically, runs without
 // them, and could not load them.  And an initiator waits for its KDC.  Standard input is the socket to odradek;
@@ -34,7 +35,8 @@ gss_buffer_desc buffer_of(std::string& text) {
 
 // Takes what the library has allocated.
 std::string take(gss_buffer_desc& buffer) {
-  std::string text(static_cast<const char*>(buffer.value), buffer.length);
+  std::string text;
+  if (buffer.length > 0) text.assign(static_cast<const char*>(buffer.value), buffer.length);
   OM_uint32 ignored = 0;
   gss_release_buffer(&ignored, &buffer);
   return text;
@@ -69,6 +71,7 @@ class Credential {
   Message open_acceptor(std::string principal, const std::string& keytab);
   Message open_initiator(std::string target, std::string principal, const std::string& keytab,
                          const std::string& cache);
+  Message set_target(std::string target);
 
   Message serve(Message request);
   void forget(uint64_t context);
@@ -127,12 +130,17 @@ Message Credential::open_acceptor(std::string principal, const std::string& keyt
   return acquire(std::move(principal), GSS_C_ACCEPT, std::move(store));
 }
 
-Message Credential::open_initiator(std::string target, std::string principal,
-                                   const std::string& keytab, const std::string& cache) {
+Message Credential::set_target(std::string target) {
   OM_uint32 minor = 0;
   gss_buffer_desc text = buffer_of(target);
   const OM_uint32 major = gss_import_name(&minor, &text, GSS_C_NT_HOSTBASED_SERVICE, &target_);
-  if (GSS_ERROR(major)) return failure(major, minor);
+  return GSS_ERROR(major) ? failure(major, minor) : done({});
+}
+
+Message Credential::open_initiator(std::string target, std::string principal,
+                                   const std::string& keytab, const std::string& cache) {
+  Message named = set_target(std::move(target));
+  if (static_cast<Outcome>(named.code) != Outcome::kDone) return named;
   Store store;
   if (!keytab.empty()) {
     store.push_back({"client_keytab", keytab.c_str()});
@@ -185,6 +193,18 @@ Message Credential::serve(Message request) {
       gss_release_name(&ignored, &peer);
       break;
     }
+    case Operation::kLifetime: {
+      OM_uint32 seconds = 0;
+      major = gss_context_time(&minor, context, &seconds);
+      if (!GSS_ERROR(major)) return done(std::to_string(seconds));
+      break;
+    }
+    case Operation::kExport:
+      major = gss_export_cred(&minor, credential_, &output);
+      break;
+    case Operation::kImport:
+      major = gss_import_cred(&minor, &input, &credential_);
+      break;
     case Operation::kForget:
       break;
   }
@@ -218,6 +238,8 @@ int run(const std::vector<std::string>& arguments) {
     opened = credential.open_acceptor(arguments[1], arguments[2]);
   } else if (arguments.size() == 5 && arguments[0] == "initiate") {
     opened = credential.open_initiator(arguments[1], arguments[2], arguments[3], arguments[4]);
+  } else if (arguments.size() == 2 && arguments[0] == "resume") {
+    opened = credential.set_target(arguments[1]);
   } else {
     std::fputs("odradek starts this program itself, for SASL's mechanism GSSAPI\n", stderr);
     return 2;

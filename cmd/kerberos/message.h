@@ -11,11 +11,14 @@
 namespace kerberos {
 
 enum class Operation : uint32_t {
-  kStep,    // the other side's token; the response is the next one
-  kWrap,    // signs bytes for the other side
-  kUnwrap,  // checks what it has signed
-  kPeer,    // whom the other side has proven to be: "anna@EXAMPLE.COM"
-  kForget,  // no response
+  kStep,      // the other side's token; the response is the next one
+  kWrap,      // signs bytes for the other side
+  kUnwrap,    // checks what it has signed
+  kPeer,      // whom the other side has proven to be: "anna@EXAMPLE.COM"
+  kForget,    // no response
+  kLifetime,  // the seconds until the context's ticket expires, in decimal
+  kExport,    // the initiator's credential with its tickets and session keys
+  kImport,    // takes what another process has exported
 };
 
 enum class Outcome : uint32_t {

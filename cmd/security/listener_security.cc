@@ -184,23 +184,6 @@ wire::Status read_token_rules(const Endpoint& endpoint, const LoginModule& login
   return {};
 }
 
-// Brokers are principals such as kafka/host: the name comes from the login or the property.
-wire::Status name_service(LoginModule& login, const ListenerProperties& properties) {
-  constexpr std::string_view kOption = "serviceName";
-  const auto named = properties.find("sasl.kerberos.service.name");
-  const std::string* const own = login.option(kOption);
-  if (own != nullptr && (!named || *named == *own)) return {};
-  if (own != nullptr) {
-    return invalid_config(
-        fmt::format("sasl.kerberos.service.name={}, but serviceName={} in the JAAS configuration",
-                    *named, *own));
-  }
-  if (!named)
-    return invalid_config("GSSAPI needs sasl.kerberos.service.name, which is often kafka");
-  login.options.emplace(kOption, *named);
-  return {};
-}
-
 // A Java class that checks credentials cannot run here, and nobody may come in because of that.
 wire::Status check_handler(const std::string& mechanism, const ListenerProperties& properties) {
   constexpr std::string_view kName = "sasl.server.callback.handler.class";
@@ -360,14 +343,22 @@ wire::Result<ClientSecurity> secure_client(const Endpoint& endpoint, const Layer
     security.tls = *std::move(context);
   }
   if (!has_sasl(endpoint)) return security;
-  security.mechanism = properties.find(std::string(mechanism_property)).value_or("GSSAPI");
-  auto login = find_login(security.mechanism, properties, inputs.jaas);
-  if (!login.ok()) return login.error();
-  if (!*login) return no_login(endpoint, security.mechanism, "login for this node");
-  security.login = **std::move(login);
-  if (security.mechanism == "GSSAPI") {
-    if (auto named = name_service(security.login, properties); !named.ok()) return named.error();
+  const std::string mechanism = properties.find(std::string(mechanism_property)).value_or("GSSAPI");
+  const auto module = find_login(mechanism, properties, inputs.jaas);
+  if (!module.ok()) return module.error();
+  if (!*module) return no_login(endpoint, mechanism, "login for this node");
+  const auto find = [&](const std::string& name) {
+    const auto own = properties.find_own(lower(mechanism) + "." + name);
+    if (own) return own;
+    const bool has_row =
+        cluster::config::find_config(cluster::config::Scope::kBroker, name) != nullptr;
+    return has_row ? properties.find(name) : properties.find_own(name);
+  };
+  auto login = ClientLogin::make(mechanism, **module, find, inputs.read_file);
+  if (!login.ok()) {
+    return invalid_config(fmt::format("listener {}: {}", endpoint.listener, login.error().detail));
   }
+  security.login = *std::move(login);
   return security;
 }
 

@@ -10,10 +10,10 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/listeners.h"
+#include "cmd/security/client_login.h"
 #include "cmd/security/jaas.h"
 #include "cmd/security/principal_rules.h"
 #include "cmd/security/remote_keys.h"
-#include "cmd/security/sasl_client.h"
 #include "cmd/security/sasl_server.h"
 #include "cmd/security/tls_context.h"
 #include "wire/base/result.h"
@@ -33,13 +33,6 @@ struct ListenerSecurity {
   std::shared_ptr<const TlsContext> tls;     // null: it speaks in the clear
   PrincipalRules tls_names;                  // whom a certificate stands for
   std::shared_ptr<const SaslSettings> sasl;  // null: nobody logs in
-};
-
-// How this node connects to a listener of other nodes.
-struct ClientSecurity {
-  std::shared_ptr<const TlsContext> tls;  // null: in the clear
-  std::string mechanism;                  // empty: no login
-  LoginModule login;
 };
 
 // The properties of one listener: its own, which begin with listener.name.NAME., else the general ones.

@@ -1,28 +1,36 @@
-// The client's side of a SASL exchange: between nodes, and of the command line.
+// The client's side of one SASL exchange.  ClientLogin (client_login.h) begins it.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <string_view>
 
-#include "cmd/security/jaas.h"
+#include "cluster/security/scram.h"
 #include "wire/base/result.h"
-#include "wire/base/types.h"
 
 namespace security {
 
+// One thread at a time.  Never a shard: SCRAM hashes for milliseconds, and GSSAPI calls another process.
 class SaslClient {
  public:
-  // INVALID_CONFIG if there is no such mechanism, or the login lacks what it needs.
-  static wire::Result<std::unique_ptr<SaslClient>> make(const std::string& mechanism,
-                                                        const LoginModule& login,
-                                                        wire::TimestampMs now_ms);
   virtual ~SaslClient() = default;
 
   virtual std::string first_message() = 0;
-  // The next message; empty: the exchange is over.  SASL_AUTHENTICATION_FAILED if the server cannot be
+  // The next message, or an empty one when the exchange is over.  SASL_AUTHENTICATION_FAILED if the server cannot be
   // trusted.
   virtual wire::Result<std::string> respond(std::string_view challenge) = 0;
 };
+
+inline wire::Error login_failure(std::string why) {
+  return {wire::ErrorCode::kSaslAuthenticationFailed, std::move(why)};
+}
+
+std::unique_ptr<SaslClient> make_plain_client(const std::string& user, const std::string& password);
+// `is_token`: user and password are the id and the HMAC of a delegation token.
+std::unique_ptr<SaslClient> make_scram_client(cluster::security::ScramMechanism mechanism,
+                                              const std::string& user, std::string password,
+                                              bool is_token);
+// `extensions`: each key=value with a trailing \x01 (RFC 7628).
+std::unique_ptr<SaslClient> make_oauth_client(std::string_view token, std::string_view extensions);
 
 }  // namespace security

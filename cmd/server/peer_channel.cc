@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cmd/server/peer_codec.h"
+#include "wire/base/log.h"
 
 namespace server {
 
@@ -85,13 +86,20 @@ void PeerChannel::advance(Lane& lane) {
       }));
   for (size_t count = opening; count < lane.waiting.size(); ++count) {
     if (lane.links.size() >= lane.links_max || !may_connect()) return;
-    lane.links.push_back({.connection = std::make_unique<PeerConnection>(
-                              ports_.shard, ports_.buffers, ports_.options.connection, *this,
-                              PeerConnection::Target{.addresses = addresses_,
-                                                     .host = target_.host,
-                                                     .security = ports_.security(peer_.role)}),
-                          .call = nullptr});
+    lane.links.push_back(
+        {.connection = std::make_unique<PeerConnection>(
+             ports_.shard, ports_.buffers, ports_.options.connection, *this, target_for(lane)),
+         .call = nullptr});
   }
+}
+
+PeerConnection::Target PeerChannel::target_for(const Lane& lane) const {
+  const bool replicates = peer_.role == cluster::PeerRole::kBroker && &lane == &lanes_.back();
+  return {.addresses = addresses_,
+          .host = target_.host,
+          .security = ports_.security(peer_.role),
+          .failures = failures_,
+          .receive_buffer_bytes = replicates ? ports_.options.replica_receive_buffer_bytes : 0};
 }
 
 void PeerChannel::begin(Link& link, std::unique_ptr<Call> call) {
@@ -155,7 +163,9 @@ void PeerChannel::on_found(const NameLookup::Result& result) {
   // On a turn of its own: this is called by the look-up, which may be replaced.
   if (!addresses_.empty()) return try_later(0);
   connect_at_ms_ = ports_.shard.clock().monotonic_ms() + ports_.options.reconnect_backoff_ms;
-  fail_waiting(fmt::format("the name does not resolve: {}", result.failure));
+  const std::string why = fmt::format("the name does not resolve: {}", result.failure);
+  note_failure(PeerStage::kConnecting, why);
+  fail_waiting(why);
 }
 
 void PeerChannel::try_later(wire::DurationMs delay_ms) {
@@ -179,7 +189,8 @@ std::pair<PeerChannel::Lane*, PeerChannel::Link*> PeerChannel::find(
 }
 
 void PeerChannel::on_ready(PeerConnection& connection) {
-  failures_ = 0;
+  failures_ = refusals_ = 0;
+  note_progress(connection.stage());
   const auto [lane, link] = find(connection);
   link->idle_since_ms = ports_.shard.clock().monotonic_ms();
   advance(*lane);
@@ -187,6 +198,7 @@ void PeerChannel::on_ready(PeerConnection& connection) {
 }
 
 void PeerChannel::on_response(PeerConnection& connection, wire::Reader response) {
+  note_progress(connection.stage());
   const auto [lane, link] = find(connection);
   std::unique_ptr<Call> call = std::move(link->call);
   link->idle_since_ms = ports_.shard.clock().monotonic_ms();
@@ -199,6 +211,12 @@ void PeerChannel::on_response(PeerConnection& connection, wire::Reader response)
 void PeerChannel::on_lost(PeerConnection& connection, PeerLoss loss, const std::string& why) {
   const auto [lane, link] = find(connection);
   const bool was_ready = connection.ready();
+  const bool was_refused =
+      connection.stage() == PeerStage::kTlsRefused || connection.stage() == PeerStage::kLogin;
+  // Nodes close idle connections, and ApiVersions shows nothing about the login.
+  const bool was_needed = link->call != nullptr &&
+                          !std::holds_alternative<wire::ApiVersionsRequest>(link->call->request);
+  if (!was_ready || was_needed) note_failure(connection.stage(), why);
   if (link->call != nullptr) finish(std::move(link->call), lost(why));
   lane->links.erase(lane->links.begin() + (link - lane->links.data()));
   // The name may stand for another address by now, and the old one for another node: so it is with
@@ -209,7 +227,9 @@ void PeerChannel::on_lost(PeerConnection& connection, PeerLoss loss, const std::
   } else {
     // A broker is about to listen when the others hear of it.
     const auto backoff = static_cast<uint64_t>(
-        std::min(ports_.options.reconnect_backoff_ms, kFirstBackoffMs << failures_));
+        was_refused ? std::min(ports_.options.login_backoff_ms, kFirstBackoffMs << refusals_)
+                    : std::min(ports_.options.reconnect_backoff_ms, kFirstBackoffMs << failures_));
+    if (was_refused) refusals_ = std::min(refusals_ + 1, kBackoffDoublingsMax);
     failures_ = std::min(failures_ + 1, kBackoffDoublingsMax);
     connect_at_ms_ = ports_.shard.clock().monotonic_ms() +
                      static_cast<wire::DurationMs>(backoff - backoff / 5 +
@@ -271,11 +291,23 @@ void PeerChannel::finish(std::unique_ptr<Call> call, wire::Result<PeerResponse> 
   });
 }
 
-wire::Error PeerChannel::lost(const std::string& why) const {
+std::string PeerChannel::name() const {
   const bool is_controller = peer_.role == cluster::PeerRole::kController;
-  return {ErrorCode::kNetworkException,
-          fmt::format("{} {} at {}: {}", is_controller ? "controller" : "broker", peer_.node,
-                      host_and_port(target_.host, target_.port), why)};
+  return fmt::format("{} {} at {}", is_controller ? "controller" : "broker", peer_.node,
+                     host_and_port(target_.host, target_.port));
+}
+
+void PeerChannel::note_failure(PeerStage stage, const std::string& why) {
+  if (const auto warning = status_.note_failure(stage, why, ports_.shard.clock().monotonic_ms()))
+    wire::log::warn("{}: {}", name(), *warning);
+}
+
+void PeerChannel::note_progress(PeerStage stage) {
+  if (status_.note_progress(stage)) wire::log::info("{}: connections work again", name());
+}
+
+wire::Error PeerChannel::lost(const std::string& why) const {
+  return {ErrorCode::kNetworkException, fmt::format("{}: {}", name(), why)};
 }
 
 void PeerChannel::close_idle_later() {

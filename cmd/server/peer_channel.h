@@ -17,6 +17,7 @@
 #include "cmd/server/name_lookup.h"
 #include "cmd/server/peer_addresses.h"
 #include "cmd/server/peer_connection.h"
+#include "cmd/server/peer_status.h"
 #include "cmd/server/shard.h"
 #include "wire/base/callback.h"
 #include "wire/base/random.h"
@@ -29,6 +30,10 @@ struct PeerChannelOptions {
   // After a connection that did not come about, as in Apache's channels between nodes; a fifth more or
   // less.
   wire::DurationMs reconnect_backoff_ms = 50;
+  // The same after a failed TLS handshake or login, which costs both nodes more and rarely mends soon.
+  wire::DurationMs login_backoff_ms = 1'000;
+  // SO_RCVBUF of the connections that fetch from a broker.  0: the kernel tunes it.
+  int replica_receive_buffer_bytes = 0;
   // Connections that were not used for so long are closed.  Less than connections.max.idle.ms, so that
   // the other side does not close one while a request is on its way.
   wire::DurationMs idle_ms_max = 300'000;
@@ -56,7 +61,7 @@ class PeerChannel final : public PeerConnection::Owner {
     wire::Callback<void(cluster::Peer, PeerLoss)>& on_lost;
   };
 
-  PeerChannel(Ports ports, cluster::Peer peer) : ports_(ports), peer_(peer) {}
+  PeerChannel(Ports ports, cluster::Peer peer) : ports_(ports), peer_(peer), status_(peer.role) {}
   // Whoever still waits is forgotten.
   ~PeerChannel();
   PeerChannel(const PeerChannel&) = delete;
@@ -67,7 +72,7 @@ class PeerChannel final : public PeerConnection::Owner {
   // Fails all requests, and closes the connections.
   void give_up(const std::string& why);
   // The node has just said that it is there: no backoff holds the next connection back.
-  void connect_at_once() { connect_at_ms_ = failures_ = 0; }
+  void connect_at_once() { connect_at_ms_ = failures_ = refusals_ = 0; }
 
  private:
   struct Call {
@@ -100,6 +105,7 @@ class PeerChannel final : public PeerConnection::Owner {
   std::pair<Lane*, Link*> find(const PeerConnection& connection);
   // Gives waiting requests to idle connections, and opens others for the rest.
   void advance(Lane& lane);
+  PeerConnection::Target target_for(const Lane& lane) const;
   void begin(Link& link, std::unique_ptr<Call> call);
   // Whether the node may be connected to now; if not, advance() is called when it may.
   bool may_connect();
@@ -111,6 +117,10 @@ class PeerChannel final : public PeerConnection::Owner {
   // Ends the requests that wait for a connection and have no prospect of one.
   void fail_waiting(const std::string& why);
   void finish(std::unique_ptr<Call> call, wire::Result<cluster::PeerResponse> result);
+  // "controller 2 at 10.0.0.2:9093"
+  std::string name() const;
+  void note_failure(PeerStage stage, const std::string& why);
+  void note_progress(PeerStage stage);
   wire::Error lost(const std::string& why) const;
   void close_idle_later();
   void close_idle();
@@ -119,6 +129,7 @@ class PeerChannel final : public PeerConnection::Owner {
   const cluster::Peer peer_;
   std::array<Lane, 2> lanes_ = {Lane{kLinksMax, {}, {}}, Lane{kFetchLinksMax, {}, {}}};
   size_t waiting_bytes_ = 0;
+  PeerStatus status_;
 
   cluster::config::HostAndPort target_;   // what the address book says
   std::vector<SocketAddress> addresses_;  // what that resolves to; empty: not known
@@ -126,6 +137,7 @@ class PeerChannel final : public PeerConnection::Owner {
   bool looking_up_ = false;
   wire::DurationMs connect_at_ms_ = 0;  // not before
   int failures_ = 0;                    // to connect, in a row
+  int refusals_ = 0;                    // those of them in a TLS handshake or login
   cluster::TimerId retry_timer_ = cluster::kNoTimer;
   cluster::TimerId idle_timer_ = cluster::kNoTimer;
 };

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include <fmt/core.h>
+#include <fmt/format.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
@@ -17,6 +18,7 @@
 #include "wire/api/sasl_handshake.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/check.h"
+#include "wire/base/log.h"
 #include "wire/frame.h"
 
 namespace server {
@@ -27,6 +29,7 @@ constexpr size_t kSmallestResponse = 4;  // a correlation id
 constexpr size_t kGrowthFactor = 4;
 // Behind a response as large as this, others of its size are likely.
 constexpr size_t kLargeResponse = 64 * 1024;
+constexpr uint32_t kTlsAlert = 0x1503;  // the first two bytes of that record
 constexpr int16_t kHandshakeVersion = 1;
 constexpr int16_t kAuthenticateVersion = 2;
 
@@ -74,10 +77,13 @@ void PeerConnection::connect() {
       const int on = 1;
       ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
       ::setsockopt(socket_, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+      // Before connect(), which settles the scale of the TCP window.
+      if (const int bytes = target_.receive_buffer_bytes; bytes > 0)
+        ::setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
       if (::connect(socket_, reinterpret_cast<const sockaddr*>(&to), size) == 0 ||
           errno == EINPROGRESS) {
         poll(UV_WRITABLE);
-        return set_deadline(options_.connect_timeout_ms, "no connection in time");
+        return set_deadline(options_.connect_timeout_ms, "no connection");
       }
     }
     was_refused_ = was_refused_ || errno == ECONNREFUSED;
@@ -114,16 +120,17 @@ void PeerConnection::close_socket() {
     uv_close(reinterpret_cast<uv_handle_t*>(std::exchange(poll_, nullptr)),
              [](uv_handle_t* handle) { delete reinterpret_cast<uv_poll_t*>(handle); });
   }
-  slow_login_.reset();
+  login_.reset();
   stream_.reset();
   if (socket_ >= 0) ::close(std::exchange(socket_, -1));
 }
 
 void PeerConnection::on_events(int status, int events) {
   if (!connected_) return on_connected();
-  if (status < 0) return lose(PeerLoss::kClosed, uv_strerror(status));
+  if (status < 0) return lose(PeerLoss::kClosed, describe_failure(ECONNRESET));
   if (!unsent_.empty()) {
-    if (const int error = write(); error != 0) return lose(PeerLoss::kClosed, words_of(error));
+    if (const int error = write(); error != 0)
+      return lose(PeerLoss::kClosed, describe_failure(error));
     poll_connected();
   }
   if ((events & UV_READABLE) != 0) read();
@@ -141,13 +148,14 @@ void PeerConnection::on_connected() {
     return connect();
   }
   connected_ = true;
+  stage_ = PeerStage::kGreeting;
   const auto* const security = target_.security.get();
   stream_.emplace(
       socket_, security == nullptr || security->tls == nullptr
                    ? nullptr
                    : std::make_unique<security::TlsStream>(
                          security->tls, socket_, security::TlsStream::Side::kClient, target_.host));
-  set_deadline(options_.handshake_timeout_ms, "no answer to ApiVersions in time");
+  set_deadline(options_.handshake_timeout_ms, "no response to ApiVersions");
   ask_for_versions(wire::ApiVersionsRequest::kMaxVersion);
 }
 
@@ -182,47 +190,50 @@ void PeerConnection::on_versions(wire::Reader response) {
     return ask_for_versions(
         version_of(wire::ApiKey::kApiVersions, 0, static_cast<int16_t>(asked - 1)).value_or(0));
   }
-  const bool logs_in = target_.security != nullptr && !target_.security->mechanism.empty();
+  const bool logs_in = target_.security != nullptr && target_.security->login != nullptr;
   logs_in ? log_in() : be_ready();
 }
 
 void PeerConnection::be_ready() {
   shard_.cancel(std::exchange(timer_, cluster::kNoTimer));
-  ready_ = true;
+  stage_ = PeerStage::kFirstRequest;
   owner_.on_ready(*this);
 }
 
 // --- The login (SASL)
 
+// The steps of this side have their own timeouts, and their errors say more than a deadline here could.
 void PeerConnection::log_in() {
-  const security::ClientSecurity& security = *target_.security;
-  if (security.mechanism != "GSSAPI") {
-    return begin_login(
-        security::SaslClient::make(security.mechanism, security.login, shard_.clock().wall_ms()));
-  }
-  slow_login_ = std::make_unique<PeerLogin>(
-      shard_, security.login, target_.host,
-      [this](PeerLogin::Result login) { begin_login(std::move(login)); });
+  stage_ = PeerStage::kLogin;
+  shard_.cancel(std::exchange(timer_, cluster::kNoTimer));
+  login_ = std::make_unique<PeerLogin>(shard_);
+  login_->begin(target_.security->login, target_.host,
+                [this](PeerLogin::Message first) { send_handshake(std::move(first)); });
 }
 
-void PeerConnection::begin_login(PeerLogin::Result login) {
-  if (!login.ok()) return lose(PeerLoss::kUnreachable, login.error().detail);
-  login_ = *std::move(login);
+void PeerConnection::send_handshake(PeerLogin::Message first) {
+  if (!first.ok()) return fail_login(first.error().detail);
+  first_token_ = *std::move(first);
   wire::Writer frame = begin_request(wire::ApiKey::kSaslHandshake, kHandshakeVersion);
   wire::SaslHandshakeRequest request;
-  request.mechanism = target_.security->mechanism;
+  request.mechanism = target_.security->login->mechanism();
   request.encode(frame, kHandshakeVersion);
+  set_deadline(options_.handshake_timeout_ms, "no response to SaslHandshake");
   send(frame);
 }
 
 void PeerConnection::on_handshake(wire::Reader reader) {
   wire::SaslHandshakeResponse response;
   response.decode(reader, kHandshakeVersion);
-  if (!reader.ok() || response.error_code != wire::ErrorCode::kNone) {
-    return lose(PeerLoss::kUnreachable,
-                fmt::format("it does not take the SASL mechanism {}", target_.security->mechanism));
+  if (!reader.ok()) return fail_login("the response to SaslHandshake does not parse");
+  if (response.error_code == wire::ErrorCode::kIllegalSaslState)
+    return fail_login("its listener has no SASL (listener.security.protocol.map)");
+  if (response.error_code != wire::ErrorCode::kNone) {
+    return fail_login(
+        fmt::format("its listener offers only {} (sasl.enabled.mechanisms)",
+                    wire::log::printable(fmt::format("{}", fmt::join(response.mechanisms, ", ")))));
   }
-  send_token(login_->first_message());
+  send_token(std::exchange(first_token_, {}));
 }
 
 void PeerConnection::send_token(std::string token) {
@@ -230,33 +241,55 @@ void PeerConnection::send_token(std::string token) {
   wire::SaslAuthenticateRequest request;
   request.auth_bytes = wire::Bytes::adopt(std::move(token));
   request.encode(frame, kAuthenticateVersion);
+  token_sent_ms_ = shard_.clock().monotonic_ms();
+  set_deadline(options_.handshake_timeout_ms, "no response to SaslAuthenticate");
   send(frame);
 }
 
 void PeerConnection::on_challenge(wire::Reader reader) {
   wire::SaslAuthenticateResponse response;
   response.decode(reader, kAuthenticateVersion);
-  if (!reader.ok() || response.error_code != wire::ErrorCode::kNone) {
-    return lose(PeerLoss::kUnreachable,
-                fmt::format("this node's login by {} failed: {}", target_.security->mechanism,
-                            response.error_message.value_or("no reason given")));
+  if (!reader.ok()) return fail_login("the response to SaslAuthenticate does not parse");
+  if (response.error_code != wire::ErrorCode::kNone) {
+    target_.security->login->note_rejection(target_.host);
+    return fail_login(wire::log::printable(response.error_message.value_or("no reason given")));
   }
-  auto next = login_->respond(response.auth_bytes.view());
-  if (!next.ok()) return lose(PeerLoss::kUnreachable, next.error().detail);
-  if (!next->empty()) return send_token(*std::move(next));
   if (response.session_lifetime_ms > 0)
-    worn_at_ms_ = shard_.clock().monotonic_ms() + response.session_lifetime_ms / 5 * 4;
+    worn_at_ms_ = token_sent_ms_ + response.session_lifetime_ms / 5 * 4;
+  shard_.cancel(std::exchange(timer_, cluster::kNoTimer));
+  login_->respond(std::string(response.auth_bytes.view()),
+                  [this](PeerLogin::Message next) { continue_login(std::move(next)); });
+}
+
+void PeerConnection::continue_login(PeerLogin::Message next) {
+  if (!next.ok()) return fail_login(next.error().detail);
+  if (!next->empty()) return send_token(*std::move(next));
   login_.reset();
+  // However short the session is, the request that has waited for this connection is sent.
+  if (worn_at_ms_ != 0) worn_at_ms_ = std::max(worn_at_ms_, shard_.clock().monotonic_ms() + 1);
   be_ready();
+}
+
+void PeerConnection::fail_login(std::string_view why) {
+  lose(PeerLoss::kUnreachable, fmt::format("{}: {}", target_.security->login->mechanism(), why));
 }
 
 bool PeerConnection::is_worn() const {
   return worn_at_ms_ != 0 && shard_.clock().monotonic_ms() >= worn_at_ms_;
 }
 
-std::string PeerConnection::words_of(int system_error) const {
-  const bool is_of_tls = system_error == EPROTO && stream_ && stream_->tls() != nullptr;
-  return is_of_tls ? "TLS: " + stream_->tls()->failure() : text_of(system_error);
+std::string PeerConnection::describe_failure(int system_error) {
+  if (!stream_ || stream_->tls() == nullptr) return text_of(system_error);
+  // A node that refuses this one's certificate sends an alert and resets the connection.  The alert has the reason.
+  if (system_error != EPROTO && stage_ == PeerStage::kGreeting) {
+    uint8_t byte = 0;
+    const iovec piece{&byte, 1};
+    if (stream_->receive({&piece, 1}) < 0 && errno == EPROTO) system_error = EPROTO;
+  }
+  if (system_error != EPROTO) return text_of(system_error);
+  if (stage_ != PeerStage::kGreeting) return "TLS: " + stream_->tls()->failure();
+  stage_ = PeerStage::kTlsRefused;
+  return stream_->tls()->failure();
 }
 
 std::optional<int16_t> PeerConnection::version_of(wire::ApiKey key, int16_t min,
@@ -280,7 +313,7 @@ void PeerConnection::send(wire::Writer& frame) {
   unsent_ = wire::finish_frame(frame);
   sent_ = 0;
   if (const int error = write(); error != 0) {
-    return lose_later(PeerLoss::kClosed, words_of(error));
+    return lose_later(PeerLoss::kClosed, describe_failure(error));
   }
   poll_connected();
 }
@@ -306,6 +339,10 @@ bool PeerConnection::make_room() {
   size_t wanted = BufferPool::kSmallest;
   if (filled_ >= kPrefixBytes) {
     const uint32_t size = wire::load_big_endian<uint32_t>(buffer_.memory.get());
+    if (size >> 16 == kTlsAlert && stream_->tls() == nullptr && stage_ == PeerStage::kGreeting) {
+      lose(PeerLoss::kUnreachable, "it speaks TLS");
+      return false;
+    }
     if (size < kSmallestResponse || size > options_.response_bytes_max) {
       lose(PeerLoss::kUnreachable,
            fmt::format("it declared a response of {} bytes, and socket.request.max.bytes is {}",
@@ -334,7 +371,7 @@ void PeerConnection::read() {
     const ssize_t size = stream_->receive({&piece, 1});
     if (size < 0 && errno == EINTR) continue;
     if (size < 0 && errno == EAGAIN) return;
-    if (size < 0) return lose(PeerLoss::kClosed, words_of(errno));
+    if (size < 0) return lose(PeerLoss::kClosed, describe_failure(errno));
     if (size == 0) return lose(PeerLoss::kClosed, "it has closed the connection");
     if (!busy()) return lose(PeerLoss::kUnreachable, "it sent what was not asked for");
     filled_ += static_cast<size_t>(size);
@@ -359,18 +396,24 @@ void PeerConnection::on_frame() {
       header.correlation_id != awaited.correlation_id) {
     return lose(PeerLoss::kUnreachable, "it answered another request than was sent");
   }
-  if (!ready_) {
+  if (!ready()) {
     if (awaited.key == wire::ApiKey::kSaslHandshake) return on_handshake(std::move(response));
     if (awaited.key == wire::ApiKey::kSaslAuthenticate) return on_challenge(std::move(response));
     return on_versions(std::move(response));
   }
+  if (awaited.key != wire::ApiKey::kApiVersions) stage_ = PeerStage::kServing;
   owner_.on_response(*this, std::move(response));
 }
 
-void PeerConnection::set_deadline(wire::DurationMs delay_ms, const char* why) {
+void PeerConnection::set_deadline(wire::DurationMs base_ms, const char* what) {
+  const wire::DurationMs delay_ms =
+      options_.setup_timeout_max_ms == 0
+          ? base_ms
+          : std::min(base_ms << target_.failures, options_.setup_timeout_max_ms);
   shard_.cancel(timer_);
-  timer_ = shard_.schedule(delay_ms, [this, why] {
+  timer_ = shard_.schedule(delay_ms, [this, what, delay_ms] {
     timer_ = cluster::kNoTimer;
+    const std::string why = fmt::format("{} within {} ms", what, delay_ms);
     if (connected_) return lose(PeerLoss::kUnreachable, why);
     last_failure_ = why;
     close_socket();

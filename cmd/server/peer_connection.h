@@ -9,13 +9,15 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <uv.h>
 
-#include "cmd/security/listener_security.h"
+#include "cmd/security/client_login.h"
 #include "cmd/server/ip_address.h"
 #include "cmd/server/peer_login.h"
+#include "cmd/server/peer_status.h"
 #include "cmd/server/receive_memory.h"
 #include "cmd/server/shard.h"
 #include "cmd/server/stream.h"
@@ -38,8 +40,11 @@ class PeerConnection {
   struct Options {
     std::string client_id;
     size_t response_bytes_max = 100 * 1024 * 1024;
-    wire::DurationMs connect_timeout_ms = 2'000;     // of each address
-    wire::DurationMs handshake_timeout_ms = 10'000;  // until the node has said its versions
+    wire::DurationMs connect_timeout_ms = 2'000;  // of each address
+    wire::DurationMs handshake_timeout_ms =
+        10'000;  // for TLS and ApiVersions, and each response of a login
+    // Both timeouts double with each failure in a row, up to this.  0: they are constant.
+    wire::DurationMs setup_timeout_max_ms = 0;
   };
 
   // Whoever has opened the connection.  Called from the loop, never from within a call of the
@@ -61,6 +66,8 @@ class PeerConnection {
     std::vector<SocketAddress> addresses;  // of the same node: the first that answers is taken
     std::string host;                      // what they are called, for the node's certificate
     std::shared_ptr<const security::ClientSecurity> security = nullptr;  // null: PLAINTEXT
+    int failures = 0;              // of the connections before this one, in a row
+    int receive_buffer_bytes = 0;  // 0: the kernel tunes it
   };
 
   // REQUIRES: what is referenced outlives this.
@@ -70,11 +77,13 @@ class PeerConnection {
   PeerConnection(const PeerConnection&) = delete;
   PeerConnection& operator=(const PeerConnection&) = delete;
 
-  // Has connected, and knows the node's versions.
-  bool ready() const { return ready_; }
+  // Has connected and logged in, and knows the node's versions.
+  bool ready() const { return stage_ >= PeerStage::kFirstRequest; }
   // Whether a response is awaited.
   bool busy() const { return awaited_.has_value(); }
-  // The node will soon want another login: better take a new connection.
+  PeerStage stage() const { return stage_; }
+  // Its SASL session is about to end (KIP-368), so the next request needs a new connection.  A request in flight is not
+  // affected: a node checks the session only when a request arrives.
   bool is_worn() const;
 
   // The highest version of the API within these bounds that the node serves.
@@ -101,12 +110,15 @@ class PeerConnection {
   void ask_for_versions(int16_t version);
   void on_versions(wire::Reader response);
   void log_in();
-  void begin_login(PeerLogin::Result login);
+  void send_handshake(PeerLogin::Message first);
   void on_handshake(wire::Reader response);
   void send_token(std::string token);
   void on_challenge(wire::Reader response);
+  void continue_login(PeerLogin::Message next);
+  void fail_login(std::string_view why);
   void be_ready();
-  std::string words_of(int system_error) const;
+  // Also notes a refused TLS handshake in the stage.
+  std::string describe_failure(int system_error);
   // What the socket takes now.  Returns the system's error, or 0.
   int write();
   void read();
@@ -116,7 +128,8 @@ class PeerConnection {
   void poll(int events);
   void poll_connected();
   void close_socket();
-  void set_deadline(wire::DurationMs delay_ms, const char* why);
+  // `base_ms`: one of the timeouts of the options.
+  void set_deadline(wire::DurationMs base_ms, const char* what);
   void lose(PeerLoss loss, std::string why);
   // On the next turn: some caller is on the stack.
   void lose_later(PeerLoss loss, std::string why);
@@ -131,14 +144,15 @@ class PeerConnection {
   std::string last_failure_;
 
   int socket_ = -1;
-  std::optional<Stream> stream_;           // once connected
-  std::unique_ptr<PeerLogin> slow_login_;  // while it waits for another server
-  std::unique_ptr<security::SaslClient> login_;
-  wire::DurationMs worn_at_ms_ = 0;  // monotonic; 0: never
-  uv_poll_t* poll_ = nullptr;        // lives until libuv has closed it
+  std::optional<Stream> stream_;        // once connected
+  std::unique_ptr<PeerLogin> login_;    // during the login
+  std::string first_token_;             // until the SASL handshake is answered
+  wire::DurationMs token_sent_ms_ = 0;  // monotonic
+  wire::DurationMs worn_at_ms_ = 0;     // monotonic; 0: never
+  uv_poll_t* poll_ = nullptr;           // lives until libuv has closed it
   int polled_events_ = 0;
   bool connected_ = false;
-  bool ready_ = false;
+  PeerStage stage_ = PeerStage::kConnecting;
   cluster::TimerId timer_ = cluster::kNoTimer;  // of a deadline, or of lose_later()
 
   std::map<wire::ApiKey, Range> served_;

@@ -1,13 +1,13 @@
-// Begins a login by GSSAPI at another node, for which a KDC is asked for a ticket.
+// This node's side of one login at another node.
 //
-// On a thread that nobody waits for, as NameLookup.
+// Each step runs on its own thread, because it may wait for a token endpoint or a KDC, or hash a password.  Nobody joins
+// these threads, as with NameLookup: a connection that closes does not wait for them.
 #pragma once
 
 #include <memory>
 #include <string>
 
-#include "cmd/security/jaas.h"
-#include "cmd/security/sasl_client.h"
+#include "cmd/security/client_login.h"
 #include "cmd/server/shard.h"
 #include "wire/base/callback.h"
 #include "wire/base/result.h"
@@ -16,19 +16,28 @@ namespace server {
 
 class PeerLogin {
  public:
-  using Result = wire::Result<std::unique_ptr<security::SaslClient>>;
+  // The next message for the other node.  Empty: the exchange is over.
+  using Message = wire::Result<std::string>;
+  // Called on the shard.  May destroy the PeerLogin.
+  using Done = wire::Callback<void(Message)>;
 
-  // REQUIRES: shard outlives this.  `done` is called on it.
-  PeerLogin(Shard& shard, security::LoginModule login, std::string host,
-            wire::Callback<void(Result)> done);
-  // `done` is not called any more.
+  // REQUIRES: shard outlives this.
+  explicit PeerLogin(Shard& shard);
+  // A pending `done` is not called any more.
   ~PeerLogin();
   PeerLogin(const PeerLogin&) = delete;
   PeerLogin& operator=(const PeerLogin&) = delete;
 
+  void begin(security::ClientLoginPtr login, std::string host, Done done);
+  // REQUIRES: the step before is done and has succeeded.
+  void respond(std::string challenge, Done done);
+
  private:
-  struct Mailbox;
-  const std::shared_ptr<Mailbox> mailbox_;
+  struct Shared;
+
+  void run(wire::Callback<Message(Shared&)> step, Done done);
+
+  const std::shared_ptr<Shared> shared_;
 };
 
 }  // namespace server

@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include "cluster/config/config_def.h"
+
 namespace server {
 
 using cluster::PeerRole;
@@ -52,6 +54,21 @@ PeerChannelOptions peer_channel_options(const cluster::config::BrokerConfig& con
       static_cast<size_t>(config.get_int("socket.request.max.bytes"));
   const wire::DurationMs idle_ms_max = config.get_long("connections.max.idle.ms");
   if (idle_ms_max > 0) options.idle_ms_max = std::min(options.idle_ms_max, idle_ms_max / 2);
+  // Kafka's defaults of these would slow down failover and replication, so only a value that is set counts.
+  const auto positive_if_set = [&](const char* name) -> int64_t {
+    const int64_t value = cluster::config::to_long(config.find(name).value_or("0"));
+    return config.given().contains(name) ? std::clamp<int64_t>(value, 0, INT32_MAX) : 0;
+  };
+  PeerConnection::Options& connection = options.connection;
+  connection.setup_timeout_max_ms = positive_if_set("socket.connection.setup.timeout.max.ms");
+  if (const auto timeout_ms = positive_if_set("socket.connection.setup.timeout.ms");
+      timeout_ms > 0) {
+    connection.connect_timeout_ms = connection.handshake_timeout_ms = timeout_ms;
+    if (connection.setup_timeout_max_ms == 0)
+      connection.setup_timeout_max_ms = std::max<wire::DurationMs>(timeout_ms, 30'000);
+  }
+  options.replica_receive_buffer_bytes =
+      static_cast<int>(positive_if_set("replica.socket.receive.buffer.bytes"));
   return options;
 }
 

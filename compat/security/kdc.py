@@ -12,6 +12,7 @@ CONFIG = """[libdefaults]
  dns_lookup_realm = false
  dns_canonicalize_hostname = false
  rdns = false
+ ticket_lifetime = {ticket_seconds}
 [realms]
  {realm} = {{
   kdc = 127.0.0.1:{port}
@@ -40,7 +41,7 @@ def login(principal: str) -> str:
         keytab(principal), principal, REALM)
 
 
-def start(home: str, principals: tuple[str, ...]) -> None:
+def start(home: str, principals: tuple[str, ...], ticket_seconds: int = 86400) -> 'subprocess.Popen[bytes]':
     """Its configuration holds for whatever this process starts from now on; brokers.end_program() ends it."""
     shutil.rmtree(home, ignore_errors=True)
     os.makedirs(home)
@@ -48,7 +49,7 @@ def start(home: str, principals: tuple[str, ...]) -> None:
     for variable, name, text in ('KRB5_CONFIG', 'krb5.conf', CONFIG), ('KRB5_KDC_PROFILE', 'kdc.conf', KDC_CONFIG):
         os.environ[variable] = os.path.join(home, name)
         with open(os.environ[variable], 'w') as file:
-            file.write(text.format(realm=REALM, port=port, home=home))
+            file.write(text.format(realm=REALM, port=port, home=home, ticket_seconds=ticket_seconds))
     os.environ['JAVA_TOOL_OPTIONS'] = '-Djava.security.krb5.conf=' + os.environ['KRB5_CONFIG']
     os.environ['PATH'] += ':/usr/sbin'
     log = os.path.join(home, 'setup.log')
@@ -56,4 +57,5 @@ def start(home: str, principals: tuple[str, ...]) -> None:
     with open(log, 'w') as file:
         subprocess.run(['kdb5_util', 'create', '-s', '-P', 'master', '-r', REALM], check=True, stdout=file, stderr=file, timeout=60)
         subprocess.run(['kadmin.local', '-r', REALM], check=True, stdout=file, stderr=file, timeout=60, text=True, input=''.join(commands))
-    brokers.start_program(['krb5kdc', '-n', '-r', REALM], log, home)
+    process: subprocess.Popen[bytes] = brokers.start_program(['krb5kdc', '-n', '-r', REALM], log, home)
+    return process

@@ -6,5 +6,6 @@ export PYTHONPATH=compat/lib:tests/oracle
 if (($# == 0)); then
   python3 compat/security/check_token_keys.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_secrets.py
+  [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_own_logins.py
 fi
 exec python3 compat/security/check_security.py "$@"

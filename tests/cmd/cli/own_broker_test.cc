@@ -32,8 +32,9 @@ TEST(OwnBroker, LogsInAsTheNodeItself) {
   ASSERT_TRUE(found.ok()) << found.error().detail;
   EXPECT_EQ(found->address, "localhost:9094");
   ASSERT_NE(found->security, nullptr);
-  EXPECT_EQ(found->security->mechanism, "PLAIN");
-  EXPECT_EQ(*found->security->login.option("username"), "node");
+  ASSERT_NE(found->security->login, nullptr);
+  EXPECT_EQ((*found->security->login->begin("localhost"))->first_message(),
+            std::string("\0node\0secret", 12));
 }
 
 TEST(OwnBroker, TakesAnOpenListenerWithoutALogin) {

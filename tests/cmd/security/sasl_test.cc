@@ -8,7 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cmd/security/sasl_client.h"
+#include "cmd/security/client_login.h"
+#include "cmd/security/credential_cache.h"
 #include "cmd/security/sasl_server.h"
 
 namespace security {
@@ -16,6 +17,13 @@ namespace {
 
 using cluster::security::ScramMechanism;
 using State = SaslServer::Answer::State;
+
+wire::Result<std::unique_ptr<SaslClient>> client_of(const std::string& mechanism,
+                                                    const LoginModule& module) {
+  const auto login = ClientLogin::make(
+      mechanism, module, [](const std::string&) { return std::nullopt; }, nullptr);
+  return login.ok() ? (*login)->begin("broker") : login.error();
+}
 
 class SaslTest : public testing::Test {
  protected:
@@ -52,7 +60,7 @@ class SaslTest : public testing::Test {
                      {"password", password},
                      {"unsecuredLoginStringClaim_sub", user},
                      {"tokenauth", by_token}};
-    auto client = SaslClient::make(mechanism, login, clock_.wall_ms());
+    auto client = client_of(mechanism, login);
     EXPECT_TRUE(client.ok());
     SaslServer::Answer answer;
     std::string message = (*client)->first_message();
@@ -66,7 +74,7 @@ class SaslTest : public testing::Test {
     }
   }
 
-  wire::ManualClock clock_;
+  wire::ManualClock clock_{system_wall_ms() + 600'000};  // while unsigned tokens are valid
   SaslMechanism mechanism_;
   std::map<ScramMechanism, cluster::metadata::ScramCredentialImage> credentials_;
 };
@@ -120,7 +128,7 @@ TEST_F(SaslTest, TokensAndUsersAreNotTheSame) {
 TEST_F(SaslTest, AScramServerMustKnowThePasswordToo) {
   LoginModule login;
   login.options = {{"username", "anna"}, {"password", "secret"}};
-  auto client = SaslClient::make("SCRAM-SHA-256", login, 0);
+  auto client = client_of("SCRAM-SHA-256", login);
   ASSERT_TRUE(client.ok());
   const auto server = this->server("SCRAM-SHA-256");
   const auto first = server->respond((*client)->first_message());

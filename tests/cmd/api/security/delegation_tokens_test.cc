@@ -193,17 +193,14 @@ TEST_F(DelegationTokenRequests, WhoLogsInWithATokenGetsNoOther) {
   ASSERT_EQ(log_in<wire::SaslHandshakeResponse>(*connection_.login, handshake).error_code,
             ErrorCode::kNone);
 
-  security::LoginModule credentials;
-  credentials.options = {{"username", "a"},
-                         {"password", cluster::security::encode_base64(
-                                          cluster::security::delegation_token_hmac(kSecret, "a"))},
-                         {"tokenauth", "true"}};
-  const auto client = security::SaslClient::make("SCRAM-SHA-512", credentials, 0);
-  ASSERT_TRUE(client.ok());
+  const auto client = security::make_scram_client(
+      cluster::security::ScramMechanism::kSha512, "a",
+      cluster::security::encode_base64(cluster::security::delegation_token_hmac(kSecret, "a")),
+      true);
   wire::SaslAuthenticateRequest request;
-  request.auth_bytes = wire::Bytes::copy((*client)->first_message());
+  request.auth_bytes = wire::Bytes::copy(client->first_message());
   auto response = log_in<wire::SaslAuthenticateResponse>(*connection_.login, request);
-  request.auth_bytes = wire::Bytes::copy((*client)->respond(response.auth_bytes.view()).value());
+  request.auth_bytes = wire::Bytes::copy(client->respond(response.auth_bytes.view()).value());
   response = log_in<wire::SaslAuthenticateResponse>(*connection_.login, request);
   ASSERT_EQ(response.error_code, ErrorCode::kNone);
   EXPECT_EQ(response.session_lifetime_ms, kLifetimeMs);

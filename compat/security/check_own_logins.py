@@ -1,0 +1,90 @@
+"""Odradek's own tools log in at a real broker: with Kerberos tickets that expire and a KDC that goes away, and as a new SCRAM user."""
+import os
+import subprocess
+import sys
+import time
+
+import brokers
+import kdc
+
+HOME = os.path.join(brokers.ROOT, 'build', 'compat', 'own-logins')
+SERVICE = 'kafka/localhost'
+TICKET_SECONDS = 12
+SESSION_SECONDS = 1.5
+
+
+def odradek(*arguments: str) -> str:
+    done = subprocess.run([brokers.Odradek.program, *arguments], capture_output=True, text=True, timeout=60, check=False)
+    if done.returncode != 0:
+        raise brokers.BrokerError('odradek %s: %s' % (' '.join(arguments[:2]), done.stderr))
+    return done.stdout
+
+
+def service_tickets() -> int:
+    with open(os.path.join(HOME, 'kdc', 'kdc.log')) as file:
+        return sum('TGS_REQ' in line and 'ISSUE' in line for line in file)
+
+
+def check_kerberos(address: str, plaintext: str, kdc_process: 'subprocess.Popen[bytes]') -> None:
+    """A producer renews its ticket in time, and logs in again and again while the KDC is down."""
+    jaas = os.path.join(HOME, 'kdc', 'client_jaas.conf')
+    with open(jaas, 'w') as file:
+        file.write('KafkaClient { %s };\n' % kdc.login('anna'))
+    command = [brokers.Odradek.program, 'kafka-console-producer', '--bootstrap-server', address, '--topic', 'notes',
+               '--command-property', 'security.protocol=SASL_PLAINTEXT']
+    lines = 0
+    with subprocess.Popen(command, stdin=subprocess.PIPE, bufsize=0,
+                          env=dict(os.environ, KAFKA_OPTS='-Djava.security.auth.login.config=' + jaas)) as producer:
+        assert producer.stdin is not None
+        end = time.monotonic() + 3 * TICKET_SECONDS
+        while time.monotonic() < end:
+            producer.stdin.write(b'line\n')
+            lines += 1
+            time.sleep(0.25)
+            if kdc_process.poll() is None and service_tickets() == 2:
+                brokers.end_program(kdc_process)
+                end = time.monotonic() + 2 * SESSION_SECONDS
+    arrived = len(odradek('kcat', '-b', plaintext, '-C', '-t', 'notes', '-e', '-q').splitlines())
+    if (producer.returncode, arrived, service_tickets()) != (0, lines, 2):
+        raise brokers.BrokerError('the producer ended with %d, %d of %d lines arrived, and the KDC issued %d tickets instead of 2' % (
+            producer.returncode, arrived, lines, service_tickets()))
+
+
+def check_users(address: str, plaintext: str) -> None:
+    """Nobody has to name a mechanism."""
+    odradek('user', 'create', 'bert', '--password', 'bert-secret', '-b', plaintext)
+    odradek('user', 'create', 'cleo', '--password', 'cleo-secret', '--mechanism', 'SCRAM-SHA-512', '-b', plaintext)
+    for user in ('bert', 'cleo', 'dora'):
+        if 'notes' not in odradek('topic', 'list', '-b', address, '-X', 'sasl.username=' + user, '-X', 'sasl.password=%s-secret' % user):
+            raise brokers.BrokerError('%s does not see the topic' % user)
+
+
+def main() -> int:
+    brokers.end_all_on_signals()
+    brokers.Odradek.prepare()
+    kdc_process = kdc.start(os.path.join(HOME, 'kdc'), (SERVICE, 'anna'), TICKET_SECONDS)
+    clear, sasl, controller = brokers.free_ports(3)
+    broker = brokers.Odradek(os.path.join(HOME, 'broker'), {
+        'listeners': 'PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://127.0.0.1:%d,CONTROLLER://127.0.0.1:%d' % (clear, sasl, controller),
+        'advertised.listeners': 'PLAINTEXT://127.0.0.1:%d,SASL_PLAINTEXT://localhost:%d' % (clear, sasl),
+        'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+        'controller.quorum.voters': '1@127.0.0.1:%d' % controller, 'connections.max.reauth.ms': int(SESSION_SECONDS * 1000),
+        'sasl.enabled.mechanisms': 'GSSAPI,PLAIN,SCRAM-SHA-256,SCRAM-SHA-512', 'sasl.kerberos.service.name': 'kafka',
+        'listener.name.sasl_plaintext.gssapi.sasl.jaas.config': kdc.login(SERVICE),
+        'listener.name.sasl_plaintext.plain.sasl.jaas.config':
+            'org.apache.kafka.common.security.plain.PlainLoginModule required user_dora="dora-secret";',
+    })
+    broker.port = clear
+    broker.start()
+    address, plaintext = 'localhost:%d' % sasl, '127.0.0.1:%d' % clear
+    odradek('topic', 'create', 'notes', '-b', plaintext, '--wait', '30s')
+    check_users(address, plaintext)
+    check_kerberos(address, plaintext, kdc_process)
+    if not broker.stop():
+        sys.exit('the broker did not stop cleanly; see ' + broker.log)
+    print("the logins of odradek's tools: passed")
+    return 0
+
+
+if __name__ == '__main__':
+    brokers.run(main)
