@@ -5,6 +5,8 @@
 #include <string_view>
 
 #include "cluster/config/config_text.h"
+#include "cmd/security/java_text.h"
+#include "wire/base/log.h"
 
 namespace security {
 namespace {
@@ -14,10 +16,13 @@ std::string text_of(const cluster::config::BrokerConfig& config, const char* nam
   return found == config.given().end() ? std::string() : found->second;
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
+// Such an entry matches nobody, which the operator would only learn from denials.
+void warn_of_bad_principal(std::string_view user) {
+  if (user.find(':') != std::string_view::npos && user.find(",User:") == std::string_view::npos)
+    return;
+  wire::log::warn(
+      "super.users: \"{}\" is not one principal: write User:name, with semicolons between them",
+      user);
 }
 
 }  // namespace
@@ -29,12 +34,16 @@ std::optional<cluster::security::Authorizer::Options> authorizer_options(
   const std::string users = text_of(config, "super.users");
   for (std::string_view rest = users; !rest.empty();) {
     const size_t end = std::min(rest.find(';'), rest.size());
-    const std::string_view user = trimmed(rest.substr(0, end));
-    if (!user.empty()) options.super_users.emplace(user);
+    const std::string_view user = java_trim(rest.substr(0, end));
+    if (!user.empty()) {
+      warn_of_bad_principal(user);
+      options.super_users.emplace(user);
+    }
     rest.remove_prefix(std::min(end + 1, rest.size()));
   }
   options.allows_without_acl =
-      cluster::config::lower(trimmed(text_of(config, "allow.everyone.if.no.acl.found"))) == "true";
+      cluster::config::lower(java_trim(text_of(config, "allow.everyone.if.no.acl.found"))) ==
+      "true";
   return options;
 }
 

@@ -1,7 +1,6 @@
 #include "cmd/security/kerberos_rules.h"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <utility>
 
@@ -106,13 +105,14 @@ wire::Result<KerberosRules::Rule> KerberosRules::parse_rule(std::string_view tex
     if (!compiled.ok()) return compiled.error();
     rule.from = *std::move(compiled);
     rule.to = *to;
+    rule.from->warn_of_bad_replacement(kSetting, rule.to);
     if (take(text, "g")) rule.count = NamePattern::Count::kAll;
   }
   take(text, "/");
   if (take(text, "L")) {
-    rule.letters = Letters::kLower;
+    rule.letters = LetterCase::kLower;
   } else if (take(text, "U")) {
-    rule.letters = Letters::kUpper;
+    rule.letters = LetterCase::kUpper;
   }
   if (!text.empty()) return no_rule(whole);
   return rule;
@@ -144,17 +144,18 @@ std::optional<std::string> KerberosRules::apply(std::string_view principal) cons
     } else if (rule.components == components.size() - 1) {
       user = fill_in(rule.format, components);
       if (!user) return std::nullopt;
-      if (rule.match && !rule.match->matches(*user)) continue;
-      if (rule.from) user = rule.from->replace(*user, rule.to, rule.count);
+      const auto matches = rule.match ? rule.match->matches(*user) : wire::Result<bool>(true);
+      if (!matches.ok()) return std::nullopt;
+      if (!*matches) continue;
+      if (rule.from) {
+        auto replaced = rule.from->replace(*user, rule.to, rule.count);
+        if (!replaced.ok()) return std::nullopt;
+        user = *std::move(replaced);
+      }
     }
     if (!user) continue;
     if (!is_plain(*user)) return std::nullopt;
-    for (char& c : *user) {
-      const auto letter = static_cast<unsigned char>(c);
-      if (rule.letters == Letters::kLower) c = static_cast<char>(std::tolower(letter));
-      if (rule.letters == Letters::kUpper) c = static_cast<char>(std::toupper(letter));
-    }
-    return user;
+    return to_case(*user, rule.letters);
   }
   return std::nullopt;
 }

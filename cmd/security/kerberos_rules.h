@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/security/java_text.h"
 #include "cmd/security/name_pattern.h"
 #include "wire/base/result.h"
 
@@ -23,7 +24,6 @@ class KerberosRules {
   std::optional<std::string> apply(std::string_view principal) const;
 
  private:
-  enum class Letters { kAsTheyAre, kLower, kUpper };
   struct Rule {
     bool is_default = false;
     size_t components = 0;             // without the realm
@@ -32,7 +32,7 @@ class KerberosRules {
     std::optional<NamePattern> from;
     std::string to;
     NamePattern::Count count = NamePattern::Count::kFirst;
-    Letters letters = Letters::kAsTheyAre;
+    LetterCase letters = LetterCase::kUnchanged;
   };
   static wire::Result<Rule> parse_rule(std::string_view text);
 

@@ -12,6 +12,7 @@
 namespace security {
 namespace {
 
+constexpr std::string_view kSetting = "ssl.principal.mapping.rules";
 constexpr std::string_view kDefault = "DEFAULT";
 constexpr std::string_view kRule = "RULE:";
 
@@ -27,6 +28,20 @@ std::optional<std::string_view> take_part(std::string_view& text) {
     }
   }
   return std::nullopt;
+}
+
+// Kafka takes $3 for text if the pattern has groups, but no third one.
+std::string escape_missing_groups(std::string_view replacement, size_t groups) {
+  std::string text;
+  for (size_t i = 0; i < replacement.size(); ++i) {
+    const char next = i + 1 < replacement.size() ? replacement[i + 1] : '\0';
+    const bool is_missing =
+        groups > 0 && next >= '1' && next <= '9' && static_cast<size_t>(next - '0') > groups;
+    if (replacement[i] == '$' && is_missing) text += '\\';
+    text += replacement[i];
+    if (replacement[i] == '\\' && i + 1 < replacement.size()) text += replacement[++i];
+  }
+  return text;
 }
 
 void skip_space(std::string_view& text) {
@@ -48,6 +63,10 @@ wire::Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
                     at));
   };
   for (skip_space(text); !text.empty(); skip_space(text)) {
+    if (text.front() == ',') {
+      text.remove_prefix(1);
+      continue;
+    }
     const std::string_view whole = text;
     Rule& rule = rules.rules_.emplace_back();
     if (text.starts_with(kDefault)) {
@@ -57,13 +76,14 @@ wire::Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
       const auto pattern = take_part(text);
       const auto replacement = take_part(text);
       if (!pattern || !replacement) return wrong(whole);
-      auto compiled = NamePattern::compile("ssl.principal.mapping.rules", *pattern);
+      auto compiled = NamePattern::compile(kSetting, *pattern);
       if (!compiled.ok()) return compiled.error();
       rule.pattern = std::make_shared<NamePattern>(*std::move(compiled));
-      rule.replacement = *replacement;
-      if (text.starts_with('L')) rule.letters = Letters::kLower;
-      if (text.starts_with('U')) rule.letters = Letters::kUpper;
-      if (rule.letters != Letters::kAsTheyAre) text.remove_prefix(1);
+      rule.replacement = escape_missing_groups(*replacement, rule.pattern->group_count());
+      rule.pattern->warn_of_bad_replacement(kSetting, rule.replacement);
+      if (text.starts_with('L')) rule.letters = LetterCase::kLower;
+      if (text.starts_with('U')) rule.letters = LetterCase::kUpper;
+      if (rule.letters != LetterCase::kUnchanged) text.remove_prefix(1);
     } else {
       return wrong(whole);
     }
@@ -77,22 +97,16 @@ wire::Result<PrincipalRules> PrincipalRules::parse(std::string_view text) {
 
 std::optional<std::string> PrincipalRules::apply(const std::string& name) const {
   for (const Rule& rule : rules_) {
-    if (auto user = apply(rule, name)) return user;
+    if (rule.pattern == nullptr) return name;
+    const auto matches = rule.pattern->matches(name);
+    if (!matches.ok()) return std::nullopt;
+    if (!*matches) continue;
+    // As Kafka: each match is replaced, and a pattern without ^ and $ may match more than once.
+    const auto user = rule.pattern->replace(name, rule.replacement, NamePattern::Count::kAll);
+    if (!user.ok()) return std::nullopt;
+    return to_case(*user, rule.letters);
   }
   return std::nullopt;
-}
-
-std::optional<std::string> PrincipalRules::apply(const Rule& rule, const std::string& name) {
-  if (rule.pattern == nullptr) return name;
-  const auto& pattern = *static_cast<const NamePattern*>(rule.pattern.get());
-  auto user = pattern.rewrite(name, rule.replacement);
-  if (!user) return std::nullopt;
-  for (char& c : *user) {
-    const auto letter = static_cast<unsigned char>(c);
-    if (rule.letters == Letters::kLower) c = static_cast<char>(std::tolower(letter));
-    if (rule.letters == Letters::kUpper) c = static_cast<char>(std::toupper(letter));
-  }
-  return user;
 }
 
 }  // namespace security

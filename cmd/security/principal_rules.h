@@ -7,9 +7,12 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/security/java_text.h"
 #include "wire/base/result.h"
 
 namespace security {
+
+class NamePattern;
 
 class PrincipalRules {
  public:
@@ -18,17 +21,15 @@ class PrincipalRules {
   // RULE:pattern/replacement/L, RULE:pattern/replacement/, DEFAULT: the first that fits counts.
   static wire::Result<PrincipalRules> parse(std::string_view text);
 
-  // Nothing if no rule fits.
+  // Nothing if no rule fits, or if the first that does has a wrong replacement.
   std::optional<std::string> apply(const std::string& name) const;
 
  private:
-  enum class Letters { kAsTheyAre, kLower, kUpper };
   struct Rule {
-    std::shared_ptr<void> pattern;  // null: DEFAULT
+    std::shared_ptr<const NamePattern> pattern;  // null: DEFAULT
     std::string replacement;
-    Letters letters = Letters::kAsTheyAre;
+    LetterCase letters = LetterCase::kUnchanged;
   };
-  static std::optional<std::string> apply(const Rule& rule, const std::string& name);
 
   std::vector<Rule> rules_;
 };

@@ -27,6 +27,12 @@ TEST(KerberosRules, TheFirstThatFitsCounts) {
   EXPECT_EQ(applied(rules, "anna/host@AWAY.ORG"), std::nullopt);
 }
 
+TEST(KerberosRules, ReplacementsAreJavas) {
+  EXPECT_EQ(applied({"RULE:[1:$1]s/job-(?<name>.*)/${name}/L"}, "job-\u00c4nne@HOME.ORG"),
+            "\u00e4nne");
+  EXPECT_EQ(applied({"RULE:[1:$1]s/job-(.*)/$2/", "DEFAULT"}, "job-a@HOME.ORG"), std::nullopt);
+}
+
 TEST(KerberosRules, FormatsNameRealmAndHost) {
   EXPECT_EQ(applied({"RULE:[2:$2.$1-$0]"}, "anna/admin@HOME.ORG"), "admin.anna-HOME.ORG");
   EXPECT_EQ(applied({"RULE:[1:$1@$0](.*@AWAY\\.ORG)s/@.*//"}, "anna@AWAY.ORG"), "anna");
