@@ -14,6 +14,7 @@
 #include <openssl/rsa.h>
 
 #include "cluster/security/base64.h"
+#include "cmd/security/java_text.h"
 
 namespace security {
 namespace {
@@ -65,6 +66,8 @@ std::shared_ptr<void> read_rsa_key(const Json& entry) {
   const auto exponent = decode_base64(text_of(entry, "e"), Base64::kUrl);
   if (!modulus || !exponent || modulus->empty() || exponent->empty()) return nullptr;
   const Owned<BIGNUM> n = number_of(*modulus);
+  constexpr int kBitsMin = 2048;  // RFC 7518, 3.3
+  if (BN_num_bits(n.get()) < kBitsMin) return nullptr;
   const Owned<BIGNUM> e = number_of(*exponent);
   const Owned<OSSL_PARAM_BLD> builder(OSSL_PARAM_BLD_new());
   OSSL_PARAM_BLD_push_BN(builder.get(), OSSL_PKEY_PARAM_RSA_N, n.get());
@@ -158,6 +161,9 @@ wire::Status check_signature(const Token& token, const TokenRules& rules) {
       return invalid("the token is signed, and this listener has no keys to check that with");
     return {};
   }
+  // RFC 7515, 4.1.11.
+  if (token.header.contains("crit"))
+    return invalid("the token needs an extension that is not supported (crit)");
   const auto keys = rules.keys();
   if (keys == nullptr) return invalid("the keys that sign tokens are not known yet");
   const std::string key_id = text_of(token.header, "kid");
@@ -178,14 +184,37 @@ std::optional<wire::TimestampMs> time_of(const Json& claims, const std::string& 
   return static_cast<wire::TimestampMs>(std::floor(ms));
 }
 
+bool has_claim(const Json& claims, const std::string& name) {
+  const auto found = claims.find(name);
+  return found != claims.end() && !found->is_null();
+}
+
+// A claim of the wrong type must not pass for one that is missing.
+wire::Status check_types(const Json& claims, const TokenRules& rules) {
+  for (const char* const name : {"exp", "iat", "nbf"}) {
+    if (has_claim(claims, name) && !time_of(claims, name))
+      return invalid(fmt::format("the claim {} of the token is no time", name));
+  }
+  if (!rules.keys) return {};
+  for (const char* const name : {"iss", "sub", "jti"}) {
+    if (has_claim(claims, name) && !claims[name].is_string())
+      return invalid(fmt::format("the claim {} of the token is no string", name));
+  }
+  return {};
+}
+
 wire::Result<wire::TimestampMs> check_times(const Json& claims, const TokenRules& rules,
                                             wire::TimestampMs now_ms) {
   const auto expires_ms = time_of(claims, "exp");
   if (!expires_ms) return invalid("the token does not say when it expires (exp)");
   if (now_ms - rules.clock_skew_ms >= *expires_ms) return invalid("the token has expired (exp)");
   const auto issued_ms = time_of(claims, "iat");
-  if (issued_ms && *issued_ms > now_ms + rules.clock_skew_ms)
+  if (rules.keys) {
+    // The provider's clock may be ahead: Kafka wants iat in a signed token, and does not hold it against now.
+    if (!issued_ms) return invalid("the token does not say when it was issued (iat)");
+  } else if (issued_ms && *issued_ms > now_ms + rules.clock_skew_ms) {
     return invalid("the token was issued in the future (iat): are the clocks right?");
+  }
   if (issued_ms && *issued_ms >= *expires_ms)
     return invalid("the token expires before it was issued");
   if (const auto begins_ms = time_of(claims, "nbf");
@@ -208,18 +237,29 @@ std::vector<std::string> texts_of(const Json& claims, const std::string& name) {
   return texts;
 }
 
-wire::Status check_purpose(const Json& claims, const TokenRules& rules) {
-  if (rules.issuer && text_of(claims, "iss") != *rules.issuer)
-    return invalid("the token is not by sasl.oauthbearer.expected.issuer");
+wire::Status check_audience(const Json& claims, const TokenRules& rules) {
+  if (rules.audiences.empty()) {
+    // RFC 7519, 4.1.3: a token with an audience is for those alone who find themselves in it.
+    if (!rules.keys || !has_claim(claims, "aud")) return {};
+    return invalid(
+        "the token has an audience (aud), and sasl.oauthbearer.expected.audience is not set: set "
+        "it "
+        "to the audience of tokens for this cluster");
+  }
   const std::vector<std::string> audiences = texts_of(claims, "aud");
-  const bool is_for_us =
-      rules.audiences.empty() ||
-      std::any_of(audiences.begin(), audiences.end(), [&](const std::string& audience) {
-        return std::find(rules.audiences.begin(), rules.audiences.end(), audience) !=
-               rules.audiences.end();
-      });
-  if (!is_for_us) return invalid("the token is not for sasl.oauthbearer.expected.audience");
+  if (std::find_first_of(audiences.begin(), audiences.end(), rules.audiences.begin(),
+                         rules.audiences.end()) == audiences.end()) {
+    return invalid("the token is not for sasl.oauthbearer.expected.audience");
+  }
+  return {};
+}
+
+wire::Status check_purpose(const Json& claims, const TokenRules& rules) {
+  if (rules.issuer && (!has_claim(claims, "iss") || text_of(claims, "iss") != *rules.issuer))
+    return invalid("the token is not by sasl.oauthbearer.expected.issuer");
+  if (auto checked = check_audience(claims, rules); !checked.ok()) return checked;
   std::vector<std::string> scopes = texts_of(claims, rules.scope_claim);
+  for (std::string& scope : scopes) scope = std::string(java_trim(scope));
   for (const std::string& scope : rules.scopes) {
     if (std::find(scopes.begin(), scopes.end(), scope) == scopes.end()) {
       return wire::Error{wire::ErrorCode::kClusterAuthorizationFailed,
@@ -252,8 +292,9 @@ wire::Result<TokenKeys> TokenKeys::parse(std::string_view json) {
     if (key.key != nullptr) keys.keys_.push_back(std::move(key));
   }
   if (keys.keys_.empty()) {
-    return wire::Error{wire::ErrorCode::kInvalidConfig,
-                       "it has no public RSA or EC key for signatures"};
+    return wire::Error{
+        wire::ErrorCode::kInvalidConfig,
+        "it has no public RSA or EC key for signatures; RSA keys below 2048 bits are too weak"};
   }
   return keys;
 }
@@ -281,11 +322,14 @@ wire::Result<TokenOwner> check_token(std::string_view text, const TokenRules& ru
   const auto token = parse_token(text);
   if (!token) return invalid("the token is no JWT: three parts in base64, with a dot between them");
   if (auto checked = check_signature(*token, rules); !checked.ok()) return checked.error();
+  if (auto checked = check_types(token->claims, rules); !checked.ok()) return checked.error();
   const auto expires_ms = check_times(token->claims, rules, now_ms);
   if (!expires_ms.ok()) return expires_ms.error();
   if (auto checked = check_purpose(token->claims, rules); !checked.ok()) return checked.error();
   std::string user = text_of(token->claims, rules.user_claim);
-  if (user.find_first_not_of(' ') == std::string::npos)
+  // Kafka trims the name in a signed token only.
+  if (rules.keys) user = std::string(java_trim(user));
+  if (java_trim(user).empty())
     return invalid(fmt::format("the token names no user (its claim {})", rules.user_claim));
   return TokenOwner{std::move(user), *expires_ms};
 }

@@ -18,7 +18,7 @@
 
 namespace security {
 
-// Public keys of a JWKS document (RFC 7517): RSA, and EC on P-256, P-384 and P-521.
+// Public keys of a JWKS document (RFC 7517): RSA from 2,048 bits, and EC on P-256, P-384 and P-521.
 class TokenKeys {
  public:
   // INVALID_CONFIG if it is no such document or has no key for signatures.
@@ -50,7 +50,7 @@ struct TokenRules {
   std::string user_claim = "sub";
   std::string scope_claim = "scope";
   std::vector<std::string> scopes;     // all of these
-  std::vector<std::string> audiences;  // one of these; empty: any
+  std::vector<std::string> audiences;  // one of these; empty: a signed token must have none
   std::optional<std::string> issuer;
   wire::DurationMs clock_skew_ms = 0;
 };

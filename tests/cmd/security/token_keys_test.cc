@@ -2,6 +2,10 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <openssl/core_names.h>
+
+#include "cluster/security/base64.h"
+#include "cmd/security/openssl_pointers.h"
 
 namespace security {
 namespace {
@@ -34,6 +38,7 @@ TokenRules rules() {
   auto keys = TokenKeys::parse(kKeys);
   EXPECT_TRUE(keys.ok()) << keys.error().detail;
   TokenRules rules;
+  rules.audiences = {"kafka"};
   rules.keys = [shared = std::make_shared<const TokenKeys>(*std::move(keys))] { return shared; };
   return rules;
 }
@@ -76,12 +81,72 @@ TEST(TokenKeys, RefuseWhatIsMeantForOthersOrAnotherTime) {
   wanted.issuer = "https://example.com";
   EXPECT_EQ(refusal(kRsaToken, wanted), "");
   EXPECT_THAT(refusal(kRsaToken, wanted, 4'000'000'000'001), testing::HasSubstr("expired"));
-  EXPECT_THAT(refusal(kRsaToken, wanted, 1'600'000'000'000), testing::HasSubstr("future"));
+  wanted.audiences = {};
+  EXPECT_THAT(refusal(kRsaToken, wanted), testing::HasSubstr("expected.audience is not set"));
   wanted.audiences = {"somebody"};
   EXPECT_THAT(refusal(kRsaToken, wanted), testing::HasSubstr("audience"));
   wanted = rules();
   wanted.issuer = "https://example.org";
   EXPECT_THAT(refusal(kRsaToken, wanted), testing::HasSubstr("issuer"));
+}
+
+std::string encoded(std::string_view bytes) {
+  return cluster::security::encode_base64(bytes, cluster::security::Base64::kUrl);
+}
+
+// Signs tokens with a new RSA key.
+class Provider {
+ public:
+  explicit Provider(size_t bits) : key_(EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", bits)) {}
+
+  wire::Result<TokenKeys> keys() const {
+    BIGNUM* modulus = nullptr;
+    EVP_PKEY_get_bn_param(key_.get(), OSSL_PKEY_PARAM_RSA_N, &modulus);
+    std::string bytes(static_cast<size_t>(BN_num_bytes(modulus)), '\0');
+    BN_bn2bin(modulus, reinterpret_cast<unsigned char*>(bytes.data()));
+    BN_free(modulus);
+    return TokenKeys::parse(R"({"keys":[{"kty":"RSA","e":"AQAB","n":")" + encoded(bytes) + "\"}]}");
+  }
+
+  std::string sign(const std::string& header, const std::string& claims) const {
+    const std::string text = encoded(header) + "." + encoded(claims);
+    auto size = static_cast<size_t>(EVP_PKEY_get_size(key_.get()));
+    std::string signature(size, '\0');
+    EVP_MD_CTX* const context = EVP_MD_CTX_new();
+    EVP_DigestSignInit(context, nullptr, EVP_sha256(), nullptr, key_.get());
+    EVP_DigestSign(context, reinterpret_cast<unsigned char*>(signature.data()), &size,
+                   reinterpret_cast<const unsigned char*>(text.data()), text.size());
+    EVP_MD_CTX_free(context);
+    return text + "." + encoded(signature);
+  }
+
+ private:
+  const Openssl<EVP_PKEY> key_;
+};
+
+TEST(TokenKeys, CheckClaimsAsKafkasBrokerDoes) {
+  using testing::HasSubstr;
+  const Provider provider(2048);
+  TokenRules wanted;
+  wanted.keys = [keys = std::make_shared<const TokenKeys>(*provider.keys())] { return keys; };
+  const auto user_of = [&](const std::string& claims, const std::string& header = "") {
+    const auto owner =
+        check_token(provider.sign(R"({"alg":"RS256")" + header + "}",
+                                  R"({"sub":" anna ","exp":4000000000)" + claims + "}"),
+                    wanted, kNow);
+    return owner.ok() ? owner->user : owner.error().detail;
+  };
+  EXPECT_EQ(user_of(R"(,"iat":1)"), "anna");
+  EXPECT_EQ(user_of(R"(,"iat":3000000000,"aud":null)"), "anna");
+  EXPECT_THAT(user_of(""), HasSubstr("(iat)"));
+  EXPECT_THAT(user_of(R"(,"iat":1,"aud":[])"), HasSubstr("(aud)"));
+  EXPECT_THAT(user_of(R"(,"iat":1,"nbf":3000000000)"), HasSubstr("(nbf)"));
+  EXPECT_THAT(user_of(R"(,"iat":1,"nbf":"3000000000")"), HasSubstr("nbf"));
+  EXPECT_THAT(user_of(R"(,"iat":1,"iss":7)"), HasSubstr("iss "));
+  EXPECT_THAT(user_of(R"(,"iat":1)", R"(,"crit":["x"])"), HasSubstr("(crit)"));
+  wanted.audiences = {"kafka"};
+  EXPECT_THAT(user_of(R"(,"iat":1)"), HasSubstr("audience"));
+  EXPECT_THAT(Provider(1024).keys().error().detail, HasSubstr("too weak"));
 }
 
 // {"sub":"anna","iat":1700000000.0009,"exp":1800000000}: Python's clock has more digits than ours.
@@ -90,6 +155,7 @@ TEST(TokenKeys, TakeATokenOfThisVeryMillisecond) {
       "eyJhbGciOiJub25lIn0."
       "eyJzdWIiOiJhbm5hIiwiaWF0IjoxNzAwMDAwMDAwLjAwMDksImV4cCI6MTgwMDAwMDAwMH0.";
   EXPECT_EQ(refusal(kToken, TokenRules(), 1'700'000'000'000), "");
+  EXPECT_THAT(refusal(kToken, TokenRules(), 1'600'000'000'000), testing::HasSubstr("future"));
 }
 
 TEST(TokenKeys, RefuseADocumentWithoutKeys) {
