@@ -29,6 +29,8 @@ set_source_files_properties(cmd/api/topics/topic_creator_test.cc cluster/lifecyc
   cluster/raft/listeners_test.cc cluster/replica/replica_fetchers_test.cc cmd/server/config_timer_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(cmd/cli/client_session_test.cc cmd/server/peer_login_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+set_source_files_properties(cmd/server/host_overrides_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 # One test program a level; tests/<level>/ mirrors the sources.
 foreach(level wire storage cluster cmd)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${level}/*_test.cc)

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "cluster/security/host_address.h"
+
 namespace cluster::security {
 namespace {
 
@@ -81,7 +83,8 @@ void Authorizer::update(const metadata::AclsImage& acls) {
   for (const auto& [id, acl] : acls) {
     Resources& resources = resources_[static_cast<ResourceType>(acl.resource_type)];
     const bool is_prefixed = static_cast<PatternType>(acl.pattern_type) == PatternType::kPrefixed;
-    (is_prefixed ? resources.prefixed : resources.named)[acl.resource_name].push_back(acl);
+    Rules& rules = (is_prefixed ? resources.prefixed : resources.named)[acl.resource_name];
+    rules.emplace_back(acl).host = host_of_acl(acl.host, denies(acl));
   }
 }
 

@@ -199,6 +199,7 @@ void ClientConnections::close_all() {
 
 void ClientConnections::set_limits(ConnectionLimits limits) {
   limits_ = std::move(limits);
+  host_overrides_.update();
   request_memory_limit_.set_limit(limits_.request_memory_max);
   for (Member& member : members_) {
     member.run([connections = member.connections.get(), share = share_of(limits_)]() mutable {

@@ -19,6 +19,7 @@
 #include "cmd/api/request_context.h"
 #include "cmd/server/connection_quotas.h"
 #include "cmd/server/connections.h"
+#include "cmd/server/host_overrides.h"
 #include "cmd/server/request_hop.h"
 #include "cmd/server/request_memory.h"
 #include "cmd/server/shard.h"
@@ -98,6 +99,7 @@ class ClientConnections final : public ConnectionCounter {
   Shard& broker_;
   api::Services& services_;
   ConnectionLimits limits_;
+  HostOverrides host_overrides_{broker_, limits_};
   AdvertisedAddresses* const addresses_;
   RequestMemory request_memory_limit_;
   ConnectionQuotas quotas_;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/security/host_address.h"
+
 namespace cluster::security {
 namespace {
 
@@ -40,6 +42,40 @@ TEST(Authorizer, WhatNobodyMentionsIsDeniedUnlessToldOtherwise) {
                                {.super_users = {}, .allows_without_acl = true});
   EXPECT_TRUE(may(open, Operation::kWrite, "other", kBen));
   EXPECT_FALSE(may(open, Operation::kRead, "tweets", kBen));
+}
+
+bool allows_host(const std::string& host, std::string_view peer) {
+  return may(
+      with({acl(PatternType::kLiteral, "t", Operation::kRead, Permission::kAllow, "User:*", host)}),
+      Operation::kRead, "t", {"User:anna", peer});
+}
+
+bool denies_host(const std::string& host, std::string_view peer) {
+  return !may(
+      with({acl(PatternType::kLiteral, "t", Operation::kRead),
+            acl(PatternType::kLiteral, "t", Operation::kRead, Permission::kDeny, "User:*", host)}),
+      Operation::kRead, "t", {"User:anna", peer});
+}
+
+TEST(Authorizer, Ipv6HostsAreInJavasFormOrTheSystems) {
+  EXPECT_EQ(java_host_address("2001:db8::a"), "2001:db8:0:0:0:0:0:a");
+  EXPECT_EQ(java_host_address("10.0.0.1"), "10.0.0.1");
+  for (const auto matches : {allows_host, denies_host}) {
+    EXPECT_TRUE(matches("0:0:0:0:0:0:0:1", "::1"));
+    EXPECT_TRUE(matches("::1", "::1"));
+    EXPECT_TRUE(matches("fe80:0:0:0:0:0:0:1%2", "fe80::1"));
+    EXPECT_FALSE(matches("0:0:0:0:0:0:0:2", "::1"));
+    EXPECT_FALSE(matches("localhost", "127.0.0.1"));
+  }
+}
+
+TEST(Authorizer, OtherSpellingsOfAHostOnlyDeny) {
+  for (const auto& [host, peer] :
+       {std::pair("2001:0DB8::1", "2001:db8::1"), std::pair("[::1]", "::1"),
+        std::pair("::ffff:10.0.0.1", "10.0.0.1")}) {
+    EXPECT_TRUE(denies_host(host, peer)) << host;
+    EXPECT_FALSE(allows_host(host, peer)) << host;
+  }
 }
 
 TEST(Authorizer, SuperUsersMayDoEverything) {

@@ -1,0 +1,29 @@
+#include "cluster/security/host_address.h"
+
+#include <arpa/inet.h>
+#include <fmt/core.h>
+
+#include "cluster/quota/quota_address.h"
+
+namespace cluster::security {
+
+std::string java_host_address(const std::string& address) {
+  in6_addr bytes{};
+  if (address.find(':') == std::string::npos || inet_pton(AF_INET6, address.c_str(), &bytes) != 1)
+    return address;
+  std::string text;
+  for (const uint16_t group : bytes.s6_addr16)
+    text += fmt::format("{}{:x}", text.empty() ? "" : ":", ntohs(group));
+  return text;
+}
+
+std::string host_of_acl(const std::string& host, bool denies) {
+  if (host.find(':') == std::string::npos) return host;
+  const auto address = quota::quota_address(host);
+  if (!address) return host;
+  // Java appends the zone to a link-local address.
+  const std::string written = host.starts_with("fe80:") ? host.substr(0, host.find('%')) : host;
+  return denies || written == java_host_address(*address) ? *address : host;
+}
+
+}  // namespace cluster::security
