@@ -47,6 +47,8 @@ constexpr std::array kNoProperties = {
     // Bitnami's.
     NoProperty{"KAFKA_ENABLE_KRAFT", kOfScripts},
     NoProperty{"KAFKA_SKIP_KRAFT_STORAGE_INIT", kOfScripts},
+    NoProperty{"KAFKA_CLIENT_LISTENER_NAME", kOfScripts},
+    NoProperty{"KAFKA_CLIENT_SASL_MECHANISM", kOfScripts},
     // confluent-local starts it beside the broker.
     NoProperty{"KAFKA_REST_*", "it is for Confluent's REST proxy"},
 };

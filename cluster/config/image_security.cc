@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -55,10 +56,23 @@ constexpr const char* kUsualController = "controller_user";
 constexpr std::array<std::string_view, 4> kStoreVariables = {
     "KAFKA_TLS_TYPE", "KAFKA_TLS_CLIENT_AUTH", "KAFKA_TLS_TRUSTSTORE_FILE",
     "KAFKA_CERTIFICATE_PASSWORD"};
-// Where people mount them; `conf` is of earlier releases.
-constexpr std::array<std::string_view, 4> kCertificateFolders = {
-    "/opt/bitnami/kafka/config/certs/", "/bitnami/kafka/config/certs/",
-    "/opt/bitnami/kafka/conf/certs/", "/bitnami/kafka/conf/certs/"};
+// Where people mount files; `conf` is of earlier releases.
+constexpr std::array<std::string_view, 4> kConfigFolders = {
+    "/opt/bitnami/kafka/config/", "/bitnami/kafka/config/", "/opt/bitnami/kafka/conf/",
+    "/bitnami/kafka/conf/"};
+// The arguments that bitnami's image appends to kafka-server-start.sh.
+constexpr std::string_view kExtraFlags = "KAFKA_EXTRA_FLAGS";
+
+// The listener of KAFKA_TLS_<LISTENER>_CLIENT_AUTH; empty for other variables.
+std::string_view listener_of_client_auth(std::string_view variable) {
+  constexpr std::string_view kPrefix = "KAFKA_TLS_";
+  constexpr std::string_view kSuffix = "_CLIENT_AUTH";
+  if (!variable.starts_with(kPrefix)) return {};
+  variable.remove_prefix(kPrefix.size());
+  if (variable.ends_with(kFileSuffix)) variable.remove_suffix(kFileSuffix.size());
+  return variable.ends_with(kSuffix) ? variable.substr(0, variable.size() - kSuffix.size())
+                                     : std::string_view();
+}
 
 template <typename Variables>
 bool names(const Variables& variables, std::string_view variable) {
@@ -82,16 +96,20 @@ struct User {
 
 class Reading {
  public:
-  Reading(const Environment& environment, const ReadFile& read_file, const Properties& told)
-      : environment_(environment), read_file_(read_file), told_(told) {}
+  Reading(const Environment& environment, const ReadFile& read_file, Properties told)
+      : environment_(environment), read_file_(read_file), told_(std::move(told)) {}
 
   wire::Result<Properties> read() {
     if (std::string path = jaas_file_path(java_system_properties(environment_)); !path.empty())
       properties_["odradek.jaas.file"] = std::move(path);
+    read_extra_flags();
     read_secret_files();
-    if (is_any_set(kStoreVariables)) read_stores();
+    if (is_any_set(kStoreVariables) || has_mounted_key_store()) read_stores();
+    read_client_auth_of_listeners();
+    read_mounted_jaas_file();
     if (is_any_set(kLoginVariables)) read_logins();
     if (failure_) return *failure_;
+    for (auto& [property, value] : overrides_) properties_[property] = std::move(value);
     return std::move(properties_);
   }
 
@@ -106,8 +124,12 @@ class Reading {
   std::string content_of(const std::string& path) {
     auto content = read_file_(path);
     if (content.ok()) return without_line_end(*std::move(content));
-    if (!failure_) failure_ = content.error();
+    fail(content.error());
     return {};
+  }
+
+  void fail(wire::Error error) {
+    if (!failure_) failure_ = std::move(error);
   }
 
   std::string value_of(std::string_view variable) {
@@ -131,18 +153,92 @@ class Reading {
     }
   }
 
-  std::string certificate_path(std::string_view name) const {
-    for (const std::string_view folder : kCertificateFolders) {
-      std::string path = std::string(folder) + std::string(name);
+  // Nothing if none of bitnami's folders has the file.
+  std::optional<std::string> find_mounted(const std::string& name) const {
+    for (const std::string_view folder : kConfigFolders) {
+      std::string path = std::string(folder) + name;
       // A store that is no text is there all the same.
       const auto read = read_file_(path);
       if (read.ok() || !read.error().detail.starts_with("cannot read")) return path;
     }
-    return std::string(kCertificateFolders.front()) + std::string(name);
+    return std::nullopt;
+  }
+
+  std::string certificate_path(const std::string& name) const {
+    return find_mounted("certs/" + name)
+        .value_or(fmt::format("{}certs/{}", kConfigFolders.front(), name));
+  }
+
+  bool is_for_bitnami() const {
+    return std::any_of(environment_.begin(), environment_.end(),
+                       [](const auto& entry) { return entry.first.starts_with("KAFKA_CFG_"); });
+  }
+
+  // `part` of a security protocol: SSL or SASL.
+  bool has_listener_with(std::string_view part) const {
+    const std::vector<std::string> all = listeners();
+    return std::any_of(all.begin(), all.end(), [&](const std::string& each) {
+      return protocol_of(each).find(part) != std::string::npos;
+    });
+  }
+
+  // With it, bitnami's image demands client certificates, even if no KAFKA_TLS_* is set.
+  bool has_mounted_key_store() const {
+    return is_for_bitnami() && has_listener_with("SSL") &&
+           find_mounted("certs/kafka.keystore.jks").has_value();
+  }
+
+  // It takes the place of the users in variables.
+  void read_mounted_jaas_file() {
+    if (!is_for_bitnami() || !has_listener_with("SASL")) return;
+    const auto path = find_mounted("kafka_jaas.conf");
+    if (!path) return;
+    properties_["odradek.jaas.file"] = *path;
+    has_mounted_jaas_file_ = true;
+  }
+
+  void read_extra_flags() {
+    constexpr std::string_view kOverride = "--override";
+    std::istringstream words(value_of(kExtraFlags));
+    for (std::string word; words >> word;) {
+      std::string assignment;
+      if (word == kOverride) words >> assignment;
+      if (word.starts_with("--override=")) assignment = word.substr(kOverride.size() + 1);
+      const auto parsed = parse_assignment(assignment);
+      if (!parsed.ok())
+        return fail(invalid_config("KAFKA_EXTRA_FLAGS can only have --override name=value"));
+      const auto& [property, value] = *parsed;
+      if (told_.emplace(property, value).first->second != value) {
+        return fail(invalid_config(fmt::format(
+            "KAFKA_EXTRA_FLAGS and another variable both set {}: remove one", property)));
+      }
+      overrides_[property] = value;
+    }
+  }
+
+  // Empty if it is not set.
+  std::string client_auth_of(const std::string& variable) {
+    std::string value = lower(value_of(variable));
+    if (!value.empty() && value != "required" && value != "requested" && value != "none") {
+      fail(invalid_config(
+          fmt::format("{}={}: it must be required, requested or none", variable, value)));
+    }
+    return value;
+  }
+
+  void read_client_auth_of_listeners() {
+    for (const auto& [variable, text] : environment_) {
+      const std::string_view listener = listener_of_client_auth(variable);
+      if (listener.empty()) continue;
+      std::string value = client_auth_of(fmt::format("KAFKA_TLS_{}_CLIENT_AUTH", listener));
+      if (value.empty()) continue;
+      properties_[fmt::format("listener.name.{}.ssl.client.auth", lower(listener))] =
+          std::move(value);
+    }
   }
 
   void read_stores() {
-    const std::string client_auth = value_of("KAFKA_TLS_CLIENT_AUTH");
+    const std::string client_auth = client_auth_of("KAFKA_TLS_CLIENT_AUTH");
     const std::string password = value_of("KAFKA_CERTIFICATE_PASSWORD");
     const std::string trusted = value_of("KAFKA_TLS_TRUSTSTORE_FILE");
     const bool is_pem = upper(value_of("KAFKA_TLS_TYPE")) == "PEM";
@@ -207,6 +303,7 @@ class Reading {
   void add_login(const std::string& listener, const std::string& mechanism, const User* own,
                  const std::vector<User>& users) {
     const bool is_plain = mechanism == "PLAIN";
+    if (!is_plain && !mechanism.starts_with("SCRAM-")) return;
     std::string login = is_plain
                             ? "org.apache.kafka.common.security.plain.PlainLoginModule required"
                             : "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -220,14 +317,17 @@ class Reading {
       if (is_plain && !is_own)
         login += fmt::format(" user_{}={}", user.name, quote_jaas(user.password));
     }
-    properties_[fmt::format("listener.name.{}.{}.sasl.jaas.config", lower(listener),
-                            lower(mechanism))] = login + ";";
-    if (is_plain || !mechanism.starts_with("SCRAM-")) return;
+    if (!has_mounted_jaas_file_) {
+      properties_[fmt::format("listener.name.{}.{}.sasl.jaas.config", lower(listener),
+                              lower(mechanism))] = login + ";";
+    }
+    if (is_plain) return;
     for (const User& user : users) add_scram_user(mechanism, user);
     if (own != nullptr) add_scram_user(mechanism, *own);
   }
 
   void add_scram_user(const std::string& mechanism, const User& user) {
+    if (user.password.empty()) return;  // anybody could log in
     const std::string line = security::format_first_user(mechanism, user.name, user.password);
     std::string& all = properties_["odradek.scram.users"];
     if (all.find(line) == std::string::npos) all += line + "\n";
@@ -243,15 +343,17 @@ class Reading {
         node_login("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", kUsualController);
     const std::vector<User> users = clients();
     const std::vector<std::string> of_controllers =
-        split_list(told("controller.listener.names", "CONTROLLER"));
-    const std::string of_brokers = told("inter.broker.listener.name", "INTERNAL");
-    for (const std::string& entry : split_list(told("listeners", ""))) {
-      const std::string listener = entry.substr(0, entry.find("://"));
-      if (!has_sasl(listener)) continue;
+        split_list(upper(told("controller.listener.names", "CONTROLLER")));
+    const std::string of_brokers = upper(told("inter.broker.listener.name", "INTERNAL"));
+    for (const std::string& listener : listeners()) {
+      if (!protocol_of(listener).starts_with("SASL_")) continue;
       if (std::find(of_controllers.begin(), of_controllers.end(), listener) !=
           of_controllers.end()) {
-        add_login(listener, upper(told("sasl.mechanism.controller.protocol", "PLAIN")),
-                  controller.name.empty() ? nullptr : &controller, {});
+        const std::string mechanism = upper(told("sasl.mechanism.controller.protocol", "PLAIN"));
+        // Or the clients' SCRAM users could log in at the controller.
+        properties_[fmt::format("listener.name.{}.sasl.enabled.mechanisms", lower(listener))] =
+            mechanism;
+        add_login(listener, mechanism, controller.name.empty() ? nullptr : &controller, {});
         continue;
       }
       const bool is_internal = listener == of_brokers && !broker.name.empty();
@@ -260,20 +362,27 @@ class Reading {
     }
   }
 
+  // In upper case, as Kafka compares them.
+  std::vector<std::string> listeners() const {
+    std::vector<std::string> all = split_list(told("listeners", told("advertised.listeners", "")));
+    for (std::string& entry : all) entry = upper(entry.substr(0, entry.find("://")));
+    return all;
+  }
+
   // By the map, or by its own name.
-  bool has_sasl(const std::string& listener) const {
-    for (const std::string& entry : split_list(told("listener.security.protocol.map", ""))) {
-      const size_t colon = entry.find(':');
-      if (colon != std::string::npos && entry.substr(0, colon) == listener)
-        return upper(entry.substr(colon + 1)).starts_with("SASL_");
+  std::string protocol_of(const std::string& listener) const {
+    for (const std::string& entry : split_list(upper(told("listener.security.protocol.map", "")))) {
+      if (entry.starts_with(listener + ":")) return entry.substr(listener.size() + 1);
     }
-    return upper(listener).starts_with("SASL_");
+    return listener;
   }
 
   const Environment& environment_;
   const ReadFile& read_file_;
-  const Properties& told_;
+  Properties told_;
   Properties properties_;
+  Properties overrides_;
+  bool has_mounted_jaas_file_ = false;
   std::optional<wire::Error> failure_;
 };
 
@@ -291,6 +400,7 @@ std::string quote_jaas(std::string_view text) {
 bool is_of_image_security(std::string_view variable, std::string_view value) {
   const Environment alone = {{std::string(variable), std::string(value)}};
   if (!jaas_file_path(java_system_properties(alone)).empty()) return true;
+  if (variable == kExtraFlags || !listener_of_client_auth(variable).empty()) return true;
   return names(kLoginVariables, variable) || names(kStoreVariables, variable) ||
          std::any_of(kSecretFiles.begin(), kSecretFiles.end(),
                      [&](const SecretFile& row) { return row.variable == variable; });

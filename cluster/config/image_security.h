@@ -5,6 +5,8 @@
 //   KAFKA_CLIENT_USERS and _PASSWORDS, KAFKA_INTER_BROKER_USER and _PASSWORD, KAFKA_CONTROLLER_*:
 //                                                          logins of the listeners with SASL (bitnami's)
 //   KAFKA_TLS_TYPE, KAFKA_CERTIFICATE_PASSWORD and so on   the key and trust store in config/certs (bitnami's)
+//   KAFKA_TLS_<LISTENER>_CLIENT_AUTH                       ssl.client.auth of one listener (bitnami's)
+//   KAFKA_EXTRA_FLAGS=--override name=value                that property (bitnami's)
 #pragma once
 
 #include <string>

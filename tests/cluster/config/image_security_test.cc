@@ -109,6 +109,42 @@ TEST(ImageSecurity, StoresOfBitnamisImage) {
   EXPECT_EQ(pem.at("ssl.client.auth"), "none");
 }
 
+TEST(ImageSecurity, AListenerOfBitnamisImageHasItsOwnClientAuth) {
+  EXPECT_THAT(properties_of({{"KAFKA_TLS_SASL_SSL_CLIENT_AUTH", "required"},
+                             {"KAFKA_TLS_CLIENT_CLIENT_AUTH", "requested"},
+                             {"KAFKA_TLS_OTHER_CLIENT_AUTH", ""}}),
+              UnorderedElementsAre(Pair("listener.name.sasl_ssl.ssl.client.auth", "required"),
+                                   Pair("listener.name.client.ssl.client.auth", "requested")));
+  EXPECT_TRUE(is_of_image_security("KAFKA_TLS_EXTERNAL_CLIENT_AUTH", "required"));
+  EXPECT_FALSE(read_image_security({{"KAFKA_TLS_A_CLIENT_AUTH", "yes"}}, content_of, {}).ok());
+}
+
+TEST(ImageSecurity, MountedFilesOfBitnamisImageCountWithoutVariables) {
+  const Properties properties =
+      properties_of({{"KAFKA_CFG_NODE_ID", "1"}, {"KAFKA_CLIENT_PASSWORDS", "a"}},
+                    {{"listeners", "sasl_ssl://:9092"}});
+  EXPECT_EQ(properties.at("ssl.client.auth"), "required");
+  EXPECT_EQ(properties.at("odradek.jaas.file"), "/opt/bitnami/kafka/config/kafka_jaas.conf");
+  EXPECT_FALSE(properties.contains("listener.name.sasl_ssl.plain.sasl.jaas.config"));
+  EXPECT_THAT(properties.at("odradek.scram.users"), HasSubstr("name=\"user\""));
+}
+
+TEST(ImageSecurity, NobodyElseLogsInAsANodeOfBitnamisImage) {
+  const Properties properties = properties_of(
+      {{"KAFKA_CONTROLLER_PASSWORD", "c"}, {"KAFKA_INTER_BROKER_USER", "node"}},
+      {{"listeners", "INTERNAL://:9092,CONTROLLER://:9093"},
+       {"listener.security.protocol.map", "INTERNAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT"}});
+  EXPECT_EQ(properties.at("listener.name.controller.sasl.enabled.mechanisms"), "PLAIN");
+  // It has no password.
+  EXPECT_FALSE(properties.contains("odradek.scram.users"));
+}
+
+TEST(ImageSecurity, ExtraFlagsOfBitnamisImageAreProperties) {
+  const Environment environment = {{"KAFKA_EXTRA_FLAGS", "--override=a=1 --override b=2"}};
+  EXPECT_THAT(properties_of(environment), UnorderedElementsAre(Pair("a", "1"), Pair("b", "2")));
+  EXPECT_FALSE(read_image_security(environment, content_of, {{"a", "3"}}).ok());
+}
+
 TEST(ImageSecurity, FindsStoresWhereTheyAreMounted) {
   const auto mounted = [](const std::string& path) -> wire::Result<std::string> {
     const bool is_there = path.starts_with("/bitnami/kafka/config/certs/");
