@@ -5,6 +5,7 @@
 //   2 alias date certificate   a trusted certificate
 //
 // Facts: sun.security.provider.JavaKeyStore and KeyProtector.
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -24,24 +25,10 @@ constexpr uint32_t kPrivateKey = 1;
 constexpr uint32_t kTrustedCertificate = 2;
 constexpr uint32_t kTypedVersion = 2;  // certificates say their type since then
 
-const unsigned char* bytes_of(std::string_view text) {
-  return reinterpret_cast<const unsigned char*>(text.data());
-}
-
 std::string sha1(std::string_view text) {
   std::string digest(SHA_DIGEST_LENGTH, '\0');
   SHA1(bytes_of(text), text.size(), reinterpret_cast<unsigned char*>(digest.data()));
   return digest;
-}
-
-// A password as Java hashes it: two bytes a letter.  Others than ASCII's are rare, and not taken.
-std::string wide(const std::string& password) {
-  std::string text;
-  for (const char c : password) {
-    text += '\0';
-    text += c;
-  }
-  return text;
 }
 
 class Cursor {
@@ -75,27 +62,26 @@ class Cursor {
   bool ok_ = true;
 };
 
-// Null if the password is another one.
-Openssl<EVP_PKEY> decrypt_key(std::string_view wrapped, const std::string& password) {
+wire::Result<Openssl<EVP_PKEY>> decrypt_key(std::string_view wrapped, const std::string& password) {
   const unsigned char* at = bytes_of(wrapped);
   const Openssl<X509_SIG> info(d2i_X509_SIG(nullptr, &at, static_cast<long>(wrapped.size())));
-  if (info == nullptr) return nullptr;
+  if (info == nullptr) return bad_store("the JKS file is damaged");
   const ASN1_OCTET_STRING* octets = nullptr;
   X509_SIG_get0(info.get(), nullptr, &octets);
   const std::string_view data(reinterpret_cast<const char*>(ASN1_STRING_get0_data(octets)),
                               static_cast<size_t>(ASN1_STRING_length(octets)));
   constexpr size_t kSalt = SHA_DIGEST_LENGTH;
-  if (data.size() < kSalt + SHA_DIGEST_LENGTH) return nullptr;
-  const std::string secret = wide(password);
+  if (data.size() < kSalt + SHA_DIGEST_LENGTH) return bad_store("the JKS file is damaged");
+  const std::string secret = to_utf16(password);
   std::string key(data.substr(kSalt, data.size() - kSalt - SHA_DIGEST_LENGTH));
   std::string stream(data.substr(0, kSalt));
   for (size_t i = 0; i < key.size(); ++i) {
     if (i % SHA_DIGEST_LENGTH == 0) stream = sha1(secret + stream);
     key[i] = static_cast<char>(key[i] ^ stream[i % SHA_DIGEST_LENGTH]);
   }
-  if (sha1(secret + key) != data.substr(data.size() - SHA_DIGEST_LENGTH)) return nullptr;
-  at = bytes_of(key);
-  Openssl<EVP_PKEY> decoded(d2i_AutoPrivateKey(nullptr, &at, static_cast<long>(key.size())));
+  if (sha1(secret + key) != data.substr(data.size() - SHA_DIGEST_LENGTH))
+    return wrong_key_password();
+  auto decoded = decode_key(key, "");
   OPENSSL_cleanse(key.data(), key.size());
   return decoded;
 }
@@ -108,28 +94,27 @@ Openssl<X509> read_certificate(Cursor& cursor, uint32_t version) {
                                    : nullptr);
 }
 
-wire::Status read_entry(Cursor& cursor, uint32_t version, const std::string& key_password,
-                        KeyStore& store) {
+wire::Status read_entry(Cursor& cursor, uint32_t version, StoreContent& content) {
   const uint32_t kind = cursor.number();
-  cursor.name();
+  const std::string_view alias = cursor.name();
   cursor.take(sizeof(uint64_t));  // when it was made
   if (!cursor.ok() || (kind != kPrivateKey && kind != kTrustedCertificate))
     return bad_store("the JKS file is damaged");
   const std::string_view wrapped = kind == kPrivateKey ? cursor.data() : std::string_view();
   const uint32_t certificates = kind == kPrivateKey ? cursor.number() : 1;
-  const bool is_wanted = kind == kPrivateKey && store.key == nullptr;
+  Certificates chain;
   for (uint32_t i = 0; i < certificates; ++i) {
-    auto certificate = read_certificate(cursor, version);
-    if (certificate == nullptr) return bad_store("the JKS file is damaged");
-    (is_wanted ? store.chain : store.certificates).push_back(std::move(certificate));
+    chain.push_back(read_certificate(cursor, version));
+    if (chain.back() == nullptr) return bad_store("the JKS file is damaged");
   }
-  if (!is_wanted) return {};
-  store.key = decrypt_key(wrapped, key_password);
-  if (store.key == nullptr) {
-    return bad_store(
-        "the private key of the JKS file cannot be decrypted: ssl.key.password is wrong, or not "
-        "set and not that of the store");
+  if (kind == kTrustedCertificate) {
+    content.trusted.push_back(std::move(chain.front()));
+    return {};
   }
+  const auto open = [key = std::string(wrapped)](const std::string& password) {
+    return decrypt_key(key, password);
+  };
+  content.keys.push_back({std::string(alias), open, std::move(chain)});
   return {};
 }
 
@@ -141,7 +126,8 @@ bool is_jks(std::string_view bytes) {
   return magic == kJksMagic || magic == kJceksMagic;
 }
 
-wire::Result<KeyStore> read_jks(std::string_view bytes, const StorePasswords& passwords) {
+wire::Result<StoreContent> read_jks(std::string_view bytes,
+                                    const std::optional<std::string>& password) {
   Cursor cursor(bytes);
   if (cursor.number() == kJceksMagic) {
     return bad_store(
@@ -153,19 +139,20 @@ wire::Result<KeyStore> read_jks(std::string_view bytes, const StorePasswords& pa
   if (!cursor.ok() || bytes.size() < SHA_DIGEST_LENGTH) return bad_store("the JKS file is damaged");
   // As Java: without a password the checksum is not looked at.
   const size_t end = bytes.size() - SHA_DIGEST_LENGTH;
-  if (passwords.store) {
-    const std::string signed_text =
-        wide(*passwords.store).append(kChecksumWords).append(bytes.substr(0, end));
-    if (sha1(signed_text) != bytes.substr(end))
+  if (password) {
+    const auto spellings = spellings_of(*password);
+    const auto fits = [&](const std::string& spelling) {
+      return sha1(to_utf16(spelling).append(kChecksumWords).append(bytes.substr(0, end))) ==
+             bytes.substr(end);
+    };
+    if (std::none_of(spellings.begin(), spellings.end(), fits))
       return bad_store("the password of the JKS file is wrong, or the file is damaged");
   }
-  KeyStore store;
-  const std::string key_password = passwords.key.value_or(passwords.store.value_or(""));
+  StoreContent content;
   for (uint32_t i = 0; i < entries; ++i) {
-    if (auto read = read_entry(cursor, version, key_password, store); !read.ok())
-      return read.error();
+    if (auto read = read_entry(cursor, version, content); !read.ok()) return read.error();
   }
-  return store;
+  return content;
 }
 
 }  // namespace security

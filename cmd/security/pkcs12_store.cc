@@ -4,12 +4,14 @@
 // loaded from a file, which a program in one piece has not, and as the old functions used here.
 #define OPENSSL_SUPPRESS_DEPRECATED
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <openssl/err.h>
 #include <openssl/pkcs12.h>
 #include <openssl/rc2.h>
 
+#include "cluster/config/config_text.h"
 #include "cmd/security/key_store_forms.h"
 
 namespace security {
@@ -30,8 +32,18 @@ struct FreeParameters {
   void operator()(PBEPARAM* parameters) const { PBEPARAM_free(parameters); }
 };
 
+// Nothing: the empty password as no bytes at all, which some tools write for two zero bytes.
+using Password = std::optional<std::string>;
+
+const char* data_of(const Password& password) {
+  return password ? password->data() : nullptr;
+}
+int size_of(const Password& password) {
+  return password ? static_cast<int>(password->size()) : 0;
+}
+
 // An encrypted safe with 40 bits of RC2; nothing if the password is another one.
-Bags decrypt_rc2(const PKCS7_ENC_CONTENT& content, const std::string& password) {
+Bags decrypt_rc2(const PKCS7_ENC_CONTENT& content, const Password& password) {
   constexpr int kKeyBytes = 5;
   const std::unique_ptr<PBEPARAM, FreeParameters> parameters(static_cast<PBEPARAM*>(
       ASN1_TYPE_unpack_sequence(ASN1_ITEM_rptr(PBEPARAM), content.algorithm->parameter)));
@@ -42,9 +54,9 @@ Bags decrypt_rc2(const PKCS7_ENC_CONTENT& content, const std::string& password) 
   unsigned char key_bytes[kKeyBytes];
   unsigned char vector[RC2_BLOCK];
   const auto derive = [&](int what, unsigned char* into, int size) {
-    return PKCS12_key_gen_utf8(password.data(), static_cast<int>(password.size()),
-                               parameters->salt->data, parameters->salt->length, what,
-                               static_cast<int>(iterations), size, into, EVP_sha1()) == 1;
+    return PKCS12_key_gen_utf8(data_of(password), size_of(password), parameters->salt->data,
+                               parameters->salt->length, what, static_cast<int>(iterations), size,
+                               into, EVP_sha1()) == 1;
   };
   if (!derive(PKCS12_KEY_ID, key_bytes, kKeyBytes) || !derive(PKCS12_IV_ID, vector, RC2_BLOCK))
     return nullptr;
@@ -62,69 +74,153 @@ Bags decrypt_rc2(const PKCS7_ENC_CONTENT& content, const std::string& password) 
       nullptr, &at, static_cast<long>(size - padding), ASN1_ITEM_rptr(PKCS12_SAFEBAGS))));
 }
 
-Bags open_safe(PKCS7& safe, const std::string& password) {
-  if (PKCS7_type_is_data(&safe)) return Bags(PKCS12_unpack_p7data(&safe));
-  if (!PKCS7_type_is_encrypted(&safe)) return nullptr;
+wire::Result<Bags> open_safe(PKCS7& safe, const std::vector<Password>& passwords) {
+  Bags bags;
+  if (safe.d.ptr != nullptr && PKCS7_type_is_data(&safe)) bags.reset(PKCS12_unpack_p7data(&safe));
+  if (bags != nullptr) return bags;
+  if (safe.d.ptr == nullptr || !PKCS7_type_is_encrypted(&safe))
+    return bad_store("the PKCS12 file is damaged");
   const PKCS7_ENC_CONTENT& content = *safe.d.encrypted->enc_data;
-  if (OBJ_obj2nid(content.algorithm->algorithm) == NID_pbe_WithSHA1And40BitRC2_CBC)
-    return decrypt_rc2(content, password);
-  return Bags(PKCS12_unpack_p7encdata(&safe, password.data(), static_cast<int>(password.size())));
+  if (content.enc_data == nullptr) return bad_store("the PKCS12 file is damaged");
+  const bool is_rc2 = OBJ_obj2nid(content.algorithm->algorithm) == NID_pbe_WithSHA1And40BitRC2_CBC;
+  if (!is_rc2) {
+    if (auto checked = check_encryption(*content.algorithm); !checked.ok()) return checked.error();
+  }
+  for (const Password& password : passwords) {
+    bags = is_rc2 ? decrypt_rc2(content, password)
+                  : Bags(PKCS12_unpack_p7encdata(&safe, data_of(password), size_of(password)));
+    if (bags != nullptr) return bags;
+  }
+  return bad_store("the password of the PKCS12 file is wrong, or not set");
 }
 
-Openssl<EVP_PKEY> read_key(const PKCS12_SAFEBAG& bag, const std::string& password) {
-  if (PKCS12_SAFEBAG_get_nid(&bag) == NID_keyBag)
-    return Openssl<EVP_PKEY>(EVP_PKCS82PKEY(PKCS12_SAFEBAG_get0_p8inf(&bag)));
-  const Openssl<PKCS8_PRIV_KEY_INFO> info(
-      PKCS12_decrypt_skey(&bag, password.data(), static_cast<int>(password.size())));
-  return Openssl<EVP_PKEY>(info == nullptr ? nullptr : EVP_PKCS82PKEY(info.get()));
+// What ties a key to its certificate.  Either may be empty.
+struct BagName {
+  std::string id;
+  std::string alias;
+};
+
+BagName name_of(PKCS12_SAFEBAG* bag) {
+  BagName name;
+  const ASN1_TYPE* const id = PKCS12_SAFEBAG_get0_attr(bag, NID_localKeyID);
+  if (id != nullptr && id->type == V_ASN1_OCTET_STRING) {
+    name.id.assign(reinterpret_cast<const char*>(id->value.octet_string->data),
+                   static_cast<size_t>(id->value.octet_string->length));
+  }
+  if (char* const alias = PKCS12_get_friendlyname(bag)) {
+    name.alias = cluster::config::lower(alias);
+    OPENSSL_free(alias);
+  }
+  return name;
 }
 
-wire::Status read_bags(const STACK_OF(PKCS12_SAFEBAG) * bags, const std::string& key_password,
-                       KeyStore& store) {
-  for (int i = 0; i < sk_PKCS12_SAFEBAG_num(bags); ++i) {
-    const PKCS12_SAFEBAG& bag = *sk_PKCS12_SAFEBAG_value(bags, i);
-    const int kind = PKCS12_SAFEBAG_get_nid(&bag);
-    if (kind == NID_certBag) {
-      if (X509* const certificate = PKCS12_SAFEBAG_get1_cert(&bag))
-        store.certificates.emplace_back(certificate);
-    } else if ((kind == NID_keyBag || kind == NID_pkcs8ShroudedKeyBag) && store.key == nullptr) {
-      store.key = read_key(bag, key_password);
-      if (store.key == nullptr) {
-        return bad_store(
-            "the private key of the PKCS12 file cannot be decrypted: ssl.key.password is wrong (" +
-            openssl_error() + ")");
-      }
+// keytool gives this attribute to the certificates that it imports as trusted.
+bool is_marked_trusted(const PKCS12_SAFEBAG* bag) {
+  constexpr std::string_view kTrustedKeyUsage = "2.16.840.1.113894.746875.1.1";
+  const STACK_OF(X509_ATTRIBUTE)* const attributes = PKCS12_SAFEBAG_get0_attrs(bag);
+  for (int i = 0; i < sk_X509_ATTRIBUTE_num(attributes); ++i) {
+    std::array<char, 64> number{};
+    OBJ_obj2txt(number.data(), static_cast<int>(number.size()),
+                X509_ATTRIBUTE_get0_object(sk_X509_ATTRIBUTE_value(attributes, i)), /*no_name=*/1);
+    if (number.data() == kTrustedKeyUsage) return true;
+  }
+  return false;
+}
+
+std::string der_of_key(const PKCS12_SAFEBAG* bag) {
+  unsigned char* bytes = nullptr;
+  const int size = PKCS12_SAFEBAG_get_nid(bag) == NID_keyBag
+                       ? i2d_PKCS8_PRIV_KEY_INFO(PKCS12_SAFEBAG_get0_p8inf(bag), &bytes)
+                       : i2d_X509_SIG(PKCS12_SAFEBAG_get0_pkcs8(bag), &bytes);
+  if (size <= 0) return {};
+  std::string der(reinterpret_cast<const char*>(bytes), static_cast<size_t>(size));
+  OPENSSL_clear_free(bytes, der.size());
+  return der;
+}
+
+// Gathers the bags of all safes.
+class Entries {
+ public:
+  void add(PKCS12_SAFEBAG* bag) {
+    const int kind = PKCS12_SAFEBAG_get_nid(bag);
+    if (kind == NID_keyBag || kind == NID_pkcs8ShroudedKeyBag) {
+      const BagName& name = key_names_.emplace_back(name_of(bag));
+      const auto open = [der = der_of_key(bag)](const std::string& password) {
+        return decode_key(der, password);
+      };
+      content_.keys.push_back(
+          {name.alias.empty() ? std::to_string(key_names_.size()) : name.alias, open, {}});
+    } else if (X509* const certificate = PKCS12_SAFEBAG_get1_cert(bag)) {
+      (is_marked_trusted(bag) ? content_.trusted : content_.others).emplace_back(certificate);
+      certificates_.emplace_back(name_of(bag), certificate);
     }
   }
-  return {};
-}
+
+  StoreContent finish() && {
+    for (size_t i = 0; i < key_names_.size(); ++i) {
+      if (X509* const own = certificate_of(key_names_[i]))
+        content_.keys[i].chain.push_back(share(own));
+    }
+    return std::move(content_);
+  }
+
+ private:
+  // By name, as a trust store's reader has no password for the key.  Null if none fits.
+  X509* certificate_of(const BagName& key) const {
+    X509* best = nullptr;
+    int best_rank = 0;
+    for (const auto& [name, certificate] : certificates_) {
+      const int rank = (!key.id.empty() && name.id == key.id ? 2 : 0) +
+                       (!key.alias.empty() && name.alias == key.alias ? 1 : 0);
+      if (rank <= best_rank) continue;
+      best = certificate;
+      best_rank = rank;
+    }
+    const bool takes_first = best == nullptr && key.id.empty() && key_names_.size() == 1;
+    return takes_first && !certificates_.empty() ? certificates_.front().second : best;
+  }
+
+  StoreContent content_;
+  std::vector<BagName> key_names_;
+  std::vector<std::pair<BagName, X509*>> certificates_;
+};
 
 }  // namespace
 
-wire::Result<KeyStore> read_pkcs12(std::string_view bytes, const StorePasswords& passwords) {
-  const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
+wire::Result<StoreContent> read_pkcs12(std::string_view bytes,
+                                       const std::optional<std::string>& password) {
+  const unsigned char* at = bytes_of(bytes);
   const Openssl<PKCS12> file(d2i_PKCS12(nullptr, &at, static_cast<long>(bytes.size())));
-  if (file == nullptr) {
-    ERR_clear_error();
-    return bad_store("the PKCS12 file is damaged");
-  }
-  const std::string password = passwords.store.value_or("");
-  if (PKCS12_mac_present(file.get()) == 1 &&
-      PKCS12_verify_mac(file.get(), password.data(), static_cast<int>(password.size())) != 1) {
-    ERR_clear_error();
+  const std::unique_ptr<STACK_OF(PKCS7), FreeSafes> safes(
+      file == nullptr ? nullptr : PKCS12_unpack_authsafes(file.get()));
+  if (safes == nullptr) return bad_store("the PKCS12 file is damaged");
+  const std::vector<std::string> spellings = spellings_of(password.value_or(""));
+  std::vector<Password> passwords(spellings.begin(), spellings.end());
+  if (spellings.front().empty()) passwords.emplace_back();
+  const auto fits = [&](const Password& each) {
+    return PKCS12_verify_mac(file.get(), data_of(each), size_of(each)) == 1;
+  };
+  // As Java: without a password the checksum is not looked at, and encrypted safes are left out.
+  if (password && PKCS12_mac_present(file.get()) == 1 &&
+      std::none_of(passwords.begin(), passwords.end(), fits)) {
     return bad_store("the password of the PKCS12 file is wrong");
   }
-  const std::unique_ptr<STACK_OF(PKCS7), FreeSafes> safes(PKCS12_unpack_authsafes(file.get()));
-  KeyStore store;
+  Entries entries;
+  std::optional<wire::Error> left_out;
   for (int i = 0; i < sk_PKCS7_num(safes.get()); ++i) {
-    const Bags bags = open_safe(*sk_PKCS7_value(safes.get(), i), password);
-    if (bags == nullptr)
-      return bad_store("a part of the PKCS12 file cannot be decrypted: " + openssl_error());
-    if (auto read = read_bags(bags.get(), passwords.key.value_or(password), store); !read.ok())
-      return read.error();
+    const auto bags = open_safe(*sk_PKCS7_value(safes.get(), i), passwords);
+    if (!bags.ok()) {
+      if (password) return bags.error();
+      left_out = bags.error();
+      continue;
+    }
+    for (int k = 0; k < sk_PKCS12_SAFEBAG_num(bags->get()); ++k)
+      entries.add(sk_PKCS12_SAFEBAG_value(bags->get(), k));
   }
-  if (store.key != nullptr) build_chain(store);
-  return store;
+  ERR_clear_error();  // of spellings that did not fit
+  StoreContent content = std::move(entries).finish();
+  if (left_out && content.trusted.empty() && content.others.empty()) return *left_out;
+  return content;
 }
 
 }  // namespace security

@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "cmd/security/key_store.h"
 #include "cmd/security/tls_settings.h"
@@ -26,16 +27,22 @@ class TlsContext {
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;
 
+  // REQUIRES: this outlives the connections that are made of it.
   SSL_CTX* get() const { return context_; }
   bool checks_host() const { return checks_host_; }
+  // Those of the key store that can be used.
+  const std::vector<KeyEntry>& keys() const { return keys_; }
 
  private:
   explicit TlsContext(SSL_CTX* context) : context_(context) {}
   wire::Status set_rules(const TlsSettings& settings);
-  wire::Status set_key(const TlsSettings& settings, const ReadFile& read_file);
+  wire::Status set_keys(const TlsSettings& settings, const ReadFile& read_file);
   wire::Status set_trust(const TlsSettings& settings, const ReadFile& read_file);
+  wire::Status ask_for_certificates(const TlsSettings& settings, const ReadFile& read_file);
 
   SSL_CTX* const context_;
+  std::vector<KeyEntry> keys_;
+  Certificates trusted_;  // empty: the system's authorities count
   bool checks_host_ = true;
 };
 

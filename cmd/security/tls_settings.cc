@@ -2,11 +2,39 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cmd/security/broker_jaas.h"
+#include "cmd/security/java_text.h"
 
 namespace security {
+namespace {
+
+ClientAuth to_client_auth(const std::string& text) {
+  const std::string value = cluster::config::lower(text);
+  if (value.empty() || value == "none") return ClientAuth::kNone;
+  if (value == "requested") return ClientAuth::kRequested;
+  return value == "required" ? ClientAuth::kRequired : ClientAuth::kInvalid;
+}
+
+void read_system_properties(TlsSettings& settings) {
+  cluster::config::Properties properties = process_system_properties();
+  settings.checks_revocation =
+      cluster::config::lower(properties["com.sun.net.ssl.checkRevocation"]) == "true";
+  StoreSettings& store = settings.trust_store;
+  const std::string location = properties["javax.net.ssl.trustStore"];
+  if (!store.location.empty() || !store.pem.empty() || location.empty()) return;
+  const std::string password = properties["javax.net.ssl.trustStorePassword"];
+  store = {.location = location,
+           .type = properties["javax.net.ssl.trustStoreType"],
+           .password = password.empty() ? std::nullopt : std::optional(password),
+           .pem = {}};
+}
+
+}  // namespace
 
 TlsSettings read_tls_settings(const FindProperty& find) {
-  const auto text = [&](const std::string& name) { return find(name).value_or(""); };
+  const auto text = [&](const std::string& name) {
+    return std::string(java_trim(find(name).value_or("")));
+  };
   TlsSettings settings;
   settings.key_store = {
       .location = text("ssl.keystore.location"),
@@ -22,10 +50,10 @@ TlsSettings read_tls_settings(const FindProperty& find) {
   if (const auto protocols = find("ssl.enabled.protocols"); protocols && !protocols->empty())
     settings.protocols = cluster::config::split_list(*protocols);
   settings.cipher_suites = cluster::config::split_list(text("ssl.cipher.suites"));
-  const std::string client_auth = cluster::config::lower(text("ssl.client.auth"));
-  if (client_auth == "required") settings.client_auth = ClientAuth::kRequired;
-  if (client_auth == "requested") settings.client_auth = ClientAuth::kRequested;
-  settings.checks_host = !find("ssl.endpoint.identification.algorithm").value_or("https").empty();
+  settings.client_auth = to_client_auth(text("ssl.client.auth"));
+  settings.checks_host =
+      !java_trim(find("ssl.endpoint.identification.algorithm").value_or("https")).empty();
+  read_system_properties(settings);
   return settings;
 }
 

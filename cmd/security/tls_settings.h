@@ -17,7 +17,7 @@ struct StoreSettings {
   std::string pem;
 };
 
-enum class ClientAuth : uint8_t { kNone, kRequested, kRequired };
+enum class ClientAuth : uint8_t { kNone, kRequested, kRequired, kInvalid };
 
 struct TlsSettings {
   StoreSettings key_store;
@@ -28,10 +28,13 @@ struct TlsSettings {
   ClientAuth client_auth = ClientAuth::kNone;
   // Of a client: whether the certificate must be for the name that was dialled.
   bool checks_host = true;
+  // Java's system property com.sun.net.ssl.checkRevocation.
+  bool checks_revocation = false;
 };
 
 // How settings are found: the value of a property like ssl.keystore.location, if it is set.
 using FindProperty = std::function<std::optional<std::string>(const std::string& name)>;
+// Without a trust store among them, that of the system property javax.net.ssl.trustStore counts.
 TlsSettings read_tls_settings(const FindProperty& find);
 
 }  // namespace security

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 
 #include "cmd/security/distinguished_name.h"
+#include "cmd/security/tls_trust.h"
 #include "wire/base/check.h"
 
 namespace security {
@@ -67,7 +68,11 @@ bool is_address(const std::string& host) {
          inet_pton(AF_INET6, host.c_str(), bytes.data()) == 1;
 }
 
-void expect_server(SSL* ssl, const std::string& server, bool checks_host) {
+void expect_server(SSL* ssl, std::string server, bool checks_host) {
+  // Certificates have neither the dot of an absolute name nor the zone of an address.
+  if (server.size() > 1 && server.ends_with('.')) server.pop_back();
+  if (const std::string address = server.substr(0, server.find('%')); is_address(address))
+    server = address;
   if (server.empty()) return;
   if (!is_address(server)) SSL_set_tlsext_host_name(ssl, server.c_str());
   if (!checks_host) return;
@@ -75,28 +80,6 @@ void expect_server(SSL* ssl, const std::string& server, bool checks_host) {
     X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), server.c_str());
   } else {
     SSL_set1_host(ssl, server.c_str());
-  }
-}
-
-// Why a certificate is not taken, and what to do about it.
-std::string words_of_refusal(long reason) {
-  switch (reason) {
-    case X509_V_ERR_CERT_HAS_EXPIRED:
-      return "its certificate has expired";
-    case X509_V_ERR_CERT_NOT_YET_VALID:
-      return "its certificate is not valid yet, by the clock of this machine";
-    case X509_V_ERR_HOSTNAME_MISMATCH:
-    case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return "its certificate is for another name: dial a name that it has, or set "
-             "ssl.endpoint.identification.algorithm to nothing";
-    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
-    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
-    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
-      return "its certificate is of an unknown authority: name the authority's certificate "
-             "(ssl.truststore.location, ssl.ca.location)";
-    default:
-      return std::string("its certificate is refused: ") + X509_verify_cert_error_string(reason);
   }
 }
 
@@ -171,7 +154,7 @@ ssize_t TlsStream::result_of(int status) {
   } else if (reason == SSL_R_WRONG_VERSION_NUMBER && !is_established()) {
     failure_ = "it does not speak TLS";
   } else if (verified != X509_V_OK) {
-    failure_ = words_of_refusal(verified);
+    failure_ = describe_refusal(verified);
   }
   // OpenSSL says nothing to those who speak in the clear.  Java does, and clients know it.
   const bool speaks_clear = reason == SSL_R_WRONG_VERSION_NUMBER || reason == SSL_R_HTTP_REQUEST;
@@ -265,6 +248,10 @@ bool TlsStream::shake_hands() {
   if (status == 1) return flush();
   result_of(status);
   return false;
+}
+
+bool TlsStream::has_peer_certificate() const {
+  return SSL_get0_peer_certificate(ssl_) != nullptr;
 }
 
 std::string TlsStream::peer_name() const {

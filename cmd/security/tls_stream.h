@@ -40,7 +40,9 @@ class TlsStream {
   bool has_more() const { return has_more_; }
   bool is_established() const;
   const std::string& failure() const { return failure_; }
-  // The distinguished name in the other side's certificate, as Java writes it; "" if it has shown none.
+  bool has_peer_certificate() const;
+  // The distinguished name in the other side's certificate, as Java writes it; "" if it has shown none,
+  // or one with alternative names only.
   std::string peer_name() const;
   // Tells the other side that nothing follows.
   void finish();

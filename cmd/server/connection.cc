@@ -329,8 +329,8 @@ void Connection::fail_read() {
 bool Connection::note_certificate() {
   if (security_->sasl != nullptr) return true;
   admit();
+  if (!stream_.tls()->has_peer_certificate()) return true;
   const std::string name = stream_.tls()->peer_name();
-  if (name.empty()) return true;
   const auto user = security_->tls_names.apply(name);
   if (user) {
     info_->principal = "User:" + *user;

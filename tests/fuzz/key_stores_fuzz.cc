@@ -9,5 +9,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   (void)security::read_key_store(bytes, {.store = "secret1", .key = "secret2"});
   (void)security::read_key_store(bytes, {});
+  (void)security::read_trust_store(bytes, std::nullopt);
   return 0;
 }

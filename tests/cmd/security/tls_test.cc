@@ -1,4 +1,4 @@
-// Key stores as people have them (stores/make.sh), and connections with them.
+// Connections with the key stores of stores/make.sh.
 #include <thread>
 
 #include <gmock/gmock.h>
@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "cmd/cli/text_file.h"
-#include "cmd/security/key_store.h"
 #include "cmd/security/tls_stream.h"
 #include "tests/source_folder.h"
 
@@ -18,53 +17,6 @@ using ::testing::HasSubstr;
 
 std::string path_of(const std::string& name) {
   return source_folder() + "/tests/cmd/security/stores/" + name;
-}
-
-wire::Result<KeyStore> read(const std::string& name, StorePasswords passwords) {
-  const auto bytes = cli::read_bytes(path_of(name));
-  EXPECT_TRUE(bytes.ok()) << name;
-  return read_key_store(*bytes, passwords);
-}
-
-TEST(KeyStores, OfEveryForm) {
-  const std::pair<const char*, StorePasswords> stores[] = {
-      {"broker.jks", {"secret1", "secret2"}},
-      {"broker.p12", {"secret3", std::nullopt}},
-      {"old.p12", {"secret3", "secret3"}},
-      {"client.pem", {}}};
-  for (const auto& [name, passwords] : stores) {
-    const auto store = read(name, passwords);
-    ASSERT_TRUE(store.ok()) << name << ": " << store.error().detail;
-    EXPECT_NE(store->key, nullptr) << name;
-    EXPECT_GE(store->chain.size(), 1U) << name;
-  }
-  const auto trust = read("trust.jks", {"secret1", std::nullopt});
-  ASSERT_TRUE(trust.ok());
-  EXPECT_EQ(trust->key, nullptr);
-  EXPECT_EQ(trust->certificates.size(), 1U);
-}
-
-TEST(KeyStores, AWrongPasswordIsSaidToBeOne) {
-  const std::pair<const char*, StorePasswords> stores[] = {{"broker.jks", {"wrong", std::nullopt}},
-                                                           {"broker.jks", {"secret1", "wrong"}},
-                                                           {"broker.p12", {"wrong", std::nullopt}}};
-  for (const auto& [name, passwords] : stores) {
-    const auto store = read(name, passwords);
-    ASSERT_FALSE(store.ok()) << name;
-    EXPECT_THAT(store.error().detail, HasSubstr("password"));
-    EXPECT_THAT(store.error().detail, testing::Not(HasSubstr("wrong\"")));
-  }
-}
-
-TEST(KeyStores, CutShortTheyAreRefused) {
-  for (const char* const name : {"broker.jks", "broker.p12", "client.pem"}) {
-    const auto bytes = cli::read_bytes(path_of(name));
-    for (size_t size = 0; size < bytes->size(); size += 37)
-      EXPECT_FALSE(
-          read_key_store(std::string_view(*bytes).substr(0, size), {"secret1", "secret2"}).ok() &&
-          size < bytes->size() / 2)
-          << name << " " << size;
-  }
 }
 
 class TlsTest : public testing::Test {
@@ -145,7 +97,19 @@ TEST_F(TlsTest, AnotherNameIsRefused) {
   EXPECT_THAT(meet("kafka.example.com").client_failure, HasSubstr("for another name"));
 }
 
-TEST_F(TlsTest, UnlessNobodyAsksForIt) {
+TEST_F(TlsTest, AnotherAddressIsRefused) {
+  EXPECT_THAT(meet("127.0.0.2").client_failure, HasSubstr("for another name"));
+}
+
+TEST_F(TlsTest, ItsOwnAddressIsTaken) {
+  EXPECT_EQ(meet("127.0.0.1").client_failure, "");
+}
+
+TEST_F(TlsTest, ANameMayEndWithADot) {
+  EXPECT_EQ(meet("localhost.").client_failure, "");
+}
+
+TEST_F(TlsTest, TheNameIsNotCheckedIfNobodyAsksForIt) {
   client_.checks_host = false;
   EXPECT_EQ(meet("kafka.example.com").client_failure, "");
 }

@@ -26,3 +26,4 @@ done
 openssl req -newkey rsa:2048 -nodes -keyout "$work/client.key" -out "$work/client.csr" -subj "/C=DE/O=Example/OU=ops/CN=anna"
 openssl x509 -req -in "$work/client.csr" -CA ca.pem -CAkey "$work/ca.key" -CAcreateserial -CAserial "$work/serial" -days $days -out "$work/client.pem"
 cat "$work/client.key" "$work/client.pem" > client.pem
+./make_special.sh
