@@ -6,7 +6,7 @@ import tweets
 
 
 def create(bootstrap, topic, partitions):
-    admin = AdminClient({'bootstrap.servers': bootstrap})
+    admin = AdminClient({'bootstrap.servers': bootstrap, **tweets.client_configs()})
     for future in admin.create_topics([NewTopic(topic, partitions, 1)]).values():
         try:
             future.result(30)
@@ -18,7 +18,7 @@ def create(bootstrap, topic, partitions):
 def produce(bootstrap, topic, codec, numbered, acked):
     producer = Producer({
         'bootstrap.servers': bootstrap, 'acks': 'all', 'enable.idempotence': True, 'compression.type': codec,
-        'linger.ms': 5, 'message.timeout.ms': 90000, 'reconnect.backoff.max.ms': 1000})
+        'linger.ms': 5, 'message.timeout.ms': 90000, 'reconnect.backoff.max.ms': 1000, **tweets.client_configs()})
 
     def delivered(index):
         def callback(error, message):
@@ -37,7 +37,7 @@ def produce(bootstrap, topic, codec, numbered, acked):
 def consume(bootstrap, topic, group, record):
     consumer = Consumer({
         'bootstrap.servers': bootstrap, 'group.id': group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
-        'session.timeout.ms': 30000, 'heartbeat.interval.ms': 500, 'reconnect.backoff.max.ms': 1000})
+        'session.timeout.ms': 30000, 'heartbeat.interval.ms': 500, 'reconnect.backoff.max.ms': 1000, **tweets.client_configs()})
     consumer.subscribe([topic], on_assign=lambda _, assigned: record.assigned(p.partition for p in assigned))
 
     while not record.stopping():

@@ -48,8 +48,9 @@ def tweet(index):
 
 
 class Story:
-    def __init__(self, client, broker, home):
-        self.client, self.broker, self.home = client, broker, home
+    def __init__(self, client, broker, home, environments=None):
+        """environments: variables for the programs of each role."""
+        self.client, self.broker, self.home, self.environments = client, broker, home, environments or {}
         self.programs = []  # all that were started, to be ended whatever happens
         self.count = client.tweets
         self.tweets = [tweet(index) for index in range(self.count + LATER_TWEETS)]
@@ -64,7 +65,7 @@ class Story:
     def program(self, name, role, *arguments):
         client = self.client.reader if role == 'consume' and self.client.reader else self.client
         command = [os.path.join(ROOT, 'compat', client.name, 'run.sh'), client.version, role, *map(str, arguments)]
-        process = brokers.start_program(command, os.path.join(self.home, name + '.log'), ROOT)
+        process = brokers.start_program(command, os.path.join(self.home, name + '.log'), ROOT, self.environments.get(role))
         self.programs.append(process)
         return process
 

@@ -9,10 +9,16 @@ acknowledged tweet: index TAB partition TAB offset.  RECORD gets what the consum
   assigned TAB partitions    record TAB partition TAB offset TAB key TAB value    committed    note TAB text
 A consumer ends, having committed and left its group, when the file STOP appears.
 """
+import json
 import os
 import sys
 import threading
 import time
+
+
+def client_configs():
+    """More configs for the client, such as its login: a JSON object in TWEETS_CLIENT_CONFIGS.  Only confluent-kafka reads them."""
+    return json.loads(os.environ.get('TWEETS_CLIENT_CONFIGS', '{}'))
 
 
 def numbered_tweets(path, first, count, rate):

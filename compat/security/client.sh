@@ -36,6 +36,11 @@ case $client in
     export NODE_PATH=build/compat/npm/kafkajs-$version/node_modules
     program=(node compat/security/kafkajs_logins.js)
     ;;
+  story)  # for check_story.py
+    source compat/lib/venv.sh
+    venv "confluent-kafka-$version" "confluent-kafka==$version"
+    program=("$python" compat/security/story_roles.py)
+    ;;
   kcat)
     compat/kcat/run.sh "$version" setup
     program=(python3 compat/security/kcat_logins.py)

@@ -7,5 +7,6 @@ if (($# == 0)); then
   python3 compat/security/check_token_keys.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_secrets.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_own_logins.py
+  python3 compat/security/check_story.py
 fi
 exec python3 compat/security/check_security.py "$@"
