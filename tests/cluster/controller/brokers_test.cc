@@ -239,7 +239,7 @@ TEST(BrokerSession, ARefusedPortCountsForABrokerThatHasNotTurnedToThisController
 TEST(BrokerSession, OneTimerWhileAllIsWell) {
   Cluster cluster;
   cluster.start(1);
-  EXPECT_LE(cluster.timers.pending(), 2u);  // sessions, elections
+  EXPECT_LE(cluster.timers.pending(), 3u);  // sessions, unclean elections, leader rebalance
 }
 
 TEST(BrokerSession, AfterACleanStopAnOnlyReplicaLeadsAgain) {
