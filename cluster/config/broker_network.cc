@@ -25,8 +25,8 @@ constexpr ConfigDef kNetworkRows[] = {
      "The protocol that brokers speak among themselves if inter.broker.listener.name is "
      "not set."},
     {"early.start.listeners", Type::kList, kNull, any(), Update::kReadOnly, Effect::kNoPart,
-     "Listeners that open before the authorizer is ready; if not set, those of the "
-     "controller."},
+     "Listeners that open before the authorizer is ready. Here these are always the controller's: "
+     "the others open when the broker has read the ACLs and is unfenced."},
     {"num.network.threads", Type::kInt, "3", at_least(1), Update::kClusterWide, Effect::kNoPart,
      "Threads that read and write sockets for each listener in Apache Kafka. Odradek's "
      "shards do both jobs."},
