@@ -60,6 +60,8 @@ class LogCleaner {
   void stop();
   // The log is about to be destroyed or renamed.
   void forget(Log& log);
+  // As of its last look at the logs.
+  const CleanerOptions& options() const { return options_; }
   // Retention leaves such a log to the cleaner.
   bool is_compacting(const Log& log) const { return running_.contains(&log); }
   // Failed before; left alone until the next start.

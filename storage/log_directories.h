@@ -112,6 +112,8 @@ class LogDirectories {
   void start_cleaner(LogCleaner::Ports ports);
   // Before shut_down(), once the cleaner's executor has ended.
   void stop_cleaner();
+  // Null if none was started.
+  const LogCleaner* cleaner() const { return cleaner_.get(); }
 
   // Group commit for the logs of this shard.
   SyncQueue& sync_queue() { return *sync_queue_; }

@@ -60,6 +60,28 @@ std::string listener_names(const std::vector<Endpoint>& endpoints) {
   return names;
 }
 
+// Apache Kafka assumes PLAINTEXT for a controller's listener only if all listeners are in the clear.
+// On loopback the assumption lets no other machine in, and a node that is alone relies on it.
+Status check_assumed_protocol(const BrokerConfig& config) {
+  if (config.given().contains("listener.security.protocol.map")) return {};
+  const std::vector<Endpoint>& listeners = config.listeners();
+  const auto secured = std::find_if(listeners.begin(), listeners.end(), [](const Endpoint& each) {
+    return each.protocol != SecurityProtocol::kPlaintext;
+  });
+  if (secured == listeners.end()) return {};
+  for (const Endpoint& endpoint : listeners) {
+    const bool is_loopback =
+        endpoint.host == "localhost" || endpoint.host == "::1" || endpoint.host.starts_with("127.");
+    if (is_loopback || security_protocol_by_name(endpoint.listener)) continue;
+    return invalid_config(fmt::format(
+        "No security protocol defined for listener {0}: in the clear, it would let anybody change "
+        "the cluster past listener {1}. Set listener.security.protocol.map={1}:{1},{0}:{1}, or "
+        "{0}:PLAINTEXT if only trusted machines reach it",
+        endpoint.listener, secured->listener));
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<BrokerConfig> BrokerConfig::load(Properties given, std::vector<std::string>& warnings) {
@@ -288,6 +310,7 @@ Status BrokerConfig::check_listeners() const {
     return invalid_config(fmt::format(
         "odradek.http.listener takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"", http));
   }
+  if (Status checked = check_assumed_protocol(*this); !checked.ok()) return checked;
   if (!is_broker_) return {};
   if (advertised_.empty()) {
     return invalid_config(

@@ -83,7 +83,7 @@ constexpr ConfigDef kSaslRows[] = {
      Effect::kYes, "The Java class that gets tokens."},
     {"sasl.oauthbearer.jwt.validator.class", Type::kClass,
      "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator", any(), Update::kReadOnly,
-     Effect::kNoFeature, "The Java class that checks tokens."},
+     Effect::kYes, "The Java class that checks tokens."},
     {"sasl.oauthbearer.assertion.algorithm", Type::kString, "RS256",
      one_of_any_case("ES256, RS256"), Update::kReadOnly, Effect::kYes,
      "The algorithm that signs an assertion."},

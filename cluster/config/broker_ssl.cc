@@ -49,9 +49,9 @@ constexpr ConfigDef kSslRows[] = {
      "Rules that make short names of certificates' names; the first that fits counts."},
     {"ssl.engine.factory.class", Type::kClass, kNull, any(), Update::kPerBroker, Effect::kNoPart,
      "The Java class that makes TLS engines."},
-    {"ssl.allow.dn.changes", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kNoFeature,
+    {"ssl.allow.dn.changes", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether a new key store may have another distinguished name."},
-    {"ssl.allow.san.changes", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kNoFeature,
+    {"ssl.allow.san.changes", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether a new key store may have other alternative names."},
 };
 

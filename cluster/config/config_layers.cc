@@ -24,15 +24,26 @@ const ConfigDef& broker_row(std::string_view name) {
   return *row;
 }
 
+// A change that is sent straight to a controller is stored unchecked.  As in Apache Kafka, a broker
+// ignores a value that it would have refused.
+std::optional<std::string> dynamic_value(const ConfigDef* config, std::string_view name,
+                                         const Layers& layers) {
+  for (const ConfigMap* dynamic : {&layers.broker, &layers.all_brokers}) {
+    const auto found = dynamic->find(name);
+    if (found == dynamic->end()) continue;
+    if (config == nullptr) return found->second;
+    if (config->name == name && !config->dynamic()) continue;
+    wire::Result<std::string> value = parse_value(*config, found->second);
+    if (value.ok()) return *std::move(value);
+  }
+  return std::nullopt;
+}
+
 // A broker property through its layers.
 std::optional<std::string> in_force(const ConfigDef& config, std::string_view name,
                                     const Layers& layers) {
-  for (const ConfigMap* dynamic : {&layers.broker, &layers.all_brokers}) {
-    if (const auto found = dynamic->find(name); found != dynamic->end()) {
-      return canonical(config, found->second);
-    }
-  }
-  return layers.file.find(name);
+  auto dynamic = dynamic_value(&config, name, layers);
+  return dynamic ? std::move(dynamic) : layers.file.find(name);
 }
 
 // Broker properties that say the same in other units (DynamicBrokerConfig.brokerConfigSynonyms).
@@ -205,6 +216,10 @@ storage::LogOptions log_options(const TopicValues& values, const Layers& layers)
 
 Layers layers_of(const BrokerConfig& config, const metadata::ConfigsImage& image) {
   return {config, image.broker(config.node_id()), image.cluster_default()};
+}
+
+std::optional<std::string> find_dynamic_value(std::string_view name, const Layers& layers) {
+  return dynamic_value(find_config(Scope::kBroker, name), name, layers);
 }
 
 std::optional<std::string> find_broker_value(std::string_view name, const Layers& layers) {

@@ -54,6 +54,8 @@ struct Layers {
 };
 Layers layers_of(const BrokerConfig& config, const metadata::ConfigsImage& image);
 
+// The canonical dynamic value of exactly this name, if it has a valid one.
+std::optional<std::string> find_dynamic_value(std::string_view name, const Layers& layers);
 // The canonical value in force of a broker's property; nothing if it has none.
 std::optional<std::string> find_broker_value(std::string_view name, const Layers& layers);
 // REQUIRES: it has one, if only by default.

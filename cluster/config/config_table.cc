@@ -5,6 +5,7 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_rows.h"
+#include "cluster/config/edit_distance.h"
 #include "wire/base/check.h"
 
 namespace cluster::config {
@@ -74,23 +75,6 @@ const ConfigDef* find_for_listener(std::string_view name) {
   const size_t next = property.find('.');
   if (next == std::string_view::npos) return nullptr;
   return find_exactly(Scope::kBroker, property.substr(next + 1));
-}
-
-// Levenshtein's distance.
-size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<size_t> row(b.size() + 1);
-  for (size_t j = 0; j <= b.size(); ++j) row[j] = j;
-  for (size_t i = 1; i <= a.size(); ++i) {
-    size_t diagonal = row[0];
-    row[0] = i;
-    for (size_t j = 1; j <= b.size(); ++j) {
-      const size_t above = row[j];
-      row[j] =
-          std::min({above + 1, row[j - 1] + 1, diagonal + (a[i - 1] == b[j - 1] ? size_t{0} : 1)});
-      diagonal = above;
-    }
-  }
-  return row[b.size()];
 }
 
 }  // namespace

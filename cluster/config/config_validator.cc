@@ -8,7 +8,10 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/dynamic_listeners.h"
+#include "cluster/config/listener_properties.h"
 #include "cluster/config/replication_throttles.h"
+#include "cluster/config/unsupported_values.h"
 #include "cluster/config/value_rules.h"
 #include "cluster/controller/topic_name.h"
 
@@ -271,6 +274,31 @@ Status check_together(const Layers& now, const Layers& after) {
   if (auto broken = broken_transition(value_in(now), value_in(after))) {
     return invalid_request(*std::move(broken));
   }
+  for (const std::string_view name : {"listeners", "listener.security.protocol.map"}) {
+    if (find_broker_value(name, now) != find_broker_value(name, after))
+      return check_listener_change(listeners_in_force(now), after);
+  }
+  return {};
+}
+
+// Refuses what the operator would take for a restriction of access that is in force.  What is stored
+// already does not hold up other changes.
+Status check_enforced(const ConfigMap& configs, const ConfigMap& stored) {
+  for (const auto& [name, value] : configs) {
+    if (const auto old = stored.find(name); old != stored.end() && old->second == value) continue;
+    const ConfigDef* const row = find_config(Scope::kBroker, name);
+    const std::string_view property = row == nullptr ? std::string_view(name) : row->name;
+    if (is_file_only(property) || property == "super.users" ||
+        property == "allow.everyone.if.no.acl.found") {
+      return invalid_request(fmt::format(
+          "Cannot update these configs dynamically: [{}]. Set it in the broker's properties and "
+          "restart it",
+          name));
+    }
+    if (row == nullptr) continue;
+    if (auto checked = check_guard(property, *parse_value(*row, value)); !checked.ok())
+      return invalid_request(checked.error().detail);
+  }
   return {};
 }
 
@@ -317,6 +345,8 @@ Status validate_broker_configs(const ConfigMap& configs, bool per_broker, const 
         "Cannot update these configs at default cluster level, broker id must be specified: [{}]",
         personal));
   }
+  Status enforced = check_enforced(configs, per_broker ? now.broker : now.all_brokers);
+  if (!enforced.ok()) return enforced;
   return per_broker ? check_together(now, {now.file, configs, now.all_brokers})
                     : check_together(now, {now.file, now.broker, configs});
 }

@@ -24,7 +24,6 @@ constexpr std::string_view kNoSuchChoice = "there is nothing to choose any more"
 constexpr std::string_view kNoShareGroups = "this version has no share groups";
 constexpr std::string_view kNoNewGroups = "this version has only classic groups";
 constexpr std::string_view kNoTiers = "this version has no tiered storage";
-constexpr std::string_view kNoLogin = "this version has no authentication";
 constexpr std::array kOld = {
     Old{"zookeeper.*", kNoZooKeeper},
     Old{"password.encoder.*", kNoZooKeeper},
@@ -62,7 +61,8 @@ constexpr std::array kOld = {
     Old{"group.consumer.assignor.offload.enable", kNoNewGroups, true},
     Old{"group.streams.*", kNoNewGroups, true},
     Old{"log.remote.copy.lag.*", kNoTiers, true},
-    Old{"sasl.oauthbearer.allow.unverified.*", kNoLogin, true},
+    Old{"sasl.oauthbearer.allow.unverified.*",
+        "a token may have an audience only if sasl.oauthbearer.expected.audience names it", true},
 };
 
 const Old* find_old(std::string_view property) {

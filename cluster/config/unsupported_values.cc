@@ -7,46 +7,59 @@
 #include <fmt/core.h>
 #include <fmt/format.h>
 
-#include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/replication_throttles.h"
 
 namespace cluster::config {
 namespace {
 
-constexpr std::string_view kAuthorizer = "authorizer.class.name";
-// Properties that keep somebody from something.
-constexpr std::string_view kGuards[] = {"create.topic.policy.class.name",
-                                        "alter.config.policy.class.name",
-                                        "client.quota.callback.class"};
+struct Guard {
+  std::string_view property;
+  bool is_of_node = true;  // else of the listeners that use it
+  // Apache's own code, whose work this broker does; separated by ",".
+  std::string_view implemented;
+  std::string_view way_out;
+};
+constexpr std::string_view kLeaveOut = "Leave the property out to start without that guard";
+constexpr Guard kGuards[] = {
+    {"authorizer.class.name", true,
+     "org.apache.kafka.metadata.authorizer.StandardAuthorizer,"
+     "kafka.security.authorizer.AclAuthorizer,kafka.security.auth.SimpleAclAuthorizer",
+     "Take org.apache.kafka.metadata.authorizer.StandardAuthorizer, which has Kafka's ACLs, or "
+     "leave the property out to start without access control"},
+    {"create.topic.policy.class.name", true, "", kLeaveOut},
+    {"alter.config.policy.class.name", true, "", kLeaveOut},
+    {"client.quota.callback.class", true, "", kLeaveOut},
+    {"principal.builder.class", true,
+     "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder,"
+     "org.apache.kafka.common.security.auth.DefaultPrincipalBuilder",
+     "Leave the property out, and name users by ssl.principal.mapping.rules, "
+     "sasl.kerberos.principal.to.local.rules or sasl.oauthbearer.sub.claim.name"},
+    {"ssl.engine.factory.class", false,
+     "org.apache.kafka.common.security.ssl.DefaultSslEngineFactory",
+     "Leave the property out, and set ssl.keystore.location and ssl.truststore.location"},
+    {"ssl.trustmanager.algorithm", false, "PKIX,SunPKIX,SunX509,X509,X.509,IbmX509,IbmPKIX",
+     "Leave the property out, and put the trusted certificates into ssl.truststore.location"},
+    {"sasl.server.callback.handler.class", false,
+     "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler,"
+     "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler,"
+     "org.apache.kafka.common.security.oauthbearer.internals.unsecured."
+     "OAuthBearerUnsecuredValidatorCallbackHandler,"
+     "org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler,"
+     "org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler,"
+     "org.apache.kafka.common.security.authenticator.SaslServerCallbackHandler",
+     "Leave the property out, and check tokens by sasl.oauthbearer.jwks.endpoint.url, passwords by "
+     "SCRAM or by the users in sasl.jaas.config"},
+    {"sasl.oauthbearer.jwt.validator.class", false,
+     "org.apache.kafka.common.security.oauthbearer.DefaultJwtValidator,"
+     "org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator",
+     "Leave the property out, and check tokens by sasl.oauthbearer.jwks.endpoint.url"},
+};
 
-bool is_default(const ConfigDef& row, std::string_view value) {
-  return value == (row.default_value == kNull ? std::string_view() : row.default_value);
-}
-
-// Apache's own authorizers, which have the same ACLs.
-constexpr std::string_view kAuthorizers[] = {
-    "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-    "kafka.security.authorizer.AclAuthorizer", "kafka.security.auth.SimpleAclAuthorizer"};
-
-bool is_authorizer(std::string_view value) {
-  return std::find(std::begin(kAuthorizers), std::end(kAuthorizers), value) !=
-         std::end(kAuthorizers);
-}
-
-std::string_view text_of(const Properties& given, std::string_view name) {
-  const auto found = given.find(name);
-  return found == given.end() ? std::string_view() : std::string_view(found->second);
-}
-
-// Whether Kafka's own authorizer lets everybody in as long as there are no ACLs: who connects without
-// authentication is User:ANONYMOUS.
-bool lets_everybody_in(const Properties& given) {
-  const std::string users = fmt::format(";{};", text_of(given, "super.users"));
-  std::string names;
-  std::copy_if(users.begin(), users.end(), std::back_inserter(names),
-               [](char c) { return c != ' '; });
-  return lower(text_of(given, "allow.everyone.if.no.acl.found")) == "true" ||
-         names.find(";User:ANONYMOUS;") != std::string::npos;
+const Guard* find_guard(std::string_view property) {
+  const auto* found = std::find_if(std::begin(kGuards), std::end(kGuards),
+                                   [&](const Guard& guard) { return guard.property == property; });
+  return found == std::end(kGuards) ? nullptr : found;
 }
 
 struct PluginProperty {
@@ -63,35 +76,27 @@ constexpr PluginProperty kPluginProperties[] = {
     {"allow.everyone.if.no.acl.found", "whether what no ACL mentions is allowed"},
 };
 
-// Another authorizer gives its place to Kafka's ACLs, unless those would shut everybody out.
-wire::Status check_authorizer(const Properties& given, std::vector<std::string>& warnings) {
-  const std::string_view value = text_of(given, kAuthorizer);
-  if (value.empty() || is_authorizer(value)) return {};
-  if (lets_everybody_in(given)) {
-    warnings.push_back(
-        fmt::format("{}={}: this broker runs no Java classes, so Kafka's ACLs count in its place, "
-                    "and what they "
-                    "do not mention everybody may do",
-                    kAuthorizer, value));
-    return {};
-  }
-  return invalid_config(fmt::format(
-      "{}={}: this broker runs no Java classes. Take {}, which has Kafka's ACLs, or leave the "
-      "property out to start without access control",
-      kAuthorizer, value, kAuthorizers[0]));
-}
-
-wire::Error refuse_guard(std::string_view name, std::string_view value) {
-  return invalid_config(fmt::format(
-      "{}={}: this broker runs no Java classes, so what this one refuses would be let through. "
-      "Leave the property out to start without that guard",
-      name, value));
-}
-
 }  // namespace
 
-bool is_missing_guard(std::string_view name) {
-  return std::find(std::begin(kGuards), std::end(kGuards), name) != std::end(kGuards);
+bool is_default_value(const ConfigDef& row, std::string_view value) {
+  return value == (row.default_value == kNull ? std::string_view() : row.default_value);
+}
+
+bool names_a_guard(std::string_view property) {
+  return find_guard(property) != nullptr;
+}
+
+wire::Status check_guard(std::string_view property, std::string_view value) {
+  const Guard* const guard = find_guard(property);
+  if (guard == nullptr || value.empty()) return {};
+  // Java ignores the case of an algorithm's name.
+  const bool is_class = !property.ends_with(".algorithm");
+  for (const std::string& known : split_list(guard->implemented)) {
+    if (is_class ? known == value : lower(known) == lower(value)) return {};
+  }
+  return invalid_config(fmt::format(
+      "{}={}: this broker runs no Java classes, so it would admit what this one refuses. {}",
+      property, value, guard->way_out));
 }
 
 std::string_view describe_plugin_property(std::string_view name) {
@@ -103,12 +108,13 @@ std::string_view describe_plugin_property(std::string_view name) {
 }
 
 wire::Status check_unsupported(const Properties& given, std::vector<std::string>& warnings) {
-  if (auto checked = check_authorizer(given, warnings); !checked.ok()) return checked;
   std::vector<std::string_view> without_effect;
   for (const auto& [name, value] : given) {
+    if (const Guard* guard = find_guard(name); guard != nullptr && guard->is_of_node) {
+      if (auto checked = check_guard(name, value); !checked.ok()) return checked;
+    }
     const ConfigDef* row = find_config(Scope::kBroker, name);
-    if (row == nullptr || row->effect == Effect::kYes || is_default(*row, value)) continue;
-    if (is_missing_guard(name)) return refuse_guard(name, value);
+    if (row == nullptr || row->effect == Effect::kYes || is_default_value(*row, value)) continue;
     without_effect.push_back(name);
   }
   if (!without_effect.empty()) {
@@ -116,6 +122,14 @@ wire::Status check_unsupported(const Properties& given, std::vector<std::string>
         fmt::format("Set without an effect in this version: {}", fmt::join(without_effect, ", ")));
   }
   return {};
+}
+
+bool is_ignored_when_dynamic(std::string_view name, std::string_view value) {
+  const ConfigDef* row = find_config(Scope::kBroker, name);
+  if (row == nullptr) row = find_replication_limit(name);
+  if (row == nullptr) return !name.starts_with("config.providers.");
+  return row->effect != Effect::kYes || (row->name == name && !row->dynamic()) ||
+         !parse_value(*row, value).ok();
 }
 
 }  // namespace cluster::config

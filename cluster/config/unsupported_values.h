@@ -5,19 +5,31 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/config/config_def.h"
 #include "cluster/config/properties.h"
 #include "wire/base/result.h"
 
 namespace cluster::config {
 
-// Whether a property without an effect would guard something: then a broker with another value than the
-// default does not start.
-bool is_missing_guard(std::string_view name);
+inline constexpr std::string_view kStandardAuthorizer =
+    "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 
-// INVALID_CONFIG for a property that would guard something which nothing here guards; all others
-// without an effect are named in one line of `warnings`.  A value that is the default is no matter.
-// `given`: canonical values.
+bool is_default_value(const ConfigDef& row, std::string_view value);
+
+// Whether the property names Java code that decides who may connect, or what a client may do.
+bool names_a_guard(std::string_view property);
+// INVALID_CONFIG unless this broker does what the code of that name does.  Any value of another property
+// passes.
+wire::Status check_guard(std::string_view property, std::string_view value);
+
+// INVALID_CONFIG for a guard of the whole node that check_guard() refuses; the guards of listeners are
+// checked where a listener uses them.  All other properties without an effect are named in one line of
+// `warnings`, unless they have their defaults.  `given`: canonical values.
 wire::Status check_unsupported(const Properties& given, std::vector<std::string>& warnings);
+
+// Whether a broker ignores this dynamic config: it has no effect, is unknown, cannot be changed while
+// the broker runs, or has an invalid value.
+bool is_ignored_when_dynamic(std::string_view name, std::string_view value);
 
 // Properties that the table does not have because a plug-in of Apache Kafka reads them: what for.  Empty
 // for any other name.

@@ -37,6 +37,7 @@ class ReplicaFetchers {
   void resize(int32_t fetchers);
   // Of the partition that is furthest behind its leader, in records.
   wire::Offset lag_max() const;
+  const ReplicaFetchOptions& options() const { return options_; }
 
  private:
   using Slot = std::pair<wire::NodeId, size_t>;  // a leader, and which of its fetchers

@@ -1,11 +1,7 @@
 #include "cmd/cli/broker_options.h"
 
-#include <filesystem>
-#include <string_view>
-
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include "cmd/cli/text_file.h"
 #include "wire/base/log.h"
@@ -34,31 +30,8 @@ wire::Status set_log_level(const std::string& name) {
   return {};
 }
 
-cluster::config::Environment process_environment() {
-  cluster::config::Environment environment;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    const std::string_view text = *entry;
-    const size_t equals = text.find('=');
-    if (equals == std::string_view::npos) continue;
-    environment.emplace(text.substr(0, equals), text.substr(equals + 1));
-  }
-  return environment;
-}
-
-namespace {
-
-cluster::config::PathKind kind_of(const std::string& path) {
-  std::error_code failure;
-  const auto status = std::filesystem::status(path, failure);
-  if (!std::filesystem::exists(status)) return cluster::config::PathKind::kMissing;
-  return std::filesystem::is_directory(status) ? cluster::config::PathKind::kDirectory
-                                               : cluster::config::PathKind::kFile;
-}
-
-}  // namespace
-
 cluster::config::ProviderInputs provider_inputs(const cluster::config::Environment& environment) {
-  return {environment, read_value, kind_of};
+  return {environment, read_value, server::kind_of_path};
 }
 
 namespace {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "cluster/config/config_sources.h"
+#include "cmd/server/process_environment.h"
 #include "wire/base/result.h"
 
 namespace CLI {
@@ -23,8 +24,7 @@ struct BrokerOptions {
 void add_broker_options(CLI::App& command, BrokerOptions& options);
 // --log-level; an error names the levels.
 wire::Status set_log_level(const std::string& name);
-// The environment of this process.
-cluster::config::Environment process_environment();
+using server::process_environment;
 // What config providers read of this process; `environment` outlives it.
 cluster::config::ProviderInputs provider_inputs(const cluster::config::Environment& environment);
 

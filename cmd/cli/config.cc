@@ -36,10 +36,13 @@ std::string origin_of(const ConfigSources& sources, std::string_view property) {
 }
 
 const char* effect_text(const ConfigDef& row) {
-  if (row.effect == cluster::config::Effect::kYes) return "yes";
-  return cluster::config::is_missing_guard(row.name)
-             ? "no: what it would guard, this version cannot; another value than the default is "
-               "refused"
+  using cluster::config::Effect;
+  if (row.effect == Effect::kYes) return "yes";
+  if (cluster::config::names_a_guard(row.name))
+    return "no: this broker runs no Java classes, and does not start with one that it lacks";
+  return row.effect == Effect::kNoPart
+             ? "no: this broker works without the part that it tunes; it is accepted, and named "
+               "when the broker starts"
              : "not in this version; it is accepted, and named when the broker starts";
 }
 

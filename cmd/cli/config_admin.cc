@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
+#include "cluster/config/unsupported_values.h"
 #include "cmd/cli/admin/configs.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/output.h"
@@ -90,6 +91,12 @@ int change(Client& client, const ConfigOptions& options, ConfigChange::Operation
   if (!altered.ok()) return fail(altered.error());
   std::printf("%s %s: %s\n", options.type.c_str(), options.name.c_str(),
               join(options.keys, ", ").c_str());
+  if (operation == ConfigChange::Operation::kSet && options.type == "broker") {
+    for (const ConfigChange& each : changes) {
+      if (cluster::config::is_ignored_when_dynamic(each.name, each.value))
+        std::fprintf(stderr, "%s is stored, but has no effect on Odradek\n", each.name.c_str());
+    }
+  }
   return kDone;
 }
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/config/config_layers.h"
+#include "cluster/config/listener_properties.h"
 #include "cluster/config/listeners.h"
 #include "cmd/security/client_login.h"
 #include "cmd/security/jaas.h"
@@ -35,29 +35,12 @@ struct ListenerSecurity {
   std::shared_ptr<const SaslSettings> sasl;  // null: nobody logs in
 };
 
-// The properties of one listener: its own, which begin with listener.name.NAME., else the general ones.
-class ListenerProperties {
- public:
-  // REQUIRES: layers outlives this.
-  ListenerProperties(const cluster::config::Layers& layers, std::string_view listener);
-
-  std::optional<std::string> find(const std::string& property) const;
-  // Only if it is set for this listener.
-  std::optional<std::string> find_own(const std::string& property) const;
-  // As the node was started, whatever clients have altered since.
-  std::optional<std::string> find_in_file(const std::string& property) const;
-  const std::string& context() const { return context_; }  // "internal.KafkaServer"
-
- private:
-  const cluster::config::Layers& layers_;
-  const std::string prefix_;
-  const std::string context_;
-};
-
 // What the node reads of its machine for this.
 struct SecurityInputs {
   TlsContext::ReadFile read_file;
   JaasFile jaas;  // of odradek.jaas.file
+  // Gets the names of the properties that are read; may be null.
+  cluster::config::PropertyNames* read = nullptr;
   // The keys of an address, which are already there; null: this node has no network.
   std::function<wire::Result<std::shared_ptr<RemoteKeys>>(
       const std::string& listener, const http::Url& url, std::shared_ptr<const TlsContext> tls,

@@ -197,6 +197,14 @@ void ClientConnections::close_all() {
   }
 }
 
+void ClientConnections::close_those_of(const std::string& listener) {
+  for (Member& member : members_) {
+    member.run([connections = member.connections.get(), listener] {
+      connections->close_those_of(listener);
+    });
+  }
+}
+
 void ClientConnections::set_limits(ConnectionLimits limits) {
   limits_ = std::move(limits);
   host_overrides_.update();

@@ -59,6 +59,9 @@ class ClientConnections final : public ConnectionCounter {
   void drain(wire::Callback<void()> done);
   // Ends the shards of their own, too: nothing is accepted any more.
   void close_all();
+  // Closes the connections of a listener that was removed.
+  void close_those_of(const std::string& listener);
+  const ConnectionLimits& limits() const { return limits_; }
   // Other limits than before, while running.
   void set_limits(ConnectionLimits limits);
 

@@ -1,13 +1,13 @@
 #include "cmd/server/connection_limits.h"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <cstdlib>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "cluster/config/dynamic_listeners.h"
 #include "cmd/server/descriptors.h"
 #include "cmd/server/machine_memory.h"
 
@@ -37,35 +37,25 @@ size_t count_of(std::string_view name, const Layers& layers) {
   return static_cast<size_t>(cluster::config::to_long(broker_value(name, layers)));
 }
 
-// What is set for one listener, else what holds for all, which counts for each of them too.
-size_t count_of_listener(const std::string& listener, std::string_view name, const Layers& layers) {
-  std::string own = "listener.name.";
-  for (const char letter : listener)
-    own += static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  own.append(".").append(name);
-  for (const auto* given : {&layers.broker, &layers.all_brokers}) {
-    if (const auto found = given->find(own); found != given->end())
-      return static_cast<size_t>(cluster::config::to_long(found->second));
-  }
-  if (const auto found = layers.file.given().find(own); found != layers.file.given().end())
-    return static_cast<size_t>(cluster::config::to_long(found->second));
-  return count_of(name, layers);
-}
-
 void set_listener_limits(const Layers& layers, ConnectionLimits& limits) {
   size_t of_clients = 0;
-  for (const auto& endpoint : layers.file.listeners()) {
+  for (const auto& endpoint : cluster::config::listeners_in_force(layers)) {
     const std::string& listener = endpoint.listener;
-    limits.of_listener[listener] = {
-        .connections_max = count_of_listener(listener, "max.connections", layers),
-        .creation_rate_max = static_cast<double>(
-            count_of_listener(listener, "max.connection.creation.rate", layers))};
+    limits.of_listener[listener] = listener_limits({layers, listener});
     if (!layers.file.is_controller_listener(listener)) ++of_clients;
   }
   if (of_clients > 1) limits.protected_listener = layers.file.inter_broker_listener();
 }
 
 }  // namespace
+
+// What holds for all listeners together counts for each of them, too.
+ListenerLimits listener_limits(const cluster::config::ListenerProperties& properties) {
+  using cluster::config::to_long;
+  return {.connections_max = static_cast<size_t>(to_long(properties.get("max.connections"))),
+          .creation_rate_max =
+              static_cast<double>(to_long(properties.get("max.connection.creation.rate")))};
+}
 
 ConnectionLimits connection_limits(const Layers& layers) {
   const cluster::config::BrokerConfig& file = layers.file;

@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "cluster/config/config_layers.h"
+#include "cluster/config/listener_properties.h"
 #include "cluster/quota/sampled_rate.h"
 #include "wire/base/types.h"
 
@@ -19,6 +20,7 @@ struct ListenerLimits {
   size_t connections_max = kNoLimit;    // listener.name.<listener>.max.connections
   double creation_rate_max = kNoLimit;  // listener.name.<listener>.max.connection.creation.rate
 };
+ListenerLimits listener_limits(const cluster::config::ListenerProperties& properties);
 
 struct ConnectionLimits {
   size_t request_bytes_max = 100 * 1024 * 1024;         // socket.request.max.bytes

@@ -51,6 +51,13 @@ void Connections::close_all() {
   while (!live_.empty()) live_.back()->close();
 }
 
+void Connections::close_those_of(const std::string& listener) {
+  // From the end: close() moves the last connection into the gap.
+  for (size_t i = live_.size(); i-- > 0;) {
+    if (i < live_.size() && live_[i]->info_->view->listener == listener) live_[i]->close();
+  }
+}
+
 void Connections::take(AcceptedClient client) {
   const int on = 1;
   setsockopt(client.socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));

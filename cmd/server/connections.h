@@ -83,6 +83,7 @@ class Connections {
   // written.
   void drain(wire::Callback<void()> done);
   void close_all();
+  void close_those_of(const std::string& listener);
 
   // On any thread.
   size_t request_memory() const { return request_memory_.load(std::memory_order_relaxed); }

@@ -35,10 +35,15 @@ wire::Error failure(std::string detail) {
   return {wire::ErrorCode::kUnknownServerError, std::move(detail)};
 }
 
-wire::Result<Address> resolve(const ListenerOptions& options, const wire::Clock& clock) {
+// Java's 0.0.0.0 takes IPv6 too, and so do those who write it.
+bool is_every_host(const std::string& host) {
+  return host.empty() || host == "0.0.0.0" || host == "::";
+}
+
+// With a clock it waits for a name that does not resolve yet.
+wire::Result<Address> resolve(const ListenerOptions& options, const wire::Clock* clock) {
   Address address;
-  // Java's 0.0.0.0 takes IPv6 too, and so do those who write it.
-  if (options.host.empty() || options.host == "0.0.0.0" || options.host == "::") {
+  if (is_every_host(options.host)) {
     auto* any = reinterpret_cast<sockaddr_in6*>(&address.storage);
     any->sin6_family = AF_INET6;
     any->sin6_port = htons(options.port);
@@ -50,11 +55,12 @@ wire::Result<Address> resolve(const ListenerOptions& options, const wire::Clock&
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_PASSIVE;
   addrinfo* found = nullptr;
-  const int error = wait_for_host_name(
-      fmt::format("{}: \"{}\"", options.setting, options.host),
-      {.look_up = [&] { return getaddrinfo(options.host.c_str(), nullptr, &hints, &found); },
-       .sleep = [](wire::DurationMs ms) { ::usleep(static_cast<useconds_t>(ms * 1'000)); },
-       .clock = clock});
+  const auto look_up = [&] { return getaddrinfo(options.host.c_str(), nullptr, &hints, &found); };
+  const auto sleep = [](wire::DurationMs ms) { ::usleep(static_cast<useconds_t>(ms * 1'000)); };
+  const int error = clock == nullptr ? look_up()
+                                     : wait_for_host_name(
+                                           fmt::format("{}: \"{}\"", options.setting, options.host),
+                                           {.look_up = look_up, .sleep = sleep, .clock = *clock});
   if (error != 0 || found == nullptr) {
     return failure(fmt::format(
         "{}: \"{}\" is not an address of this machine ({}); use an IP address, "
@@ -127,10 +133,8 @@ wire::Error cannot_listen(const ListenerOptions& options, int error) {
   return failure(fmt::format("listener {}: {}: {}", options.name, where, std::strerror(error)));
 }
 
-}  // namespace
-
-wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOptions options) {
-  auto address = resolve(options, shard.clock());
+wire::Result<int> bind_socket(const ListenerOptions& options, const wire::Clock* clock) {
+  auto address = resolve(options, clock);
   if (!address.ok()) return address.error();
   int socket = ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
   if (socket < 0 && errno == EAFNOSUPPORT && is_every_address(*address)) {
@@ -157,9 +161,32 @@ wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOpt
     ::close(socket);
     return cannot_listen(options, error);
   }
-  const SocketAddress bound = local_address(socket);
+  return socket;
+}
+
+}  // namespace
+
+wire::Result<std::string> numeric_host(const std::string& host) {
+  if (is_every_host(host)) return host;
+  const auto address = resolve({.host = host}, nullptr);
+  if (!address.ok()) return address.error();
+  const auto ip = IpAddress::of(address->get());
+  return ip ? ip->text() : host;
+}
+
+wire::Status check_port_is_free(const std::string& name, const std::string& host, uint16_t port) {
+  const auto socket = bind_socket({.name = name, .host = host, .port = port}, nullptr);
+  if (!socket.ok()) return socket.error();
+  ::close(*socket);
+  return {};
+}
+
+wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOptions options) {
+  const auto socket = bind_socket(options, &shard.clock());
+  if (!socket.ok()) return socket.error();
+  const SocketAddress bound = local_address(*socket);
   return std::unique_ptr<Listener>(
-      new Listener(shard, std::move(options), socket, bound.ip.text(), bound.port));
+      new Listener(shard, std::move(options), *socket, bound.ip.text(), bound.port));
 }
 
 Listener::Listener(Shard& shard, ListenerOptions options, int socket, std::string address,

@@ -27,6 +27,11 @@ struct ListenerOptions {
   std::shared_ptr<const security::ListenerSecurity> security = nullptr;
 };
 
+// The address of a listener's host, in numbers.  Blocks on the name server.
+wire::Result<std::string> numeric_host(const std::string& host);
+// Whether the listener `name` could bind there now.  REQUIRES: `host` is from numeric_host().
+wire::Status check_port_is_free(const std::string& name, const std::string& host, uint16_t port);
+
 class Listener {
  public:
   // Binds: the port is this process's own, and clients are refused until accept_from() is called.
@@ -45,6 +50,7 @@ class Listener {
   wire::Status accept_to(wire::Callback<void(int socket)> take);
   // Listens, and returns a copy of the socket for another event loop.  The caller closes it.
   wire::Result<int> listen_elsewhere();
+  bool is_listening() const { return poll_ != nullptr; }
   const ListenerOptions& options() const { return options_; }
   // For clients that come from now on.
   void secure(std::shared_ptr<const security::ListenerSecurity> security) {

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/server/ip_address.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -12,34 +13,84 @@ namespace {
 
 // Apache's default of 50 makes clients that come all at once wait a second for their second SYN.
 constexpr int kBacklogMin = 1024;
+// Until the port of an added listener is tried again.
+constexpr wire::DurationMs kRetryMs = 5'000;
+
+using cluster::config::SecurityProtocol;
 
 }  // namespace
 
 wire::Status Listeners::open() {
-  for (const auto& endpoint : config_.listeners()) {
-    auto listener = Listener::open(shard_, options_of(endpoint));
+  for (const SecuredListener& secured : security_.snapshot().listeners) {
+    warn_if_open(secured.endpoint);
+    auto listener = Listener::open(shard_, options_of(secured));
     if (!listener.ok()) return listener.error();
-    addresses_.bound(endpoint.listener, (*listener)->port());
+    addresses_.bound(secured.endpoint.listener, (*listener)->port());
     listeners_.push_back(std::move(*listener));
   }
   look_names_up();
   return {};
 }
 
-void Listeners::secure_again() {
-  for (const auto& listener : listeners_)
-    listener->secure(security_.of_listener(listener->options().name));
+void Listeners::remove_unwanted() {
+  std::erase_if(listeners_, [this](const auto& listener) {
+    const ListenerOptions& options = listener->options();
+    const SecuredListener* const wanted = security_.snapshot().find(options.name);
+    if (wanted != nullptr && wanted->endpoint.port == options.port) return false;
+    if (clients_ != nullptr) clients_->close_those_of(options.name);
+    wire::log::info("listener {} was removed from listeners, and is closed", options.name);
+    return true;
+  });
+}
+
+wire::Status Listeners::add(const SecuredListener& secured) {
+  const std::string& name = secured.endpoint.listener;
+  auto found = std::find_if(listeners_.begin(), listeners_.end(),
+                            [&](const auto& listener) { return listener->options().name == name; });
+  if (found == listeners_.end()) {
+    auto opened = Listener::open(shard_, options_of(secured));
+    if (!opened.ok()) return opened.error();
+    warn_if_open(secured.endpoint);
+    wire::log::info(
+        "listener {} was added on {}. Clients are sent to it only when it is in the broker's "
+        "properties, after a restart",
+        name, host_and_port((*opened)->address(), (*opened)->port()));
+    found = listeners_.insert(found, *std::move(opened));
+  }
+  Listener& listener = **found;
+  listener.secure(secured.security);
+  if (clients_ == nullptr || listener.is_listening()) return {};
+  return listener.accept_from(*clients_);
+}
+
+void Listeners::update() {
+  if (is_stopping_) return;
+  shard_.cancel(std::exchange(retry_timer_, cluster::kNoTimer));
+  remove_unwanted();
+  std::set<std::string> failures;
+  for (const SecuredListener& secured : security_.snapshot().listeners) {
+    if (secured.is_closed) continue;
+    const wire::Status added = add(secured);
+    if (added.ok()) continue;
+    if (!failures_.contains(added.error().detail)) wire::log::error("{}", added.error().detail);
+    failures.insert(added.error().detail);
+  }
+  failures_ = std::move(failures);
+  if (!failures_.empty()) retry_timer_ = shard_.schedule(kRetryMs, [this] { update(); });
 }
 
 wire::Status Listeners::serve(api::ListenerKind kind, ClientConnections& connections) {
+  if (kind == api::ListenerKind::kBroker) clients_ = &connections;
   for (const auto& listener : listeners_) {
-    if (listener->options().kind != kind) continue;
+    const ListenerOptions& options = listener->options();
+    if (options.kind != kind || security_.snapshot().find(options.name)->is_closed) continue;
     if (auto listening = listener->accept_from(connections); !listening.ok()) return listening;
   }
   return {};
 }
 
 void Listeners::close(api::ListenerKind kind) {
+  is_stopping_ = true;
   name_lookup_.reset();
   std::erase_if(listeners_,
                 [kind](const auto& listener) { return listener->options().kind == kind; });
@@ -65,26 +116,39 @@ std::vector<std::string> Listeners::describe() const {
   return lines;
 }
 
-ListenerOptions Listeners::options_of(const cluster::config::Endpoint& endpoint) const {
+void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
+  if (endpoint.protocol != SecurityProtocol::kPlaintext) return;
+  const bool is_reached = !is_loopback_host(endpoint.host);
+  if (!config_.is_controller_listener(endpoint.listener)) {
+    if (!is_reached || addresses_.facts().place != Place::kMachine) return;
+    return wire::log::warn(
+        "listener {} is in the clear and asks nobody who he is, and other machines reach it: for "
+        "this machine alone set listeners={}://127.0.0.1:{}; docs/security.md has TLS and logins",
+        endpoint.listener, endpoint.listener, endpoint.port);
+  }
+  const auto& all = security_.snapshot().listeners;
+  const bool is_cluster_secured =
+      config_.protocol_of(config_.inter_broker_listener()) != SecurityProtocol::kPlaintext ||
+      std::any_of(all.begin(), all.end(),
+                  [](const auto& each) { return each.security != nullptr; });
+  if (!is_cluster_secured) return;
+  wire::log::warn(
+      "listener {} of the controller has neither TLS nor logins, so {} can change the cluster past "
+      "the secured listeners: give it SSL or SASL_SSL in listener.security.protocol.map",
+      endpoint.listener, is_reached ? "whoever reaches its port" : "every user of this machine");
+}
+
+ListenerOptions Listeners::options_of(const SecuredListener& secured) const {
+  const cluster::config::Endpoint& endpoint = secured.endpoint;
   ListenerOptions options;
   options.name = endpoint.listener;
   options.kind = config_.is_controller_listener(endpoint.listener) ? api::ListenerKind::kController
                                                                    : api::ListenerKind::kBroker;
-  options.host = endpoint.host;
+  options.host = secured.bind_host;
   options.port = endpoint.port;
-  options.security = security_.of_listener(endpoint.listener);
+  options.security = secured.security;
   options.backlog = std::max(config_.get_int("socket.listen.backlog.size"), kBacklogMin);
   options.congestion_control = config_.get_string("odradek.tcp.congestion.control");
-  const bool is_open =
-      options.kind == api::ListenerKind::kBroker &&
-      config_.protocol_of(endpoint.listener) == cluster::config::SecurityProtocol::kPlaintext;
-  if (is_open && addresses_.facts().place == Place::kMachine && !is_loopback_host(endpoint.host)) {
-    wire::log::warn(
-        "listener {} is in the clear and asks nobody who he is, and other machines reach it: for "
-        "this "
-        "machine alone set listeners={}://127.0.0.1:{}; docs/security.md has TLS and logins",
-        endpoint.listener, endpoint.listener, endpoint.port);
-  }
   const bool is_hidden = options.kind == api::ListenerKind::kBroker &&
                          addresses_.facts().place != Place::kMachine &&
                          is_loopback_host(endpoint.host);

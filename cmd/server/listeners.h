@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,9 @@ class Listeners {
 
   // Takes the ports; clients are refused until serve().
   wire::Status open();
-  // What secures them has changed: holds for connections from now on.
-  void secure_again();
+  // Takes over the snapshot of NodeSecurity: new keys and logins hold for connections from now on, and
+  // listeners that were added or removed are opened or closed.
+  void update();
   // Those for clients, or those for controllers.  REQUIRES: connections is closed before this goes.
   wire::Status serve(api::ListenerKind kind, ClientConnections& connections);
   void close(api::ListenerKind kind);
@@ -43,7 +45,10 @@ class Listeners {
   std::vector<std::string> describe() const;
 
  private:
-  ListenerOptions options_of(const cluster::config::Endpoint& endpoint) const;
+  ListenerOptions options_of(const SecuredListener& secured) const;
+  void warn_if_open(const cluster::config::Endpoint& endpoint) const;
+  void remove_unwanted();
+  wire::Status add(const SecuredListener& secured);
   std::vector<ListenerRow> rows() const;
   void look_names_up();
   void on_names_found(const std::vector<NameLookup::Result>& results);
@@ -54,6 +59,10 @@ class Listeners {
   AdvertisedAddresses addresses_;
   std::vector<std::unique_ptr<Listener>> listeners_;
   std::optional<NameLookup> name_lookup_;
+  ClientConnections* clients_ = nullptr;  // while clients are served
+  bool is_stopping_ = false;
+  std::set<std::string> failures_;  // of added listeners, as logged
+  cluster::TimerId retry_timer_ = cluster::kNoTimer;
 };
 
 }  // namespace server

@@ -7,6 +7,7 @@
 #include "cluster/config/lifecycle_options.h"
 #include "cluster/config/listeners.h"
 #include "cluster/config/replication_throttles.h"
+#include "cluster/config/unsupported_values.h"
 #include "cluster/coordinator/partition_hash.h"
 #include "cmd/security/authorizer_options.h"
 #include "cmd/server/advertised_addresses.h"
@@ -100,7 +101,7 @@ Node::Node(Shard& shard, BrokerConfig config)
       validator_(config_),
       local_transport_(shard, config_.node_id()),
       peer_addresses_(config_.inter_broker_listener()),
-      security_(config_),
+      security_(shard, config_, [this] { listeners_.update(); }),
       transport_(shard, local_transport_, peer_addresses_, random_,
                  {.self = config_.node_id(),
                   .timeouts = peer_timeouts(config_),
@@ -128,6 +129,7 @@ Node::Node(Shard& shard, BrokerConfig config)
   services_.config = &config_;
   services_.image_watch = &image_watch_;
   services_.topic_creator = &topic_creator_;
+  services_.config_check = &security_;
   services_.clients.request_metrics = &request_metrics_;
   services_.clients.address_watch = &address_watch_;
   services_.clients.quotas = &client_quotas_;
@@ -148,6 +150,7 @@ Node::~Node() {
     if (*connections != nullptr) (*connections)->close_all();
   }
   // What the disk still owes is dropped with the rest: it may hold answers for clients.
+  security_.stop();
   cleaner_disk_.stop();
   removal_disk_.stop();
   read_disk_.stop();
@@ -162,7 +165,6 @@ wire::Status Node::start(wire::Callback<void()> ready, wire::Callback<void(wire:
   failed_ = std::move(failed);
   if (auto opened = security_.open(); !opened.ok()) return opened;
   if (auto opened = listeners_.open(); !opened.ok()) return opened;
-  if (security_.is_used()) watch_security();
   if (auto opened = open_http(); !opened.ok()) return opened;
   if (auto opened = open_directories(); !opened.ok()) return opened;
   if (config_.is_broker()) open_store();
@@ -219,11 +221,7 @@ void Node::ImageHolder::on_image(const cluster::metadata::ImageChanges& changes,
       std::any_of(changes.configs.begin(), changes.configs.end(), [](const auto& resource) {
         return resource.type == cluster::metadata::ConfigResourceType::kBroker;
       });
-  if (of_brokers && node_.controller_connections_ != nullptr)
-    node_.controller_connections_->set_limits(node_.limits_of(api::ListenerKind::kController));
-  if (of_brokers && node_.connections_ != nullptr)
-    node_.connections_->set_limits(node_.limits_of(api::ListenerKind::kBroker));
-  if (of_brokers && node_.security_.refresh(image->configs())) node_.listeners_.secure_again();
+  if (of_brokers) node_.apply_dynamic_configs();
   if (node_.lifecycle_ == nullptr) return;
   if (of_brokers || !node_.caught_up_) {
     node_.cordon_directories();
@@ -233,6 +231,24 @@ void Node::ImageHolder::on_image(const cluster::metadata::ImageChanges& changes,
   if (of_brokers && node_.fetchers_ != nullptr)
     node_.fetchers_->resize(replica_fetchers(node_.config_, *image));
   if (!node_.caught_up_) node_.continue_start();
+}
+
+void Node::apply_dynamic_configs() {
+  if (controller_connections_ != nullptr)
+    controller_connections_->set_limits(limits_of(api::ListenerKind::kController));
+  if (connections_ != nullptr) connections_->set_limits(limits_of(api::ListenerKind::kBroker));
+  const auto layers = cluster::config::layers_of(config_, services_.image->configs());
+  security_.update(layers);
+  std::string ignored;
+  for (const auto* configs : {&layers.broker, &layers.all_brokers}) {
+    for (const auto& [name, value] : *configs) {
+      if (cluster::config::is_ignored_when_dynamic(name, value))
+        ignored += (ignored.empty() ? "" : ", ") + wire::log::printable(name);
+    }
+  }
+  if (!ignored.empty() && ignored != ignored_dynamic_configs_)
+    wire::log::warn("Set dynamically without an effect in this version: {}", ignored);
+  ignored_dynamic_configs_ = std::move(ignored);
 }
 
 // Both the static and the dynamic value count from here on: the controller is told when the metadata
@@ -381,7 +397,12 @@ void Node::start_coordinators() {
   loader_->add_listener(image_watch_);
 }
 
+// Not before the dynamic configs are in force: they may admit fewer clients than the file does.
 void Node::serve_clients() {
+  security_.before_serving([this] { accept_clients(); });
+}
+
+void Node::accept_clients() {
   if (stopping_) return;
   connections_ = std::make_unique<ClientConnections>(
       shard_, services_, limits_of(api::ListenerKind::kBroker), &listeners_.addresses(),
@@ -405,15 +426,6 @@ void Node::checkpoint_every_second() {
   checkpoint_timer_ = shard_.schedule(storage::kSweepIntervalMs, [this] {
     directories_->checkpoint();
     checkpoint_every_second();
-  });
-}
-
-// Certificates that are replaced on the disk.
-void Node::watch_security() {
-  constexpr wire::DurationMs kIntervalMs = 5'000;
-  security_timer_ = shard_.schedule(kIntervalMs, [this] {
-    if (security_.refresh(services_.image->configs())) listeners_.secure_again();
-    watch_security();
   });
 }
 
@@ -471,7 +483,6 @@ void Node::finish_stop() {
   shard_.cancel(drain_timer_);
   shard_.cancel(checkpoint_timer_);
   shard_.cancel(watch_timer_);
-  shard_.cancel(security_timer_);
   if (connections_ != nullptr) connections_->close_all();
   if (coordinators_ != nullptr) coordinators_->resign();
   if (replicas_ != nullptr) {

@@ -80,6 +80,12 @@ class Node {
   // The port of the first listener for clients.
   uint16_t port() const { return listeners_.client_port(); }
   const ClientConnections& connections() const { return *connections_; }
+  const api::Services& services() const { return services_; }
+  const NodeSecurity& security() const { return security_; }
+  // REQUIRES: the node is a broker, and ready.
+  const cluster::replica::ReplicaFetchers& fetchers() const { return *fetchers_; }
+  // How many threads load the logs at a start.
+  int recovery_threads() const;
   // The port of odradek.http.listener; null: there is none, or the node has stopped.
   const HttpServer* http() const { return http_.get(); }
 
@@ -118,18 +124,18 @@ class Node {
   void watch_brokers();
   void on_peer_lost(cluster::Peer peer, PeerLoss loss);
   void on_controller_ended(wire::NodeId controller);
+  void apply_dynamic_configs();
   void cordon_directories();
   void continue_start();
   wire::Status load_logs();
-  int recovery_threads() const;
   void start_replication();
   void start_verifier();
   void start_coordinators();
   void serve_clients();
+  void accept_clients();
   void tell_ready();
   void checkpoint_every_second();
   void watch_directories();
-  void watch_security();
   void on_directory_failed(storage::LogDirectory& directory);
   void on_metadata_log_failed(const wire::Error& why);
   void on_metadata_fault(const wire::Error& why);
@@ -204,12 +210,12 @@ class Node {
   std::unique_ptr<HttpServer> http_;
   std::unique_ptr<console::Routes> routes_;
 
+  std::string ignored_dynamic_configs_;  // as the log has named them
   bool caught_up_ = false;
   bool stopping_ = false;
   bool finishing_ = false;
   cluster::TimerId checkpoint_timer_ = cluster::kNoTimer;
   cluster::TimerId watch_timer_ = cluster::kNoTimer;
-  cluster::TimerId security_timer_ = cluster::kNoTimer;
   cluster::TimerId retention_timer_ = cluster::kNoTimer;
   cluster::TimerId drain_timer_ = cluster::kNoTimer;
   wire::Callback<void()> ready_;

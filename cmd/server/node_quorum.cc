@@ -13,6 +13,7 @@
 #include "cmd/server/connection_limits.h"
 #include "cmd/server/node.h"
 #include "storage/partition_directory.h"
+#include "wire/base/log.h"
 
 namespace server {
 namespace {
@@ -227,6 +228,14 @@ ConnectionLimits Node::limits_of(api::ListenerKind kind) const {
 
 // For controllers alone: they fence brokers that have ended.
 void Node::watch_brokers() {
+  // Apache's controllers never connect to brokers, so their files often lack the login.
+  if (const auto& client = security_.snapshot().peers.at(cluster::PeerRole::kBroker);
+      !client.ok() && !config_.is_broker()) {
+    return wire::log::info(
+        "this controller notices a dead broker only after broker.session.timeout.ms, because it "
+        "cannot connect to brokers: {}",
+        client.error().detail);
+  }
   peer_watch_ = std::make_unique<PeerWatch>(
       PeerWatch::Options{.self = config_.node_id(),
                          .use_interval_ms = peer_channel_options(config_).idle_ms_max / 4},

@@ -1,150 +1,115 @@
 #include "cmd/server/node_security.h"
 
-#include <cerrno>
-#include <cstring>
-#include <fstream>
-#include <sstream>
-#include <tuple>
+#include <algorithm>
 #include <utility>
 
-#include <fmt/core.h>
-#include <sys/stat.h>
-
-#include "cluster/metadata/configs.h"
-#include "cmd/security/broker_jaas.h"
 #include "wire/base/log.h"
 
 namespace server {
 namespace {
 
-using cluster::PeerRole;
-using cluster::config::Endpoint;
-using cluster::config::SecurityProtocol;
+constexpr wire::DurationMs kWatchIntervalMs = 5'000;
 
-std::string describe_file(const std::string& path) {
-  struct stat info {};
-  if (::stat(path.c_str(), &info) != 0) return "none";
-  return fmt::format("{} {}.{} {}", info.st_size, info.st_mtim.tv_sec, info.st_mtim.tv_nsec,
-                     info.st_ino);
-}
-
-bool is_of_security(std::string_view property) {
-  return property.find("ssl.") != std::string_view::npos ||
-         property.find("sasl.") != std::string_view::npos;
+bool uses_files(const SecuritySnapshot& snapshot) {
+  const auto is_secured = [](const SecuredListener& listener) {
+    return listener.security != nullptr || listener.is_closed;
+  };
+  const auto logs_in = [](const auto& peer) {
+    return !peer.second.ok() || *peer.second != nullptr;
+  };
+  return std::any_of(snapshot.listeners.begin(), snapshot.listeners.end(), is_secured) ||
+         std::any_of(snapshot.peers.begin(), snapshot.peers.end(), logs_in);
 }
 
 }  // namespace
 
-wire::Result<std::string> NodeSecurity::read_file(const std::string& path) {
-  files_[path] = describe_file(path);
-  std::ifstream file(path, std::ios::binary);
-  std::ostringstream bytes;
-  bytes << file.rdbuf();
-  if (!file) {
-    return wire::Error{wire::ErrorCode::kInvalidConfig,
-                       fmt::format("{} cannot be read: {}", path, std::strerror(errno))};
-  }
-  return bytes.str();
-}
-
-std::string NodeSecurity::fingerprint(const cluster::config::Layers& layers) const {
-  std::string text;
-  for (const auto& [path, seen] : files_) text += path + describe_file(path);
-  for (const auto* given : {&layers.broker, &layers.all_brokers}) {
-    for (const auto& [name, value] : *given) {
-      if (is_of_security(name)) text += name + value;
-    }
-  }
-  return text;
-}
+NodeSecurity::NodeSecurity(Shard& shard, const cluster::config::BrokerConfig& config,
+                           wire::Callback<void()> on_change)
+    : shard_(shard),
+      config_(config),
+      on_change_(std::move(on_change)),
+      reader_(config),
+      thread_(shard, "key files", 1) {}
 
 wire::Status NodeSecurity::open() {
-  const cluster::metadata::ConfigsImage nothing_dynamic;
-  return read(cluster::config::layers_of(config_, nothing_dynamic));
-}
-
-bool NodeSecurity::refresh(const cluster::metadata::ConfigsImage& configs) {
-  const auto layers = cluster::config::layers_of(config_, configs);
-  if (fingerprint(layers) == fingerprint_) return false;
-  if (auto read_again = read(layers); !read_again.ok()) {
-    fingerprint_ = fingerprint(layers);
-    wire::log::error("the keys and logins of the listeners stay as they were: {}",
-                     read_again.error().detail);
-    return false;
-  }
-  wire::log::info("the keys and logins of the listeners were read again");
-  return true;
-}
-
-// The first time the node waits for them, as it serves nobody yet.
-wire::Result<std::shared_ptr<security::RemoteKeys>> NodeSecurity::open_keys(
-    const std::string& listener, const http::Url& url,
-    std::shared_ptr<const security::TlsContext> tls,
-    const security::KeySchedule::Options& schedule) {
-  if (const auto found = token_keys_.find(listener); found != token_keys_.end()) {
-    found->second->trust(std::move(tls));
-    return found->second;
-  }
-  auto keys = std::make_shared<security::RemoteKeys>(url, std::move(tls), schedule);
-  if (auto opened = keys->open(); !opened.ok()) return opened.error();
-  return token_keys_[listener] = std::move(keys);
-}
-
-wire::Status NodeSecurity::read(const cluster::config::Layers& layers) {
-  decltype(listeners_) listeners;
-  decltype(peers_) peers;
-  security::SecurityInputs inputs;
-  inputs.read_file = [this](const std::string& path) { return read_file(path); };
-  inputs.remote_keys = [this](const auto&... address) { return open_keys(address...); };
-  auto jaas = security::read_broker_jaas(config_, inputs.read_file);
-  if (!jaas.ok()) return jaas.error();
-  inputs.jaas = *std::move(jaas);
-  std::vector<std::string> warnings;
-  for (const Endpoint& endpoint : config_.listeners()) {
-    if (endpoint.protocol == SecurityProtocol::kPlaintext) continue;
-    auto secured = security::secure_listener(endpoint, layers, inputs, warnings);
-    if (!secured.ok()) return secured.error();
-    listeners[endpoint.listener] =
-        std::make_shared<const security::ListenerSecurity>(*std::move(secured));
-  }
-  const std::string controller_listener =
-      cluster::config::upper(config_.get_list("controller.listener.names").front());
-  const std::tuple<PeerRole, std::string, const char*> ways[] = {
-      {PeerRole::kBroker, config_.inter_broker_listener(), "sasl.mechanism.inter.broker.protocol"},
-      {PeerRole::kController, controller_listener, "sasl.mechanism.controller.protocol"}};
-  for (const auto& [role, listener, mechanism] : ways) {
-    Endpoint endpoint;
-    endpoint.listener = listener;
-    endpoint.protocol = config_.protocol_of(listener);
-    if (endpoint.protocol == SecurityProtocol::kPlaintext) continue;
-    auto secured = security::secure_client(endpoint, layers, inputs, mechanism);
-    // A node that is alone never needs it.
-    if (!secured.ok() && !has_other_nodes()) continue;
-    if (!secured.ok()) return secured.error();
-    peers[role] = std::make_shared<const security::ClientSecurity>(*std::move(secured));
-  }
-  for (const std::string& warning : warnings) wire::log::warn("{}", warning);
-  listeners_ = std::move(listeners);
-  peers_ = std::move(peers);
-  fingerprint_ = fingerprint(layers);
+  auto snapshot = reader_.open();
+  if (!snapshot.ok()) return snapshot.error();
+  snapshot_ = *std::move(snapshot);
+  watch_files();
   return {};
 }
 
-// Whether the configuration names any: else this is a cluster of one, which talks to nobody.
-bool NodeSecurity::has_other_nodes() const {
-  return !config_.is_controller() || !config_.is_broker() || config_.quorum_voters().size() > 1 ||
-         config_.get_list("controller.quorum.bootstrap.servers").size() > 1;
+void NodeSecurity::stop() {
+  is_stopped_ = true;
+  shard_.cancel(std::exchange(watch_timer_, cluster::kNoTimer));
+  thread_.stop();
 }
 
-std::shared_ptr<const security::ListenerSecurity> NodeSecurity::of_listener(
-    const std::string& name) const {
-  const auto found = listeners_.find(name);
-  return found == listeners_.end() ? nullptr : found->second;
+void NodeSecurity::watch_files() {
+  if (watch_timer_ != cluster::kNoTimer || !uses_files(snapshot_)) return;
+  watch_timer_ = shard_.schedule(kWatchIntervalMs, [this] {
+    watch_timer_ = cluster::kNoTimer;
+    read();
+  });
 }
 
-std::shared_ptr<const security::ClientSecurity> NodeSecurity::towards(PeerRole role) const {
-  const auto found = peers_.find(role);
-  return found == peers_.end() ? nullptr : found->second;
+void NodeSecurity::update(const cluster::config::Layers& layers) {
+  DynamicSecurity dynamic = DynamicSecurity::of(layers);
+  if (dynamic == dynamic_) return;
+  dynamic_ = std::move(dynamic);
+  read();
+}
+
+void NodeSecurity::read() {
+  if (is_stopped_) return;
+  must_read_again_ = is_reading_;
+  if (std::exchange(is_reading_, true)) return;
+  auto result = std::make_shared<std::optional<SecuritySnapshot>>();
+  thread_.run([this, result, dynamic = dynamic_,
+               stage = stage_] { *result = reader_.update(dynamic, stage); },
+              [this, result] { on_read(std::move(*result)); });
+}
+
+void NodeSecurity::on_read(std::optional<SecuritySnapshot> snapshot) {
+  is_reading_ = false;
+  if (is_stopped_) return;
+  if (snapshot) {
+    snapshot_ = *std::move(snapshot);
+    on_change_();
+  }
+  if (must_read_again_) return read();
+  watch_files();
+  if (serve_) before_serving(std::exchange(serve_, nullptr));
+}
+
+void NodeSecurity::before_serving(wire::Callback<void()> serve) {
+  if (is_reading_) {
+    serve_ = std::move(serve);
+    return;
+  }
+  stage_ = SecurityReader::Stage::kServing;
+  serve();
+}
+
+void NodeSecurity::check(cluster::metadata::ConfigMap configs,
+                         wire::Callback<void(wire::Status)> done) {
+  DynamicSecurity after = DynamicSecurity::of({config_, configs, dynamic_.all_brokers});
+  if (after == dynamic_) return done({});
+  auto result = std::make_shared<wire::Status>();
+  thread_.run([this, result, before = dynamic_,
+               after = std::move(after)] { *result = reader_.check(before, after); },
+              [result, done = std::move(done)]() mutable { done(std::move(*result)); });
+}
+
+std::shared_ptr<const security::ClientSecurity> NodeSecurity::towards(cluster::PeerRole role) {
+  const SecuritySnapshot::Client& client = snapshot_.peers.at(role);
+  if (client.ok()) return *client;
+  if (lacks_logged_.insert(role).second) {
+    wire::log::error("this node cannot connect to other {}: {}",
+                     role == cluster::PeerRole::kBroker ? "brokers" : "controllers",
+                     client.error().detail);
+  }
+  return nullptr;
 }
 
 }  // namespace server

@@ -1,57 +1,64 @@
-// What secures the listeners of this node, and its own connections to those of other nodes: keys,
-// certificates and logins, as files and properties have them now.
+// The keys, certificates and logins that are in force on this node, for its listeners and for its own
+// connections to other nodes.
 //
-// A certificate that is replaced on the disk, or by a change of a property, holds for connections that are
-// made from then on.  What is wrong then leaves the old one in place.
+// A file that is replaced, or a dynamic config that changes, holds for the connections that are made from
+// then on.  Lives on shard 0; after open(), a thread of its own does the reading.
 #pragma once
 
-#include <map>
 #include <memory>
-#include <string>
+#include <optional>
+#include <set>
 
-#include "cluster/config/broker_config.h"
-#include "cluster/config/config_layers.h"
-#include "cluster/transport.h"
-#include "cmd/security/listener_security.h"
-#include "wire/base/result.h"
+#include "cmd/api/configs/broker_config_check.h"
+#include "cmd/server/disk_pool.h"
+#include "cmd/server/security_reader.h"
+#include "cmd/server/shard.h"
+#include "wire/base/callback.h"
 
 namespace server {
 
-class NodeSecurity {
+class NodeSecurity final : public api::BrokerConfigCheck {
  public:
-  // REQUIRES: config outlives this.
-  explicit NodeSecurity(const cluster::config::BrokerConfig& config) : config_(config) {}
+  // REQUIRES: shard and config outlive this.  `on_change` is called when another snapshot is in force.
+  NodeSecurity(Shard& shard, const cluster::config::BrokerConfig& config,
+               wire::Callback<void()> on_change);
 
-  // INVALID_CONFIG if a listener cannot keep what its protocol promises.
+  // Blocks.  INVALID_CONFIG if a listener cannot keep what its properties promise.
   wire::Status open();
-  // Reads again what the files and the dynamic configs have, if any of it has changed.  Returns whether
-  // there is something new.
-  bool refresh(const cluster::metadata::ConfigsImage& configs);
-  // Whether there is anything that refresh() could find changed.
-  bool is_used() const { return !listeners_.empty() || !peers_.empty(); }
+  // Waits for the reading under way, and watches the files no more.
+  void stop();
 
-  // Null: PLAINTEXT.
-  std::shared_ptr<const security::ListenerSecurity> of_listener(const std::string& name) const;
-  std::shared_ptr<const security::ClientSecurity> towards(cluster::PeerRole role) const;
+  // The dynamic configs may have changed.
+  void update(const cluster::config::Layers& layers);
+  // Calls `serve` when the last update() is in force, at once if it is.  Clients are served from then on.
+  void before_serving(wire::Callback<void()> serve);
+  void check(cluster::metadata::ConfigMap configs,
+             wire::Callback<void(wire::Status)> done) override;
+
+  const SecuritySnapshot& snapshot() const { return snapshot_; }
+  // Null: PLAINTEXT, or the node lacks the settings, which the log then says.
+  std::shared_ptr<const security::ClientSecurity> towards(cluster::PeerRole role);
 
  private:
-  wire::Status read(const cluster::config::Layers& layers);
-  // Reads a file, and notes what it looks like.
-  wire::Result<std::string> read_file(const std::string& path);
-  wire::Result<std::shared_ptr<security::RemoteKeys>> open_keys(
-      const std::string& listener, const http::Url& url,
-      std::shared_ptr<const security::TlsContext> tls,
-      const security::KeySchedule::Options& schedule);
-  bool has_other_nodes() const;
-  std::string fingerprint(const cluster::config::Layers& layers) const;
+  void read();
+  void on_read(std::optional<SecuritySnapshot> snapshot);
+  void watch_files();
 
+  Shard& shard_;
   const cluster::config::BrokerConfig& config_;
-  std::map<std::string, std::shared_ptr<const security::ListenerSecurity>> listeners_;
-  std::map<cluster::PeerRole, std::shared_ptr<const security::ClientSecurity>> peers_;
-  // By listener.  Their address and intervals cannot change while the node runs.
-  std::map<std::string, std::shared_ptr<security::RemoteKeys>> token_keys_;
-  std::map<std::string, std::string> files_;  // by path: size and time of the last change
-  std::string fingerprint_;                   // of what was read last
+  wire::Callback<void()> on_change_;
+  SecurityReader reader_;  // belongs to thread_
+  DiskPool thread_;
+
+  SecuritySnapshot snapshot_;
+  DynamicSecurity dynamic_;
+  SecurityReader::Stage stage_ = SecurityReader::Stage::kStarting;
+  wire::Callback<void()> serve_;
+  bool is_reading_ = false;
+  bool must_read_again_ = false;
+  bool is_stopped_ = false;
+  std::set<cluster::PeerRole> lacks_logged_;
+  cluster::TimerId watch_timer_ = cluster::kNoTimer;
 };
 
 }  // namespace server

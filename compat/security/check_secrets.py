@@ -75,6 +75,8 @@ def properties(planted: Secrets, ports: dict[str, int], numbers: list[int]) -> d
         'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,OAUTHBEARER',
         'listener.name.sasl_plaintext.plain.sasl.jaas.config': MODULES + plain % (planted['JAAS password'], planted['JAAS user'], planted['JAAS user']),
         'listener.name.sasl_ssl.plain.sasl.jaas.config': MODULES + plain % (planted['JAAS password'], planted['JAAS user'], planted['JAAS user']),
+        **{'listener.name.%s.oauthbearer.sasl.jaas.config' % listener: MODULES + 'oauthbearer.OAuthBearerLoginModule required;'
+           for listener in ('sasl_plaintext', 'sasl_ssl')},
         'ssl.keystore.location': store, 'ssl.key.password': password,
         'listener.name.pem.ssl.keystore.key': key.replace('\n', '\\n'),
         'listener.name.pem.ssl.keystore.certificate.chain': ('-----BEGIN CERTIFICATE-----' + certificate).replace('\n', '\\n'),

@@ -19,7 +19,8 @@ using wire::Status;
 
 // What this broker has against a change.
 Status check_change(const RequestContext& context,
-                    const wire::AlterConfigsRequest::AlterConfigsResource& resource) {
+                    const wire::AlterConfigsRequest::AlterConfigsResource& resource,
+                    std::optional<OwnConfigs>& own) {
   Status names = check_config_names(resource.configs, [](const auto&) { return false; });
   if (!names.ok()) return names;
   if (Status type = check_resource_type(resource.resource_type); !type.ok()) return type;
@@ -28,7 +29,7 @@ Status check_change(const RequestContext& context,
   if (target.type != ConfigResourceType::kBroker) return {};
   ConfigMap configs;
   for (const auto& config : resource.configs) configs[config.name] = *config.value;
-  return check_broker_configs(context, target, configs);
+  return check_broker_configs(context, target, configs, own);
 }
 
 }  // namespace
@@ -36,13 +37,14 @@ Status check_change(const RequestContext& context,
 void handle_alter_configs(RequestContext& context, wire::AlterConfigsRequest request,
                           wire::Reply<wire::AlterConfigsResponse> reply) {
   using Result = wire::AlterConfigsResponse::AlterConfigsResourceResponse;
+  std::optional<OwnConfigs> own;
   std::vector<Result> decided =
       take_decided<Result>(request, [&](const auto& resource) -> std::optional<Status> {
-        Status status = check_change(context, resource);
+        Status status = check_change(context, resource, own);
         return status.ok() ? std::nullopt : std::optional(std::move(status));
       });
-  alter_at_controller(context, std::move(request), std::move(decided),
-                      &cluster::controller::Controller::alter_configs, std::move(reply));
+  try_and_alter(context, std::move(own), std::move(request), std::move(decided),
+                &cluster::controller::Controller::alter_configs, std::move(reply));
 }
 
 }  // namespace api

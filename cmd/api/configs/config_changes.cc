@@ -40,16 +40,19 @@ Status check_resource_type(int8_t type) {
 
 Status check_broker_configs(const RequestContext& context,
                             const cluster::metadata::ConfigResource& resource,
-                            const cluster::metadata::ConfigMap& configs) {
-  if (context.connection.kind == ListenerKind::kController) return {};
+                            const cluster::metadata::ConfigMap& configs,
+                            std::optional<OwnConfigs>& own) {
   const Services& services = context.services;
-  if (!resource.name.empty()) {
-    Status mine = check_is_this_node(services, resource.name, NodeResource::kBroker);
-    if (!mine.ok()) return mine;
-  }
-  return cluster::config::validate_broker_configs(
-      configs, !resource.name.empty(),
-      cluster::config::layers_of(*services.config, services.image->configs()));
+  const bool per_broker = !resource.name.empty();
+  Status mine =
+      per_broker ? check_is_this_node(services, resource.name, NodeResource::kBroker) : Status();
+  if (context.connection.kind == ListenerKind::kController && (!per_broker || !mine.ok()))
+    return {};
+  if (!mine.ok()) return mine;
+  Status valid = cluster::config::validate_broker_configs(
+      configs, per_broker, cluster::config::layers_of(*services.config, services.image->configs()));
+  if (valid.ok() && per_broker) own = OwnConfigs{resource.name, configs};
+  return valid;
 }
 
 }  // namespace api

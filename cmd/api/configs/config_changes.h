@@ -17,6 +17,7 @@
 
 #include "cluster/controller/controller.h"
 #include "cluster/metadata/image.h"
+#include "cmd/api/configs/broker_config_check.h"
 #include "cmd/api/controller_call.h"
 #include "cmd/api/request_context.h"
 #include "wire/base/reply.h"
@@ -36,11 +37,18 @@ wire::Status check_is_this_node(const Services& services, std::string_view name,
 // Whether there are configs of a kind of resource that the controller keeps.
 wire::Status check_resource_type(int8_t type);
 
+// What a request makes of this node's own dynamic configs.
+struct OwnConfigs {
+  std::string resource_name;
+  cluster::metadata::ConfigMap configs;
+};
+
 // Whether this broker can take over its own configs, or the defaults of all brokers.  What another
-// broker sends on it has checked itself.
+// broker sends on it has checked itself.  Sets `own` if they are its own and their values are valid.
 wire::Status check_broker_configs(const RequestContext& context,
                                   const cluster::metadata::ConfigResource& resource,
-                                  const cluster::metadata::ConfigMap& configs);
+                                  const cluster::metadata::ConfigMap& configs,
+                                  std::optional<OwnConfigs>& own);
 
 // Each name once, and no value null but where `may_be_null`.
 template <typename Config, typename MayBeNull>
@@ -110,6 +118,38 @@ void alter_at_controller(RequestContext& context, Request request, std::vector<R
     reply(std::move(response));
   });
   ask_controller(context, alter, std::move(request), std::move(merged));
+}
+
+// As alter_at_controller(), after this node has tried the configs `own`.
+template <typename Request, typename Response, typename Result>
+void try_and_alter(RequestContext& context, std::optional<OwnConfigs> own, Request request,
+                   std::vector<Result> decided, ControllerOperation<Request, Response> alter,
+                   wire::Reply<Response> reply) {
+  BrokerConfigCheck* const check = context.services.config_check;
+  if (!own || check == nullptr) {
+    return alter_at_controller(context, std::move(request), std::move(decided), alter,
+                               std::move(reply));
+  }
+  // The slot lives until the reply is called; the connection may close before.
+  check->check(std::move(own->configs),
+               [context, connection = context.connection, name = std::move(own->resource_name),
+                request = std::move(request), decided = std::move(decided), alter,
+                reply = std::move(reply)](const wire::Status& tried) mutable {
+                 std::erase_if(request.resources, [&](const auto& resource) {
+                   const bool is_refused =
+                       !tried.ok() && resource.resource_name == name &&
+                       resource.resource_type ==
+                           static_cast<int8_t>(cluster::metadata::ConfigResourceType::kBroker);
+                   if (is_refused) decided.push_back(result_of<Result>(resource, tried));
+                   return is_refused;
+                 });
+                 RequestContext resumed{context.services,    connection,
+                                        context.slot,        context.api_key,
+                                        context.api_version, context.correlation_id,
+                                        context.client_id};
+                 alter_at_controller(resumed, std::move(request), std::move(decided), alter,
+                                     std::move(reply));
+               });
 }
 
 }  // namespace api

@@ -138,7 +138,8 @@ Status alter_logger(const Services& services, const std::string& name,
 
 // What this broker has against a change.
 Status check_change(const RequestContext& context,
-                    const wire::IncrementalAlterConfigsRequest::AlterConfigsResource& resource) {
+                    const wire::IncrementalAlterConfigsRequest::AlterConfigsResource& resource,
+                    std::optional<OwnConfigs>& own) {
   Status names = check_config_names(resource.configs, is_deletion);
   if (!names.ok()) return names;
   if (Status type = check_resource_type(resource.resource_type); !type.ok()) return type;
@@ -149,7 +150,7 @@ Status check_change(const RequestContext& context,
   for (const Change& change : resource.configs) {
     if (Status applied = apply_change(change, configs); !applied.ok()) return applied;
   }
-  return check_broker_configs(context, target, configs);
+  return check_broker_configs(context, target, configs, own);
 }
 
 }  // namespace
@@ -160,18 +161,18 @@ void handle_incremental_alter_configs(RequestContext& context,
   using Result = wire::IncrementalAlterConfigsResponse::AlterConfigsResourceResponse;
   const Services& services = context.services;
   const bool validate_only = request.validate_only;
+  std::optional<OwnConfigs> own;
   std::vector<Result> decided =
       take_decided<Result>(request, [&](const auto& resource) -> std::optional<Status> {
         if (static_cast<ConfigResourceType>(resource.resource_type) ==
             ConfigResourceType::kBrokerLogger) {
           return alter_logger(services, resource.resource_name, resource.configs, validate_only);
         }
-        Status status = check_change(context, resource);
+        Status status = check_change(context, resource, own);
         return status.ok() ? std::nullopt : std::optional(std::move(status));
       });
-  alter_at_controller(context, std::move(request), std::move(decided),
-                      &cluster::controller::Controller::incremental_alter_configs,
-                      std::move(reply));
+  try_and_alter(context, std::move(own), std::move(request), std::move(decided),
+                &cluster::controller::Controller::incremental_alter_configs, std::move(reply));
 }
 
 }  // namespace api

@@ -183,23 +183,30 @@ TEST(BrokerConfig, ListenersMayHaveNamesOfTheirOwn) {
 TEST(BrokerConfig, RefusesAGuardThatItCannotBe) {
   EXPECT_NE(refusal(with("create.topic.policy.class.name", "com.example.Policy")), "");
   EXPECT_NE(refusal(with("alter.config.policy.class.name", "com.example.Policy")), "");
+  EXPECT_NE(refusal(with("principal.builder.class", "com.example.DefaultKafkaPrincipalBuilder")),
+            "");
   EXPECT_NE(refusal(with("client.quota.callback.class", "com.example.Quotas")), "");
   EXPECT_NE(refusal(with("authorizer.class.name", "kafka.security.AclAuthorizer")), "");
   EXPECT_EQ(refusal(with("authorizer.class.name", "")), "");
 }
 
-// With these Apache's authorizer lets everybody in too.
-TEST(BrokerConfig, TakesKafkasAclsForAnotherAuthorizerIfTheyLetEverybodyIn) {
+// Another authorizer may refuse what Kafka's ACLs allow.
+TEST(BrokerConfig, RefusesAnotherAuthorizerThoughTheAclsLetEverybodyIn) {
   const Properties guarded = with("authorizer.class.name", "com.example.Authorizer");
-  for (const Properties& open : {with("allow.everyone.if.no.acl.found", "true", guarded),
-                                 with("super.users", "User:admin; User:ANONYMOUS", guarded)}) {
-    std::vector<std::string> warnings;
-    ASSERT_TRUE(BrokerConfig::load(open, warnings).ok());
-    ASSERT_EQ(warnings.size(), 1U);
-    EXPECT_TRUE(warnings[0].find("everybody may do") != std::string::npos);
-  }
-  EXPECT_NE(refusal(with("super.users", "User:admin", guarded)), "");
+  EXPECT_NE(refusal(with("allow.everyone.if.no.acl.found", "true", guarded)), "");
+  EXPECT_NE(refusal(with("super.users", "User:ANONYMOUS", guarded)), "");
   EXPECT_EQ(refusal(with("authorizer.class.name", "kafka.security.authorizer.AclAuthorizer")), "");
+}
+
+TEST(BrokerConfig, AssumesNoOpenControllerBesideASecuredListener) {
+  Properties properties = with("inter.broker.listener.name", "SASL_SSL");
+  properties.erase("listener.security.protocol.map");
+  properties.erase("advertised.listeners");
+  EXPECT_TRUE(refusal(with("listeners", "SASL_SSL://:1,CONTROLLER://:2", properties))
+                  .starts_with("No security protocol defined for listener CONTROLLER"));
+  EXPECT_EQ(refusal(with("listeners", "SASL_SSL://:1,CONTROLLER://127.0.0.1:2", properties)), "");
+  properties["listener.security.protocol.map"] = "SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT";
+  EXPECT_EQ(refusal(with("listeners", "SASL_SSL://:1,CONTROLLER://:2", properties)), "");
 }
 
 TEST(BrokerConfig, NamesWhatIsWithoutEffectInOneLine) {

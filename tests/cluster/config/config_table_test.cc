@@ -176,14 +176,17 @@ TEST(ConfigTable, HasAnEffectOnlyWhereTheValueIsRead) {
   }
 }
 
-TEST(ConfigTable, HasNoEffectWhereAGuardIsMissing) {
+TEST(ConfigTable, AcceptsOnlyApachesOwnCodeAsAGuard) {
   int guards = 0;
   for (const ConfigDef* row : configs(Scope::kBroker)) {
-    if (!is_missing_guard(row->name)) continue;
-    EXPECT_NE(row->effect, Effect::kYes) << row->name;
+    if (!names_a_guard(row->name)) continue;
+    EXPECT_FALSE(check_guard(row->name, "com.example.Guard").ok()) << row->name;
+    if (row->default_value != kNull) {
+      EXPECT_TRUE(check_guard(row->name, row->default_value).ok()) << row->name;
+    }
     ++guards;
   }
-  EXPECT_EQ(guards, 3);
+  EXPECT_EQ(guards, 9);
 }
 
 TEST(ConfigTable, FindsWhatWasMeant) {

@@ -7,6 +7,7 @@
 #include <future>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include "cluster/config/broker_config.h"
 #include "cmd/server/node.h"
@@ -52,6 +53,15 @@ class BrokerThread {
   // 0: there is none.
   uint16_t http_port() const { return http_port_; }
   std::string bootstrap() const { return "127.0.0.1:" + std::to_string(port_); }
+
+  // What `look` finds in the running node, on the node's own thread.
+  template <typename Look>
+  auto inspect(const Look& look) {
+    std::packaged_task task([&] { return look(std::as_const(*node_)); });
+    auto result = task.get_future();
+    shard_->post(std::move(task));
+    return result.get();
+  }
 
   // Waits until the running broker fails: the error with which its process would end.
   std::string wait_for_failure() { return later_failure_.get_future().get(); }
