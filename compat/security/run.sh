@@ -7,6 +7,11 @@ if (($# == 0)); then
   python3 compat/security/check_token_keys.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_secrets.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_own_logins.py
+  if [[ ${BROKER:-odradek} != apache ]]; then
+    source compat/lib/venv.sh
+    venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+    "$python" compat/security/check_manual.py
+  fi
   python3 compat/security/check_story.py
 fi
 exec python3 compat/security/check_security.py "$@"
