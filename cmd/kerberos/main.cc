@@ -219,19 +219,7 @@ void Credential::forget(uint64_t context) {
   contexts_.erase(found);
 }
 
-// Images of Kafka are told their krb5.conf as an option of the JVM.
-void take_config_of_java() {
-  constexpr std::string_view kOption = "-Djava.security.krb5.conf=";
-  const char* const options = std::getenv("KAFKA_OPTS");
-  const std::string_view text = options == nullptr ? "" : options;
-  const size_t at = text.find(kOption);
-  if (at == std::string_view::npos) return;
-  const std::string_view path = text.substr(at + kOption.size());
-  ::setenv("KRB5_CONFIG", std::string(path.substr(0, path.find_first_of(" \t\"'"))).c_str(), 0);
-}
-
 int run(const std::vector<std::string>& arguments) {
-  take_config_of_java();
   Credential credential;
   Message opened;
   if (arguments.size() == 3 && arguments[0] == "accept") {

@@ -4,6 +4,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <utility>
@@ -17,6 +18,7 @@
 #include <unistd.h>
 
 #include "cluster/config/config_text.h"
+#include "cmd/security/broker_jaas.h"
 
 namespace security {
 namespace {
@@ -49,6 +51,14 @@ int spawn(const std::string& path, const std::vector<std::string>& arguments, in
   for (const std::string& argument : arguments)
     pointers.push_back(const_cast<char*>(argument.c_str()));
   pointers.push_back(nullptr);
+  // Kafka is told its krb5.conf as an option of the JVM.
+  const std::string java_config = process_system_properties()["java.security.krb5.conf"];
+  std::string config = "KRB5_CONFIG=" + java_config;
+  std::vector<char*> environment;
+  for (char** entry = environ; *entry != nullptr; ++entry) environment.push_back(*entry);
+  if (!java_config.empty() && std::getenv("KRB5_CONFIG") == nullptr)
+    environment.push_back(config.data());
+  environment.push_back(nullptr);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_adddup2(&files, socket, STDIN_FILENO);
@@ -63,7 +73,7 @@ int spawn(const std::string& path, const std::vector<std::string>& arguments, in
   sigfillset(&signals);
   posix_spawnattr_setsigdefault(&attributes, &signals);
   const int error =
-      ::posix_spawn(&pid, path.c_str(), &files, &attributes, pointers.data(), environ);
+      ::posix_spawn(&pid, path.c_str(), &files, &attributes, pointers.data(), environment.data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   return error;
