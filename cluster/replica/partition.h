@@ -188,6 +188,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
     if (is_throttled_as_leader_ && services_.quota_as_leader != nullptr)
       services_.quota_as_leader->record(bytes);
   }
+  bool is_throttled_as_leader() const { return is_throttled_as_leader_; }
   // Copies from its leader under the quota of followers.
   bool is_throttled_as_follower() const { return is_throttled_as_follower_; }
   // The in-sync replicas are fewer than the replicas, than min.insync.replicas, or just as many as

@@ -37,19 +37,19 @@ std::string store_path(const char* name) {
   return source_folder() + "/tests/cmd/security/stores/" + name;
 }
 
+cluster::replica::Partition& tweets_of(const Node& node) {
+  return *node.services().records.replicas->find("tweets", 0);
+}
+
 template <typename Holds>
 Probe of_partition(Holds holds) {
-  return [holds](const Node& node) {
-    const auto partition = node.services().records.replicas->find("tweets", 0);
-    return partition != nullptr && holds(partition->options());
-  };
+  return [holds](const Node& node) { return holds(tweets_of(node).options()); };
 }
 
 template <typename T, typename Value>
 Probe log_has(T storage::LogOptions::*option, Value value) {
   return [=](const Node& node) {
-    const auto partition = node.services().records.replicas->find("tweets", 0);
-    return partition != nullptr && partition->log().options().*option == static_cast<T>(value);
+    return tweets_of(node).log().options().*option == static_cast<T>(value);
   };
 }
 
@@ -71,9 +71,6 @@ bool elects_unclean_leaders(const Node& node) {
 std::vector<Change> changes_of_topics() {
   using Log = storage::LogOptions;
   using Codec = wire::CompressionType;
-  const auto is_throttled = [](auto list) {
-    return of_partition([list](const auto& options) { return (options.*list).contains(0); });
-  };
   return {
       {{{"segment.bytes", "2000000"}}, log_has(&Log::segment_bytes, 2'000'000)},
       {{{"internal.segment.bytes", "3000"}}, log_has(&Log::segment_bytes, 3000)},
@@ -107,9 +104,9 @@ std::vector<Change> changes_of_topics() {
        compresses(Codec::kZstd, 4)},
       {{{"unclean.leader.election.enable", "true"}}, elects_unclean_leaders},
       {{{"leader.replication.throttled.replicas", "0:1"}},
-       is_throttled(&PartitionOptions::throttled_as_leader)},
+       [](const Node& node) { return tweets_of(node).is_throttled_as_leader(); }},
       {{{"follower.replication.throttled.replicas", "0:1"}},
-       is_throttled(&PartitionOptions::throttled_as_follower)}};
+       [](const Node& node) { return tweets_of(node).is_throttled_as_follower(); }}};
 }
 
 std::vector<Change> defaults_of_topics() {
@@ -293,6 +290,11 @@ std::vector<Change> changes_of_logins(const std::filesystem::path& folder) {
          return *login.option(security::GssapiServer::kRules) == "RULE:[1:$1]";
        },
        kerberos}};
+  for (const auto& renewal : Properties{{"sasl.kerberos.ticket.renew.window.factor", "0.6"},
+                                        {"sasl.kerberos.ticket.renew.jitter", "0.1"},
+                                        {"sasl.kerberos.min.time.before.relogin", "5000"}}) {
+    changes.push_back({{renewal}, logs_in_otherwise_than_by_the_file, kerberos});
+  }
   for (const auto& refresh : Properties{{"sasl.login.refresh.window.factor", "0.6"},
                                         {"sasl.login.refresh.window.jitter", "0.1"},
                                         {"sasl.login.refresh.min.period.seconds", "5"},
