@@ -1,8 +1,11 @@
 #include "cmd/security/tls_trust.h"
 
 #include <algorithm>
+#include <array>
+#include <optional>
 #include <string_view>
 
+#include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
@@ -11,8 +14,10 @@
 namespace security {
 namespace {
 
-// OpenSSL's security level 1: RSA from 1,024 bits, and no MD5 or SHA-1.
+// OpenSSL's security level 1: no MD5 or SHA-1.
 constexpr int kSecurityBitsMin = 80;
+// By their length: OpenSSL rounds the strength of a shorter key up.
+constexpr int kRsaBitsMin = 1024;
 constexpr int kEcBitsMin = 224;
 constexpr int kUnknownAuthority = X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
 
@@ -44,8 +49,11 @@ bool may_have_issued(X509* issuer, X509* certificate) {
 
 bool has_strong_key(const X509* certificate) {
   const EVP_PKEY* const key = X509_get0_pubkey(certificate);
-  return key != nullptr && EVP_PKEY_get_security_bits(key) >= kSecurityBitsMin &&
-         (EVP_PKEY_get_base_id(key) != EVP_PKEY_EC || EVP_PKEY_get_bits(key) >= kEcBitsMin);
+  if (key == nullptr || EVP_PKEY_get_security_bits(key) < kSecurityBitsMin) return false;
+  const int type = EVP_PKEY_get_base_id(key);
+  if (type == EVP_PKEY_RSA || type == EVP_PKEY_RSA_PSS || type == EVP_PKEY_DSA)
+    return EVP_PKEY_get_bits(key) >= kRsaBitsMin;
+  return type != EVP_PKEY_EC || EVP_PKEY_get_bits(key) >= kEcBitsMin;
 }
 
 // What holds for each certificate below the trust anchor.
@@ -69,12 +77,100 @@ int check_certificate(X509* certificate) {
 // From the peer's certificate to the trust anchor.
 using Path = std::vector<X509*>;
 
-bool has_dns_name(const X509* certificate) {
+bool has_alternative_name(const X509* certificate, int type) {
   const auto names = extension_of<GENERAL_NAMES, OpensslFree>(certificate, NID_subject_alt_name);
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
-    if (sk_GENERAL_NAME_value(names.get(), i)->type == GEN_DNS) return true;
+    if (sk_GENERAL_NAME_value(names.get(), i)->type == type) return true;
   }
   return false;
+}
+
+std::string bytes_of(const ASN1_STRING* text) {
+  return {reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
+          static_cast<size_t>(ASN1_STRING_length(text))};
+}
+
+// Empty if it is no text.
+std::string lower_text_of(const ASN1_STRING* name) {
+  unsigned char* text = nullptr;
+  const int size = ASN1_STRING_to_UTF8(&text, name);
+  if (size < 0) return {};
+  std::string lower =
+      cluster::config::lower({reinterpret_cast<const char*>(text), static_cast<size_t>(size)});
+  OPENSSL_free(text);
+  return lower;
+}
+
+// In lower case; empty if there is none.
+std::string last_common_name(const X509* certificate) {
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  for (int i = X509_NAME_entry_count(subject) - 1; i >= 0; --i) {
+    const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
+    if (OBJ_obj2nid(X509_NAME_ENTRY_get_object(entry)) == NID_commonName)
+      return lower_text_of(X509_NAME_ENTRY_get_data(entry));
+  }
+  return {};
+}
+
+struct HostName {
+  int type;           // GEN_DNS or GEN_IPADD
+  std::string bytes;  // of an address: 4 or 16
+};
+
+// Nothing if the text is neither an IP address nor a DNS name.
+std::optional<HostName> parse_host_name(const std::string& text) {
+  constexpr std::string_view kOfHosts = "abcdefghijklmnopqrstuvwxyz0123456789-.:";
+  if (text.empty() || text.find_first_not_of(kOfHosts) != std::string::npos) return std::nullopt;
+  std::array<char, sizeof(in6_addr)> address{};
+  if (::inet_pton(AF_INET, text.c_str(), address.data()) == 1)
+    return HostName{GEN_IPADD, {address.data(), sizeof(in_addr)}};
+  if (::inet_pton(AF_INET6, text.c_str(), address.data()) == 1)
+    return HostName{GEN_IPADD, {address.data(), address.size()}};
+  const std::string labels = "." + text + ".";
+  for (const char* const wrong : {":", "..", ".-"}) {
+    if (labels.find(wrong) != std::string::npos) return std::nullopt;
+  }
+  return HostName{GEN_DNS, text};
+}
+
+// REQUIRES: both are of one type.
+bool is_in_subtree(const HostName& name, const GENERAL_NAME& base) {
+  if (name.type == GEN_DNS) {
+    const std::string domain = cluster::config::lower(bytes_of(base.d.dNSName));
+    return domain.empty() || name.bytes == domain ||
+           name.bytes.ends_with(domain.starts_with('.') ? domain : "." + domain);
+  }
+  const std::string range = bytes_of(base.d.iPAddress);  // an address and its mask
+  const size_t size = name.bytes.size();
+  if (range.size() != 2 * size) return false;
+  for (size_t i = 0; i < size; ++i) {
+    if (((name.bytes[i] ^ range[i]) & range[size + i]) != 0) return false;
+  }
+  return true;
+}
+
+// Nothing if no subtree is of the name's type.
+std::optional<bool> is_in_any(const HostName& name, const STACK_OF(GENERAL_SUBTREE) * subtrees) {
+  std::optional<bool> found;
+  for (int i = 0; i < sk_GENERAL_SUBTREE_num(subtrees); ++i) {
+    const GENERAL_NAME& base = *sk_GENERAL_SUBTREE_value(subtrees, i)->base;
+    if (base.type != name.type) continue;
+    if (is_in_subtree(name, base)) return true;
+    found = false;
+  }
+  return found;
+}
+
+// As Java: the CN stands in for missing alternative names of its type.  OpenSSL skips a CN without
+// a dot, such as admin, and knows no addresses there.
+int check_common_name(const X509* certificate, const NAME_CONSTRAINTS& constraints) {
+  const auto name = parse_host_name(last_common_name(certificate));
+  if (!name || has_alternative_name(certificate, name->type)) return X509_V_OK;
+  if (is_in_any(*name, constraints.excludedSubtrees).value_or(false))
+    return X509_V_ERR_EXCLUDED_VIOLATION;
+  return is_in_any(*name, constraints.permittedSubtrees).value_or(true)
+             ? X509_V_OK
+             : X509_V_ERR_PERMITTED_VIOLATION;
 }
 
 int check_name_constraints(const Path& path, size_t authority) {
@@ -84,16 +180,25 @@ int check_name_constraints(const Path& path, size_t authority) {
     if (i > 0 && is_self_issued(path[i])) continue;
     if (const int error = NAME_CONSTRAINTS_check(path[i], constraints.get()); error != X509_V_OK)
       return error;
+    // Java ignores the constraints of a trust anchor, so users named like no host pass there.
+    if (authority + 1 == path.size()) continue;
+    if (const int error = check_common_name(path[i], *constraints); error != X509_V_OK)
+      return error;
   }
-  return has_dns_name(path[0]) ? X509_V_OK : NAME_CONSTRAINTS_check_CN(path[0], constraints.get());
+  // OpenSSL would take an IPv4 address for a DNS name.
+  const auto name = parse_host_name(last_common_name(path[0]));
+  if (name && name->type == GEN_IPADD && authority + 1 < path.size()) return X509_V_OK;
+  return has_alternative_name(path[0], GEN_DNS)
+             ? X509_V_OK
+             : NAME_CONSTRAINTS_check_CN(path[0], constraints.get());
 }
 
 int check_authority(const Path& path, size_t at) {
   X509* const authority = path[at];
   if (!has_strong_key(authority)) return X509_V_ERR_CA_KEY_TOO_SMALL;
   if (at + 1 == path.size()) {
-    // Version 1 has no extensions to say that it is an authority.
-    if (X509_get_version(authority) != X509_VERSION_1 && X509_check_ca(authority) == 0)
+    // Version 1 has no extensions to say that it is an authority.  Only 1 stands for CA:TRUE.
+    if (X509_get_version(authority) != X509_VERSION_1 && X509_check_ca(authority) != 1)
       return X509_V_ERR_INVALID_CA;
   } else {
     if (X509_check_ca(authority) != 1) return X509_V_ERR_INVALID_CA;
@@ -208,14 +313,8 @@ bool matches_label(std::string_view label, std::string_view pattern) {
 }
 
 // A star stands for a part of one label, and not of the last.
-bool matches_host(std::string_view host, const ASN1_STRING* name) {
-  unsigned char* text = nullptr;
-  const int size = ASN1_STRING_to_UTF8(&text, name);
-  if (size < 0) return false;
-  const std::string whole =
-      cluster::config::lower({reinterpret_cast<const char*>(text), static_cast<size_t>(size)});
-  OPENSSL_free(text);
-  std::string_view pattern = whole;
+bool matches_host(std::string_view host, std::string_view pattern) {
+  if (pattern.empty()) return false;
   for (size_t dot = pattern.find('.'); dot != std::string_view::npos; dot = pattern.find('.')) {
     const size_t end = host.find('.');
     if (end == std::string_view::npos ||
@@ -243,21 +342,16 @@ int verify_peer(X509* certificate, const std::vector<X509*>& sent, const Certifi
 
 bool is_for_host_name(X509* certificate, const std::string& host) {
   const std::string wanted = cluster::config::lower(host);
-  if (has_dns_name(certificate)) {
+  if (has_alternative_name(certificate, GEN_DNS)) {
     const auto names = extension_of<GENERAL_NAMES, OpensslFree>(certificate, NID_subject_alt_name);
     for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
       const GENERAL_NAME* const name = sk_GENERAL_NAME_value(names.get(), i);
-      if (name->type == GEN_DNS && matches_host(wanted, name->d.dNSName)) return true;
+      if (name->type == GEN_DNS && matches_host(wanted, lower_text_of(name->d.dNSName)))
+        return true;
     }
     return false;
   }
-  const X509_NAME* const subject = X509_get_subject_name(certificate);
-  for (int i = X509_NAME_entry_count(subject) - 1; i >= 0; --i) {
-    const X509_NAME_ENTRY* const entry = X509_NAME_get_entry(subject, i);
-    if (OBJ_obj2nid(X509_NAME_ENTRY_get_object(entry)) == NID_commonName)
-      return matches_host(wanted, X509_NAME_ENTRY_get_data(entry));
-  }
-  return false;
+  return matches_host(wanted, last_common_name(certificate));
 }
 
 std::string describe_refusal(long reason) {

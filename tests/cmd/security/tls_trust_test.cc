@@ -127,6 +127,8 @@ TEST_F(TlsTrust, OnlyAuthoritiesIssue) {
            {},
            {.version = X509_VERSION_1},
            {.extensions = {{"basicConstraints", "CA:FALSE"}}},
+           {.extensions = {{"keyUsage", "digitalSignature,keyCertSign"}}},
+           {.extensions = {{"nsCertType", "sslCA"}}},
            {.extensions = {{"basicConstraints", "CA:TRUE"}, {"keyUsage", "digitalSignature"}}}}) {
     const auto middle = issue("middle", &root_, options);
     const auto child = issue("admin", &middle);
@@ -151,6 +153,43 @@ TEST_F(TlsTrust, ConstraintsOfAuthoritiesHold) {
   EXPECT_THAT(verdict({&outside, &limited}, {&root_}), HasSubstr("subtree"));
   // Java admits this one.
   EXPECT_THAT(verdict({&outside}, {&limited}), HasSubstr("subtree"));
+}
+
+TEST_F(TlsTrust, NameConstraintsHoldForTheCommonName) {
+  const auto admits = [&](const std::string& constraints, const std::string& name,
+                          const CertificateOptions& options = {}) {
+    const auto limited =
+        issue_authority("limited", &root_, {.extensions = {{"nameConstraints", constraints}}});
+    const auto peer = issue(name, &limited, options);
+    return verdict({&peer, &limited}, {&root_}).empty();
+  };
+  const std::string domain = "permitted;DNS:good.test";
+  EXPECT_TRUE(admits(domain, "Anna.Good.Test"));
+  EXPECT_TRUE(admits(domain, "Anna Smith"));
+  EXPECT_TRUE(admits(domain, "admin", {.extensions = {{"subjectAltName", "DNS:good.test"}}}));
+  EXPECT_FALSE(admits(domain, "admin"));
+  EXPECT_FALSE(admits(domain, "nogood.test"));
+  EXPECT_FALSE(admits("excluded;DNS:admin", "Admin"));
+  EXPECT_TRUE(admits("excluded;DNS:admin", "anna"));
+  const std::string network = "permitted;IP:10.0.0.0/255.0.0.0";
+  EXPECT_TRUE(admits(network + "," + domain, "10.1.2.3"));
+  EXPECT_TRUE(admits(network, "anna"));
+  EXPECT_FALSE(admits(network, "192.168.1.1"));
+  EXPECT_FALSE(admits(network, "fd00::1"));
+  EXPECT_FALSE(admits(network, "192.168.1.1", {.extensions = {{"subjectAltName", "DNS:a"}}}));
+  const auto anchor =
+      issue_authority("anchor", nullptr, {.extensions = {{"nameConstraints", domain}}});
+  const auto user = issue("anna", &anchor);
+  EXPECT_EQ(verdict({&user}, {&anchor}), kAdmitted);
+}
+
+TEST_F(TlsTrust, RsaNeeds1024BitsAnywhereOnThePath) {
+  const Openssl<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", size_t{1016}));
+  const auto weak = issue_authority("weak", &root_, {.key = key.get()});
+  const auto ben = issue("ben", &weak);
+  EXPECT_THAT(verdict({&weak}, {&root_}), HasSubstr("1024"));
+  EXPECT_THAT(verdict({&ben, &weak}, {&root_}), HasSubstr("1024"));
+  EXPECT_THAT(verdict({&ben}, {&weak}), HasSubstr("1024"));
 }
 
 TEST_F(TlsTrust, AnAuthorityMayDemandAPolicy) {
