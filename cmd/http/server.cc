@@ -18,7 +18,6 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/http/write.hpp>
 #include <pthread.h>
@@ -52,7 +51,7 @@ std::string text_of(beast::string_view text) {
 // The status for a request that Beast has rejected.  `unparsed` begins where the parser stopped.
 status refusal_of(beast::error_code error, const Parser& parser, std::string_view unparsed) {
   using Code = beast::http::error;
-  if (error == Code::header_limit || error == Code::buffer_overflow) {
+  if (error == Code::header_limit) {
     const bool in_request_line =
         parser.get().target().empty() && unparsed.find('\n') > Server::kTargetBytesMax;
     return in_request_line ? status::uri_too_long : status::request_header_fields_too_large;
@@ -70,12 +69,8 @@ status refusal_of(beast::error_code error, const Parser& parser, std::string_vie
 std::optional<status> refusal_of(const Parser& parser) {
   const auto& request = parser.get();
   if (request.target().size() > Server::kTargetBytesMax) return status::uri_too_long;
-  // Beast's limit does not count the lines that an earlier read has brought.
-  size_t bytes = request.target().size();
-  for (const auto& each : request) bytes += each.name_string().size() + each.value().size() + 4;
   const auto fields = static_cast<size_t>(std::distance(request.begin(), request.end()));
-  if (bytes > Server::kHeaderBytesMax || fields > Server::kFieldsMax)
-    return status::request_header_fields_too_large;
+  if (fields > Server::kFieldsMax) return status::request_header_fields_too_large;
   if (!request.target().starts_with('/')) return status::bad_request;
   if (request.method() != verb::get && request.method() != verb::head)
     return status::method_not_allowed;
@@ -161,7 +156,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     parser_->body_limit(std::numeric_limits<uint64_t>::max());  // refusal_of() refuses any body
     // Once for the whole request: a byte now and then does not keep the connection.
     arm_timeout();
-    beast::http::async_read_header(socket_, received_, *parser_, then(&Connection::on_read));
+    parsed_bytes_ = 0;
+    parse();
   }
 
   void write(const ServerResponse& response) {
@@ -194,11 +190,31 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     });
   }
 
-  void on_read(beast::error_code error) {
+  // Not Beast's own loop: its limit does not count the lines that an earlier read has brought.
+  void parse() {
     using Code = beast::http::error;
-    const bool is_of_parser = error.category() == make_error_code(Code::bad_method).category() &&
-                              error != Code::end_of_stream && error != Code::partial_message;
-    if (error && !is_of_parser) return close();
+    beast::error_code error;
+    if (received_.size() > 0) {
+      const size_t used = parser_->put(received_.cdata(), error);
+      received_.consume(used);
+      parsed_bytes_ += used;
+    }
+    if (error && error != Code::need_more) return on_parsed(error);
+    const bool is_whole = parser_->is_header_done();
+    if (parsed_bytes_ + (is_whole ? 0 : received_.size()) > kHeaderBytesMax)
+      return on_parsed(Code::header_limit);
+    if (is_whole) return on_parsed({});
+    socket_.async_read_some(
+        received_.prepare(kHeaderBytesMax),
+        Completion([self = shared_from_this()](beast::error_code failure, size_t size) {
+          if (!self->socket_.is_open()) return;
+          if (failure) return self->close();
+          self->received_.commit(size);
+          self->parse();
+        }));
+  }
+
+  void on_parsed(beast::error_code error) {
     if (error) {
       const auto unparsed = received_.cdata();
       return refuse(refusal_of(error, *parser_,
@@ -244,6 +260,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   asio::steady_timer timeout_;
   beast::flat_buffer received_{2 * kHeaderBytesMax};
   std::optional<Parser> parser_;
+  size_t parsed_bytes_ = 0;  // of this request
   bool keeps_alive_ = false;
   Message message_;
   std::optional<Serializer> serializer_;

@@ -253,6 +253,29 @@ TEST_F(HttpServerTest, LimitsTheHeader) {
   EXPECT_EQ(refusal_of(fields + "\r\n"), "431");
 }
 
+TEST_F(HttpServerTest, LimitsAHeaderThatComesInPiecesAndNeverEnds) {
+  start();
+  const int socket = client();
+  send(socket, "GET / HTTP/1.1\r\nX");
+  // Each piece ends inside the next line, so that the parser takes the line before it.
+  const std::string piece = ": " + std::string(1000, 'x') + "\r\nX";
+  pollfd refused{socket, POLLIN, 0};
+  for (size_t sent = 0; sent <= http::Server::kHeaderBytesMax; sent += piece.size()) {
+    EXPECT_EQ(::poll(&refused, 1, 2), 0);
+    send(socket, piece);
+  }
+  EXPECT_THAT(receive(socket), StartsWith("HTTP/1.1 431 "));
+}
+
+TEST_F(HttpServerTest, CountsTheHeaderOfEachRequestOnItsOwn) {
+  start();
+  const int socket = client();
+  const std::string request = "GET /a HTTP/1.1\r\nX: " + std::string(5000, 'x') + "\r\n\r\n";
+  send(socket, request + request + request + "GET /b HTTP/1.0\r\n\r\n");
+  EXPECT_THAT(receive(socket), EndsWith("/b\n|"));
+  EXPECT_EQ(requests_.size(), 4u);
+}
+
 TEST_F(HttpServerTest, DropsRequestsAndRepliesWhenItIsClosed) {
   start(2);
   const int waiting = client();
