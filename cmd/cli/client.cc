@@ -20,6 +20,7 @@
 
 #include "cmd/cli/client_session.h"
 #include "cmd/cli/interrupt.h"
+#include "cmd/cli/tls_failure.h"
 #include "cmd/security/client_login.h"
 #include "cmd/security/tls_stream.h"
 #include "wire/api/api_versions.h"
@@ -40,6 +41,15 @@ constexpr std::chrono::seconds kSilence{3};
 
 wire::Error failure(std::string detail) {
   return {wire::ErrorCode::kNetworkException, std::move(detail)};
+}
+
+wire::Error tls_failure(const std::string& peer, const std::string& reason) {
+  return {kSslAuthenticationFailed, fmt::format("no TLS with {}: {}", peer, reason)};
+}
+
+bool is_of_authentication(const wire::Error& error) {
+  return error.code == kSslAuthenticationFailed ||
+         error.code == wire::ErrorCode::kSaslAuthenticationFailed;
 }
 
 class Deadline {
@@ -179,7 +189,7 @@ wire::Status BrokerConnection::start_tls(const std::string& host,
   tls_ = std::make_unique<security::TlsStream>(security.tls, socket_,
                                                security::TlsStream::Side::kClient, host);
   if (tls_->shake_hands()) return {};
-  if (errno == EPROTO) return failure(fmt::format("no TLS with {}: {}", peer_, reason()));
+  if (errno == EPROTO) return tls_failure(peer_, reason());
   return failure(
       fmt::format("{} closes the connection at TLS's first word: it may speak in the clear "
                   "(security.protocol=PLAINTEXT or SASL_PLAINTEXT)",
@@ -296,6 +306,9 @@ wire::Status BrokerConnection::receive_all(uint8_t* into, size_t size) {
     if (part < 0 && errno == EINTR) continue;
     has_failed_ = part <= 0;
     if (part == 0) return closed();
+    // In TLS 1.3 a broker refuses a client's certificate after the client's handshake has ended.
+    if (part < 0 && errno == EPROTO && tls_ != nullptr && served_.empty())
+      return tls_failure(peer_, reason());
     if (part < 0) return failure(fmt::format("{} gave no answer: {}", peer_, reason()));
     received += static_cast<size_t>(part);
   }
@@ -367,7 +380,8 @@ wire::Status Client::connect_to_any() {
       bootstrap_ = *std::move(connection);
       return {};
     }
-    last = connection.error();
+    // A broker that is down must not hide the refusal of another.
+    if (!is_of_authentication(last)) last = connection.error();
   }
   return last;
 }

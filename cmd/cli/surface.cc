@@ -8,10 +8,12 @@
 #include "cluster/config/properties.h"
 #include "cmd/cli/client_security.h"
 #include "cmd/cli/text_file.h"
+#include "cmd/cli/tls_failure.h"
 
 namespace cli {
 
 ExitCode exit_code_of(wire::ErrorCode code) {
+  if (code == kSslAuthenticationFailed) return kNoBroker;
   switch (code) {
     case wire::ErrorCode::kNone:
       return kDone;

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cmd/cli/shims/tool.h"
+#include "cmd/cli/tls_failure.h"
 
 namespace cli::shims {
 namespace {
@@ -28,6 +29,7 @@ constexpr Named kClasses[] = {
     {wire::ErrorCode::kGroupAuthorizationFailed, "GroupAuthorization"},
     {wire::ErrorCode::kClusterAuthorizationFailed, "ClusterAuthorization"},
     {wire::ErrorCode::kSaslAuthenticationFailed, "SaslAuthentication"},
+    {kSslAuthenticationFailed, "SslAuthentication"},
     {wire::ErrorCode::kDelegationTokenAuthDisabled, "DelegationTokenDisabled"},
     {wire::ErrorCode::kDelegationTokenRequestNotAllowed, "UnsupportedByAuthentication"},
     {wire::ErrorCode::kDelegationTokenAuthorizationFailed, "DelegationTokenAuthorization"},

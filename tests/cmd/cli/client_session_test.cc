@@ -6,8 +6,14 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
 
 #include "cmd/cli/client_security.h"
+#include "cmd/cli/shims/tool.h"
+#include "cmd/cli/tls_failure.h"
+#include "cmd/security/tls_stream.h"
+#include "tests/cmd/security/test_certificates.h"
 #include "tests/cmd/server/fake_sasl_node.h"
 
 namespace cli {
@@ -62,6 +68,79 @@ TEST(ClientSession, SendsNoPasswordByAMechanismThatIsNotOffered) {
   FakeSaslNode kerberos({.offered = {"GSSAPI"}});
   EXPECT_THAT(open(kerberos, anna()).error().detail, HasSubstr("it takes GSSAPI"));
   EXPECT_THAT(kerberos.attempts(), testing::IsEmpty());
+}
+
+class ClientTls : public testing::Test {
+ protected:
+  ClientTls() {
+    server_.key_store.pem = node_.key_pem() + node_.pem();
+    server_.trust_store.pem = client_.trust_store.pem = root_.pem();
+  }
+
+  // The error of one connection to a server that does `serve` with its socket.
+  wire::Error error_of(const std::function<void(int)>& serve) const {
+    const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    socklen_t size = sizeof(address);
+    CHECK(::bind(listener, reinterpret_cast<sockaddr*>(&address), size) == 0);
+    CHECK(::getsockname(listener, reinterpret_cast<sockaddr*>(&address), &size) == 0);
+    CHECK(::listen(listener, 1) == 0);
+    std::thread server([&] {
+      const int socket = ::accept(listener, nullptr, nullptr);
+      serve(socket);
+      // A close with unread bytes would reset the connection.
+      ::shutdown(socket, SHUT_WR);
+      for (char byte = 0; ::recv(socket, &byte, 1, 0) > 0;) {
+      }
+      ::close(socket);
+    });
+    auto tls = std::make_shared<security::ClientSecurity>();
+    tls->tls = *security::TlsContext::for_client(client_, no_file);
+    const wire::Error error =
+        BrokerConnection::open("127.0.0.1", ntohs(address.sin_port), {.security = tls}).error();
+    server.join();
+    ::close(listener);
+    return error;
+  }
+  // The server ends the connection after its handshake.
+  wire::Error error_of_handshake() const {
+    return error_of([&](int socket) {
+      security::TlsStream(*security::TlsContext::for_server(server_, no_file), socket,
+                          security::TlsStream::Side::kServer)
+          .shake_hands();
+    });
+  }
+  static wire::Result<std::string> no_file(const std::string& path) {
+    return wire::Error{wire::ErrorCode::kInvalidConfig, "cannot read " + path};
+  }
+
+  const security::TestCertificate root_ = security::issue_authority("root", nullptr);
+  const security::TestCertificate node_ =
+      security::issue("node", &root_, {.extensions = {{"subjectAltName", "IP:127.0.0.1"}}});
+  security::TlsSettings client_;
+  security::TlsSettings server_;
+};
+
+TEST_F(ClientTls, ARefusedHandshakeIsFinal) {
+  server_.client_auth = security::ClientAuth::kRequired;
+  for (const char* const version : {"TLSv1.2", "TLSv1.3"}) {
+    client_.protocols = {version};
+    EXPECT_EQ(error_of_handshake().code, kSslAuthenticationFailed) << version;
+  }
+  client_.trust_store.pem = security::issue_authority("other", nullptr).pem();
+  const wire::Error error = error_of_handshake();
+  EXPECT_THAT(error.detail, HasSubstr("unknown authority"));
+  EXPECT_THAT(shims::java_class(error.code), HasSubstr("SslAuthenticationException"));
+  EXPECT_FALSE(wire::is_retriable(error.code));
+}
+
+TEST_F(ClientTls, AConnectionThatIsCutMayBeTriedAgain) {
+  const auto in_a_record = [](int socket) { ::send(socket, "\x16\x03\x03\x01\x01\x02", 6, 0); };
+  EXPECT_EQ(error_of([](int) {}).code, wire::ErrorCode::kNetworkException);
+  EXPECT_EQ(error_of(in_a_record).code, wire::ErrorCode::kNetworkException);
+  EXPECT_EQ(error_of_handshake().code, wire::ErrorCode::kNetworkException);
 }
 
 TEST(ClientSecurity, TakesKafkaClientOfTheJaasFileUnlessTheConfigsHaveALogin) {
