@@ -1,5 +1,6 @@
 #include "cmd/cli/own_broker.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
+#include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/text_file.h"
 #include "cmd/security/broker_jaas.h"
@@ -81,12 +83,40 @@ bool is_refusal(const wire::Error& error) {
   return error.detail.find(" alert ") != std::string::npos;
 }
 
+wire::Result<OwnBroker> best_listener(const BrokerConfig& config, bool of_controller) {
+  std::optional<OwnBroker> best;
+  int best_rank = kRanks;
+  wire::Error last = cluster::config::invalid_config("it has no listener for clients");
+  for (const Endpoint& endpoint : config.listeners()) {
+    if (config.is_controller_listener(endpoint.listener) != of_controller) continue;
+    auto security = security_towards(endpoint, config);
+    if (!security.ok()) {
+      last = security.error();
+    } else if (const int rank = rank_of(security->get()); rank < best_rank) {
+      best_rank = rank;
+      best = OwnBroker{address_of(endpoint), *std::move(security)};
+    }
+  }
+  if (!best) return last;
+  return *std::move(best);
+}
+
+bool is_controller_only(const BrokerConfig& config) {
+  const auto& listeners = config.listeners();
+  return std::all_of(listeners.begin(), listeners.end(), [&](const Endpoint& endpoint) {
+    return config.is_controller_listener(endpoint.listener);
+  });
+}
+
 int check_health(const std::string& path) {
-  const auto text = read_named(path);
-  if (!text.ok()) return fail(text.error());
-  auto properties = cluster::config::parse_properties(*text);
-  if (!properties.ok()) return fail(properties.error());
-  auto broker = find_own_broker(*properties);
+  // As `serve` reads it: with the environment, config providers and the defaults of a lone node.
+  const auto sources = gather({.files = {path}, .settings = {}});
+  if (!sources.ok()) return fail(sources.error());
+  std::vector<std::string> warnings;
+  const auto config = BrokerConfig::load(sources->properties(), warnings);
+  if (!config.ok()) return fail(config.error());
+  const bool is_controller = is_controller_only(*config);
+  auto broker = best_listener(*config, is_controller);
   if (!broker.ok()) return fail(broker.error());
   ConnectOptions options{.bootstrap = broker->address, .client_id = "healthcheck"};
   if (broker->security != nullptr) {
@@ -97,7 +127,7 @@ int check_health(const std::string& path) {
   }
   const auto client = Client::connect(options);
   if (!client.ok()) return is_refusal(client.error()) ? kDone : fail(client.error());
-  if (broker->security != nullptr) return kDone;
+  if (broker->security != nullptr || is_controller) return kDone;
   const auto brokers = (*client)->brokers();
   return brokers.ok() ? kDone : fail(brokers.error());
 }
@@ -108,21 +138,7 @@ wire::Result<OwnBroker> find_own_broker(const cluster::config::Properties& prope
   std::vector<std::string> warnings;
   const auto config = BrokerConfig::load(properties, warnings);
   if (!config.ok()) return config.error();
-  std::optional<OwnBroker> best;
-  int best_rank = kRanks;
-  wire::Error last = cluster::config::invalid_config("it has no listener for clients");
-  for (const Endpoint& endpoint : config->listeners()) {
-    if (config->is_controller_listener(endpoint.listener)) continue;
-    auto security = security_towards(endpoint, *config);
-    if (!security.ok()) {
-      last = security.error();
-    } else if (const int rank = rank_of(security->get()); rank < best_rank) {
-      best_rank = rank;
-      best = OwnBroker{address_of(endpoint), *std::move(security)};
-    }
-  }
-  if (!best) return last;
-  return *std::move(best);
+  return best_listener(*config, false);
 }
 
 void add_healthcheck(CLI::App& app, int& exit_code) {

@@ -1,7 +1,13 @@
 #include "cmd/cli/own_broker.h"
 
+#include <cstdio>
+#include <fstream>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "cmd/cli/cli.h"
+#include "tests/cmd/server/fake_sasl_node.h"
 
 namespace cli {
 namespace {
@@ -51,6 +57,39 @@ TEST(OwnBroker, SaysThatAStoreCannotBeRead) {
   const auto found = find_own_broker(properties);
   ASSERT_FALSE(found.ok());
   EXPECT_THAT(found.error().detail, testing::HasSubstr("/nowhere/keystore.jks"));
+}
+
+int health_of(const std::string& properties) {
+  std::string path = testing::TempDir() + "health_" + std::to_string(::getpid());
+  std::ofstream(path) << properties;
+  std::string words[] = {"odradek", "healthcheck", "-c"};
+  char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), path.data(), nullptr};
+  const int exit_code = run(4, arguments);
+  std::remove(path.c_str());
+  return exit_code;
+}
+
+TEST(Healthcheck, ReadsTheFileAsServeDoes) {
+  server::FakeSaslNode node({});
+  ::setenv("HEALTH_PORT", std::to_string(node.port()).c_str(), 1);
+  EXPECT_EQ(health_of("broker.id=1\nzookeeper.connect=zookeeper:2181\nconfig.providers=env\n"
+                      "config.providers.env.class="
+                      "org.apache.kafka.common.config.provider.EnvVarConfigProvider\n"
+                      "security.inter.broker.protocol=SASL_PLAINTEXT\n"
+                      "listeners=SASL_PLAINTEXT://127.0.0.1:${env:HEALTH_PORT}\n"),
+            0);
+  ::unsetenv("HEALTH_PORT");
+  EXPECT_EQ(node.connections(), 1);
+}
+
+TEST(Healthcheck, AsksAControllerAtItsOwnListener) {
+  server::FakeSaslNode node({});
+  const std::string address = "127.0.0.1:" + std::to_string(node.port());
+  EXPECT_EQ(health_of("node.id=1\nprocess.roles=controller\ncontroller.listener.names=CONTROLLER\n"
+                      "controller.quorum.voters=1@" +
+                      address + "\nlisteners=CONTROLLER://" + address),
+            0);
+  EXPECT_EQ(node.connections(), 1);
 }
 
 }  // namespace
