@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@
 #include <gssapi/gssapi_ext.h>
 #include <gssapi/gssapi_krb5.h>
 #include <krb5/krb5.h>
+#include <strings.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -98,6 +100,75 @@ std::string default_realm() {
   }
   krb5_free_context(context);
   return text;
+}
+
+// Java takes the prefix of a keytab or ticket cache in any case, libkrb5 only in upper case.
+std::string with_known_prefix(std::string name) {
+  constexpr std::string_view kFile = "FILE:";
+  if (::strncasecmp(name.c_str(), kFile.data(), kFile.size()) == 0)
+    name.replace(0, kFile.size(), kFile);
+  return name;
+}
+
+std::string name_of(krb5_context context, krb5_const_principal principal) {
+  char* name = nullptr;
+  if (krb5_unparse_name(context, principal, &name) != 0) return {};
+  std::string text = name;
+  krb5_free_unparsed_name(context, name);
+  return text;
+}
+
+krb5_error_code read_principals(krb5_context context, const std::string& keytab,
+                                std::set<std::string>& principals) {
+  krb5_keytab table = nullptr;
+  krb5_error_code error = krb5_kt_resolve(context, keytab.c_str(), &table);
+  if (error != 0) return error;
+  krb5_kt_cursor cursor = nullptr;
+  error = krb5_kt_start_seq_get(context, table, &cursor);
+  if (error == 0) {
+    for (krb5_keytab_entry entry{}; krb5_kt_next_entry(context, table, &entry, &cursor) == 0;) {
+      principals.insert(name_of(context, entry.principal));
+      krb5_free_keytab_entry_contents(context, &entry);
+    }
+    krb5_kt_end_seq_get(context, table, &cursor);
+  }
+  krb5_kt_close(context, table);
+  return error;
+}
+
+// Empty if the keytab has a key of the principal.
+std::string fault_of_keytab(krb5_context context, std::string principal,
+                            const std::string& keytab) {
+  std::set<std::string> principals;
+  if (const krb5_error_code error = read_principals(context, keytab, principals); error != 0) {
+    const char* const reason = krb5_get_error_message(context, error);
+    std::string text = "cannot read the keytab " + keytab + ": " + reason;
+    krb5_free_error_message(context, reason);
+    return text;
+  }
+  if (krb5_principal parsed = nullptr; krb5_parse_name(context, principal.c_str(), &parsed) == 0) {
+    principal = name_of(context, parsed);  // with the default realm
+    krb5_free_principal(context, parsed);
+  }
+  if (principals.contains(principal)) return {};
+  std::string others;
+  for (const std::string& each : principals) others += (others.empty() ? "" : ", ") + each;
+  return "the keytab " + keytab + " has no key of " + principal +
+         (others.empty() ? ": it is empty" : ", only of " + others) +
+         ". Correct principal or keyTab in the JAAS configuration";
+}
+
+// The library's own words name neither, and for an initiator they point to kinit.
+Message explain_by_keytab(Message opened, const std::string& principal, const std::string& keytab) {
+  if (static_cast<Outcome>(opened.code) == Outcome::kDone || keytab.empty()) return opened;
+  std::string fault;
+  if (krb5_context context = nullptr; krb5_init_context(&context) == 0) {
+    fault = fault_of_keytab(context, principal, keytab);
+    krb5_free_context(context);
+  }
+  opened.bytes =
+      fault.empty() ? opened.bytes + " (" + principal + " with the keytab " + keytab + ")" : fault;
+  return opened;
 }
 
 Message Credential::acquire(std::string principal, gss_cred_usage_t usage, Store store) {
@@ -223,9 +294,14 @@ int run(const std::vector<std::string>& arguments) {
   Credential credential;
   Message opened;
   if (arguments.size() == 3 && arguments[0] == "accept") {
-    opened = credential.open_acceptor(arguments[1], arguments[2]);
+    const std::string keytab = with_known_prefix(arguments[2]);
+    opened =
+        explain_by_keytab(credential.open_acceptor(arguments[1], keytab), arguments[1], keytab);
   } else if (arguments.size() == 5 && arguments[0] == "initiate") {
-    opened = credential.open_initiator(arguments[1], arguments[2], arguments[3], arguments[4]);
+    const std::string keytab = with_known_prefix(arguments[3]);
+    const std::string cache = with_known_prefix(arguments[4]);
+    opened = explain_by_keytab(credential.open_initiator(arguments[1], arguments[2], keytab, cache),
+                               arguments[2], keytab);
   } else if (arguments.size() == 2 && arguments[0] == "resume") {
     opened = credential.set_target(arguments[1]);
   } else {

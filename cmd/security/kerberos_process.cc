@@ -51,13 +51,15 @@ int spawn(const std::string& path, const std::vector<std::string>& arguments, in
   for (const std::string& argument : arguments)
     pointers.push_back(const_cast<char*>(argument.c_str()));
   pointers.push_back(nullptr);
-  // Kafka is told its krb5.conf as an option of the JVM.
+  // Kafka is told its krb5.conf as an option of the JVM, and ignores KRB5_CONFIG.
   const std::string java_config = process_system_properties()["java.security.krb5.conf"];
   std::string config = "KRB5_CONFIG=" + java_config;
   std::vector<char*> environment;
-  for (char** entry = environ; *entry != nullptr; ++entry) environment.push_back(*entry);
-  if (!java_config.empty() && std::getenv("KRB5_CONFIG") == nullptr)
-    environment.push_back(config.data());
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    if (java_config.empty() || !std::string_view(*entry).starts_with("KRB5_CONFIG="))
+      environment.push_back(*entry);
+  }
+  if (!java_config.empty()) environment.push_back(config.data());
   environment.push_back(nullptr);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
