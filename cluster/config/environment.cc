@@ -223,7 +223,7 @@ Result<EnvironmentReading> read_environment(const Environment& environment,
   }
   Properties told;
   for (const auto& [property, setting] : settings) told.emplace(property, setting.value);
-  auto security = read_image_security(environment, read_file, told);
+  auto security = read_image_security(environment, read_file, told, &reading.ignored);
   if (!security.ok()) return security.error();
   for (auto& [property, value] : *security) {
     settings.try_emplace(property,

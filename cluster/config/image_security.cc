@@ -113,6 +113,8 @@ class Reading {
     return std::move(properties_);
   }
 
+  const std::vector<IgnoredVariable>& ignored() const { return ignored_; }
+
  private:
   template <typename Variables>
   bool is_any_set(const Variables& variables) const {
@@ -182,6 +184,34 @@ class Reading {
     });
   }
 
+  std::vector<std::string> controller_listeners() const {
+    return split_list(upper(told("controller.listener.names", "CONTROLLER")));
+  }
+
+  // False if the variables do not tell: the listeners may be in a file.
+  bool is_without_tls() const {
+    const std::vector<std::string> all = listeners();
+    const std::vector<std::string> of_controllers = controller_listeners();
+    const auto is_plain = [&](const std::string& listener) {
+      const std::string protocol = protocol_of(listener);
+      // Without an entry in the map, a controller listener is PLAINTEXT.
+      return protocol.ends_with("PLAINTEXT") ||
+             (protocol == listener && !protocol.ends_with("SSL") &&
+              names(of_controllers, listener));
+    };
+    return !all.empty() && std::all_of(all.begin(), all.end(), is_plain) &&
+           std::all_of(of_controllers.begin(), of_controllers.end(), is_plain);
+  }
+
+  // False if the variables do not tell.
+  bool lacks_listener(const std::string& listener) const {
+    std::vector<std::string> known = split_list(upper(told("listener.security.protocol.map", "")));
+    if (known.empty() && told("listeners", "").empty()) return false;
+    for (std::string& entry : known) entry = entry.substr(0, entry.find(':'));
+    return !names(known, listener) && !names(listeners(), listener) &&
+           !names(controller_listeners(), listener);
+  }
+
   // With it, bitnami's image demands client certificates, even if no KAFKA_TLS_* is set.
   bool has_mounted_key_store() const {
     return is_for_bitnami() && has_listener_with("SSL") &&
@@ -232,13 +262,30 @@ class Reading {
       if (listener.empty()) continue;
       std::string value = client_auth_of(fmt::format("KAFKA_TLS_{}_CLIENT_AUTH", listener));
       if (value.empty()) continue;
+      // Bitnami's image looks for the variables of its listeners, and for no others.
+      if (lacks_listener(upper(listener))) {
+        ignored_.push_back({variable, fmt::format("there is no listener {}; the variable is "
+                                                  "KAFKA_TLS_<name of a listener>_CLIENT_AUTH",
+                                                  listener)});
+        continue;
+      }
       properties_[fmt::format("listener.name.{}.ssl.client.auth", lower(listener))] =
           std::move(value);
     }
   }
 
+  // A demand for client certificates stays, so that the node says what it cannot enforce.
+  void ignore_stores(const std::string& client_auth) {
+    if (!client_auth.empty()) properties_["ssl.client.auth"] = client_auth;
+    for (const auto& [variable, text] : environment_) {
+      if (names(kStoreVariables, variable) && !variable.starts_with("KAFKA_TLS_CLIENT_AUTH"))
+        ignored_.push_back({variable, "no listener has SSL or SASL_SSL"});
+    }
+  }
+
   void read_stores() {
     const std::string client_auth = client_auth_of("KAFKA_TLS_CLIENT_AUTH");
+    if (is_without_tls()) return ignore_stores(client_auth);
     const std::string password = value_of("KAFKA_CERTIFICATE_PASSWORD");
     const std::string trusted = value_of("KAFKA_TLS_TRUSTSTORE_FILE");
     const bool is_pem = upper(value_of("KAFKA_TLS_TYPE")) == "PEM";
@@ -250,6 +297,8 @@ class Reading {
     properties_["ssl.truststore.location"] = trust_store;
     if (!password.empty()) properties_["ssl.key.password"] = password;
     if (is_pem) {
+      // If a file has a listener with TLS, that listener says that it has no key.
+      if (listeners().empty() && !find_mounted("certs/kafka.keystore.key")) return;
       properties_["ssl.keystore.key"] = content_of(certificate_path("kafka.keystore.key"));
       properties_["ssl.keystore.certificate.chain"] =
           content_of(certificate_path("kafka.keystore.pem"));
@@ -342,8 +391,7 @@ class Reading {
     const User controller =
         node_login("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", kUsualController);
     const std::vector<User> users = clients();
-    const std::vector<std::string> of_controllers =
-        split_list(upper(told("controller.listener.names", "CONTROLLER")));
+    const std::vector<std::string> of_controllers = controller_listeners();
     const std::string of_brokers = upper(told("inter.broker.listener.name", "INTERNAL"));
     for (const std::string& listener : listeners()) {
       if (!protocol_of(listener).starts_with("SASL_")) continue;
@@ -382,6 +430,7 @@ class Reading {
   Properties told_;
   Properties properties_;
   Properties overrides_;
+  std::vector<IgnoredVariable> ignored_;
   bool has_mounted_jaas_file_ = false;
   std::optional<wire::Error> failure_;
 };
@@ -407,8 +456,13 @@ bool is_of_image_security(std::string_view variable, std::string_view value) {
 }
 
 wire::Result<Properties> read_image_security(const Environment& environment,
-                                             const ReadFile& read_file, const Properties& told) {
-  return Reading(environment, read_file, told).read();
+                                             const ReadFile& read_file, const Properties& told,
+                                             std::vector<IgnoredVariable>* ignored) {
+  Reading reading(environment, read_file, told);
+  auto properties = reading.read();
+  if (ignored != nullptr)
+    ignored->insert(ignored->end(), reading.ignored().begin(), reading.ignored().end());
+  return properties;
 }
 
 }  // namespace cluster::config

@@ -11,6 +11,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/config/environment.h"
 #include "cluster/config/properties.h"
@@ -21,8 +22,10 @@ namespace cluster::config {
 bool is_of_image_security(std::string_view variable, std::string_view value);
 
 // The properties that they stand for.  `told`: what other variables say; it tells the listeners apart.
+// Adds to `ignored` those that are for a listener which the node does not have.
 wire::Result<Properties> read_image_security(const Environment& environment,
-                                             const ReadFile& read_file, const Properties& told);
+                                             const ReadFile& read_file, const Properties& told,
+                                             std::vector<IgnoredVariable>* ignored = nullptr);
 
 // As the value of an option in JAAS.
 std::string quote_jaas(std::string_view text);

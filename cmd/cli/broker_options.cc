@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
+#include "cluster/config/image_security.h"
 #include "cmd/cli/text_file.h"
 #include "wire/base/log.h"
 
@@ -51,6 +52,11 @@ wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& o
     const auto reading = cluster::config::read_environment(process_environment(), read_value);
     if (!reading.ok()) return reading.error();
     sources.add_environment(*reading);
+    // Whoever has set one of these may rely on it.
+    for (const auto& [variable, reason] : reading->ignored) {
+      if (cluster::config::is_of_image_security(variable, {}))
+        wire::log::warn("{} has no effect: {}", variable, reason);
+    }
   }
   for (const std::string& setting : options.settings) {
     if (auto added = sources.add_assignment(setting); !added.ok()) return added.error();

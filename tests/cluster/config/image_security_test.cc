@@ -119,6 +119,41 @@ TEST(ImageSecurity, AListenerOfBitnamisImageHasItsOwnClientAuth) {
   EXPECT_FALSE(read_image_security({{"KAFKA_TLS_A_CLIENT_AUTH", "yes"}}, content_of, {}).ok());
 }
 
+TEST(ImageSecurity, ClientAuthOfAListenerThatIsNotThereIsIgnoredByItsName) {
+  std::vector<IgnoredVariable> ignored;
+  const auto properties =
+      read_image_security({{"KAFKA_TLS_INTER_BROKER_CLIENT_AUTH", "required"},
+                           {"KAFKA_TLS_EXTERNAL_CLIENT_AUTH", "required"},
+                           {"KAFKA_TLS_CONTROLLER_CLIENT_AUTH", "required"}},
+                          content_of,
+                          {{"listeners", "external://:9092"},
+                           {"listener.security.protocol.map", "external:SSL,CONTROLLER:SSL"}},
+                          &ignored);
+  ASSERT_TRUE(properties.ok());
+  EXPECT_THAT(*properties,
+              UnorderedElementsAre(Pair("listener.name.external.ssl.client.auth", "required"),
+                                   Pair("listener.name.controller.ssl.client.auth", "required")));
+  ASSERT_EQ(ignored.size(), 1U);
+  EXPECT_EQ(ignored[0].variable, "KAFKA_TLS_INTER_BROKER_CLIENT_AUTH");
+}
+
+TEST(ImageSecurity, StoresOfBitnamisImageAreReadOnlyForTls) {
+  const auto nothing = [](const std::string&) { return content_of("missing"); };
+  const Environment pem = {{"KAFKA_TLS_TYPE", "PEM"}};
+  Properties told = {{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"}};
+  std::vector<IgnoredVariable> ignored;
+  const auto properties = read_image_security(pem, nothing, told, &ignored);
+  ASSERT_TRUE(properties.ok());
+  EXPECT_TRUE(properties->empty());
+  ASSERT_EQ(ignored.size(), 1U);
+  EXPECT_EQ(ignored[0].variable, "KAFKA_TLS_TYPE");
+  EXPECT_TRUE(read_image_security(pem, nothing, {}).ok());
+  // A broker needs them for its connections to the controllers.
+  told = {{"listeners", "PLAINTEXT://:9092"},
+          {"listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL"}};
+  EXPECT_FALSE(read_image_security(pem, nothing, told).ok());
+}
+
 TEST(ImageSecurity, MountedFilesOfBitnamisImageCountWithoutVariables) {
   const Properties properties =
       properties_of({{"KAFKA_CFG_NODE_ID", "1"}, {"KAFKA_CLIENT_PASSWORDS", "a"}},
