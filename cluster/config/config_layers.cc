@@ -5,6 +5,7 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/replication_throttles.h"
+#include "cluster/config/unsupported_values.h"
 #include "wire/base/check.h"
 #include "wire/records/compression.h"
 
@@ -32,7 +33,8 @@ std::optional<std::string> dynamic_value(const ConfigDef* config, std::string_vi
     const auto found = dynamic->find(name);
     if (found == dynamic->end()) continue;
     if (config == nullptr) return found->second;
-    if (config->name == name && !config->dynamic()) continue;
+    const Update level = dynamic == &layers.broker ? Update::kPerBroker : Update::kClusterWide;
+    if (misplacement(*config, name, level) != Misplacement::kNone) continue;
     wire::Result<std::string> value = parse_value(*config, found->second);
     if (value.ok()) return *std::move(value);
   }

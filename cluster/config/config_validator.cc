@@ -259,12 +259,6 @@ std::string TableConfigValidator::effective_topic_config(std::string_view name,
 
 namespace {
 
-// What all brokers may be told even of one listener.
-bool is_of_all_listeners(std::string_view name) {
-  return name == "max.connections" || name == "max.connection.creation.rate" ||
-         name == "num.network.threads";
-}
-
 // What the values would break when they are in force together.
 Status check_together(const Layers& now, const Layers& after) {
   const auto value_in = [](const Layers& layers) {
@@ -281,11 +275,9 @@ Status check_together(const Layers& now, const Layers& after) {
   return {};
 }
 
-// Refuses what the operator would take for a restriction of access that is in force.  What is stored
-// already does not hold up other changes.
-Status check_enforced(const ConfigMap& configs, const ConfigMap& stored) {
+// Refuses what the operator would take for a restriction of access that is in force.
+Status check_enforced(const ConfigMap& configs) {
   for (const auto& [name, value] : configs) {
-    if (const auto old = stored.find(name); old != stored.end() && old->second == value) continue;
     const ConfigDef* const row = find_config(Scope::kBroker, name);
     const std::string_view property = row == nullptr ? std::string_view(name) : row->name;
     if (is_file_only(property) || property == "super.users" ||
@@ -305,48 +297,48 @@ Status check_enforced(const ConfigMap& configs, const ConfigMap& stored) {
 }  // namespace
 
 Status validate_broker_configs(const ConfigMap& configs, bool per_broker, const Layers& now) {
-  const auto listed = [&](const auto& wanted) {
+  // What is stored already, perhaps unchecked, does not hold up other changes.
+  ConfigMap changed = configs;
+  const ConfigMap& stored = per_broker ? now.broker : now.all_brokers;
+  std::erase_if(changed, [&](const auto& entry) {
+    const auto old = stored.find(entry.first);
+    return old != stored.end() && old->second == entry.second;
+  });
+  const auto listed = [&](Misplacement wanted) {
+    const Update level = per_broker ? Update::kPerBroker : Update::kClusterWide;
     std::string names;
-    for (const auto& [name, value] : configs) {
+    for (const auto& [name, value] : changed) {
       const ConfigDef* row = find_config(Scope::kBroker, name);
-      if (row == nullptr || !wanted(*row, name)) continue;
+      if (row == nullptr || misplacement(*row, name, level) != wanted) continue;
       names += (names.empty() ? "" : ", ") + name;
     }
     return names;
   };
-  const std::string fixed = listed([](const ConfigDef& row, const std::string& name) {
-    return !row.dynamic() && row.name == name;
-  });
+  const std::string fixed = listed(Misplacement::kReadOnly);
   if (!fixed.empty()) {
     return invalid_request(fmt::format("Cannot update these configs dynamically: [{}]", fixed));
   }
-  const std::string bare = listed([](const ConfigDef& row, const std::string& name) {
-    return row.name == name && name.starts_with("ssl.") && row.update == Update::kPerBroker;
-  });
+  const std::string bare = listed(Misplacement::kWithoutListener);
   if (!bare.empty()) {
     return invalid_request(fmt::format(
         "These security configs can be dynamically updated only per-listener using the listener "
         "prefix: [{}]",
         bare));
   }
-  for (const auto& [name, value] : configs) {
+  for (const auto& [name, value] : changed) {
     const ConfigDef* row = find_config(Scope::kBroker, name);
     if (row == nullptr) row = find_replication_limit(name);
     if (row == nullptr) continue;
     Result<std::string> parsed = parse_value(*row, value);
     if (!parsed.ok()) return invalid_request(parsed.error().detail);
   }
-  const std::string personal = listed([](const ConfigDef& row, const std::string& name) {
-    const bool of_one_listener = row.name != name && !is_of_all_listeners(row.name);
-    return row.update == Update::kPerBroker || of_one_listener;
-  });
-  if (!per_broker && !personal.empty()) {
+  const std::string personal = listed(Misplacement::kWithoutBroker);
+  if (!personal.empty()) {
     return invalid_request(fmt::format(
         "Cannot update these configs at default cluster level, broker id must be specified: [{}]",
         personal));
   }
-  Status enforced = check_enforced(configs, per_broker ? now.broker : now.all_brokers);
-  if (!enforced.ok()) return enforced;
+  if (Status enforced = check_enforced(changed); !enforced.ok()) return enforced;
   return per_broker ? check_together(now, {now.file, configs, now.all_brokers})
                     : check_together(now, {now.file, now.broker, configs});
 }

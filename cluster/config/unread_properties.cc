@@ -27,7 +27,6 @@ constexpr std::string_view kRestrictions[] = {kAuthorizer,
                                               "ssl.principal.mapping.rules",
                                               "ssl.engine.factory.class",
                                               "principal.builder.class",
-                                              "sasl.enabled.mechanisms",
                                               "sasl.server.callback.handler.class",
                                               "sasl.oauthbearer.jwks.endpoint.url",
                                               "sasl.oauthbearer.jwt.validator.class",
@@ -42,6 +41,14 @@ std::string letters_of(std::string_view name) {
   return letters;
 }
 
+// With typing errors, a longer last word, or a word less at one end.
+bool resembles(std::string_view name, std::string_view restriction) {
+  const bool is_longer =
+      name.starts_with(restriction) && name.find('.', restriction.size()) == std::string_view::npos;
+  return edit_distance(name, restriction) <= kTypingErrorsMax || is_longer ||
+         restriction == fmt::format("{}.name", name) || restriction == fmt::format("sasl.{}", name);
+}
+
 // The restriction that `name` ends with, perhaps misspelt.
 std::optional<std::string_view> restriction_meant_by(std::string_view name) {
   if (const ConfigDef* row = find_config(Scope::kBroker, name)) {
@@ -53,7 +60,7 @@ std::optional<std::string_view> restriction_meant_by(std::string_view name) {
   const bool has_prefix = dotted.starts_with("listener") || dotted.starts_with("oauthbearer.");
   for (std::string_view rest = dotted;;) {
     for (const std::string_view restriction : kRestrictions) {
-      if (edit_distance(rest, restriction) <= kTypingErrorsMax) return restriction;
+      if (resembles(rest, restriction)) return restriction;
     }
     // Other prefixes belong to plug-ins, which have TLS and logins of their own.
     const size_t dot = rest.find('.');
@@ -63,7 +70,7 @@ std::optional<std::string_view> restriction_meant_by(std::string_view name) {
 }
 
 bool restricts(std::string_view restriction, std::string_view value) {
-  if (restriction == kClientAuth) return lower(value) == "required";
+  if (restriction == kClientAuth) return letters_of(value) == "required";
   return !value.empty() && !is_default_value(*find_config(Scope::kBroker, restriction), value);
 }
 
@@ -101,7 +108,7 @@ bool may_be_meant(const Endpoint& endpoint, std::string_view name, const Listene
 
 // The SASL mechanism in whose scope the restriction is read; empty if it is one of a whole listener.
 std::string mechanism_meant_by(std::string_view name, std::string_view restriction) {
-  if (!restriction.starts_with("sasl.") || restriction == "sasl.enabled.mechanisms") return {};
+  if (!restriction.starts_with("sasl.")) return {};
   for (const char* mechanism : {"plain", "gssapi", "scram-sha-256", "scram-sha-512"}) {
     if (letters_of(name).find(letters_of(mechanism) + "sasl") != std::string::npos)
       return mechanism;
@@ -112,8 +119,10 @@ std::string mechanism_meant_by(std::string_view name, std::string_view restricti
 wire::Error open_without(std::string_view name, std::string_view what, std::string_view instead) {
   return invalid_config(fmt::format(
       "{} would restrict access, but nothing reads a property of this name, and {} is open without "
-      "it. Set {}, or remove the property",
-      name, what, instead));
+      "it. Set {}, or remove the property{}",
+      name, what, instead,
+      what.find('_') == std::string_view::npos ? ""
+                                               : ". In a variable, __ stands for an underscore"));
 }
 
 wire::Status check_restriction(std::string_view name, std::string_view value,
@@ -158,6 +167,23 @@ bool needs_a_listener(std::string_view name, std::string_view value) {
          name == "connections.max.reauth.ms";
 }
 
+// For a listener's own property of TLS or SASL, which its protocol lacks.  The first client that tries
+// either fails and shows the mistake, so a warning is enough.
+std::optional<std::string> warning_of_protocol(std::string_view name,
+                                               const ListenerReading& reading) {
+  const Endpoint* const listener = listener_named_by(name, reading.listeners);
+  const ConfigDef* const row = find_config(Scope::kBroker, name);
+  if (listener == nullptr || row == nullptr) return std::nullopt;
+  const std::string_view protocol = security_protocol_name(listener->protocol);
+  const std::string layer = upper(row->name.substr(0, row->name.find('.')));
+  if ((layer != "SSL" && layer != "SASL") || protocol.find(layer) != std::string_view::npos)
+    return std::nullopt;
+  return fmt::format(
+      "listener {} has properties of {}, but its protocol is {}, so it admits clients without: "
+      "change its entry in listener.security.protocol.map",
+      listener->listener, layer, protocol);
+}
+
 }  // namespace
 
 wire::Result<std::vector<std::string>> check_unread(const Properties& given,
@@ -172,16 +198,7 @@ wire::Result<std::vector<std::string>> check_unread(const Properties& given,
     const bool is_of_acls = name == "super.users" || name == kAllowEveryone;
     if (is_of_acls ? has_authorizer : !needs_a_listener(name, value)) continue;
     unread.push_back(name);
-    const Endpoint* const listener = listener_named_by(name, reading.listeners);
-    const bool is_of_security =
-        name.find(".ssl.") != std::string::npos || name.find(".sasl.") != std::string::npos;
-    if (listener != nullptr && listener->protocol == SecurityProtocol::kPlaintext &&
-        is_of_security) {
-      warnings.insert(fmt::format(
-          "listener {} has properties of TLS or SASL, but its protocol is PLAINTEXT, so it admits "
-          "everybody: change its entry in listener.security.protocol.map",
-          listener->listener));
-    }
+    if (auto warning = warning_of_protocol(name, reading)) warnings.insert(*std::move(warning));
   }
   std::vector<std::string> lines(warnings.begin(), warnings.end());
   if (!unread.empty())

@@ -124,12 +124,28 @@ wire::Status check_unsupported(const Properties& given, std::vector<std::string>
   return {};
 }
 
-bool is_ignored_when_dynamic(std::string_view name, std::string_view value) {
+Misplacement misplacement(const ConfigDef& row, std::string_view name, Update level) {
+  const bool is_of_listener = row.name != name;
+  if (!is_of_listener && !row.dynamic()) return Misplacement::kReadOnly;
+  if (!is_of_listener && name.starts_with("ssl.")) return Misplacement::kWithoutListener;
+  // All brokers may be told these even of one listener.
+  const bool is_of_all_listeners = row.name == "max.connections" ||
+                                   row.name == "max.connection.creation.rate" ||
+                                   row.name == "num.network.threads";
+  const bool is_personal =
+      row.update == Update::kPerBroker || (is_of_listener && !is_of_all_listeners);
+  return is_personal && level == Update::kClusterWide ? Misplacement::kWithoutBroker
+                                                      : Misplacement::kNone;
+}
+
+bool is_ignored_when_dynamic(std::string_view name, std::string_view value, Update level) {
   const ConfigDef* row = find_config(Scope::kBroker, name);
   if (row == nullptr) row = find_replication_limit(name);
   if (row == nullptr) return !name.starts_with("config.providers.");
-  return row->effect != Effect::kYes || (row->name == name && !row->dynamic()) ||
-         !parse_value(*row, value).ok();
+  if (misplacement(*row, name, level) != Misplacement::kNone || !parse_value(*row, value).ok())
+    return true;
+  // A guard that this broker lacks closes its listeners.
+  return row->effect != Effect::kYes && check_guard(row->name, value).ok();
 }
 
 }  // namespace cluster::config

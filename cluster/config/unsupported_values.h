@@ -27,9 +27,13 @@ wire::Status check_guard(std::string_view property, std::string_view value);
 // `warnings`, unless they have their defaults.  `given`: canonical values.
 wire::Status check_unsupported(const Properties& given, std::vector<std::string>& warnings);
 
-// Whether a broker ignores this dynamic config: it has no effect, is unknown, cannot be changed while
-// the broker runs, or has an invalid value.
-bool is_ignored_when_dynamic(std::string_view name, std::string_view value);
+// Why a property cannot be a dynamic config of that name: of one broker (Update::kPerBroker), or of all.
+enum class Misplacement : uint8_t { kNone, kReadOnly, kWithoutListener, kWithoutBroker };
+Misplacement misplacement(const ConfigDef& row, std::string_view name, Update level);
+
+// Whether a broker ignores this dynamic config: it is unknown, misplaced or invalid, or has no effect.
+bool is_ignored_when_dynamic(std::string_view name, std::string_view value,
+                             Update level = Update::kPerBroker);
 
 // Properties that the table does not have because a plug-in of Apache Kafka reads them: what for.  Empty
 // for any other name.

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -20,6 +21,9 @@ namespace storage {
 class DiskExecutor;
 class LogDirectories;
 }  // namespace storage
+namespace security {
+struct SaslSettings;
+}  // namespace security
 namespace cluster {
 class Timers;
 namespace config {
@@ -97,6 +101,9 @@ struct Services {
     cluster::quota::ClientQuotas* quotas = nullptr;  // null: no client has a quota
     AddressWatch* address_watch = nullptr;           // finds those that cannot reach this node
     AccessControl* access_control = nullptr;         // null: everybody may do everything
+    // The logins that a listener has now; null if it is gone.  Empty: they never change.
+    std::function<std::shared_ptr<const security::SaslSettings>(const std::string& listener)>
+        logins_of;
   };
 
   wire::NodeId node_id = wire::kNoNode;
@@ -111,6 +118,8 @@ struct Services {
   // The newest published image: replaced as a whole, so hold the pointer while iterating across
   // calls.
   std::shared_ptr<const cluster::metadata::MetadataImage> image;
+  // For logins while the node starts, until `image` has caught up with it (cluster/metadata/local_image.h).
+  std::shared_ptr<const cluster::metadata::MetadataImage> local_image;
   // Tells when an image that has something (a topic just created) is published.
   ImageWatch* image_watch = nullptr;
   TopicCreator* topic_creator = nullptr;

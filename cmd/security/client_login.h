@@ -37,6 +37,8 @@ class ClientLogin {
   const std::string& mechanism() const { return mechanism_; }
   // Begins an exchange with the broker at `host`.  May wait for a token endpoint or a KDC, so never call it on a shard.
   virtual wire::Result<std::unique_ptr<SaslClient>> begin(const std::string& host) const = 0;
+  // Whether it shows OAuth tokens that nobody has signed.
+  virtual bool is_unsigned() const { return false; }
   // The broker at `host` has rejected the credentials.  Does not block.
   virtual void note_rejection(const std::string& /*host*/) const {}
 

@@ -162,8 +162,11 @@ wire::Result<SaslMechanism> read_mechanism(const Endpoint& endpoint, const std::
   if (*login) mechanism.login = **std::move(login);
   mechanism.session_ms_max = to_long(properties.get("connections.max.reauth.ms"));
   if (name == "PLAIN") {
-    if (!has_users(mechanism.login))
-      return no_login(endpoint, name, "user (an option user_NAME=\"password\")");
+    if (!has_users(mechanism.login)) {
+      wire::Error nobody = no_login(endpoint, name, "user (an option user_NAME=\"password\")");
+      if (properties.get("sasl.enabled.mechanisms") == name) return nobody;
+      warnings.push_back(std::move(nobody.detail));
+    }
     if (auto checked = check_passwords(mechanism.login); !checked.ok())
       return of_mechanism(checked.error());
   } else if (name == "OAUTHBEARER") {

@@ -26,7 +26,7 @@ using cluster::security::encode_base64;
 constexpr const char* kMechanism = "OAUTHBEARER";
 
 // With a token that needs no I/O.
-class LocalTokenLogin final : public ClientLogin {
+class LocalTokenLogin : public ClientLogin {
  public:
   LocalTokenLogin(std::function<std::string()> token, std::string extensions)
       : ClientLogin(kMechanism), token_(std::move(token)), extensions_(std::move(extensions)) {}
@@ -38,6 +38,12 @@ class LocalTokenLogin final : public ClientLogin {
  private:
   const std::function<std::string()> token_;
   const std::string extensions_;
+};
+
+class UnsignedLogin final : public LocalTokenLogin {
+ public:
+  using LocalTokenLogin::LocalTokenLogin;
+  bool is_unsigned() const override { return true; }
 };
 
 class EndpointLogin final : public ClientLogin {
@@ -158,8 +164,7 @@ wire::Result<ClientLoginPtr> make_unsecured_login(const LoginModule& module) {
     return encode_base64(R"({"alg":"none"})", Base64::kUrl) + "." +
            encode_base64(text, Base64::kUrl) + ".";
   };
-  return ClientLoginPtr(
-      std::make_shared<LocalTokenLogin>(std::move(token), *std::move(extensions)));
+  return ClientLoginPtr(std::make_shared<UnsignedLogin>(std::move(token), *std::move(extensions)));
 }
 
 RenewalRules read_refresh_rules(LoginProperties& properties) {

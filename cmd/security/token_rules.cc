@@ -119,7 +119,11 @@ std::optional<std::string> sign_of_signed_tokens(const LoginModule& login,
   }
   // A login module for all listeners says nothing of this one, which may have been forgotten.
   const bool is_shared = login.options.empty() && !properties.find_own("sasl.jaas.config");
-  return is_shared ? properties.name_for_any_listener(kKeysUrl) : std::nullopt;
+  if (!is_shared) return std::nullopt;
+  // Apache's unsecured validator, too, refuses a context that has other modules.
+  if (properties.get("sasl.enabled.mechanisms") != "OAUTHBEARER")
+    return "another mechanism in sasl.enabled.mechanisms";
+  return properties.name_for_any_listener(kKeysUrl);
 }
 
 wire::Status check_unsigned_is_meant(const std::string& listener, const LoginModule& login,
@@ -127,14 +131,15 @@ wire::Status check_unsigned_is_meant(const std::string& listener, const LoginMod
   if (is_unsecured_handler(properties.find_most_specific(kHandler))) return {};
   const std::string way_out = fmt::format("Set {}oauthbearer.{} in the broker's properties",
                                           cluster::config::prefix_of_listener(listener), kKeysUrl);
-  if (const auto sign = sign_of_signed_tokens(login, properties)) {
+  const bool has_module = login.short_name() == "OAuthBearerLoginModule";
+  if (const auto sign = has_module ? sign_of_signed_tokens(login, properties) : std::nullopt) {
     return invalid_config(
         fmt::format("{} is set, but this listener has no keys to check tokens with, so anybody "
                     "could log in as any "
                     "user. {}",
                     *sign, way_out));
   }
-  if (login.short_name() == "OAuthBearerLoginModule") return {};
+  if (has_module) return {};
   return invalid_config(
       fmt::format("there are no keys to check tokens with. {}, or take OAUTHBEARER out of "
                   "sasl.enabled.mechanisms. Unsigned tokens, for development, need an "
@@ -185,7 +190,7 @@ wire::Result<TokenRules> read_token_rules(const std::string& listener, const Log
   const auto url = is_unsecured_handler(properties.find_most_specific(kHandler))
                        ? std::nullopt
                        : properties.find(kKeysUrl);
-  if (!url) {
+  if (!url || url->empty()) {
     if (auto meant = check_unsigned_is_meant(listener, login, properties); !meant.ok())
       return meant.error();
     warnings.push_back(fmt::format(
@@ -200,7 +205,9 @@ wire::Result<TokenRules> read_token_rules(const std::string& listener, const Log
   rules.user_claim = properties.get("sasl.oauthbearer.sub.claim.name");
   rules.scope_claim = properties.get("sasl.oauthbearer.scope.claim.name");
   rules.audiences = split_list(properties.get("sasl.oauthbearer.expected.audience"));
-  rules.issuer = properties.find("sasl.oauthbearer.expected.issuer");
+  // Compose files leave a variable empty for "not set".
+  if (auto issuer = properties.find("sasl.oauthbearer.expected.issuer"); issuer && !issuer->empty())
+    rules.issuer = std::move(issuer);
   rules.clock_skew_ms = to_long(properties.get("sasl.oauthbearer.clock.skew.seconds")) * 1000;
   return rules;
 }

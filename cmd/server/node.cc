@@ -101,7 +101,7 @@ Node::Node(Shard& shard, BrokerConfig config)
       validator_(config_),
       local_transport_(shard, config_.node_id()),
       peer_addresses_(config_.inter_broker_listener()),
-      security_(shard, config_, [this] { listeners_.update(); }),
+      security_(shard, config_, [this] { on_security_changed(); }),
       transport_(shard, local_transport_, peer_addresses_, random_,
                  {.self = config_.node_id(),
                   .timeouts = peer_timeouts(config_),
@@ -130,6 +130,11 @@ Node::Node(Shard& shard, BrokerConfig config)
   services_.image_watch = &image_watch_;
   services_.topic_creator = &topic_creator_;
   services_.config_check = &security_;
+  services_.clients.logins_of = [this](const std::string& name) {
+    const SecuredListener* const listener = security_.snapshot().find(name);
+    return listener == nullptr || listener->security == nullptr ? nullptr
+                                                                : listener->security->sasl;
+  };
   services_.clients.request_metrics = &request_metrics_;
   services_.clients.address_watch = &address_watch_;
   services_.clients.quotas = &client_quotas_;
@@ -210,8 +215,6 @@ void Node::ImageHolder::on_image(const cluster::metadata::ImageChanges& changes,
                                  const cluster::metadata::ImagePtr& image) {
   node_.services_.image = image;
   if (changes.security) node_.client_quotas_.update(image->client_quotas());
-  if (changes.security && node_.access_control_ != nullptr)
-    node_.access_control_->update(image->acls());
   const auto& cluster = image->cluster();
   for (const std::string& line :
        shared_addresses(cluster, changes.brokers, node_.config_.node_id())) {
@@ -221,6 +224,7 @@ void Node::ImageHolder::on_image(const cluster::metadata::ImageChanges& changes,
       std::any_of(changes.configs.begin(), changes.configs.end(), [](const auto& resource) {
         return resource.type == cluster::metadata::ConfigResourceType::kBroker;
       });
+  node_.follow_security(changes.security, of_brokers);
   if (of_brokers) node_.apply_dynamic_configs();
   if (node_.lifecycle_ == nullptr) return;
   if (of_brokers || !node_.caught_up_) {
@@ -238,11 +242,12 @@ void Node::apply_dynamic_configs() {
     controller_connections_->set_limits(limits_of(api::ListenerKind::kController));
   if (connections_ != nullptr) connections_->set_limits(limits_of(api::ListenerKind::kBroker));
   const auto layers = cluster::config::layers_of(config_, services_.image->configs());
-  security_.update(layers);
   std::string ignored;
   for (const auto* configs : {&layers.broker, &layers.all_brokers}) {
+    using cluster::config::Update;
+    const Update level = configs == &layers.broker ? Update::kPerBroker : Update::kClusterWide;
     for (const auto& [name, value] : *configs) {
-      if (cluster::config::is_ignored_when_dynamic(name, value))
+      if (cluster::config::is_ignored_when_dynamic(name, value, level))
         ignored += (ignored.empty() ? "" : ", ") + wire::log::printable(name);
     }
   }
@@ -278,10 +283,15 @@ void Node::continue_start() {
     // That may have taken seconds, and the controller counts them from each heartbeat.
     shard_.update_clock();
     start_coordinators();
-    // On a turn of its own, too.
-    lifecycle_->ready(
-        [this] { shard_.post([this] { startup_topics_.start([this] { serve_clients(); }); }); });
+    security_.before_serving([this] { ask_to_be_unfenced(); });
   });
+}
+
+void Node::ask_to_be_unfenced() {
+  if (stopping_ || stays_fenced()) return;
+  // On a turn of its own: the callback may come while an image is published.
+  lifecycle_->ready(
+      [this] { shard_.post([this] { startup_topics_.start([this] { serve_clients(); }); }); });
 }
 
 wire::Status Node::load_logs() {
@@ -397,12 +407,7 @@ void Node::start_coordinators() {
   loader_->add_listener(image_watch_);
 }
 
-// Not before the dynamic configs are in force: they may admit fewer clients than the file does.
 void Node::serve_clients() {
-  security_.before_serving([this] { accept_clients(); });
-}
-
-void Node::accept_clients() {
   if (stopping_) return;
   connections_ = std::make_unique<ClientConnections>(
       shard_, services_, limits_of(api::ListenerKind::kBroker), &listeners_.addresses(),

@@ -124,6 +124,13 @@ class Node {
   void watch_brokers();
   void on_peer_lost(cluster::Peer peer, PeerLoss loss);
   void on_controller_ended(wire::NodeId controller);
+  wire::Status start_security();
+  void follow_security(bool acls_changed, bool configs_changed);
+  void on_security_changed();
+  // An advertised listener that accepts no clients; null if there is none.
+  const SecuredListener* closed_listener() const;
+  bool stays_fenced();
+  void ask_to_be_unfenced();
   void apply_dynamic_configs();
   void cordon_directories();
   void continue_start();
@@ -132,7 +139,6 @@ class Node {
   void start_verifier();
   void start_coordinators();
   void serve_clients();
-  void accept_clients();
   void tell_ready();
   void checkpoint_every_second();
   void watch_directories();
@@ -212,6 +218,7 @@ class Node {
 
   std::string ignored_dynamic_configs_;  // as the log has named them
   bool caught_up_ = false;
+  bool waits_for_listener_ = false;
   bool stopping_ = false;
   bool finishing_ = false;
   cluster::TimerId checkpoint_timer_ = cluster::kNoTimer;

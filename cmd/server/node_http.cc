@@ -88,6 +88,8 @@ std::string Node::why_not_ready() const {
   if (!config_.is_broker()) {
     return raft_->leader().leader_id == wire::kNoNode ? "no active controller" : "";
   }
+  if (const SecuredListener* closed = closed_listener())
+    return "listener " + closed->endpoint.listener + " accepts no clients";
   if (connections_ == nullptr) return caught_up_ ? "loading logs" : "reading metadata";
   const auto* self = services_.image->broker(config_.node_id());
   return self == nullptr || self->fenced ? "fenced by the controller" : "";

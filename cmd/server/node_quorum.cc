@@ -276,6 +276,7 @@ wire::Status Node::start_quorum() {
   loader_->add_listener(elections_);
   if (lifecycle_ != nullptr) loader_->add_listener(*lifecycle_);
   raft_->subscribe(*loader_);
+  if (auto secured = start_security(); !secured.ok()) return secured;
   if (config_.is_controller()) {
     registration_ = std::make_unique<cluster::ControllerRegistration>(
         cluster::ControllerRegistration::Options{.node_id = config_.node_id(),

@@ -1,6 +1,5 @@
 #include "cmd/server/node_security.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "wire/base/log.h"
@@ -9,17 +8,6 @@ namespace server {
 namespace {
 
 constexpr wire::DurationMs kWatchIntervalMs = 5'000;
-
-bool uses_files(const SecuritySnapshot& snapshot) {
-  const auto is_secured = [](const SecuredListener& listener) {
-    return listener.security != nullptr || listener.is_closed;
-  };
-  const auto logs_in = [](const auto& peer) {
-    return !peer.second.ok() || *peer.second != nullptr;
-  };
-  return std::any_of(snapshot.listeners.begin(), snapshot.listeners.end(), is_secured) ||
-         std::any_of(snapshot.peers.begin(), snapshot.peers.end(), logs_in);
-}
 
 }  // namespace
 
@@ -35,18 +23,24 @@ wire::Status NodeSecurity::open() {
   auto snapshot = reader_.open();
   if (!snapshot.ok()) return snapshot.error();
   snapshot_ = *std::move(snapshot);
-  watch_files();
   return {};
 }
 
+wire::Status NodeSecurity::start(const cluster::config::Layers& layers) {
+  is_running_ = true;
+  dynamic_ = DynamicSecurity::of(layers);
+  on_read(reader_.update(dynamic_, stage_));
+  return reader_.check_own_connections();
+}
+
 void NodeSecurity::stop() {
-  is_stopped_ = true;
+  is_running_ = false;
   shard_.cancel(std::exchange(watch_timer_, cluster::kNoTimer));
   thread_.stop();
 }
 
 void NodeSecurity::watch_files() {
-  if (watch_timer_ != cluster::kNoTimer || !uses_files(snapshot_)) return;
+  if (watch_timer_ != cluster::kNoTimer || !snapshot_.has_security()) return;
   watch_timer_ = shard_.schedule(kWatchIntervalMs, [this] {
     watch_timer_ = cluster::kNoTimer;
     read();
@@ -55,13 +49,13 @@ void NodeSecurity::watch_files() {
 
 void NodeSecurity::update(const cluster::config::Layers& layers) {
   DynamicSecurity dynamic = DynamicSecurity::of(layers);
-  if (dynamic == dynamic_) return;
+  if (!is_running_ || dynamic == dynamic_) return;
   dynamic_ = std::move(dynamic);
   read();
 }
 
 void NodeSecurity::read() {
-  if (is_stopped_) return;
+  if (!is_running_) return;
   must_read_again_ = is_reading_;
   if (std::exchange(is_reading_, true)) return;
   auto result = std::make_shared<std::optional<SecuritySnapshot>>();
@@ -72,7 +66,7 @@ void NodeSecurity::read() {
 
 void NodeSecurity::on_read(std::optional<SecuritySnapshot> snapshot) {
   is_reading_ = false;
-  if (is_stopped_) return;
+  if (!is_running_) return;
   if (snapshot) {
     snapshot_ = *std::move(snapshot);
     on_change_();
@@ -92,11 +86,17 @@ void NodeSecurity::before_serving(wire::Callback<void()> serve) {
 }
 
 void NodeSecurity::check(cluster::metadata::ConfigMap configs,
+                         const std::vector<std::string>& named,
                          wire::Callback<void(wire::Status)> done) {
   DynamicSecurity after = DynamicSecurity::of({config_, configs, dynamic_.all_brokers});
-  if (after == dynamic_) return done({});
+  DynamicSecurity before = dynamic_;
+  // Operators overwrite a key store and then set the same path again: that is a change, too.
+  for (const std::string& name : named) {
+    if (after.broker.contains(name)) before.broker.erase(name);
+  }
+  if (after == before) return done({});
   auto result = std::make_shared<wire::Status>();
-  thread_.run([this, result, before = dynamic_,
+  thread_.run([this, result, before = std::move(before),
                after = std::move(after)] { *result = reader_.check(before, after); },
               [result, done = std::move(done)]() mutable { done(std::move(*result)); });
 }

@@ -2,7 +2,7 @@
 // connections to other nodes.
 //
 // A file that is replaced, or a dynamic config that changes, holds for the connections that are made from
-// then on.  Lives on shard 0; after open(), a thread of its own does the reading.
+// then on.  Lives on shard 0; after start(), a thread of its own does the reading.
 #pragma once
 
 #include <memory>
@@ -28,11 +28,14 @@ class NodeSecurity final : public api::BrokerConfigCheck {
   // Waits for the reading under way, and watches the files no more.
   void stop();
 
-  // The dynamic configs may have changed.
+  // Puts the dynamic configs in force that the node has stored itself.  Blocks.  INVALID_CONFIG if it could
+  // not connect to another broker then.
+  wire::Status start(const cluster::config::Layers& layers);
+  // The dynamic configs may have changed.  Does nothing before start().
   void update(const cluster::config::Layers& layers);
   // Calls `serve` when the last update() is in force, at once if it is.  Clients are served from then on.
   void before_serving(wire::Callback<void()> serve);
-  void check(cluster::metadata::ConfigMap configs,
+  void check(cluster::metadata::ConfigMap configs, const std::vector<std::string>& named,
              wire::Callback<void(wire::Status)> done) override;
 
   const SecuritySnapshot& snapshot() const { return snapshot_; }
@@ -56,7 +59,7 @@ class NodeSecurity final : public api::BrokerConfigCheck {
   wire::Callback<void()> serve_;
   bool is_reading_ = false;
   bool must_read_again_ = false;
-  bool is_stopped_ = false;
+  bool is_running_ = false;  // from start() to stop()
   std::set<cluster::PeerRole> lacks_logged_;
   cluster::TimerId watch_timer_ = cluster::kNoTimer;
 };

@@ -7,6 +7,7 @@
 
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <poll.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -28,11 +29,19 @@ std::string version_of(const std::string& path) {
 
 // Returns the system's error, or 0.
 int read_all(int file, std::string& bytes) {
+  // For a pipe, which a shell makes of <(command).
+  constexpr int kWaitMs = 2'000;
+  int waits_left = 4;
   std::array<char, 16'384> part{};
   while (bytes.size() <= kFileBytesMax) {
     const ssize_t size = ::read(file, part.data(), part.size());
     if (size == 0) return 0;
-    if (size < 0 && errno != EINTR) return errno;
+    if (size < 0 && errno == EAGAIN) {
+      pollfd readable{file, POLLIN, 0};
+      if (waits_left-- == 0 || ::poll(&readable, 1, kWaitMs) == 0) return ETIMEDOUT;
+    } else if (size < 0 && errno != EINTR) {
+      return errno;
+    }
     if (size > 0) bytes.append(part.data(), static_cast<size_t>(size));
   }
   return EFBIG;
@@ -47,7 +56,6 @@ wire::Result<std::string> SecurityFiles::read(const std::string& path) {
   int error = errno;
   std::string bytes;
   if (file >= 0) {
-    ::fcntl(file, F_SETFL, 0);
     error = read_all(file, bytes);
     ::close(file);
     if (error == 0) return bytes;

@@ -11,6 +11,7 @@
 #include "cmd/security/broker_jaas.h"
 #include "cmd/server/connection_limits.h"
 #include "cmd/server/listener.h"
+#include "cmd/server/peer_checks.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -38,29 +39,8 @@ cluster::config::Properties entries_changed(const DynamicSecurity& before,
   return changed;
 }
 
-// Brokers change one after the other, so the old keys and the new ones must accept each other.
-wire::Status check_between_brokers(const security::ListenerSecurity& old_server,
-                                   const security::ClientSecurity& old_client,
-                                   const security::ListenerSecurity& new_server,
-                                   const security::ClientSecurity& new_client) {
-  const auto is_offered = [](const auto& server, const auto& client) {
-    return server.sasl == nullptr || server.sasl->find(client.login->mechanism()) != nullptr;
-  };
-  if (is_offered(old_server, old_client) && !is_offered(new_server, new_client)) {
-    return invalid_request(
-        "sasl.mechanism.inter.broker.protocol must be included in sasl.enabled.mechanisms when "
-        "SASL "
-        "is used for inter-broker communication");
-  }
-  if (old_server.tls == nullptr || !security::try_handshake(old_client.tls, old_server.tls).ok())
-    return {};
-  auto shaken = security::try_handshake(old_client.tls, new_server.tls);
-  if (shaken.ok()) shaken = security::try_handshake(new_client.tls, old_server.tls);
-  if (shaken.ok()) return {};
-  return invalid_request(
-      fmt::format("brokers with the old stores and with the new ones would refuse each other ({}): "
-                  "add the new authority to the trust store of every broker first",
-                  shaken.error().detail));
+bool only_deletes(const DynamicSecurity& before, const DynamicSecurity& after) {
+  return entries_changed(before, after).empty();
 }
 
 }  // namespace
@@ -70,6 +50,17 @@ const SecuredListener* SecuritySnapshot::find(const std::string& listener) const
     return each.endpoint.listener == listener;
   });
   return found == listeners.end() ? nullptr : &*found;
+}
+
+bool SecuritySnapshot::has_security() const {
+  const auto is_secured = [](const SecuredListener& listener) {
+    return listener.security != nullptr || listener.is_closed;
+  };
+  const auto logs_in = [](const auto& peer) {
+    return !peer.second.ok() || *peer.second != nullptr;
+  };
+  return std::any_of(listeners.begin(), listeners.end(), is_secured) ||
+         std::any_of(peers.begin(), peers.end(), logs_in);
 }
 
 // One pass over all listeners.
@@ -208,7 +199,7 @@ SecuredListener SecurityReader::fall_back(const Endpoint& endpoint, const wire::
                                           Stage stage, Reading& reading) {
   const std::string reason = one_line(why.detail);
   const SecuredListener* const before = current_.find(endpoint.listener);
-  // A controller's listener serves before the node can read the metadata.
+  // Without its controller's listeners, a quorum could not delete a broken config any more.
   const bool is_serving =
       stage == Stage::kServing || config_.is_controller_listener(endpoint.listener);
   if (is_serving && before != nullptr && before->endpoint == endpoint && !before->is_closed) {
@@ -275,25 +266,51 @@ void SecurityReader::log_new_warnings(const std::vector<std::string>& warnings) 
   warnings_ = std::move(lines);
 }
 
-wire::Status SecurityReader::check_listener(const SecuredListener& changed,
-                                            const Reading& reading) const {
+wire::Status SecurityReader::check_own_connections() const {
+  for (const auto& [role, client] : current_.peers) {
+    const SecuredListener* const listener = current_.find(listener_towards(role));
+    if (listener == nullptr || listener->security == nullptr || !client.ok() || !needs(role))
+      continue;
+    const auto checked = check_peers_connect({*listener->security, **client});
+    if (checked.ok()) continue;
+    const std::string message =
+        fmt::format("listener {}: {}", listener->endpoint.listener, checked.error().detail);
+    // As Apache Kafka, which checks the inter-broker listener only.
+    if (role == PeerRole::kBroker) return cluster::config::invalid_config(message);
+    wire::log::warn("{}", message);
+  }
+  return {};
+}
+
+wire::Status SecurityReader::check_listener(const SecuredListener& changed) const {
   const std::string& name = changed.endpoint.listener;
   const SecuredListener* const before = current_.find(name);
   if (before == nullptr) return check_port_is_free(name, changed.bind_host, changed.endpoint.port);
-  if (before->security == nullptr || changed.security == nullptr) return {};
-  if (before->security->tls != nullptr && changed.security->tls != nullptr) {
-    auto same = security::check_same_identity(*before->security->tls, *changed.security->tls,
-                                              before->allowed_changes);
-    if (!same.ok()) return same;
-  }
-  const SecuritySnapshot::Client& old_client = current_.peers.at(PeerRole::kBroker);
-  const SecuritySnapshot::Client& new_client = reading.peers.at(PeerRole::kBroker);
-  if (name != config_.inter_broker_listener() || !old_client.ok() || !new_client.ok()) return {};
-  return check_between_brokers(*before->security, **old_client, *changed.security, **new_client);
+  if (before->security == nullptr || before->security->tls == nullptr) return {};
+  return security::check_same_identity(*before->security->tls, *changed.security->tls,
+                                       before->allowed_changes);
+}
+
+wire::Status SecurityReader::check_peer(PeerRole role, const DynamicSecurity& after,
+                                        Reading& reading) {
+  const SecuritySnapshot::Client& old_client = current_.peers.at(role);
+  const SecuritySnapshot::Client& new_client = reading.peers.at(role);
+  if (!old_client.ok() || *old_client == nullptr) return {};
+  if (!new_client.ok()) return new_client.error();
+  const std::string name = listener_towards(role);
+  const SecuredListener* const own = current_.find(name);
+  // A mere broker has no controller listener.  Its own stores stand for those of the controllers.
+  const Endpoint endpoint =
+      own != nullptr ? own->endpoint : Endpoint{name, "", 0, SecurityProtocol::kSsl};
+  const auto old_server = own != nullptr ? *own : read_listener(endpoint, dynamic_, reading);
+  const auto new_server = read_listener(endpoint, after, reading);
+  if (!old_server.ok() || !new_server.ok() || old_server->is_closed) return {};
+  return check_rolling_change({*old_server->security, **old_client},
+                              {*new_server->security, **new_client});
 }
 
 wire::Status SecurityReader::check(const DynamicSecurity& before, const DynamicSecurity& after) {
-  const Reading reading = read_all(after, Purpose::kCheck);
+  Reading reading = read_all(after, Purpose::kCheck);
   // A message may repeat a value, and through a config provider that may come from any file.
   const auto refusal = [&](const wire::Error& why) {
     if (!after.has_visible_variables()) return invalid_request(why.detail);
@@ -309,13 +326,19 @@ wire::Status SecurityReader::check(const DynamicSecurity& before, const DynamicS
     const std::string& name = reading.endpoints[i].listener;
     if (!is_changed(name) && current_.find(name) != nullptr) continue;
     const auto& listener = reading.listeners[i];
+    // Several stored configs may be broken, and are deleted one by one.
+    if (!listener.ok() && only_deletes(before, after) &&
+        !read_listener(reading.endpoints[i], before, reading).ok()) {
+      continue;
+    }
     if (!listener.ok()) return refusal(listener.error());
-    if (auto checked = check_listener(*listener, reading); !checked.ok())
-      return refusal(checked.error());
+    if (auto checked = check_listener(*listener); !checked.ok()) return refusal(checked.error());
   }
-  for (const auto& [role, client] : reading.peers) {
-    if (!client.ok() && current_.peers.at(role).ok() && is_changed(listener_towards(role)))
-      return refusal(client.error());
+  for (const PeerRole role : {PeerRole::kBroker, PeerRole::kController}) {
+    if (!is_changed(listener_towards(role))) continue;
+    if (only_deletes(before, after) && !read_peer(role, before, reading).ok()) continue;
+    if (auto checked = check_peer(role, after, reading); !checked.ok())
+      return refusal(checked.error());
   }
   const auto unread = cluster::config::check_unread(
       entries_changed(before, after), {after.over(config_), reading.endpoints, reading.read});

@@ -40,6 +40,8 @@ struct SecuritySnapshot {
   std::map<cluster::PeerRole, Client> peers;  // has both roles
 
   const SecuredListener* find(const std::string& listener) const;
+  // Whether any listener, or any connection to another node, has TLS or logins.
+  bool has_security() const;
 };
 
 class SecurityReader {
@@ -55,6 +57,8 @@ class SecurityReader {
   // keeps its old ones if it serves already.  Otherwise it is closed, unless only its key is at fault.
   std::optional<SecuritySnapshot> update(const DynamicSecurity& dynamic, Stage stage);
 
+  // INVALID_CONFIG if brokers with the settings in force would refuse each other.
+  wire::Status check_own_connections() const;
   // INVALID_REQUEST if `after` breaks something that it changes.  Changes nothing.
   wire::Status check(const DynamicSecurity& before, const DynamicSecurity& after);
 
@@ -72,7 +76,8 @@ class SecurityReader {
   bool needs(cluster::PeerRole role) const;
   SecuredListener fall_back(const cluster::config::Endpoint& endpoint, const wire::Error& why,
                             Stage stage, Reading& reading);
-  wire::Status check_listener(const SecuredListener& changed, const Reading& reading) const;
+  wire::Status check_listener(const SecuredListener& changed) const;
+  wire::Status check_peer(cluster::PeerRole role, const DynamicSecurity& after, Reading& reading);
   void log_new_warnings(const std::vector<std::string>& warnings);
 
   const cluster::config::BrokerConfig& config_;

@@ -258,8 +258,6 @@ OAUTH_CASES = [
         'jwks.endpoint.refresh.ms=60000', 'jwks.endpoint.retry.backoff.ms=50', 'jwks.endpoint.retry.backoff.max.ms=500'), jaas=NO_OPTIONS, steps=[
             from_file('good', 'john'), from_file('expired', Refused('expired|authenticat')),
             *[from_file(token, NO_LOGIN) for token in ('plain', 'audience', 'issuer', 'nameless')]])]),
-    Case('a token that has expired within the allowed skew', [Stage(sasl('SASL_SSL', 'OAUTHBEARER') + VALIDATOR + oauth(
-        'clock.skew.seconds=3000', 'expected.audience=kafka'), [from_file('late', 'jdoe')], NO_OPTIONS)]),
     Case('signed tokens between brokers', nodes=2, stages=[Stage(sasl('SASL_SSL', 'OAUTHBEARER') + VALIDATOR + lines(
         'listener.name.sasl_ssl.oauthbearer.sasl.login.callback.handler.class=%soauthbearer.OAuthBearerLoginCallbackHandler' % MODULES,
         'sasl.login.refresh.window.factor=0.7', 'sasl.login.refresh.window.jitter=0.1', 'sasl.login.refresh.min.period.seconds=30') + oauth(

@@ -4,6 +4,7 @@
 // and refuses those resources; the rest goes to the controller.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -130,26 +131,29 @@ void try_and_alter(RequestContext& context, std::optional<OwnConfigs> own, Reque
     return alter_at_controller(context, std::move(request), std::move(decided), alter,
                                std::move(reply));
   }
+  const auto is_own = [name = own->resource_name](const auto& resource) {
+    return resource.resource_name == name &&
+           resource.resource_type ==
+               static_cast<int8_t>(cluster::metadata::ConfigResourceType::kBroker);
+  };
+  const auto resource = std::find_if(request.resources.begin(), request.resources.end(), is_own);
+  std::vector<std::string> named;
+  for (const auto& config : resource->configs) named.push_back(config.name);
   // The slot lives until the reply is called; the connection may close before.
-  check->check(std::move(own->configs),
-               [context, connection = context.connection, name = std::move(own->resource_name),
-                request = std::move(request), decided = std::move(decided), alter,
-                reply = std::move(reply)](const wire::Status& tried) mutable {
-                 std::erase_if(request.resources, [&](const auto& resource) {
-                   const bool is_refused =
-                       !tried.ok() && resource.resource_name == name &&
-                       resource.resource_type ==
-                           static_cast<int8_t>(cluster::metadata::ConfigResourceType::kBroker);
-                   if (is_refused) decided.push_back(result_of<Result>(resource, tried));
-                   return is_refused;
-                 });
-                 RequestContext resumed{context.services,    connection,
-                                        context.slot,        context.api_key,
-                                        context.api_version, context.correlation_id,
-                                        context.client_id};
-                 alter_at_controller(resumed, std::move(request), std::move(decided), alter,
-                                     std::move(reply));
-               });
+  auto resume = [context, connection = context.connection, is_own, request = std::move(request),
+                 decided = std::move(decided), alter,
+                 reply = std::move(reply)](const wire::Status& tried) mutable {
+    if (!tried.ok()) {
+      const auto refused = std::find_if(request.resources.begin(), request.resources.end(), is_own);
+      decided.push_back(result_of<Result>(*refused, tried));
+      request.resources.erase(refused);
+    }
+    RequestContext resumed{context.services, connection,          context.slot,
+                           context.api_key,  context.api_version, context.correlation_id,
+                           context.client_id};
+    alter_at_controller(resumed, std::move(request), std::move(decided), alter, std::move(reply));
+  };
+  check->check(std::move(own->configs), named, std::move(resume));
 }
 
 }  // namespace api

@@ -143,10 +143,14 @@ void Login::shake_hands(RequestContext& context, wire::Reader& reader) {
     }
     renewable_at_ms_ = now_ms + kPauseMs;
   }
+  // Users and keys may have changed since the connection was made, and re-authentication must show that.
+  const auto& logins_of = context.services.clients.logins_of;
+  auto settings = logins_of ? logins_of(context.connection.view->listener) : nullptr;
+  if (settings == nullptr) settings = settings_;
   wire::SaslHandshakeResponse response;
-  for (const auto& mechanism : settings_->mechanisms) response.mechanisms.push_back(mechanism.name);
-  const auto* const mechanism = settings_->find(request.mechanism);
-  if (mechanism == nullptr || (has_logged_in_ && mechanism != mechanism_)) {
+  for (const auto& mechanism : settings->mechanisms) response.mechanisms.push_back(mechanism.name);
+  const auto* const mechanism = settings->find(request.mechanism);
+  if (mechanism == nullptr || (has_logged_in_ && mechanism->name != mechanism_->name)) {
     response.error_code = ErrorCode::kUnsupportedSaslMechanism;
     return refuse_later(
         context, settings_->failure_delay_ms,
@@ -157,6 +161,7 @@ void Login::shake_hands(RequestContext& context, wire::Reader& reader) {
         std::move(response));
   }
   begin(*mechanism, context.services);
+  settings_ = std::move(settings);
   step_ = context.api_version == 0 ? Step::kTokens : Step::kAuthenticate;
   if (step_ == Step::kTokens) context.slot.set_login_step(LoginStep::kTokensFollow);
   delivery_to(context).deliver(response);
@@ -170,7 +175,7 @@ void Login::begin(const security::SaslMechanism& mechanism, const Services& serv
        .find_credential =
            [&services](cluster::security::ScramMechanism scram,
                        const std::string& user) -> const cluster::metadata::ScramCredentialImage* {
-         const auto& all = services.image->scram();
+         const auto& all = (services.local_image ? services.local_image : services.image)->scram();
          const auto found = all.find({static_cast<int8_t>(scram), user});
          return found == all.end() ? nullptr : &found->second;
        },

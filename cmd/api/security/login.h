@@ -72,7 +72,7 @@ class Login {
   void note_refusal(const ConnectionInfo& connection, const Answer& answer) const;
   void fail_later(const Services& services, ResponseSlot& slot, std::string reason) const;
 
-  const std::shared_ptr<const security::SaslSettings> settings_;
+  std::shared_ptr<const security::SaslSettings> settings_;  // has mechanism_
   const std::weak_ptr<ConnectionInfo> connection_;
   Step step_ = Step::kStart;
   const security::SaslMechanism* mechanism_ = nullptr;

@@ -128,6 +128,20 @@ TEST_F(LoginOrder, BeforeTheHandshakeThereIsNoResponse) {
   EXPECT_NE(slot->failure, "");
 }
 
+TEST_F(LoginOrder, ReauthenticationRefusesAUserThatWasRemoved) {
+  expect_login(60'000);
+  log_in();
+  auto without_anna = std::make_shared<security::SaslSettings>();
+  without_anna->mechanisms.emplace_back().name = "PLAIN";
+  services_.clients.logins_of = [&](const std::string&) { return without_anna; };
+  begin();
+  wire::SaslAuthenticateRequest request;
+  request.auth_bytes = wire::Bytes::adopt(std::string("\0anna\0secret", 12));
+  const auto slot = send(request, 1);
+  timers_.advance(100);
+  EXPECT_EQ(slot->step(), LoginStep::kFailed);
+}
+
 TEST_F(LoginOrder, OnlyASessionThatEndsIsRenewedAndOnceASecond) {
   log_in();
   EXPECT_FALSE(login_->takes(wire::ApiKey::kSaslHandshake));
