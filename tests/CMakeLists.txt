@@ -31,7 +31,7 @@ set_source_files_properties(cmd/cli/client_session_test.cc cmd/server/peer_login
 
 set_source_files_properties(cmd/server/host_overrides_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-set_source_files_properties(cluster/config/listener_properties_test.cc cmd/server/dynamic_configs_test.cc cmd/server/security_reader_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(cluster/metadata/local_image_test.cc cluster/config/listener_properties_test.cc cmd/server/dynamic_configs_test.cc cmd/server/security_reader_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # One test program a level; tests/<level>/ mirrors the sources.
 foreach(level wire storage cluster cmd)

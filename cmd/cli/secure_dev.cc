@@ -118,7 +118,6 @@ void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& no
            {"sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"},
            {"sasl.mechanism.inter.broker.protocol", "PLAIN"},
            {"listener.name.sasl_ssl.plain.sasl.jaas.config", login},
-           // Not SCRAM: its credentials are in the metadata, which needs this listener first.
            {"listener.name.controller.sasl.enabled.mechanisms", "PLAIN"},
            {"sasl.mechanism.controller.protocol", "PLAIN"},
            {"listener.name.controller.plain.sasl.jaas.config", login},

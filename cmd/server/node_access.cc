@@ -49,7 +49,7 @@ void Node::on_security_changed() {
 const SecuredListener* Node::closed_listener() const {
   for (const auto& endpoint : config_.advertised_listeners()) {
     const SecuredListener* const listener = security_.snapshot().find(endpoint.listener);
-    if (listener->is_closed) return listener;
+    if (listener != nullptr && listener->is_closed) return listener;
   }
   return nullptr;
 }

@@ -89,7 +89,7 @@ def check_refusals(cluster: SecureCluster) -> None:
     write = ('write', story.TOPIC)
     cases = [(user, login(user), cluster.bootstrap, action, error) for user, action, error in DENIED]
     cases.append(('a wrong password', login('writer', 'wrong'), cluster.bootstrap, write, '_AUTHENTICATION'))
-    cases.append(('a wrong password at a controller', login('node', 'wrong', 'PLAIN'), cluster.address(CONTROLLERS[0]), write, '_AUTHENTICATION'))
+    cases.append(('a wrong password at a controller', login('node', 'wrong', cluster.controller_mechanism), cluster.address(CONTROLLERS[0]), write, '_AUTHENTICATION'))
     with concurrent.futures.ThreadPoolExecutor(4) as pool:
         outcomes = list(pool.map(lambda case: run_role(case[1], 'try', case[2], *case[3]), cases))
     for number, (who, _, _, action, error) in enumerate(cases):

@@ -132,7 +132,7 @@ class World:
         self.write('assertion.jwt', self.signed(other, iss='my-kafka-client', sub='filed', aud='https://provider.test') + '\n')
         now, good = int(time.time()), {'sub': 'jdoe', 'uid': 'john', 'aud': 'kafka', 'iss': 'https://provider.test'}
         tokens: dict[str, dict[str, Any]] = {
-            'plain': {'sub': 'jdoe'}, 'good': good, 'late': {**good, 'iat': now - 900, 'exp': now - 100}, 'expired': {**good, 'iat': now - 9000, 'exp': now - 4000},
+            'plain': {'sub': 'jdoe'}, 'good': good, 'expired': {**good, 'iat': now - 9000, 'exp': now - 4000},
             'audience': {**good, 'aud': 'billing'}, 'issuer': {**good, 'iss': 'https://other.test'}, 'nameless': {**good, 'uid': None}}
         for name, claims in tokens.items():
             self.write(name + '.jwt', self.signed(key, **claims))

@@ -1,6 +1,6 @@
 """A new cluster with everything on: three controllers, three brokers, TLS and a login on every listener, and ACLs that deny by default.
 
-Clients and brokers log in by SCRAM, with credentials from `storage format`.  The controller listener takes PLAIN.
+Everybody logs in by SCRAM, with credentials from `storage format`.  Apache Kafka's controllers cannot do that, and take PLAIN.
 """
 import concurrent.futures
 import os
@@ -30,6 +30,7 @@ class SecureCluster:
 
     def __init__(self, kind: str, home: str, users: list[str], topic: str) -> None:
         self.kind, self.users, self.topic = kind, [*SUPER_USERS, *users], topic
+        self.controller_mechanism = 'PLAIN' if kind == 'apache' else MECHANISM
         free = iter(brokers.free_ports(2 * len(BROKERS) + len(CONTROLLERS)))
         self.listeners = {number: {'CLIENTS': next(free), 'BROKERS': next(free)} for number in BROKERS}
         self.listeners.update({number: {'CONTROLLER': next(free)} for number in CONTROLLERS})
@@ -48,6 +49,8 @@ class SecureCluster:
     def properties(self, number: int) -> dict[str, object]:
         listeners = ','.join('%s://127.0.0.1:%d' % listener for listener in self.listeners[number].items())
         is_broker = number in BROKERS
+        mechanism = self.controller_mechanism
+        login = (PLAIN_LOGIN if mechanism == 'PLAIN' else SCRAM_LOGIN).format('node', password('node'))
         every: dict[str, object] = {
             'node.id': number, 'process.roles': 'broker' if is_broker else 'controller',
             'controller.quorum.voters': ','.join('%d@%s' % (voter, self.address(voter)) for voter in CONTROLLERS),
@@ -55,8 +58,8 @@ class SecureCluster:
             'listener.security.protocol.map': 'CLIENTS:SASL_SSL,BROKERS:SASL_SSL,CONTROLLER:SASL_SSL',
             'ssl.keystore.location': os.path.join(STORES, 'broker.jks'), 'ssl.keystore.password': 'secret1', 'ssl.key.password': 'secret2',
             'ssl.truststore.location': os.path.join(STORES, 'trust.jks'), 'ssl.truststore.password': 'secret1',
-            'sasl.mechanism.controller.protocol': 'PLAIN', 'listener.name.controller.sasl.enabled.mechanisms': 'PLAIN',
-            'listener.name.controller.plain.sasl.jaas.config': PLAIN_LOGIN.format('node', password('node')),
+            'sasl.mechanism.controller.protocol': mechanism, 'listener.name.controller.sasl.enabled.mechanisms': mechanism,
+            'listener.name.controller.%s.sasl.jaas.config' % mechanism.lower(): login,
             'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
             'super.users': ';'.join('User:' + user for user in SUPER_USERS),
             'min.insync.replicas': 2, 'num.partitions': None,

@@ -64,6 +64,10 @@ class SecurityReading : public ::testing::Test {
             {"listener.security.protocol.map",
              "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL,ELSEWHERE:SSL,CLIENT:" + protocol}};
   }
+  static Properties mere_broker() {
+    return {
+        {"process.roles", "broker"}, {"node.id", "2"}, {"listeners", "PLAINTEXT://:1,CLIENT://:2"}};
+  }
   static Properties oauth() {
     return node("SASL_PLAINTEXT") +
            Properties{{"sasl.enabled.mechanisms", "OAUTHBEARER"},
@@ -119,6 +123,11 @@ TEST_F(SecurityReading, ReadsTheRulesOfTokensInEveryForm) {
     EXPECT_EQ(tokens().user_claim, "name") << prefix;
     EXPECT_EQ(tokens().clock_skew_ms, 2000) << prefix;
   }
+}
+
+TEST_F(SecurityReading, AnEmptyIssuerIsNotSet) {
+  ASSERT_EQ(start(oauth(), {{kKeysUrl, keys_url()}, {"sasl.oauthbearer.expected.issuer", ""}}), "");
+  EXPECT_EQ(tokens().issuer, std::nullopt);
 }
 
 TEST_F(SecurityReading, AdmitsUnsignedTokensWhereThatIsMeant) {
@@ -270,6 +279,39 @@ TEST_F(SecurityReading, RefusesAStoreWithWhichBrokersWouldRefuseEachOther) {
   ASSERT_EQ(start(tls(), {{"inter.broker.listener.name", "CLIENT"}}), "");
   const std::string other = write("other.pem", security::make_authority("other")->authority);
   EXPECT_THAT(refusal({{kOwn + "ssl.truststore.location", other}}), HasSubstr("refuse each other"));
+}
+
+TEST_F(SecurityReading, RefusesAStoreWithWhichABrokerWouldLoseItsControllers) {
+  ASSERT_EQ(start(tls() + mere_broker(), {{"listener.security.protocol.map",
+                                           "PLAINTEXT:PLAINTEXT,CLIENT:SSL,CONTROLLER:SSL"}}),
+            "");
+  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  EXPECT_THAT(refusal({{"listener.name.controller.ssl.truststore.location", other}}),
+              HasSubstr("refuse each other"));
+}
+
+TEST_F(SecurityReading, StopsABrokerThatOtherBrokersWouldRefuse) {
+  const Properties broker =
+      tls() + mere_broker() + Properties{{"inter.broker.listener.name", "CLIENT"}};
+  ASSERT_EQ(start(broker), "");
+  EXPECT_TRUE(reader_->check_own_connections().ok());
+  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  ASSERT_EQ(start(broker, {{"ssl.truststore.location", other}}), "");
+  EXPECT_FALSE(reader_->check_own_connections().ok());
+  // A node that is alone connects to nobody.
+  ASSERT_EQ(
+      start(tls(), {{"inter.broker.listener.name", "CLIENT"}, {"ssl.truststore.location", other}}),
+      "");
+  EXPECT_TRUE(reader_->check_own_connections().ok());
+}
+
+TEST_F(SecurityReading, LetsBrokenConfigsBeDeletedOneByOne) {
+  ASSERT_EQ(start(tls()), "");
+  const Properties one = {{kOwn + "ssl.truststore.location", folder_ / "gone"}};
+  const Properties both = one + Properties{{kOwn + "ssl.keystore.location", folder_ / "gone"}};
+  update(both, SecurityReader::Stage::kStarting);
+  EXPECT_TRUE(reader_->check({both, {}}, {one, {}}).ok());
+  EXPECT_FALSE(reader_->check({one, {}}, {both, {}}).ok());
 }
 
 TEST_F(SecurityReading, AsksConfigProvidersForDynamicValuesAndShowsThemToNobody) {
