@@ -78,7 +78,8 @@ std::string_view name_of(Permission permission) {
   return name_in(kNames, permission);
 }
 
-void Authorizer::update(const metadata::AclsImage& acls) {
+void Authorizer::update(const metadata::AclsImage& acls, Freshness freshness) {
+  freshness_ = freshness;
   resources_.clear();
   for (const auto& [id, acl] : acls) {
     Resources& resources = resources_[static_cast<ResourceType>(acl.resource_type)];
@@ -106,6 +107,7 @@ struct Authorizer::Verdict {
 bool Authorizer::allows(const Subject& subject, Operation operation, ResourceType type,
                         std::string_view name) const {
   if (is_super_user(subject)) return true;
+  if (must_wait(operation)) return false;
   const auto found = resources_.find(type);
   if (found == resources_.end()) return options_.allows_without_acl;
   const Resources& resources = found->second;
@@ -127,6 +129,7 @@ bool Authorizer::allows(const Subject& subject, Operation operation, ResourceTyp
 bool Authorizer::allows_some(const Subject& subject, Operation operation, ResourceType type) const {
   // As Kafka: a name that nobody has, so that whoever may do it with all is found at once.
   if (allows(subject, operation, type, "hardcode")) return true;
+  if (must_wait(operation)) return false;
   const auto found = resources_.find(type);
   if (found == resources_.end()) return false;
   const Resources& resources = found->second;

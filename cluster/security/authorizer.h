@@ -71,9 +71,12 @@ class Authorizer {
     bool allows_without_acl = false;                 // allow.everyone.if.no.acl.found
   };
 
+  // ACLs that may be stale or uncommitted grant only ClusterAction, which nodes need to catch up.
+  enum class Freshness : bool { kCurrent, kUnconfirmed };
+
   explicit Authorizer(Options options) : options_(std::move(options)) {}
   // Those in force from now on.
-  void update(const metadata::AclsImage& acls);
+  void update(const metadata::AclsImage& acls, Freshness freshness = Freshness::kCurrent);
 
   bool allows(const Subject& subject, Operation operation, ResourceType type,
               std::string_view name) const;
@@ -92,7 +95,12 @@ class Authorizer {
     return options_.super_users.contains(subject.principal);
   }
 
+  bool must_wait(Operation operation) const {
+    return freshness_ == Freshness::kUnconfirmed && operation != Operation::kClusterAction;
+  }
+
   const Options options_;
+  Freshness freshness_ = Freshness::kCurrent;
   std::map<ResourceType, Resources> resources_;
 };
 

@@ -190,7 +190,13 @@ wire::Result<TokenRules> read_token_rules(const std::string& listener, const Log
   const auto url = is_unsecured_handler(properties.find_most_specific(kHandler))
                        ? std::nullopt
                        : properties.find(kKeysUrl);
-  if (!url || url->empty()) {
+  // A variable of a compose file may have been left unset.
+  if (url && url->empty()) {
+    return invalid_config(fmt::format(
+        "{} is empty: set it to the address of the keys that must have signed the tokens",
+        kKeysUrl));
+  }
+  if (!url) {
     if (auto meant = check_unsigned_is_meant(listener, login, properties); !meant.ok())
       return meant.error();
     warnings.push_back(fmt::format(

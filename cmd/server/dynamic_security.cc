@@ -60,6 +60,13 @@ DynamicSecurity DynamicSecurity::without_key_stores() const {
   });
 }
 
+DynamicSecurity DynamicSecurity::without_tls() const {
+  return filtered(broker, all_brokers, [](std::string_view name) {
+    const auto* const row = cluster::config::find_config(cluster::config::Scope::kBroker, name);
+    return row == nullptr || !row->name.starts_with("ssl.");
+  });
+}
+
 wire::Result<DynamicSecurity> DynamicSecurity::resolved(const cluster::config::BrokerConfig& file,
                                                         SecurityFiles& files) const {
   cluster::config::Properties merged = broker;

@@ -25,6 +25,7 @@ struct DynamicSecurity {
   DynamicSecurity for_listener(std::string_view listener) const;
   // Without the listeners' own keys, which do not decide who is admitted.
   DynamicSecurity without_key_stores() const;
+  DynamicSecurity without_tls() const;
   // With the values of config providers in place of their variables.  The providers may be declared in
   // the file or dynamically.
   wire::Result<DynamicSecurity> resolved(const cluster::config::BrokerConfig& file,

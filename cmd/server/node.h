@@ -127,6 +127,7 @@ class Node {
   wire::Status start_security();
   void follow_security(bool acls_changed, bool configs_changed);
   void on_security_changed();
+  void close_early_sessions();
   // An advertised listener that accepts no clients; null if there is none.
   const SecuredListener* closed_listener() const;
   bool stays_fenced();
@@ -219,6 +220,7 @@ class Node {
   std::string ignored_dynamic_configs_;  // as the log has named them
   bool caught_up_ = false;
   bool waits_for_listener_ = false;
+  bool started_with_stale_configs_ = false;  // until the current ones are in force
   bool stopping_ = false;
   bool finishing_ = false;
   cluster::TimerId checkpoint_timer_ = cluster::kNoTimer;

@@ -1,4 +1,5 @@
 // How a node's ACLs, credentials and listeners follow the metadata, from before it has a quorum.
+#include <algorithm>
 #include <utility>
 
 #include "cluster/metadata/local_image.h"
@@ -7,6 +8,31 @@
 #include "wire/base/log.h"
 
 namespace server {
+namespace {
+
+using cluster::metadata::MetadataImage;
+
+bool has_caught_up(const MetadataImage& image, const MetadataImage& local,
+                   const cluster::raft::Driver& raft) {
+  const wire::Offset applied = image.provenance().last_offset;
+  if (applied + 1 < raft.high_watermark()) return false;
+  // The quorum may have truncated the end of the local log.
+  return applied >= local.provenance().last_offset || raft.high_watermark() >= raft.end_offset();
+}
+
+bool is_registered(const MetadataImage& image, wire::NodeId node, const wire::Uuid& incarnation) {
+  const auto* const broker = image.broker(node);
+  return broker != nullptr && broker->incarnation_id == incarnation;
+}
+
+bool has_revoked_credentials(const MetadataImage& image, const MetadataImage& local) {
+  return std::any_of(local.scram().begin(), local.scram().end(), [&](const auto& entry) {
+    const auto current = image.scram().find(entry.first);
+    return current == image.scram().end() || current->second != entry.second;
+  });
+}
+
+}  // namespace
 
 // Before the controller's listeners serve, and before the node connects to another.
 wire::Status Node::start_security() {
@@ -18,29 +44,44 @@ wire::Status Node::start_security() {
     services_.local_image = *std::move(local);
   }
   const auto& image = services_.local_image ? services_.local_image : services_.image;
-  if (access_control_ != nullptr) access_control_->update(image->acls());
+  if (access_control_ != nullptr) access_control_->start_with(image->acls());
   return security_.start(cluster::config::layers_of(config_, image->configs()));
 }
 
 void Node::follow_security(bool acls_changed, bool configs_changed) {
-  const cluster::metadata::MetadataImage& image = *services_.image;
+  const MetadataImage& image = *services_.image;
   if (services_.local_image != nullptr) {
-    // The quorum may have truncated the end of the local log.
-    const auto* const self = image.broker(config_.node_id());
-    const bool has_caught_up =
-        image.provenance().last_offset >= services_.local_image->provenance().last_offset ||
-        raft_->high_watermark() >= raft_->end_offset() ||
-        (self != nullptr && self->incarnation_id == incarnation_id_);
-    if (!has_caught_up) return;
-    services_.local_image = nullptr;
+    if (!has_caught_up(image, *services_.local_image, *raft_) &&
+        !is_registered(image, config_.node_id(), incarnation_id_)) {
+      return;
+    }
+    const auto local = std::exchange(services_.local_image, nullptr);
+    if (has_revoked_credentials(image, *local)) close_early_sessions();
+    started_with_stale_configs_ =
+        DynamicSecurity::of(cluster::config::layers_of(config_, local->configs())) !=
+        DynamicSecurity::of(cluster::config::layers_of(config_, image.configs()));
     acls_changed = configs_changed = true;
   }
   if (acls_changed && access_control_ != nullptr) access_control_->update(image.acls());
   if (configs_changed) security_.update(cluster::config::layers_of(config_, image.configs()));
 }
 
+// Only controller listeners serve before the node has caught up.  Whoever may still log in, reconnects.
+void Node::close_early_sessions() {
+  // On a turn of its own: a request on one of these connections may have brought the commit.
+  shard_.post([this] {
+    if (controller_connections_ == nullptr) return;
+    wire::log::info("logins changed while this node was down: closing its controller connections");
+    for (const SecuredListener& listener : security_.snapshot().listeners) {
+      if (listener.security != nullptr)
+        controller_connections_->close_those_of(listener.endpoint.listener);
+    }
+  });
+}
+
 void Node::on_security_changed() {
   listeners_.update();
+  if (std::exchange(started_with_stale_configs_, false)) close_early_sessions();
   if (!waits_for_listener_ || closed_listener() != nullptr) return;
   waits_for_listener_ = false;
   ask_to_be_unfenced();

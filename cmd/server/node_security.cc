@@ -8,6 +8,7 @@ namespace server {
 namespace {
 
 constexpr wire::DurationMs kWatchIntervalMs = 5'000;
+constexpr wire::DurationMs kTurnMs = 3'000;  // several attempts to connect
 
 }  // namespace
 
@@ -28,7 +29,12 @@ wire::Status NodeSecurity::open() {
 
 wire::Status NodeSecurity::start(const cluster::config::Layers& layers) {
   is_running_ = true;
+  started_ms_ = shard_.clock().monotonic_ms();
   dynamic_ = DynamicSecurity::of(layers);
+  if (const auto& client = snapshot_.peers.at(cluster::PeerRole::kController);
+      client.ok() && dynamic_ != DynamicSecurity()) {
+    static_client_ = *client;
+  }
   on_read(reader_.update(dynamic_, stage_));
   return reader_.check_own_connections();
 }
@@ -48,6 +54,7 @@ void NodeSecurity::watch_files() {
 }
 
 void NodeSecurity::update(const cluster::config::Layers& layers) {
+  static_client_ = nullptr;
   DynamicSecurity dynamic = DynamicSecurity::of(layers);
   if (!is_running_ || dynamic == dynamic_) return;
   dynamic_ = std::move(dynamic);
@@ -102,6 +109,11 @@ void NodeSecurity::check(cluster::metadata::ConfigMap configs,
 }
 
 std::shared_ptr<const security::ClientSecurity> NodeSecurity::towards(cluster::PeerRole role) {
+  // Either the stored configs or the properties may be outdated, and only a controller can tell.
+  if (role == cluster::PeerRole::kController && static_client_ != nullptr &&
+      (shard_.clock().monotonic_ms() - started_ms_) / kTurnMs % 2 == 1) {
+    return static_client_;
+  }
   const SecuritySnapshot::Client& client = snapshot_.peers.at(role);
   if (client.ok()) return *client;
   if (lacks_logged_.insert(role).second) {

@@ -31,7 +31,7 @@ class NodeSecurity final : public api::BrokerConfigCheck {
   // Puts the dynamic configs in force that the node has stored itself.  Blocks.  INVALID_CONFIG if it could
   // not connect to another broker then.
   wire::Status start(const cluster::config::Layers& layers);
-  // The dynamic configs may have changed.  Does nothing before start().
+  // The dynamic configs may have changed, or the quorum has confirmed them.  Does nothing before start().
   void update(const cluster::config::Layers& layers);
   // Calls `serve` when the last update() is in force, at once if it is.  Clients are served from then on.
   void before_serving(wire::Callback<void()> serve);
@@ -55,6 +55,9 @@ class NodeSecurity final : public api::BrokerConfigCheck {
 
   SecuritySnapshot snapshot_;
   DynamicSecurity dynamic_;
+  // Towards controllers, without dynamic configs.  Null unless the node has some that may be stale.
+  std::shared_ptr<const security::ClientSecurity> static_client_;
+  wire::DurationMs started_ms_ = 0;
   SecurityReader::Stage stage_ = SecurityReader::Stage::kStarting;
   wire::Callback<void()> serve_;
   bool is_reading_ = false;

@@ -199,10 +199,8 @@ SecuredListener SecurityReader::fall_back(const Endpoint& endpoint, const wire::
                                           Stage stage, Reading& reading) {
   const std::string reason = one_line(why.detail);
   const SecuredListener* const before = current_.find(endpoint.listener);
-  // Without its controller's listeners, a quorum could not delete a broken config any more.
-  const bool is_serving =
-      stage == Stage::kServing || config_.is_controller_listener(endpoint.listener);
-  if (is_serving && before != nullptr && before->endpoint == endpoint && !before->is_closed) {
+  if (stage == Stage::kServing && before != nullptr && before->endpoint == endpoint &&
+      !before->is_closed) {
     wire::log::error("listener {} keeps its old keys and logins: {}", endpoint.listener, reason);
     return *before;
   }
@@ -212,10 +210,18 @@ SecuredListener SecurityReader::fall_back(const Endpoint& endpoint, const wire::
                      endpoint.listener, reason);
     return *std::move(listener);
   }
+  // Without its controllers' listeners, a quorum could not delete a broken config any more.
+  if (before != nullptr && config_.is_controller_listener(endpoint.listener)) {
+    auto listener = read_listener(endpoint, dynamic_.without_tls(), reading);
+    wire::log::error("listener {} uses the {} of the broker's properties: {}", endpoint.listener,
+                     listener.ok() ? "TLS settings" : "TLS settings and logins", reason);
+    if (listener.ok()) return *std::move(listener);
+    return *before;
+  }
   wire::log::error(
       "listener {} accepts no clients, because its dynamic configs do not work: {}. Repair the "
-      "file, "
-      "or delete the config with kafka-configs through another listener or --bootstrap-controller",
+      "file, or delete the config with kafka-configs through another listener or "
+      "--bootstrap-controller",
       endpoint.listener, reason);
   return {.endpoint = endpoint, .bind_host = {}, .security = nullptr, .is_closed = true};
 }
@@ -273,8 +279,13 @@ wire::Status SecurityReader::check_own_connections() const {
       continue;
     const auto checked = check_peers_connect({*listener->security, **client});
     if (checked.ok()) continue;
-    const std::string message =
-        fmt::format("listener {}: {}", listener->endpoint.listener, checked.error().detail);
+    const std::string& name = listener->endpoint.listener;
+    const std::string message = fmt::format("listener {}: {}", name, checked.error().detail);
+    // Only a running node can learn that its dynamic configs have been changed.
+    if (dynamic_.for_listener(name) != DynamicSecurity()) {
+      wire::log::error("{}. Check this node's dynamic configs, too", message);
+      continue;
+    }
     // As Apache Kafka, which checks the inter-broker listener only.
     if (role == PeerRole::kBroker) return cluster::config::invalid_config(message);
     wire::log::warn("{}", message);

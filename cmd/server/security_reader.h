@@ -57,7 +57,8 @@ class SecurityReader {
   // keeps its old ones if it serves already.  Otherwise it is closed, unless only its key is at fault.
   std::optional<SecuritySnapshot> update(const DynamicSecurity& dynamic, Stage stage);
 
-  // INVALID_CONFIG if brokers with the settings in force would refuse each other.
+  // INVALID_CONFIG if brokers with the settings in force would refuse each other.  With dynamic configs,
+  // which may be stale, it is only logged.
   wire::Status check_own_connections() const;
   // INVALID_REQUEST if `after` breaks something that it changes.  Changes nothing.
   wire::Status check(const DynamicSecurity& before, const DynamicSecurity& after);

@@ -30,6 +30,10 @@ class AccessControl {
       : authorizer_(std::move(options)), clock_(clock) {}
 
   void update(const cluster::metadata::AclsImage& acls) { authorizer_.update(acls); }
+  // Until the next update(): of a node that has not caught up with the quorum.
+  void start_with(const cluster::metadata::AclsImage& acls) {
+    authorizer_.update(acls, cluster::security::Authorizer::Freshness::kUnconfirmed);
+  }
   bool allows(const Question& question, Audit audit);
   const cluster::security::Authorizer& authorizer() const { return authorizer_; }
 

@@ -36,6 +36,20 @@ bool may(const Authorizer& authorizer, Operation operation, std::string_view top
   return authorizer.allows(who, operation, ResourceType::kTopic, topic);
 }
 
+TEST(Authorizer, UnconfirmedAclsGrantOnlyClusterAction) {
+  const metadata::AclsImage acls = {{{1, 1}, acl(PatternType::kLiteral, "a", Operation::kAll)}};
+  Authorizer authorizer({.super_users = {"User:ben"}, .allows_without_acl = true});
+  authorizer.update(acls, Authorizer::Freshness::kUnconfirmed);
+  EXPECT_FALSE(may(authorizer, Operation::kRead, "a"));
+  EXPECT_FALSE(may(authorizer, Operation::kRead, "without-acl"));
+  EXPECT_FALSE(authorizer.allows_some(kAnna, Operation::kWrite, ResourceType::kTopic));
+  EXPECT_TRUE(
+      authorizer.allows(kAnna, Operation::kClusterAction, ResourceType::kCluster, kClusterName));
+  EXPECT_TRUE(may(authorizer, Operation::kRead, "a", kBen));
+  authorizer.update(acls);
+  EXPECT_TRUE(may(authorizer, Operation::kRead, "a"));
+}
+
 TEST(Authorizer, WhatNobodyMentionsIsDeniedUnlessToldOtherwise) {
   EXPECT_FALSE(may(with({}), Operation::kRead, "tweets"));
   const Authorizer open = with({acl(PatternType::kLiteral, "tweets", Operation::kRead)},

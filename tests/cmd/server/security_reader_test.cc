@@ -157,6 +157,7 @@ TEST_F(SecurityReading, NeverFallsBackToUnsignedTokens) {
       {"listener.name.CLIENT.oauthbearer." + kKeysUrl, keys_url()},
       {kOwn + "oauth." + kKeysUrl, keys_url()},
       {"oauthbearer." + kKeysUrl, keys_url()},
+      {kKeysUrl, ""},
       {"sasl.oauthbearer.jwks.endpoint.uri", keys_url()}};
   for (const auto& sign : signs) EXPECT_NE(start(oauth(), {sign}), "") << sign.first;
   EXPECT_THAT(start(node("SASL_PLAINTEXT"), {{"sasl.enabled.mechanisms", "OAUTHBEARER"}}),
@@ -303,6 +304,28 @@ TEST_F(SecurityReading, StopsABrokerThatOtherBrokersWouldRefuse) {
       start(tls(), {{"inter.broker.listener.name", "CLIENT"}, {"ssl.truststore.location", other}}),
       "");
   EXPECT_TRUE(reader_->check_own_connections().ok());
+}
+
+TEST_F(SecurityReading, AStoredConfigNeverStopsTheStart) {
+  ASSERT_EQ(start(tls() + mere_broker(), {{"inter.broker.listener.name", "CLIENT"}}), "");
+  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  update({{kOwn + "ssl.truststore.location", other}}, SecurityReader::Stage::kStarting);
+  EXPECT_TRUE(reader_->check_own_connections().ok());
+}
+
+TEST_F(SecurityReading, AControllerListenerKeepsItsLoginsWhenAStoreIsLost) {
+  const std::string own = "listener.name.controller.";
+  for (const char* store : {"ssl.keystore.location", "ssl.truststore.location"}) {
+    ASSERT_EQ(start(tls(), {{"listener.security.protocol.map",
+                             "PLAINTEXT:PLAINTEXT,CLIENT:SSL,CONTROLLER:SASL_SSL"},
+                            {"sasl.enabled.mechanisms", "SCRAM-SHA-256"}}),
+              "");
+    update({{own + store, folder_ / "gone"}, {own + "sasl.enabled.mechanisms", "SCRAM-SHA-512"}},
+           SecurityReader::Stage::kStarting);
+    const SecuredListener& listener = *snapshot_.find("CONTROLLER");
+    ASSERT_FALSE(listener.is_closed) << store;
+    EXPECT_EQ(listener.security->sasl->find("SCRAM-SHA-256"), nullptr) << store;
+  }
 }
 
 TEST_F(SecurityReading, LetsBrokenConfigsBeDeletedOneByOne) {
