@@ -7,6 +7,7 @@ if (($# == 0)); then
   python3 compat/security/check_token_keys.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_secrets.py
   [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_own_logins.py
+  [[ ${BROKER:-odradek} == apache ]] || python3 compat/security/check_stale_log.py
   if [[ ${BROKER:-odradek} != apache ]]; then
     source compat/lib/venv.sh
     venv confluent-kafka-2.16.1 confluent-kafka==2.16.1

@@ -1,0 +1,112 @@
+"""A controller returns with a dynamic login that was deleted while it was down.  It must rejoin, and end the sessions of that login."""
+import os
+import socket
+import struct
+import subprocess
+import sys
+import time
+from typing import Callable
+
+import brokers
+import clusters
+
+HOME = os.path.join(brokers.ROOT, 'build', 'compat', 'stale-log')
+JAAS = 'listener.name.controller.plain.sasl.jaas.config'
+MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule required '
+CURRENT = MODULE + 'username="node" password="secret" user_node="secret";'
+# The other controllers do not know eve.
+STALE = MODULE + 'username="eve" password="secret" user_node="secret" user_eve="secret";'
+SASL_HANDSHAKE, SASL_AUTHENTICATE = 17, 36
+SECONDS = 30
+
+
+def succeeds(connection: socket.socket, api: int, body: bytes) -> bool:
+    request = struct.pack('>hhih', api, 1, 0, -1) + body
+    connection.sendall(struct.pack('>i', len(request)) + request)
+    size, = struct.unpack('>i', connection.recv(4, socket.MSG_WAITALL))
+    return connection.recv(size, socket.MSG_WAITALL)[4:6] == b'\0\0'
+
+
+def session_of_eve(port: int) -> socket.socket | None:
+    connection = socket.create_connection(('127.0.0.1', port))
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_RCVTIMEO, struct.pack('ll', SECONDS, 0))
+    login = b'\0eve\0secret'
+    if succeeds(connection, SASL_HANDSHAKE, b'\0\5PLAIN') and succeeds(connection, SASL_AUTHENTICATE, struct.pack('>i', len(login)) + login):
+        return connection
+    connection.close()
+    return None
+
+
+def wait_for(what: str, holds: Callable[[], object]) -> None:
+    deadline = time.monotonic() + SECONDS
+    while not holds():
+        if time.monotonic() > deadline:
+            raise brokers.BrokerError('waited %d s for %s' % (SECONDS, what))
+        time.sleep(0.1)
+
+
+def controllers() -> list[clusters.Odradek]:
+    ports = brokers.free_ports(3)
+    voters = ','.join('%d@127.0.0.1:%d' % voter for voter in enumerate(ports, 1))
+    nodes = []
+    for number, port in enumerate(ports, 1):
+        nodes.append(clusters.Odradek(os.path.join(HOME, str(number)), {
+            'node.id': number, 'process.roles': 'controller', 'controller.quorum.voters': voters,
+            'listeners': 'CONTROLLER://127.0.0.1:%d' % port, 'advertised.listeners': None, 'inter.broker.listener.name': None,
+            'listener.security.protocol.map': 'CONTROLLER:SASL_PLAINTEXT',
+            'sasl.enabled.mechanisms': 'PLAIN', 'sasl.mechanism.controller.protocol': 'PLAIN', JAAS: CURRENT}))
+        nodes[-1].port = port
+    return nodes
+
+
+def alter_third(through: brokers.Broker, *change: str) -> bool:
+    settings = os.path.join(HOME, 'admin.properties')
+    with open(settings, 'w') as file:
+        file.write('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s\n' % CURRENT)
+    command = [brokers.Odradek.program, 'kafka-configs', '--bootstrap-controller', '127.0.0.1:%d' % through.port, '--command-config', settings,
+               '--alter', '--entity-type', 'brokers', '--entity-name', '3', *change]
+    return subprocess.run(command, stdout=subprocess.DEVNULL, timeout=4 * SECONDS, check=False).returncode == 0
+
+
+def check(first: brokers.Broker, second: brokers.Broker, third: brokers.Broker) -> None:
+    for node in (first, second, third):
+        node.start()
+    wait_for('the new config', lambda: alter_third(first, '--add-config', '%s=[%s]' % (JAAS, STALE)))
+    wait_for('the login of eve', lambda: session_of_eve(third.port))
+    third.stop()
+    wait_for('the deletion', lambda: alter_third(first, '--delete-config', JAAS))
+    first.kill()
+    second.kill()
+    third.start()
+    session = session_of_eve(third.port)
+    if session is None:
+        raise brokers.BrokerError('the controller did not start with the configs of its own log')
+    first.start()
+    second.start()
+    try:
+        session.recv(1)
+    except BlockingIOError:
+        raise brokers.BrokerError('the session of eve is still open after %d s' % SECONDS) from None
+    if session_of_eve(third.port):
+        raise brokers.BrokerError('eve can still log in')
+
+
+def main() -> int:
+    brokers.end_all_on_signals()
+    brokers.Odradek.prepare()
+    begun = time.monotonic()
+    nodes = controllers()
+    try:
+        check(*nodes)
+    except brokers.BrokerError as error:
+        print('    %s; see %s' % (error, os.path.relpath(HOME, brokers.ROOT)), file=sys.stderr)
+        return 1
+    finally:
+        for node in nodes:
+            node.stop()
+    print('%-24s passed  %4.1f s' % ('a stale metadata log', time.monotonic() - begun))
+    return 0
+
+
+if __name__ == '__main__':
+    brokers.run(main)
