@@ -16,7 +16,8 @@ from collections.abc import Iterator
 LEVELS = ['wire', 'storage', 'cluster', 'cmd']  # each sees itself and those to its left
 # The order of the folders within a folder. Each sees itself and those to its left; '' is the files of the folder itself.
 FOLDER_ORDERS = {
-    'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica', 'groups',
+    'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
+                'share_state', 'groups',
                 'transactions', 'membership', 'options'],
     'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
     'cmd/cli/shims': ['', 'kafka', 'kcat', 'rpk'],
