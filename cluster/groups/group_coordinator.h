@@ -1,4 +1,4 @@
-// The group coordinator: the classic consumer group protocol and committed offsets (Kafka's
+// The group coordinator: groups of all types and their committed offsets (Kafka's
 // GroupCoordinatorService).
 //
 // A group belongs to one partition of `__consumer_offsets`, and the leader of that partition
@@ -21,6 +21,7 @@
 #include "cluster/coordinator/partition_writer.h"
 #include "cluster/coordinator/standby.h"
 #include "cluster/groups/group_options.h"
+#include "cluster/groups/group_protocol.h"
 #include "cluster/timers.h"
 #include "storage/kv/key_value_store.h"
 #include "wire/api/delete_groups.h"
@@ -40,18 +41,16 @@
 #include "wire/base/types.h"
 #include "wire/records/control_record.h"
 
+namespace cluster::metadata {
+class MetadataImage;
+struct ImageChanges;
+}  // namespace cluster::metadata
+
 namespace cluster::groups {
 
 inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
 
 class GroupShard;
-
-// Who sent a request, as members remember it.
-struct RequestIdentity {
-  std::string client_id;
-  std::string client_host;  // as Java prints an address: "/127.0.0.1"
-  int16_t api_version = 0;
-};
 
 struct GroupPorts {
   const wire::Clock& clock;
@@ -60,15 +59,12 @@ struct GroupPorts {
   coordinator::PartitionWriter& writer;
   coordinator::PartitionReader& reader;
   storage::KeyValueStore& store;
+  // For assignments and regular expressions.  If null, they run on the shard, in a later turn.
+  storage::DiskExecutor* background = nullptr;
 };
 
 // The partition of `__consumer_offsets` that a group belongs to.
 wire::PartitionIndex partition_for_group(std::string_view group_id, int32_t partition_count);
-
-struct DeletedTopic {
-  wire::Uuid id;
-  std::string name;
-};
 
 class GroupCoordinator {
  public:
@@ -99,8 +95,21 @@ class GroupCoordinator {
   void resign_all();
   // The high watermark of a led partition has moved.
   void on_high_watermark(wire::PartitionIndex partition, wire::Offset high_watermark);
+  void on_image(const metadata::ImageChanges& changes,
+                std::shared_ptr<const metadata::MetadataImage> image);
   // Forgets the offsets committed for topics that no longer exist.
   void on_topics_deleted(std::span<const DeletedTopic> topics);
+
+  const GroupOptions& options() const { return options_; }
+  const ClusterMetadata& metadata() const { return *metadata_; }
+
+  // The protocol object of the group's partition, for use during this call; or null and the error
+  // to respond.  T derives from GroupProtocol and has a constant kType.
+  enum class Access { kRead, kWrite };
+  template <typename T>
+  T* protocol_for(std::string_view group_id, Access access, wire::ErrorCode& error) {
+    return static_cast<T*>(protocol_for(T::kType, group_id, access, error));
+  }
 
   void join_group(wire::JoinGroupRequest request, const RequestIdentity& identity,
                   wire::Reply<wire::JoinGroupResponse> reply);
@@ -146,11 +155,13 @@ class GroupCoordinator {
     GroupShard* shard;
     wire::ErrorCode error;
   };
-  enum class Access { kRead, kWrite };
   Lookup shard_for(std::string_view group_id, Access access = Access::kWrite);
+  GroupProtocol* protocol_for(GroupType type, std::string_view group_id, Access access,
+                              wire::ErrorCode& error);
 
   GroupOptions options_;
   GroupPorts ports_;
+  std::unique_ptr<ClusterMetadata> metadata_;
   int32_t partition_count_;
   absl::flat_hash_map<wire::PartitionIndex, std::unique_ptr<GroupShard>> shards_;  // led here
   coordinator::Standby standby_;  // of the partitions that others lead

@@ -11,7 +11,7 @@
 
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
-#include "cluster/groups/classic_protocol.h"
+#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_options.h"
 #include "cluster/groups/group_table.h"

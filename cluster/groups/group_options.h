@@ -4,13 +4,45 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <string>
+#include <vector>
 
 #include "wire/base/types.h"
 #include "wire/records/compression.h"
 
 namespace cluster::groups {
 
+// A broker config that a group config overrides, with the bounds for that.  The value in force for a
+// group is in GroupConfig.
+struct Bounded {
+  int32_t value = 0;
+  int32_t min = 0;
+  int32_t max = std::numeric_limits<int32_t>::max();
+};
+
+// What group.consumer.*, group.share.* and group.streams.* have in common.
+struct MemberOptions {
+  bool is_listed = true;  // in group.coordinator.rebalance.protocols
+  Bounded session_timeout_ms = {45'000, 45'000, 60'000};
+  Bounded heartbeat_interval_ms = {5'000, 5'000, 15'000};
+  Bounded assignment_interval_ms = {1'000, 0, 15'000};
+  int32_t max_size = std::numeric_limits<int32_t>::max();
+};
+
+// share.coordinator.*
+struct ShareCoordinatorOptions {
+  int32_t state_topic_num_partitions = 50;
+  wire::Compression state_topic_compression;
+  wire::DurationMs state_topic_prune_interval_ms = 300'000;
+  int32_t snapshot_update_records_per_snapshot = 500;
+  wire::DurationMs cold_partition_snapshot_interval_ms = 300'000;
+  size_t load_buffer_size = 5 * 1024 * 1024;
+  wire::DurationMs write_timeout_ms = 5'000;
+};
+
 struct GroupOptions {
+  wire::NodeId node_id = wire::kNoNode;
+
   int32_t group_min_session_timeout_ms = 6'000;
   int32_t group_max_session_timeout_ms = 1'800'000;
   int32_t group_initial_rebalance_delay_ms = 3'000;
@@ -26,6 +58,26 @@ struct GroupOptions {
   wire::Compression
       offsets_topic_compression;  // offsets.topic.compression.codec, at its default level
   size_t offsets_load_buffer_size = 5 * 1024 * 1024;
+
+  MemberOptions consumer;
+  // Each is "uniform" or "range".  The first is the default.
+  std::vector<std::string> consumer_assignors = {"uniform", "range"};
+  // group.consumer.migration.policy: from the classic protocol, and back to it.
+  bool consumer_upgrade_enabled = true;
+  bool consumer_downgrade_enabled = true;
+  wire::DurationMs consumer_regex_refresh_interval_ms = 600'000;
+
+  MemberOptions share = {.max_size = 200};
+  Bounded share_record_lock_duration_ms = {30'000, 15'000, 60'000};
+  Bounded share_delivery_count_limit = {5, 2, 10};
+  Bounded share_partition_max_record_locks = {2'000, 100, 4'000};
+  int32_t share_max_share_sessions = 2'000;
+  wire::DurationMs share_initialize_retry_interval_ms = 30'000;
+  ShareCoordinatorOptions share_coordinator;
+
+  MemberOptions streams;
+  Bounded streams_num_standby_replicas = {0, 0, 2};
+  Bounded streams_initial_rebalance_delay_ms = {3'000};
 };
 
 }  // namespace cluster::groups

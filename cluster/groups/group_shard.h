@@ -12,7 +12,7 @@
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
-#include "cluster/groups/classic_protocol.h"
+#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_offsets.h"
 #include "cluster/groups/group_options.h"

@@ -2,10 +2,11 @@
 // asks.
 //
 // A group exists if it has a record, or a committed offset (a simple consumer's group is nothing
-// but offsets).  Objects are made on first use, so a coordinator with a million offsets starts
-// without reading them.
+// but offsets).  The type of its records is the type of the group.  Objects are made on first use,
+// so a coordinator with a million offsets starts without reading them.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,30 +16,44 @@
 #include "absl/functional/function_ref.h"
 #include "cluster/coordinator/materialized_state.h"
 #include "cluster/coordinator/string_map.h"
-#include "cluster/groups/classic_group.h"
-#include "wire/base/callback.h"
-#include "wire/base/clock.h"
+#include "cluster/groups/group.h"
+#include "cluster/groups/group_protocol.h"
+#include "cluster/groups/group_rows.h"
 #include "wire/base/types.h"
 
 namespace cluster::groups {
 
 class GroupTable {
  public:
-  // `on_restored`: a group with members has come back from its record.  REQUIRES: clock and state
-  // outlive this.
-  GroupTable(const wire::Clock& clock, const coordinator::MaterializedState& state,
-             wire::Callback<void(ClassicGroup&)> on_restored);
+  // Makes the protocols.  REQUIRES: the parts outlive this; parts.groups is this.
+  explicit GroupTable(const ShardParts& parts);
+
+  // Null for a type that this program does not serve.
+  GroupProtocol* protocol(GroupType type) { return protocols_[static_cast<size_t>(type)].get(); }
+  GroupProtocol& protocol_of(const Group& group) { return *protocol(group.type()); }
 
   // The group as it is now, what is not committed yet included; null if there is none, or if the
   // rows are damaged.
-  ClassicGroup* find(std::string_view group_id);
+  Group* find(std::string_view group_id);
   // The same, without looking at the rows.
-  ClassicGroup* find_in_use(std::string_view group_id);
-  // REQUIRES: find() was null.
-  ClassicGroup& create(std::string_view group_id);
-  // Forgets the object; the rows stay what they are.
-  void erase(std::string_view group_id);
+  Group* find_in_use(std::string_view group_id);
+  // Adds a new group, or replaces the group of this id.  Adds the tombstones of what it replaces to
+  // `records`, which the caller writes before the group's own.  Offsets stay.
+  Group& put(std::unique_ptr<Group> group, Records& records);
+  // The group of a consumer that only commits offsets.  REQUIRES: find() was null.
+  Group& put_simple(std::string_view group_id);
+  // Forgets the object, whose pending requests fail with `error`; the rows stay what they are.
+  void erase(std::string_view group_id, wire::ErrorCode error = wire::ErrorCode::kUnknownMemberId);
+  // Replaces an object that has changes which could not be written by that of the rows.
+  void reload(const std::string& group_id);
   void clear();
+
+  // Adds the tombstones that delete the group, in the order that Apache Kafka's coordinator needs.
+  // They cover its rows and its records in `records`, but not its offsets.
+  void add_tombstones(const Group& group, Records& records) const;
+  // Adds the tombstones of rows of other types than the group's.  Releases that served only classic
+  // groups have left such rows behind.
+  void add_stale_tombstones(const Group& group, Records& records) const;
 
   // A commit of nothing has made a group that has no record.  As in Kafka's timeline, others see it
   // when anything that was written behind `written_end` is committed; it lives until the next expiry.
@@ -47,26 +62,32 @@ class GroupTable {
   void drop_unwritten();
 
   // Shows the group as others may see it (its creation is committed).  False if there is none.
-  bool view(std::string_view group_id, absl::FunctionRef<void(const ClassicGroup&)> show) const;
+  bool view(std::string_view group_id, absl::FunctionRef<void(const Group&)> show) const;
   // Shows the group as it is now, without keeping an object for it.  False if there is none.
-  bool peek(std::string_view group_id, absl::FunctionRef<void(const ClassicGroup&)> show) const;
-  // Every group that view() would show, each once.
+  bool peek(std::string_view group_id, absl::FunctionRef<void(const Group&)> show) const;
+  // Includes every group that view() would show, each once.
   std::vector<std::string> visible_ids() const;
   std::vector<std::string> ids_in_use() const;
 
-  // The group of the first offset row, or group row, behind those of `after`, as latest; for walks
-  // in steps.
-  std::optional<std::string> next_group_with_offsets(const std::optional<std::string>& after) const;
-  std::optional<std::string> next_group_with_record(const std::optional<std::string>& after) const;
+  // For walks in steps: the group of the next row, as latest, that is not of the same type and group
+  // as the last.  Moves `position`, which is empty at first.  A group comes once for each of the
+  // record types that tell of its existence.
+  enum class Rows { kOffsets, kRecords };
+  std::optional<std::string> next_group(Rows rows, std::string& position) const;
 
  private:
-  std::optional<ClassicGroup> restore(coordinator::View view, std::string_view group_id) const;
+  std::optional<std::string> next_group(coordinator::View view, Rows rows,
+                                        std::string& position) const;
+  std::unique_ptr<Group> restore(coordinator::View view, std::string_view group_id) const;
+  std::unique_ptr<Group> restore_records(coordinator::View view, std::string_view group_id) const;
   bool has_offsets(coordinator::View view, std::string_view group_id) const;
+  // Bit t is set if the group has a row of the record type t.
+  uint32_t record_types_of(coordinator::View view, std::string_view group_id) const;
+  void add_tombstones(GroupType type, std::string_view group_id, Records& records) const;
 
-  const wire::Clock& clock_;
   const coordinator::MaterializedState& state_;
-  wire::Callback<void(ClassicGroup&)> on_restored_;
-  coordinator::StringMap<std::unique_ptr<ClassicGroup>> groups_;
+  std::array<std::unique_ptr<GroupProtocol>, kGroupTypeCount> protocols_;
+  coordinator::StringMap<std::unique_ptr<Group>> groups_;
   coordinator::StringMap<wire::Offset> unwritten_;  // group -> what was written when it was made
 };
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "cluster/groups/classic_group.h"
+#include "cluster/groups/classic/classic_group.h"
 #include "cluster/groups/group_records.h"
 #include "cluster/transactions/transaction_records.h"
 

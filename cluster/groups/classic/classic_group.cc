@@ -1,4 +1,4 @@
-#include "cluster/groups/classic_group.h"
+#include "cluster/groups/classic/classic_group.h"
 
 #include <algorithm>
 #include <utility>

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/groups/classic_protocol.h"
+#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_records.h"
 #include "wire/base/log.h"
 

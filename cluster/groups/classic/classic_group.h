@@ -20,7 +20,8 @@
 #include <vector>
 
 #include "cluster/coordinator/string_map.h"
-#include "cluster/groups/classic_member.h"
+#include "cluster/groups/classic/classic_member.h"
+#include "cluster/groups/group.h"
 #include "wire/base/types.h"
 #include "wire/coordinator/group_metadata.h"
 #include "wire/error_code.h"
@@ -29,20 +30,28 @@ namespace cluster::groups {
 
 enum class ClassicState { kEmpty, kPreparingRebalance, kCompletingRebalance, kStable, kDead };
 
-// "Empty", "PreparingRebalance", ...: as the protocol and the tools show it.
-std::string_view state_name(ClassicState state);
-
 inline constexpr std::string_view kConsumerProtocolType = "consumer";
 
-class ClassicGroup {
+class ClassicGroup final : public Group {
  public:
+  static constexpr GroupType kType = GroupType::kClassic;
   using Members = std::map<std::string, ClassicMember, std::less<>>;
 
   ClassicGroup(std::string group_id, wire::TimestampMs now);
   // From the record that an earlier coordinator has written.
   ClassicGroup(std::string group_id, const wire::GroupMetadataValue& value);
 
-  const std::string& group_id() const { return group_id_; }
+  std::string_view state_name() const override;
+  std::string_view listed_protocol_type() const override;
+  bool is_empty() const override { return is_in(ClassicState::kEmpty); }
+  bool is_idle() const override { return is_empty() && members_.empty() && pending_join_.empty(); }
+  // A commit in a transaction may come from a producer that does not know the group (before
+  // KIP-447), and while a rebalance completes.
+  wire::ErrorCode validate_commit(const Committer& committer) const override;
+  wire::ErrorCode validate_offset_delete() const override;
+  bool is_subscribed_to(std::string_view topic) const override;
+  OffsetExpiry offset_expiry() const override;
+
   ClassicState state() const { return state_; }
   ClassicState previous_state() const { return previous_state_; }
   bool is_in(ClassicState state) const { return state_ == state; }
@@ -52,12 +61,6 @@ class ClassicGroup {
   const std::optional<std::string>& leader_id() const { return leader_id_; }
   std::optional<wire::TimestampMs> state_timestamp() const { return state_timestamp_; }
   bool uses_consumer_protocol() const { return protocol_type_ == kConsumerProtocolType; }
-
-  // Until the first record about the group is committed, nobody else may see it.
-  bool durable() const { return durable_; }
-  void set_durable() { durable_ = true; }
-  // Nothing would be lost with it: no record, no member, nobody on the way.
-  bool is_unused() const { return !durable_ && members_.empty() && pending_join_.empty(); }
 
   void transition_to(ClassicState state, wire::TimestampMs now);
   bool can_rebalance() const {
@@ -112,17 +115,6 @@ class ClassicGroup {
   // kNone, UNKNOWN_MEMBER_ID, or FENCED_INSTANCE_ID if the instance has a newer member id.
   wire::ErrorCode validate_member(std::string_view member_id,
                                   const std::optional<std::string>& instance_id) const;
-  // A commit in a transaction may come from a producer that does not know the group (before
-  // KIP-447), and while a rebalance completes.
-  enum class Commit : bool { kPlain, kTransactional };
-  wire::ErrorCode validate_offset_commit(std::string_view member_id,
-                                         const std::optional<std::string>& instance_id,
-                                         int32_t generation_id, Commit kind = Commit::kPlain) const;
-  wire::ErrorCode validate_offset_delete() const;
-  wire::ErrorCode validate_delete() const;
-  // A topic that some member may be reading: its offsets are neither deleted nor expired.
-  bool is_subscribed_to(std::string_view topic) const;
-  bool knows_subscriptions() const { return subscribed_topics_.has_value(); }
 
   // The group as it is written, each member with the assignment given here, or its own.
   wire::GroupMetadataValue to_record(const coordinator::StringMap<wire::Bytes>* assignments) const;
@@ -132,7 +124,6 @@ class ClassicGroup {
  private:
   void compute_subscribed_topics();
 
-  std::string group_id_;
   ClassicState state_ = ClassicState::kEmpty;
   ClassicState previous_state_ = ClassicState::kDead;
   std::optional<wire::TimestampMs> state_timestamp_;
@@ -140,7 +131,6 @@ class ClassicGroup {
   std::optional<std::string> protocol_name_;
   int32_t generation_id_ = 0;
   std::optional<std::string> leader_id_;
-  bool durable_ = false;
   bool new_member_added_ = false;
 
   Members members_;

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,10 +20,12 @@
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
-#include "cluster/groups/classic_group.h"
+#include "cluster/groups/classic/classic_group.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_options.h"
+#include "cluster/groups/group_protocol.h"
 #include "cluster/groups/group_table.h"
+#include "wire/api/describe_groups.h"
 #include "wire/api/heartbeat.h"
 #include "wire/api/join_group.h"
 #include "wire/api/leave_group.h"
@@ -33,32 +36,34 @@
 
 namespace cluster::groups {
 
-class ClassicProtocol {
+class ClassicProtocol final : public GroupProtocol {
  public:
-  struct Parts {
-    const GroupOptions& options;
-    const wire::Clock& clock;
-    wire::Random& random;
-    coordinator::KeyedTimers& timers;
-    coordinator::Outbox& outbox;
-    coordinator::PartitionRuntime& runtime;
-    GroupTable& groups;
-  };
-  // REQUIRES: every part outlives this, the timers and the runtime without calling back afterwards.
-  explicit ClassicProtocol(Parts parts) : parts_(parts) {}
+  static constexpr GroupType kType = GroupType::kClassic;
 
-  void join(wire::JoinGroupRequest request, const RequestIdentity& identity,
-            wire::Reply<wire::JoinGroupResponse> reply);
-  void sync(wire::SyncGroupRequest request, wire::Reply<wire::SyncGroupResponse> reply);
-  wire::ErrorCode heartbeat(const wire::HeartbeatRequest& request);
-  wire::LeaveGroupResponse leave(const wire::LeaveGroupRequest& request);
+  explicit ClassicProtocol(const ShardParts& parts) : GroupProtocol(parts) {}
 
-  // Starts the sessions of a group that was read from its record.
-  void on_restored(ClassicGroup& group);
-  // A commit is a sign of life.
-  void note_alive(ClassicGroup& group, std::string_view member_id);
-  // The group is gone: its members' timers end, and whoever waits is answered `error`.
-  void dissolve(ClassicGroup& group, wire::ErrorCode error);
+  // Without a record, it is the group of a simple consumer.
+  std::unique_ptr<Group> restore(const GroupRows& rows) const override;
+  std::unique_ptr<Group> make_group(std::string_view group_id) const;
+  void on_restored(Group& group) override;
+  // Its members' timers end, too.
+  void on_dropped(Group& group, wire::ErrorCode error) override;
+  void on_commit(Group& group, std::string_view member_id) override;
+
+  // A join that makes the group.  REQUIRES: there is none, or it may be replaced.
+  void join_new_group(const wire::JoinGroupRequest& request, const RequestIdentity& identity,
+                      wire::Reply<wire::JoinGroupResponse> reply);
+  void join(Group& group, const wire::JoinGroupRequest& request, const RequestIdentity& identity,
+            wire::Reply<wire::JoinGroupResponse> reply) override;
+  void sync(Group& group, const wire::SyncGroupRequest& request,
+            wire::Reply<wire::SyncGroupResponse> reply) override;
+  wire::ErrorCode heartbeat(Group& group, const wire::HeartbeatRequest& request) override;
+  void leave(Group& group, const wire::LeaveGroupRequest& request,
+             wire::Reply<wire::LeaveGroupResponse> reply) override;
+  // REQUIRES: the group is a classic one.
+  static void describe(const Group& group, wire::DescribeGroupsResponse::DescribedGroup& described);
+
+  void prepare_rebalance(ClassicGroup& group, std::string_view why);
 
  private:
   using JoinReply = wire::Reply<wire::JoinGroupResponse>;
@@ -79,7 +84,7 @@ class ClassicProtocol {
   struct StaticReplacement;
   void store_static_replacement(ClassicGroup& group, StaticReplacement replacement);
   void on_static_replacement_stored(const StaticReplacement& replacement, wire::ErrorCode error);
-  void store_new_group(ClassicGroup& group);
+  void store_new_group(ClassicGroup& group, Records records);
   void await_join(ClassicMember& member, JoinReply reply);
   std::string new_member_id(std::string_view prefix);
   static wire::JoinGroupResponse current_generation(const ClassicGroup& group,
@@ -87,7 +92,6 @@ class ClassicProtocol {
 
   // classic_rebalance.cc
   void prepare_or_complete(ClassicGroup& group, std::string_view why);
-  void prepare_rebalance(ClassicGroup& group, std::string_view why);
   void maybe_complete_join(ClassicGroup& group);
   void complete_join(ClassicGroup& group);
   void tell_generation(ClassicGroup& group);
@@ -108,13 +112,17 @@ class ClassicProtocol {
   wire::ErrorCode leave_one(ClassicGroup& group,
                             const wire::LeaveGroupRequest::MemberIdentity& identity);
 
+  // Null if the group is not in use, or of another type by now.
+  ClassicGroup* in_use(std::string_view group_id) {
+    return group_as<ClassicGroup>(parts_.groups.find_in_use(group_id));
+  }
+  // A request of a member is a sign of life.
+  void note_alive(ClassicGroup& group, std::string_view member_id);
   // Schedules `action` as a turn of its own.
   void after(const std::string& name, wire::DurationMs delay_ms, wire::Callback<void()> action);
   // Writes the group's record; `done` runs as a turn of its own.
   void write(coordinator::Record record, wire::Callback<void(wire::ErrorCode)> done);
   wire::TimestampMs now() const { return parts_.clock.wall_ms(); }
-
-  Parts parts_;
 };
 
 }  // namespace cluster::groups

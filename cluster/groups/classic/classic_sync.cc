@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/groups/classic_protocol.h"
+#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_records.h"
 #include "wire/base/log.h"
 

@@ -1,0 +1,27 @@
+// The protocols that each coordinator partition has.
+
+#include <memory>
+
+#include "cluster/groups/classic/classic_protocol.h"
+#include "cluster/groups/group_protocol.h"
+
+namespace cluster::groups {
+
+std::unique_ptr<GroupProtocol> make_protocol(GroupType type, const ShardParts& parts) {
+  switch (type) {
+    case GroupType::kClassic:
+      return std::make_unique<ClassicProtocol>(parts);
+
+    case GroupType::kConsumer:
+      return nullptr;
+
+    case GroupType::kShare:
+      return nullptr;
+
+    case GroupType::kStreams:
+      return nullptr;
+  }
+  return nullptr;
+}
+
+}  // namespace cluster::groups
