@@ -1,6 +1,6 @@
 add_library(cluster STATIC)
 target_link_libraries(cluster PUBLIC storage
-  PRIVATE deps_re2 OpenSSL::Crypto nlohmann_json::nlohmann_json)
+  PRIVATE deps_re2 deps_xxhash OpenSSL::Crypto nlohmann_json::nlohmann_json)
 add_batch(cluster hot replica)
 add_batch(cluster hot groups coordinator)
 add_batch(cluster hot metadata quota security)

@@ -245,9 +245,12 @@ Status BrokerConfig::check_numbers() const {
   if (get_int("broker.id") != node_id()) {
     return invalid_config("You must set `node.id` to the same value as `broker.id`.");
   }
-  const int32_t codec = get_int("offsets.topic.compression.codec");
-  if (codec < 0 || codec > static_cast<int32_t>(wire::CompressionType::kZstd)) {
-    return invalid_config(fmt::format("Unknown compression type id: {}", codec));
+  for (const char* name :
+       {"offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"}) {
+    const int32_t codec = get_int(name);
+    if (codec < 0 || codec > static_cast<int32_t>(wire::CompressionType::kZstd)) {
+      return invalid_config(fmt::format("Unknown compression type id: {}", codec));
+    }
   }
   if (log_dirs().empty()) {
     return invalid_config("At least one log directory must be defined via log.dirs or log.dir.");

@@ -9,6 +9,7 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/iso_duration.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 
@@ -145,8 +146,7 @@ Result<std::string> parse_string(const ConfigDef& config, std::string_view text)
       if (text.empty()) return invalid_value(config, text, "String must be non-empty");
       break;
     case Valid::Kind::kOffsetReset:
-      if (wire::to_lower(text) != "latest" && wire::to_lower(text) != "earliest" &&
-          !wire::to_lower(text).starts_with("by_duration:p")) {
+      if (text != "latest" && text != "earliest" && !offset_reset_duration_ms(text)) {
         return invalid_value(
             config, text,
             fmt::format("Invalid value `{}` for configuration {}. The value must be either "

@@ -33,6 +33,10 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.fast.fencing.enable", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
      "Whether a controller fences a broker at once when its port is refused and the connection of "
      "its heartbeats is closed. If false, only after broker.session.timeout.ms."},
+    {"odradek.raise.group.features", Type::kBoolean, "false", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Whether a node that is alone raises group.version, share.version and streams.version at its "
+     "start to the levels that a new cluster with its metadata.version has."},
     {"odradek.advertised.host", Type::kString, kNull, valid(Valid::Kind::kNotEmpty),
      Update::kReadOnly, Effect::kYes,
      "What clients outside call the machine that publishes this container's ports; they are told "

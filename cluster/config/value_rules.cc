@@ -204,15 +204,36 @@ std::optional<BrokenRule> broken_group_limits(const Values& values) {
         fmt::format("group.share.assignors must contain exactly one assignor, but found {}", count),
         "name one"};
   }
+  for (const char* limited :
+       {"delivery.count.limit", "partition.max.record.locks", "record.lock.duration.ms"}) {
+    const std::string value = fmt::format("group.share.{}", limited);
+    if (auto broken = ordered(fmt::format("group.share.max.{}", limited), value, false))
+      return broken;
+    if (auto broken = ordered(value, fmt::format("group.share.min.{}", limited), false))
+      return broken;
+  }
+  if (auto broken = ordered("group.share.max.share.sessions", "group.share.max.size", false))
+    return broken;
   return ordered("group.streams.max.standby.replicas", "group.streams.num.standby.replicas", true);
+}
+
+std::optional<BrokenRule> broken_protocols(const Values& values) {
+  const auto protocols =
+      split_list(values.find("group.coordinator.rebalance.protocols").value_or(""));
+  if (std::find(protocols.begin(), protocols.end(), "classic") == protocols.end()) {
+    return BrokenRule{"Disabling the 'classic' protocol is not supported.",
+                      "add classic to group.coordinator.rebalance.protocols", false};
+  }
+  return std::nullopt;
 }
 
 }  // namespace
 
 std::optional<BrokenRule> broken_rule(const ValueOf& value_of) {
   const Values values(value_of);
-  for (const auto find_broken : {broken_group_limits, broken_duration, broken_cleaner, broken_order,
-                                 broken_memory, broken_connection_limit, broken_cordon}) {
+  for (const auto find_broken :
+       {broken_group_limits, broken_protocols, broken_duration, broken_cleaner, broken_order,
+        broken_memory, broken_connection_limit, broken_cordon}) {
     if (auto broken = find_broken(values)) return broken;
   }
   return std::nullopt;
@@ -238,7 +259,24 @@ std::vector<std::string> doubtful_values(const ValueOf& value_of) {
                     "({}): no consumer can join a group until either is changed",
                     least, most));
   }
+  for (const std::string& listed :
+       split_list(values.find("group.consumer.assignors").value_or(""))) {
+    if (!built_in_assignor(listed).empty()) continue;
+    doubts.push_back(fmt::format(
+        "group.consumer.assignors names {}, which is left out: this broker runs no Java classes, "
+        "and has the assignors uniform and range",
+        listed));
+  }
   return doubts;
+}
+
+std::string_view built_in_assignor(std::string_view listed) {
+  if (listed == "uniform" ||
+      listed == "org.apache.kafka.coordinator.group.assignor.UniformAssignor")
+    return "uniform";
+  if (listed == "range" || listed == "org.apache.kafka.coordinator.group.assignor.RangeAssignor")
+    return "range";
+  return {};
 }
 
 namespace {

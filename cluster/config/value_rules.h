@@ -29,6 +29,9 @@ std::optional<BrokenRule> broken_rule(const ValueOf& value_of);
 // What makes no sense but is let pass, a sentence each.
 std::vector<std::string> doubtful_values(const ValueOf& value_of);
 
+// "uniform" or "range" for an entry of group.consumer.assignors; empty for any other class.
+std::string_view built_in_assignor(std::string_view listed);
+
 // What a group's own configs break together with the limits that the broker sets, in Apache's words.
 std::optional<std::string> broken_group_rule(const metadata::ConfigMap& group,
                                              const Layers& layers);

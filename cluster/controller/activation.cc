@@ -7,13 +7,12 @@ namespace cluster::controller {
 using metadata::MetadataRecord;
 
 std::map<std::string, int16_t, std::less<>> default_feature_levels(int16_t metadata_version) {
-  constexpr int16_t kElrByDefaultSince = 26;           // 4.1-IV0
-  constexpr int16_t kTransactionsByDefaultSince = 24;  // 4.0-IV2: transaction.version 2 (KIP-890)
   std::map<std::string, int16_t, std::less<>> levels;
   levels.emplace(metadata::kMetadataVersionFeature, metadata_version);
-  if (metadata_version >= kElrByDefaultSince) levels.emplace(metadata::kElrVersionFeature, 1);
-  if (metadata_version >= kTransactionsByDefaultSince) {
-    levels.emplace(metadata::kTransactionVersionFeature, 2);
+  for (const metadata::FeatureRange& range : metadata::enforced_features()) {
+    if (range.default_since > 0 && metadata_version >= range.default_since) {
+      levels.emplace(range.name, range.max_version);
+    }
   }
   return levels;
 }
@@ -88,6 +87,23 @@ std::vector<MetadataRecord> activation_records(const ControllerState& state,
   }
   if (version.transactions_supported()) records.push_back({wire::EndTransactionRecord{}, 0});
   return records;
+}
+
+// This node's registration is that of its last run, so it says nothing about this program.
+std::vector<MetadataRecord> raised_group_features(const ControllerState& state) {
+  if (!state.options.raise_group_features) return {};
+  const metadata::ClusterImage& cluster = state.cluster();
+  const wire::NodeId self = state.options.node_id;
+  if (cluster.brokers.size() > cluster.brokers.count(self) ||
+      cluster.controllers.size() > cluster.controllers.count(self)) {
+    return {};
+  }
+  auto levels = default_feature_levels(state.version().level);
+  std::erase_if(levels, [&](const auto& feature) {
+    return !metadata::is_group_feature(feature.first) ||
+           state.features().level(feature.first) >= feature.second;
+  });
+  return bootstrap_records(levels);
 }
 
 std::vector<MetadataRecord> own_registration(const ControllerState& state) {

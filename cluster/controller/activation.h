@@ -23,6 +23,10 @@ std::vector<metadata::MetadataRecord> bootstrap_records(
 std::vector<metadata::MetadataRecord> activation_records(const ControllerState& state,
                                                          bool open_transaction);
 
+// Turns on the protocols of groups that a fresh cluster of this metadata.version has, if the options
+// ask for it and no other node is registered.
+std::vector<metadata::MetadataRecord> raised_group_features(const ControllerState& state);
+
 // Registers this controller itself (KIP-919), unless it is registered as it is now.
 std::vector<metadata::MetadataRecord> own_registration(const ControllerState& state);
 

@@ -339,6 +339,7 @@ void Controller::activate(wire::Epoch epoch) {
   start_sessions(fresh_state(), previous_ ? previous_() : std::nullopt);
   if (!append(activation_records(*state_, loader_.in_transaction()), /*atomic=*/false)) return;
   if (!append(own_registration(*state_), /*atomic=*/true)) return;
+  if (!append(raised_group_features(*state_), /*atomic=*/true)) return;
   schedule_session_check();
   schedule_unclean_elections(options_.unclean_election_interval_ms);
   if (options_.auto_leader_rebalance)

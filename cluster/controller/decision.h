@@ -30,6 +30,7 @@ struct ControllerOptions {
   wire::DurationMs unclean_election_interval_ms = 300'000;
   bool auto_leader_rebalance = true;  // auto.leader.rebalance.enable
   bool fast_fencing = true;           // odradek.fast.fencing.enable
+  bool raise_group_features = false;  // odradek.raise.group.features
   // What an empty log starts with: the content of bootstrap.checkpoint.
   std::vector<metadata::MetadataRecord> bootstrap_records;
   // What this controller registers as, when it takes over; no endpoint: it does not.

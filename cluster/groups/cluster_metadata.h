@@ -54,6 +54,7 @@ class ClusterMetadata {
   uint64_t topics_version_ = 1;
   uint64_t created_topics_version_ = 1;
   GroupConfig default_config_;
+  bool has_feature_[kGroupTypeCount] = {};
   // Of topics and of groups with configs that are in the image and were asked for.
   mutable coordinator::StringMap<int64_t> topic_hashes_;
   mutable std::map<std::string, GroupConfig, std::less<>> configs_;

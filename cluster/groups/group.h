@@ -56,6 +56,8 @@ class Group {
   virtual bool is_empty() const = 0;
   // The rows hold all of the group and nothing is pending, so the object can be dropped.
   virtual bool is_idle() const { return is_empty(); }
+  // Nothing would be lost with it: it has no record either.
+  bool is_unused() const { return !durable_ && is_idle(); }
   // Whether the group is deleted once it is idle and has no offsets.
   virtual bool expires() const { return true; }
 

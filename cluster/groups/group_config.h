@@ -1,4 +1,4 @@
-// The configs in force for one group (the resource GROUP), and their validation.
+// The configs in force for one group (the resource GROUP).
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,6 @@
 #include "cluster/groups/group.h"
 #include "cluster/groups/group_options.h"
 #include "cluster/metadata/configs.h"
-#include "wire/base/result.h"
 #include "wire/base/types.h"
 
 namespace cluster::groups {
@@ -47,7 +46,5 @@ GroupConfig default_group_config(const GroupOptions& options,
 // A value outside of the broker's bounds is moved to the nearest one: they may have changed.
 GroupConfig group_config(const GroupOptions& options, const GroupConfig& defaults,
                          const metadata::ConfigMap& own);
-// Checks the broker's bounds.  REQUIRES: each value is valid for its row in cluster/config/group.cc.
-wire::Status validate_group_config(const GroupOptions& options, const metadata::ConfigMap& own);
 
 }  // namespace cluster::groups

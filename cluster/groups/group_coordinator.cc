@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/coordinator/partition_hash.h"
+#include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_records.h"
 #include "cluster/groups/group_shard.h"
 #include "wire/base/log.h"
@@ -28,9 +29,10 @@ wire::PartitionIndex partition_for_group(std::string_view group_id, int32_t part
 }
 
 GroupCoordinator::GroupCoordinator(GroupOptions options, GroupPorts ports)
-    : options_(options),
+    : options_(std::move(options)),
       ports_(ports),
-      partition_count_(options.offsets_topic_num_partitions),
+      metadata_(std::make_unique<ClusterMetadata>(options_)),
+      partition_count_(options_.offsets_topic_num_partitions),
       standby_({ports.clock, ports.timers, ports.reader, ports.store},
                coordinator::CoordinatorKind::kGroup, inspect_record) {}
 
@@ -52,7 +54,7 @@ void GroupCoordinator::on_election(wire::PartitionIndex partition, wire::Epoch l
     return led->second->continue_in(leader_epoch);
   }
   on_resignation(partition);
-  auto shard = std::make_unique<GroupShard>(options_, ports_, partition, leader_epoch);
+  auto shard = std::make_unique<GroupShard>(options_, ports_, *metadata_, partition, leader_epoch);
   GroupShard& started = *shard;
   shards_[partition] = std::move(shard);
   started.load();
@@ -73,6 +75,10 @@ void GroupCoordinator::on_high_watermark(wire::PartitionIndex partition,
                                          wire::Offset high_watermark) {
   const auto shard = shards_.find(partition);
   if (shard != shards_.end()) shard->second->on_high_watermark(high_watermark);
+}
+
+void GroupCoordinator::on_image(const metadata::ImageChanges& changes, metadata::ImagePtr image) {
+  metadata_->on_image(changes, std::move(image));
 }
 
 void GroupCoordinator::on_topics_deleted(std::span<const DeletedTopic> topics) {
@@ -102,6 +108,16 @@ GroupCoordinator::Lookup GroupCoordinator::shard_for(std::string_view group_id, 
       access == Access::kRead ? found->second->read_availability() : found->second->availability();
   if (error != ErrorCode::kNone) return {nullptr, error};
   return {found->second.get(), ErrorCode::kNone};
+}
+
+GroupProtocol* GroupCoordinator::protocol_for(GroupType type, std::string_view group_id,
+                                              Access access, ErrorCode& error) {
+  const Lookup found = shard_for(group_id, access);
+  error = found.error;
+  if (found.shard == nullptr) return nullptr;
+  GroupProtocol* protocol = found.shard->protocol(type);
+  if (protocol == nullptr) error = ErrorCode::kUnsupportedVersion;
+  return protocol;
 }
 
 void GroupCoordinator::join_group(wire::JoinGroupRequest request, const RequestIdentity& identity,

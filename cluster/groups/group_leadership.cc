@@ -7,6 +7,7 @@ void GroupLeadership::on_image(const metadata::ImageChanges& changes, const meta
   if (const metadata::TopicPtr topic = image->topics().find(kOffsetsTopic)) {
     coordinator_.set_partition_count(static_cast<int32_t>(topic->partitions.size()));
   }
+  coordinator_.on_image(changes, image);
   coordinator_.on_replicas_known();
   std::vector<DeletedTopic> deleted;
   deleted.reserve(changes.deleted_topics.size());

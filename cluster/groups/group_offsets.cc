@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_records.h"
 #include "wire/base/log.h"
 
@@ -86,14 +87,26 @@ wire::TxnOffsetCommitResponse failed_commit(const wire::TxnOffsetCommitRequest& 
 }
 
 ErrorCode GroupOffsets::validate_commit(const wire::TxnOffsetCommitRequest& request) {
-  ClassicGroup* group = parts_.groups.find(request.group_id);
+  Group* group = parts_.groups.find(request.group_id);
   if (group == nullptr) {
     if (parts_.runtime.state().damaged()) return parts_.runtime.availability();
     if (request.generation_id >= 0) return ErrorCode::kIllegalGeneration;
-    group = &parts_.groups.create(request.group_id);
+    group = &parts_.groups.put_simple(request.group_id);
   }
-  return group->validate_offset_commit(request.member_id, request.group_instance_id,
-                                       request.generation_id, ClassicGroup::Commit::kTransactional);
+  const Committer committer{request.member_id, request.group_instance_id, request.generation_id,
+                            /*is_transactional=*/true};
+  ErrorCode error = group->validate_commit(committer);
+  for (const auto& topic : request.topics) {
+    const metadata::TopicPtr known = parts_.metadata.image().topic(topic.name);
+    for (const auto& partition : topic.partitions) {
+      if (error != ErrorCode::kNone) break;
+      if (is_metadata_too_large(partition.committed_metadata)) continue;
+      error = group->validate_commit_of(committer, topic.name, known ? known->id : wire::Uuid(),
+                                        partition.partition_index);
+    }
+  }
+  // Producers do not know the error of the consumer protocol.
+  return error == ErrorCode::kStaleMemberEpoch ? ErrorCode::kIllegalGeneration : error;
 }
 
 wire::TxnOffsetCommitResponse GroupOffsets::plan_commit(
@@ -108,7 +121,7 @@ wire::TxnOffsetCommitResponse GroupOffsets::plan_commit(
       committed.leader_epoch = partition.committed_leader_epoch;
       committed.metadata = partition.committed_metadata.value_or("");
       committed.commit_timestamp_ms = parts_.clock.wall_ms();
-      if (is_metadata_too_large(committed.metadata)) {
+      if (is_metadata_too_large(partition.committed_metadata)) {
         response.topics[t].partitions[p].error_code = ErrorCode::kOffsetMetadataTooLarge;
         continue;
       }
@@ -152,13 +165,13 @@ void GroupOffsets::commit_in_transaction(wire::TxnOffsetCommitRequest request,
       });
 }
 
-bool GroupOffsets::is_metadata_too_large(std::string_view metadata) const {
+bool GroupOffsets::is_metadata_too_large(const std::optional<std::string>& metadata) const {
   const auto limit = static_cast<size_t>(std::max(parts_.options.offset_metadata_max_bytes, 0));
-  return metadata.size() > limit && utf16_length(metadata) > limit;
+  return metadata && metadata->size() > limit && utf16_length(*metadata) > limit;
 }
 
 void GroupOffsets::settle_group(const std::string& group_id, ErrorCode result) {
-  ClassicGroup* group = parts_.groups.find_in_use(group_id);
+  Group* group = parts_.groups.find_in_use(group_id);
   if (group == nullptr) return;
   if (result == ErrorCode::kNone) {
     group->set_durable();
@@ -174,8 +187,8 @@ void GroupOffsets::keep_unused_group(const std::string& group_id) {
 }
 
 ErrorCode GroupOffsets::validate_commit(const wire::OffsetCommitRequest& request,
-                                        const RequestIdentity& identity, ClassicGroup*& group) {
-  group = parts_.groups.find(request.group_id);
+                                        const RequestIdentity& identity) {
+  Group* group = parts_.groups.find(request.group_id);
   if (group == nullptr) {
     if (parts_.runtime.state().damaged()) return parts_.runtime.availability();
     if (request.generation_id_or_member_epoch >= 0) {
@@ -183,14 +196,24 @@ ErrorCode GroupOffsets::validate_commit(const wire::OffsetCommitRequest& request
                                                              : ErrorCode::kIllegalGeneration;
     }
     // A consumer that assigns its partitions itself keeps offsets under a group that nobody joins.
-    group = &parts_.groups.create(request.group_id);
+    group = &parts_.groups.put_simple(request.group_id);
   }
-  const ErrorCode error = group->validate_offset_commit(
-      request.member_id, request.group_instance_id, request.generation_id_or_member_epoch);
-  if (error != ErrorCode::kNone) return error;
-  if (group->is_in(ClassicState::kStable) || group->is_in(ClassicState::kPreparingRebalance)) {
-    parts_.protocol.note_alive(*group, request.member_id);
+  const Committer committer{request.member_id, request.group_instance_id,
+                            request.generation_id_or_member_epoch, /*is_transactional=*/false,
+                            identity.api_version};
+  if (const ErrorCode error = group->validate_commit(committer); error != ErrorCode::kNone) {
+    return error;
   }
+  for (const auto& topic : request.topics) {
+    for (const auto& partition : topic.partitions) {
+      const ErrorCode error = group->validate_commit_of(committer, topic.name, topic.topic_id,
+                                                        partition.partition_index);
+      if (error != ErrorCode::kNone && !is_metadata_too_large(partition.committed_metadata)) {
+        return error;
+      }
+    }
+  }
+  parts_.groups.protocol_of(*group).on_commit(*group, request.member_id);
   return ErrorCode::kNone;
 }
 
@@ -205,17 +228,14 @@ wire::OffsetCommitResponse GroupOffsets::plan_commit(
     const auto& topic = request.topics[t];
     for (size_t p = 0; p < topic.partitions.size(); ++p) {
       const auto& partition = topic.partitions[p];
-      const std::string_view metadata = partition.committed_metadata
-                                            ? std::string_view(*partition.committed_metadata)
-                                            : std::string_view();
-      if (is_metadata_too_large(metadata)) {
+      if (is_metadata_too_large(partition.committed_metadata)) {
         response.topics[t].partitions[p].error_code = ErrorCode::kOffsetMetadataTooLarge;
         continue;
       }
       CommittedOffset committed;
       committed.offset = partition.committed_offset;
       committed.leader_epoch = partition.committed_leader_epoch;
-      committed.metadata = std::string(metadata);
+      if (partition.committed_metadata) committed.metadata = *partition.committed_metadata;
       // Version 1 brings the time along.
       committed.commit_timestamp_ms =
           partition.commit_timestamp == wire::kNoTimestamp ? now : partition.commit_timestamp;
@@ -232,8 +252,7 @@ wire::OffsetCommitResponse GroupOffsets::plan_commit(
 
 void GroupOffsets::commit(wire::OffsetCommitRequest request, const RequestIdentity& identity,
                           wire::Reply<wire::OffsetCommitResponse> reply) {
-  ClassicGroup* group = nullptr;
-  const ErrorCode error = validate_commit(request, identity, group);
+  const ErrorCode error = validate_commit(request, identity);
   if (error != ErrorCode::kNone) {
     return parts_.outbox.send(std::move(reply), failed_commit(request, error));
   }
@@ -257,10 +276,21 @@ void GroupOffsets::commit(wire::OffsetCommitRequest request, const RequestIdenti
                        });
 }
 
+ErrorCode GroupOffsets::validate_fetch(const FetchGroup& request) const {
+  ErrorCode error = ErrorCode::kNone;
+  if (!request.member_id && request.member_epoch < 0) return error;
+  parts_.groups.peek(request.group_id, [&](const Group& group) {
+    error = group.validate_fetch(request.member_id, request.member_epoch);
+  });
+  // Such a group has no offsets, which is no error.
+  return error == ErrorCode::kGroupIdNotFound ? ErrorCode::kNone : error;
+}
+
 void GroupOffsets::fetch(FetchGroup group, bool require_stable, wire::Reply<FetchedGroup> reply) {
   FetchedGroup fetched =
       group.topics ? read(group, require_stable) : read_all(group, require_stable);
-  if (const ErrorCode error = parts_.runtime.read_availability(); error != ErrorCode::kNone) {
+  if (const ErrorCode error = parts_.runtime.if_intact(validate_fetch(group));
+      error != ErrorCode::kNone) {
     fetched.topics.clear();
     fetched.error_code = error;
     return parts_.outbox.send(std::move(reply), std::move(fetched));
@@ -340,7 +370,7 @@ GroupOffsets::FetchedGroup GroupOffsets::read_all(const FetchGroup& group,
 void GroupOffsets::remove(wire::OffsetDeleteRequest request,
                           wire::Reply<wire::OffsetDeleteResponse> reply) {
   wire::OffsetDeleteResponse response;
-  ClassicGroup* group = parts_.groups.find(request.group_id);
+  Group* group = parts_.groups.find(request.group_id);
   response.error_code = group == nullptr ? parts_.runtime.if_intact(ErrorCode::kGroupIdNotFound)
                                          : group->validate_offset_delete();
   if (response.error_code != ErrorCode::kNone) {
@@ -390,9 +420,7 @@ size_t GroupOffsets::add_tombstones(std::string_view group_id,
   return records.size() - before;
 }
 
-// A group's offsets outlive its members by the retention.  While there are members, only topics
-// that nobody subscribes to lose theirs, and only in consumer groups, where that is known.
-bool GroupOffsets::add_expired(const ClassicGroup& group,
+bool GroupOffsets::add_expired(const Group& group,
                                std::vector<coordinator::Record>& records) const {
   const coordinator::MaterializedState& state = parts_.runtime.state();
   const std::string prefix = offset_key_prefix(group.group_id());
@@ -401,12 +429,8 @@ bool GroupOffsets::add_expired(const ClassicGroup& group,
   walk.seek(prefix);
   if (!walk.valid() || !walk.key().starts_with(prefix)) return unstable.empty();
 
-  const bool is_empty = group.is_in(ClassicState::kEmpty);
-  const bool was_joined = group.protocol_type().has_value();
-  const bool watches_subscriptions = group.uses_consumer_protocol() &&
-                                     group.knows_subscriptions() &&
-                                     group.is_in(ClassicState::kStable);
-  if (was_joined && !is_empty && !watches_subscriptions) return false;
+  const OffsetExpiry expiry = group.offset_expiry();
+  if (!expiry.expires) return false;
 
   const wire::TimestampMs now = parts_.clock.wall_ms();
   bool none_left = unstable.empty();
@@ -415,8 +439,7 @@ bool GroupOffsets::add_expired(const ClassicGroup& group,
     const std::optional<CommittedOffset> committed = parse_offset_value(walk.value());
     if (!key || !committed) continue;
     const wire::TimestampMs since =
-        was_joined && is_empty ? group.state_timestamp().value_or(committed->commit_timestamp_ms)
-                               : committed->commit_timestamp_ms;
+        expiry.since_ms == wire::kNoTimestamp ? committed->commit_timestamp_ms : expiry.since_ms;
     const bool expired = committed->expire_timestamp_ms
                              ? now >= *committed->expire_timestamp_ms
                              : now - since >= parts_.options.offsets_retention_ms;

@@ -6,12 +6,13 @@
 // wait in rows of their own (MaterializedState). One per coordinator partition, on its shard.
 #pragma once
 
+#include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
-#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_options.h"
 #include "cluster/groups/group_table.h"
@@ -26,16 +27,7 @@ namespace cluster::groups {
 
 class GroupOffsets {
  public:
-  struct Parts {
-    const GroupOptions& options;
-    const wire::Clock& clock;
-    coordinator::Outbox& outbox;
-    coordinator::PartitionRuntime& runtime;
-    GroupTable& groups;
-    ClassicProtocol& protocol;
-  };
-  // REQUIRES: every part outlives this.
-  explicit GroupOffsets(Parts parts) : parts_(parts) {}
+  explicit GroupOffsets(const ShardParts& parts) : parts_(parts) {}
 
   using FetchGroup = wire::OffsetFetchRequest::OffsetFetchRequestGroup;
   using FetchedGroup = wire::OffsetFetchResponse::OffsetFetchResponseGroup;
@@ -51,27 +43,28 @@ class GroupOffsets {
   // Adds the tombstones of all offsets of a group; returns how many.
   size_t add_tombstones(std::string_view group_id, std::vector<coordinator::Record>& records) const;
   // Adds those of the offsets that have expired.  True if none is left afterwards.
-  bool add_expired(const ClassicGroup& group, std::vector<coordinator::Record>& records) const;
+  bool add_expired(const Group& group, std::vector<coordinator::Record>& records) const;
 
  private:
   wire::ErrorCode validate_commit(const wire::OffsetCommitRequest& request,
-                                  const RequestIdentity& identity, ClassicGroup*& group);
+                                  const RequestIdentity& identity);
   // The records of a commit, and what each partition is answered if they are committed.
   wire::OffsetCommitResponse plan_commit(const wire::OffsetCommitRequest& request,
                                          std::vector<coordinator::Record>& records) const;
   wire::ErrorCode validate_commit(const wire::TxnOffsetCommitRequest& request);
   wire::TxnOffsetCommitResponse plan_commit(const wire::TxnOffsetCommitRequest& request,
                                             std::vector<coordinator::Record>& records) const;
-  bool is_metadata_too_large(std::string_view metadata) const;
+  bool is_metadata_too_large(const std::optional<std::string>& metadata) const;
   // A group that was made for a commit: it is there for all once that is committed, and gone if it
   // failed.
   void settle_group(const std::string& group_id, wire::ErrorCode result);
   // A commit whose partitions are all refused leaves the group that it has made behind.
   void keep_unused_group(const std::string& group_id);
+  wire::ErrorCode validate_fetch(const FetchGroup& request) const;
   FetchedGroup read(const FetchGroup& group, bool require_stable) const;
   FetchedGroup read_all(const FetchGroup& group, bool require_stable) const;
 
-  Parts parts_;
+  ShardParts parts_;
 };
 
 // The answer to a commit that failed as a whole.

@@ -76,7 +76,7 @@ class GroupProtocol {
 
   // Makes the group of its rows, and has no other effect: a listing does this, too.
   virtual std::unique_ptr<Group> restore(const GroupRows& rows) const = 0;
-  // A restored group is now in the table: the sessions of its members begin.
+  // A restored group is now in the table: the sessions of its members begin.  Must not write.
   virtual void on_restored(Group& group) = 0;
   // The object is destroyed next.  Pending requests fail with `error`.
   virtual void on_dropped(Group&, wire::ErrorCode /*error*/) {}
@@ -104,6 +104,9 @@ class GroupProtocol {
 
   ShardParts parts_;
 };
+
+// The response to a LeaveGroup of a group that has no classic members.
+wire::LeaveGroupResponse unknown_members(const wire::LeaveGroupRequest& request);
 
 // Null for a type that this program does not serve.
 std::unique_ptr<GroupProtocol> make_protocol(GroupType type, const ShardParts& parts);

@@ -2,12 +2,12 @@
 
 #include <utility>
 
+#include "cluster/groups/group_rows.h"
+#include "cluster/groups/record_types.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/log.h"
 #include "wire/base/utf8.h"
 #include "wire/coordinator/offset_commit.h"
-#include "wire/reader.h"
-#include "wire/writer.h"
 
 namespace cluster::groups {
 namespace {
@@ -69,26 +69,6 @@ class KeyReader {
   bool ok_ = true;
 };
 
-template <typename Value>
-wire::Bytes encode_value(const Value& value, int16_t version) {
-  wire::Writer writer;
-  writer.write(version);
-  value.encode(writer, version);
-  return writer.take_contiguous();
-}
-
-template <typename Value>
-std::optional<Value> decode_value(std::string_view bytes) {
-  const std::optional<int16_t> version = coordinator::leading_int16(bytes);
-  if (!version || *version < Value::kMinVersion || *version > Value::kMaxVersion)
-    return std::nullopt;
-  wire::Reader reader(wire::Bytes::copy(bytes.substr(sizeof(int16_t))));
-  Value value;
-  value.decode(reader, *version);
-  if (!reader.ok()) return std::nullopt;
-  return value;
-}
-
 coordinator::Record record_of(std::string key, std::optional<wire::Bytes> value) {
   return {wire::Bytes::adopt(std::move(key)), std::move(value)};
 }
@@ -112,10 +92,24 @@ std::string offset_key(std::string_view group, std::string_view topic,
   return key;
 }
 
-std::string group_key(std::string_view group) {
-  std::string key = group_key_prefix();
-  append_string(key, group);
+std::string record_key(int16_t type, std::string_view group_id) {
+  std::string key;
+  append(key, type);
+  append_string(key, group_id);
   return key;
+}
+
+std::string record_key(int16_t type, std::string_view group_id, std::string_view name) {
+  std::string key;
+  key.reserve(3 * sizeof(int16_t) + group_id.size() + name.size());
+  append(key, type);
+  append_string(key, group_id);
+  append_string(key, name);
+  return key;
+}
+
+std::string group_key(std::string_view group) {
+  return record_key(static_cast<int16_t>(RecordType::kGroup), group);
 }
 
 std::string offset_key_prefix() {
@@ -192,21 +186,34 @@ std::optional<std::string> parse_group_key(std::string_view key) {
   return group;
 }
 
+std::optional<RecordKey> parse_record_key(std::string_view key) {
+  KeyReader reader(key);
+  const GroupRecordType* type = find_record_type(reader.take<int16_t>());
+  if (type == nullptr) return std::nullopt;
+  RecordKey parsed;
+  parsed.group = reader.take_string();
+  if (type->has_name) parsed.name = reader.take_string();
+  if (!reader.done()) return std::nullopt;
+  return parsed;
+}
+
 std::optional<CommittedOffset> parse_offset_value(std::string_view bytes) {
-  const auto value = decode_value<wire::OffsetCommitValue>(bytes);
-  if (!value) return std::nullopt;
+  wire::OffsetCommitValue value;
+  if (!decode_value(bytes, value)) return std::nullopt;
   CommittedOffset committed;
-  committed.offset = value->offset;
-  committed.leader_epoch = value->leader_epoch;
-  committed.metadata = value->metadata;
-  committed.commit_timestamp_ms = value->commit_timestamp;
-  if (value->expire_timestamp != kNoExpiry) committed.expire_timestamp_ms = value->expire_timestamp;
-  committed.topic_id = value->topic_id;
+  committed.offset = value.offset;
+  committed.leader_epoch = value.leader_epoch;
+  committed.metadata = std::move(value.metadata);
+  committed.commit_timestamp_ms = value.commit_timestamp;
+  if (value.expire_timestamp != kNoExpiry) committed.expire_timestamp_ms = value.expire_timestamp;
+  committed.topic_id = value.topic_id;
   return committed;
 }
 
 std::optional<wire::GroupMetadataValue> parse_group_value(std::string_view bytes) {
-  return decode_value<wire::GroupMetadataValue>(bytes);
+  wire::GroupMetadataValue value;
+  if (!decode_value(bytes, value)) return std::nullopt;
+  return value;
 }
 
 coordinator::PartitionRuntime::Verdict inspect_record(coordinator::Record& record) {
@@ -230,13 +237,17 @@ coordinator::PartitionRuntime::Verdict inspect_record(coordinator::Record& recor
       }
       if (record.value && !parse_group_value(record.value->view())) return Verdict::kRefuse;
       return Verdict::kTake;
-    default:
-      // KIP-848's groups are kept as rows for the day they are served; what is newer still, Kafka
-      // skips as well.
-      constexpr int16_t kLastKnownType = 23;
-      if (*type >= 0 && *type <= kLastKnownType) return Verdict::kTake;
-      wire::log::warn("a record of the unknown type {} in the offsets topic is skipped", *type);
-      return Verdict::kSkip;
+    default: {
+      const GroupRecordType* known = find_record_type(*type);
+      if (known == nullptr) {
+        // As in Apache Kafka: it may be left over from a preview or from an aborted upgrade.
+        wire::log::warn("a record of the unknown type {} in the offsets topic is skipped", *type);
+        return Verdict::kSkip;
+      }
+      const bool parses = parse_record_key(record.key.view()) &&
+                          (!record.value || known->parses(record.value->view()));
+      return parses ? Verdict::kTake : Verdict::kRefuse;
+    }
   }
   if (record.value && !parse_offset_value(record.value->view())) return Verdict::kRefuse;
   return Verdict::kTake;

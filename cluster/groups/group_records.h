@@ -1,5 +1,5 @@
-// The records of `__consumer_offsets` that classic groups are made of, exactly as Apache Kafka 4.3
-// writes them.
+// The records of `__consumer_offsets` for offsets and classic groups, exactly as Apache Kafka 4.3
+// writes them.  Those of the other groups are in group_rows.h.
 //
 //   key 0, 1   int16 type | group string | topic string | partition int32    a committed offset
 //              (0: written before 0.9)
@@ -31,6 +31,12 @@ struct OffsetKey {
   wire::PartitionIndex partition = 0;
 
   bool operator==(const OffsetKey&) const = default;
+};
+
+// The key of a record of a group of any type.
+struct RecordKey {
+  std::string group;
+  std::string name;  // of a member, or a regular expression; empty if the type has none
 };
 
 struct CommittedOffset {
@@ -66,6 +72,7 @@ coordinator::Record group_tombstone(std::string_view group);
 // Nothing if the bytes are not of that kind, or cut off, or of a version that is not known.
 std::optional<OffsetKey> parse_offset_key(std::string_view key);
 std::optional<std::string> parse_group_key(std::string_view key);
+std::optional<RecordKey> parse_record_key(std::string_view key);
 std::optional<CommittedOffset> parse_offset_value(std::string_view value);
 std::optional<wire::GroupMetadataValue> parse_group_value(std::string_view value);
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "cluster/groups/group_records.h"
+#include "cluster/groups/classic/classic_protocol.h"
 #include "wire/base/text.h"
 
 namespace cluster::groups {
@@ -12,7 +12,6 @@ namespace {
 
 using wire::ErrorCode;
 
-constexpr std::string_view kClassicType = "classic";
 // KIP-1043: since then an unknown group is an error, before it was a dead group.
 constexpr int16_t kDescribeNotFoundVersion = 6;
 
@@ -35,22 +34,35 @@ std::set<std::string> normalized_set(const std::vector<std::string>& texts) {
   return set;
 }
 
+ErrorCode validate_deletion(const Group* group) {
+  if (group == nullptr) return ErrorCode::kGroupIdNotFound;
+  return group->is_empty() ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
+}
+
+// The one state that a filter spells differently.
+std::string filter_name(std::string_view state) {
+  return state == "NotReady" ? "not_ready" : normalized(state);
+}
+
 }  // namespace
 
-GroupShard::GroupShard(const GroupOptions& options, GroupPorts ports,
-                       wire::PartitionIndex partition, wire::Epoch leader_epoch)
+GroupShard::GroupShard(const GroupOptions& options, const GroupPorts& ports,
+                       const ClusterMetadata& metadata, wire::PartitionIndex partition,
+                       wire::Epoch leader_epoch)
     : timers_(ports.clock, ports.timers),
       runtime_({ports.clock, ports.timers, ports.writer, ports.reader, ports.store},
                runtime_options(options), coordinator::CoordinatorKind::kGroup, partition,
                leader_epoch, inspect_record),
-      groups_(ports.clock, runtime_.state(),
-              [this](ClassicGroup& group) { protocol_.on_restored(group); }),
-      protocol_({options, ports.clock, ports.random, timers_, outbox_, runtime_, groups_}),
-      offsets_({options, ports.clock, outbox_, runtime_, groups_, protocol_}),
-      upkeep_({options, timers_, outbox_, runtime_, groups_, offsets_}) {}
+      parts_{options, ports,   ports.clock, ports.random, metadata,
+             timers_, outbox_, runtime_,    groups_},
+      groups_(parts_),
+      offsets_(parts_),
+      upkeep_(parts_, offsets_),
+      self_(std::make_shared<GroupShard*>(this)) {}
 
 GroupShard::~GroupShard() {
   close();
+  *self_ = nullptr;
 }
 
 void GroupShard::load() {
@@ -63,7 +75,7 @@ void GroupShard::load() {
 }
 
 bool GroupShard::has_group(std::string_view group_id) const {
-  return groups_.view(std::string(group_id), [](const ClassicGroup&) {});
+  return groups_.view(group_id, [](const Group&) {});
 }
 
 void GroupShard::close() {
@@ -74,9 +86,6 @@ void GroupShard::close() {
 
 void GroupShard::unload() {
   coordinator::Outbox::Turn turn(outbox_);
-  for (const std::string& id : groups_.ids_in_use()) {
-    protocol_.dissolve(*groups_.find_in_use(id), ErrorCode::kNotCoordinator);
-  }
   groups_.clear();
   timers_.cancel_all();
 }
@@ -90,39 +99,54 @@ void GroupShard::on_high_watermark(wire::Offset high_watermark) {
 void GroupShard::on_topics_deleted(std::vector<DeletedTopic> topics) {
   if (topics.empty()) return;
   coordinator::Outbox::Turn turn(outbox_);
+  for (size_t type = 0; type < kGroupTypeCount && availability() == ErrorCode::kNone; ++type) {
+    if (GroupProtocol* served = protocol(static_cast<GroupType>(type))) {
+      served->on_topics_deleted(topics);
+    }
+  }
   upkeep_.on_topics_deleted(std::move(topics));
 }
 
 void GroupShard::join(wire::JoinGroupRequest request, const RequestIdentity& identity,
                       wire::Reply<wire::JoinGroupResponse> reply) {
   coordinator::Outbox::Turn turn(outbox_);
-  protocol_.join(std::move(request), identity, std::move(reply));
+  Group* group = groups_.find(request.group_id);
+  const bool is_replaced =
+      group != nullptr && group->is_empty() &&
+      (group->type() == GroupType::kConsumer || group->type() == GroupType::kStreams);
+  if (group == nullptr || is_replaced) {
+    return groups_.classic().join_new_group(request, identity, std::move(reply));
+  }
+  groups_.protocol_of(*group).join(*group, request, identity, std::move(reply));
 }
 
 void GroupShard::sync(wire::SyncGroupRequest request, wire::Reply<wire::SyncGroupResponse> reply) {
   coordinator::Outbox::Turn turn(outbox_);
-  protocol_.sync(std::move(request), std::move(reply));
+  if (Group* group = groups_.find(request.group_id)) {
+    return groups_.protocol_of(*group).sync(*group, request, std::move(reply));
+  }
+  wire::SyncGroupResponse response;
+  response.error_code = runtime_.if_intact(ErrorCode::kUnknownMemberId);
+  outbox_.send(std::move(reply), std::move(response));
 }
 
 ErrorCode GroupShard::heartbeat(const wire::HeartbeatRequest& request) {
   coordinator::Outbox::Turn turn(outbox_);
-  return protocol_.heartbeat(request);
+  Group* group = groups_.find(request.group_id);
+  if (group == nullptr) return runtime_.if_intact(ErrorCode::kUnknownMemberId);
+  return groups_.protocol_of(*group).heartbeat(*group, request);
 }
 
 void GroupShard::leave(const wire::LeaveGroupRequest& request,
                        wire::Reply<wire::LeaveGroupResponse> reply) {
   coordinator::Outbox::Turn turn(outbox_);
-  wire::LeaveGroupResponse response = protocol_.leave(request);
-  // If the last member has left, that is a record: the answer waits until it is committed.
-  runtime_.write({}, [this, response = std::move(response),
-                      reply = std::move(reply)](ErrorCode error) mutable {
-    coordinator::Outbox::Turn inner(outbox_);
-    if (error != ErrorCode::kNone) {
-      response.members.clear();
-      response.error_code = error;
-    }
-    outbox_.send(std::move(reply), std::move(response));
-  });
+  if (Group* group = groups_.find(request.group_id)) {
+    return groups_.protocol_of(*group).leave(*group, request, std::move(reply));
+  }
+  wire::LeaveGroupResponse response;
+  response.error_code = availability();
+  if (response.error_code == ErrorCode::kNone) response = unknown_members(request);
+  outbox_.send(std::move(reply), std::move(response));
 }
 
 void GroupShard::commit(wire::OffsetCommitRequest request, const RequestIdentity& identity,
@@ -161,30 +185,21 @@ wire::DescribeGroupsResponse::DescribedGroup GroupShard::describe(const std::str
                                                                   int16_t api_version) {
   wire::DescribeGroupsResponse::DescribedGroup described;
   described.group_id = group_id;
-  const bool found = groups_.view(group_id, [&](const ClassicGroup& group) {
-    const bool is_stable = group.is_in(ClassicState::kStable);
-    described.group_state = state_name(group.state());
-    described.protocol_type = group.protocol_type().value_or("");
-    if (is_stable) described.protocol_data = group.protocol_name().value_or("");
-    for (const auto& [id, member] : group.members()) {
-      auto& entry = described.members.emplace_back();
-      entry.member_id = id;
-      entry.group_instance_id = member.group_instance_id;
-      entry.client_id = member.client_id;
-      entry.client_host = member.client_host;
-      entry.member_assignment = member.assignment;
-      if (is_stable) entry.member_metadata = member.metadata(described.protocol_data);
-    }
+  bool is_classic = false;
+  const bool found = groups_.view(group_id, [&](const Group& group) {
+    is_classic = group.type() == GroupType::kClassic;
+    if (is_classic) ClassicProtocol::describe(group, described);
   });
   if (const ErrorCode error = read_availability(); error != ErrorCode::kNone) {
     described = {};
     described.group_id = group_id;
     described.error_code = error;
-  } else if (!found) {
-    described.group_state = state_name(ClassicState::kDead);
+  } else if (!is_classic) {
+    described.group_state = "Dead";
     if (api_version >= kDescribeNotFoundVersion) {
       described.error_code = ErrorCode::kGroupIdNotFound;
-      described.error_message = "Group " + group_id + " not found.";
+      described.error_message =
+          "Group " + group_id + (found ? " is not a classic group." : " not found.");
     }
   }
   return described;
@@ -194,15 +209,15 @@ void GroupShard::list(const wire::ListGroupsRequest& request,
                       wire::ListGroupsResponse& response) const {
   const std::set<std::string> states = normalized_set(request.states_filter);
   const std::set<std::string> types = normalized_set(request.types_filter);
-  if (!types.empty() && !types.contains(std::string(kClassicType))) return;
   for (const std::string& id : groups_.visible_ids()) {
-    groups_.view(id, [&](const ClassicGroup& group) {
-      if (!states.empty() && !states.contains(normalized(state_name(group.state())))) return;
+    groups_.view(id, [&](const Group& group) {
+      if (!types.empty() && !types.contains(std::string(type_name(group.type())))) return;
+      if (!states.empty() && !states.contains(filter_name(group.state_name()))) return;
       auto& listed = response.groups.emplace_back();
       listed.group_id = id;
-      listed.protocol_type = group.protocol_type().value_or("");
-      listed.group_state = state_name(group.state());
-      listed.group_type = kClassicType;
+      listed.protocol_type = group.listed_protocol_type();
+      listed.group_state = group.state_name();
+      listed.group_type = type_name(group.type());
     });
   }
 }
@@ -210,36 +225,62 @@ void GroupShard::list(const wire::ListGroupsRequest& request,
 void GroupShard::delete_groups(const std::vector<std::string>& group_ids,
                                wire::Callback<void(DeleteResults)> done) {
   coordinator::Outbox::Turn turn(outbox_);
-  std::vector<coordinator::Record> records;
-  DeleteResults results;
+  // The tombstones are one batch, written when all protocols have prepared their groups.
+  struct Deletion {
+    std::shared_ptr<GroupShard*> shard;
+    wire::Callback<void(DeleteResults)> done;
+    DeleteResults results = {};
+    size_t unprepared = 1;
+
+    void on_prepared() {
+      if (--unprepared > 0) return;
+      if (*shard != nullptr) return (*shard)->write_deletions(std::move(results), std::move(done));
+      for (auto& result : results) result.error_code = ErrorCode::kNotCoordinator;
+      done(std::move(results));
+    }
+  };
+  const auto deletion = std::make_shared<Deletion>(Deletion{self_, std::move(done)});
   for (const std::string& id : group_ids) {
-    ClassicGroup* group = groups_.find(id);
-    const ErrorCode error =
-        group == nullptr ? ErrorCode::kGroupIdNotFound : group->validate_delete();
-    results.push_back({id, error});
-    if (error != ErrorCode::kNone) continue;
-    offsets_.add_tombstones(id, records);
-    records.push_back(group_tombstone(id));
+    Group* group = groups_.find(id);
+    deletion->results.push_back({id, validate_deletion(group)});
+    if (deletion->results.back().error_code != ErrorCode::kNone) continue;
+    ++deletion->unprepared;
+    groups_.protocol_of(*group).prepare_delete(
+        *group, [deletion, index = deletion->results.size() - 1](ErrorCode error) {
+          deletion->results[index].error_code = error;
+          deletion->on_prepared();
+        });
   }
+  deletion->on_prepared();
+}
+
+void GroupShard::write_deletions(DeleteResults results, wire::Callback<void(DeleteResults)> done) {
+  coordinator::Outbox::Turn turn(outbox_);
+  Records records;
   std::vector<std::string> deleted;
-  for (const auto& result : results) {
-    if (result.error_code == ErrorCode::kNone) deleted.push_back(result.group_id);
+  for (auto& result : results) {
+    if (result.error_code != ErrorCode::kNone || availability() != ErrorCode::kNone) continue;
+    // A member may have joined meanwhile.
+    const Group* group = groups_.find(result.group_id);
+    result.error_code = validate_deletion(group);
+    if (result.error_code != ErrorCode::kNone) continue;
+    offsets_.add_tombstones(result.group_id, records);
+    groups_.add_tombstones(*group, records);
+    deleted.push_back(result.group_id);
   }
   const bool appended = runtime_.write(
       std::move(records),
-      [results = std::move(results), done = std::move(done)](ErrorCode error) mutable {
+      [this, results = std::move(results), done = std::move(done)](ErrorCode error) mutable {
+        coordinator::Outbox::Turn inner(outbox_);
         for (auto& result : results) {
           if (error != ErrorCode::kNone) result.error_code = error;
         }
-        done(std::move(results));
+        outbox_.post([results = std::move(results), done = std::move(done)]() mutable {
+          done(std::move(results));
+        });
       });
   if (!appended) return;
-  for (const std::string& id : deleted) {
-    if (ClassicGroup* group = groups_.find_in_use(id)) {
-      protocol_.dissolve(*group, ErrorCode::kUnknownMemberId);
-      groups_.erase(id);
-    }
-  }
+  for (const std::string& id : deleted) groups_.erase(id);
 }
 
 }  // namespace cluster::groups

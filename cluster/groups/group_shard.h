@@ -12,7 +12,6 @@
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
-#include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_offsets.h"
 #include "cluster/groups/group_options.h"
@@ -23,9 +22,9 @@ namespace cluster::groups {
 
 class GroupShard {
  public:
-  // REQUIRES: options and ports outlive this.
-  GroupShard(const GroupOptions& options, GroupPorts ports, wire::PartitionIndex partition,
-             wire::Epoch leader_epoch);
+  // REQUIRES: options, ports and metadata outlive this.
+  GroupShard(const GroupOptions& options, const GroupPorts& ports, const ClusterMetadata& metadata,
+             wire::PartitionIndex partition, wire::Epoch leader_epoch);
   ~GroupShard();
 
   void load();
@@ -40,6 +39,7 @@ class GroupShard {
   }
   // Whether anything is known of a group, in the rows or in memory.
   bool has_group(std::string_view group_id) const;
+  GroupProtocol* protocol(GroupType type) { return groups_.protocol(type); }
 
   void on_high_watermark(wire::Offset high_watermark);
   void on_topics_deleted(std::vector<DeletedTopic> topics);
@@ -71,14 +71,17 @@ class GroupShard {
  private:
   // Drops the groups and their timers, as when the partition moves to another broker.
   void unload();
+  // Deletes the groups whose result has no error yet.
+  void write_deletions(DeleteResults results, wire::Callback<void(DeleteResults)> done);
 
   coordinator::Outbox outbox_;
   coordinator::KeyedTimers timers_;
   coordinator::PartitionRuntime runtime_;
+  ShardParts parts_;
   GroupTable groups_;
-  ClassicProtocol protocol_;
   GroupOffsets offsets_;
   GroupUpkeep upkeep_;
+  std::shared_ptr<GroupShard*> self_;  // null once this is destroyed
 };
 
 }  // namespace cluster::groups

@@ -23,6 +23,8 @@
 
 namespace cluster::groups {
 
+class ClassicProtocol;
+
 class GroupTable {
  public:
   // Makes the protocols.  REQUIRES: the parts outlive this; parts.groups is this.
@@ -31,6 +33,7 @@ class GroupTable {
   // Null for a type that this program does not serve.
   GroupProtocol* protocol(GroupType type) { return protocols_[static_cast<size_t>(type)].get(); }
   GroupProtocol& protocol_of(const Group& group) { return *protocol(group.type()); }
+  ClassicProtocol& classic() const;
 
   // The group as it is now, what is not committed yet included; null if there is none, or if the
   // rows are damaged.
@@ -51,9 +54,9 @@ class GroupTable {
   // Adds the tombstones that delete the group, in the order that Apache Kafka's coordinator needs.
   // They cover its rows and its records in `records`, but not its offsets.
   void add_tombstones(const Group& group, Records& records) const;
-  // Adds the tombstones of rows of other types than the group's.  Releases that served only classic
-  // groups have left such rows behind.
-  void add_stale_tombstones(const Group& group, Records& records) const;
+  // Releases that served only classic groups wrote classic records over groups of other types, without
+  // tombstones.  If this is such a group, adds the records that remove the stale rows.
+  void add_repair(std::string_view group_id, Records& records) const;
 
   // A commit of nothing has made a group that has no record.  As in Kafka's timeline, others see it
   // when anything that was written behind `written_end` is committed; it lives until the next expiry.
@@ -76,15 +79,20 @@ class GroupTable {
   std::optional<std::string> next_group(Rows rows, std::string& position) const;
 
  private:
-  std::optional<std::string> next_group(coordinator::View view, Rows rows,
-                                        std::string& position) const;
+  static std::optional<std::string> next_group(coordinator::MaterializedState::Walk& walk,
+                                               Rows rows, std::string& position);
+  Group& add(std::unique_ptr<Group> group);
   std::unique_ptr<Group> restore(coordinator::View view, std::string_view group_id) const;
-  std::unique_ptr<Group> restore_records(coordinator::View view, std::string_view group_id) const;
+  // The same without the offsets of open transactions.
+  std::unique_ptr<Group> restore_written(coordinator::View view, std::string_view group_id) const;
   bool has_offsets(coordinator::View view, std::string_view group_id) const;
-  // Bit t is set if the group has a row of the record type t.
+  // Bit t is set if the group has a row of the record type t.  Not for offsets and classic groups.
   uint32_t record_types_of(coordinator::View view, std::string_view group_id) const;
   void add_tombstones(GroupType type, std::string_view group_id, Records& records) const;
+  // Of the rows of other types than `own_type`, except a classic one.
+  void add_stale_tombstones(GroupType own_type, std::string_view group_id, Records& records) const;
 
+  coordinator::PartitionRuntime& runtime_;
   const coordinator::MaterializedState& state_;
   std::array<std::unique_ptr<GroupProtocol>, kGroupTypeCount> protocols_;
   coordinator::StringMap<std::unique_ptr<Group>> groups_;

@@ -15,6 +15,7 @@ using wire::ErrorCode;
 
 // About a millisecond of work each.
 constexpr int kGroupsPerSlice = 256;
+constexpr int kRestoresPerSlice = 32;  // a group may have rows for each member
 constexpr int kRowsPerSlice = 2'048;
 // A batch of tombstones stays below any sensible max.message.bytes.
 constexpr size_t kRecordsPerWrite = 2'048;
@@ -31,7 +32,7 @@ void GroupUpkeep::next_turn(const char* name, wire::Callback<void()> action) {
 }
 
 void GroupUpkeep::start() {
-  restore_slice(std::nullopt);
+  restore_slice({});
   schedule_expiry();
   has_started_ = true;
   // A walk may end at once, and erases its entry then.
@@ -40,16 +41,19 @@ void GroupUpkeep::start() {
 
 // Members that died with the last coordinator must be found out, so every group that has members is
 // brought back.
-void GroupUpkeep::restore_slice(std::optional<std::string> after) {
-  for (int i = 0; i < kGroupsPerSlice; ++i) {
-    after = parts_.groups.next_group_with_record(after);
-    if (!after) return;
-    bool has_members = false;
-    parts_.groups.peek(*after,
-                       [&](const ClassicGroup& group) { has_members = !group.members().empty(); });
-    if (has_members) parts_.groups.find(*after);
+void GroupUpkeep::restore_slice(std::string position) {
+  for (int i = 0; i < kRestoresPerSlice; ++i) {
+    const auto group_id = parts_.groups.next_group(GroupTable::Rows::kRecords, position);
+    if (!group_id) return;
+    Records repair;
+    parts_.groups.add_repair(*group_id, repair);
+    // If the write fails, the next load or the deletion of the group removes the rows.
+    if (!repair.empty()) parts_.runtime.write(std::move(repair), [](ErrorCode) {});
+    if (parts_.groups.find_in_use(*group_id) != nullptr) continue;
+    const Group* group = parts_.groups.find(*group_id);
+    if (group != nullptr && group->is_idle()) parts_.groups.erase(*group_id);
   }
-  next_turn("restore groups", [this, after = std::move(after)] { restore_slice(after); });
+  next_turn("restore groups", [this, position = std::move(position)] { restore_slice(position); });
 }
 
 void GroupUpkeep::schedule_expiry() {
@@ -57,44 +61,47 @@ void GroupUpkeep::schedule_expiry() {
                          [this] {
                            coordinator::Outbox::Turn turn(parts_.outbox);
                            schedule_expiry();
-                           expire_slice(Pass::kGroupsWithOffsets, std::nullopt);
+                           expire_slice(GroupTable::Rows::kOffsets, {});
                          });
 }
 
-void GroupUpkeep::expire_slice(Pass pass, std::optional<std::string> after) {
+void GroupUpkeep::expire_slice(GroupTable::Rows rows, std::string position) {
   std::vector<coordinator::Record> records;
   std::vector<std::string> gone;
   bool finished = false;
   for (int i = 0; i < kGroupsPerSlice && records.size() < kRecordsPerWrite; ++i) {
-    after = pass == Pass::kGroupsWithOffsets ? parts_.groups.next_group_with_offsets(after)
-                                             : parts_.groups.next_group_with_record(after);
-    if (after) {
-      expire_group(*after, records, gone);
+    if (const auto group_id = parts_.groups.next_group(rows, position)) {
+      // A group may come more than once.
+      if (std::find(gone.begin(), gone.end(), *group_id) == gone.end()) {
+        expire_group(*group_id, records, gone);
+      }
       continue;
     }
     // The second pass begins on the next turn: what this one deletes must be seen as deleted by
     // then.
-    finished = pass == Pass::kGroupsWithRecords;
-    pass = Pass::kGroupsWithRecords;
+    finished = rows == GroupTable::Rows::kRecords;
+    rows = GroupTable::Rows::kRecords;
+    position.clear();
     break;
   }
   if (!records.empty()) {
     wire::log::info("offsets partition {}: {} tombstones for expired offsets and {} groups",
-                    parts_.runtime.partition(), records.size() - gone.size(), gone.size());
-    if (!write(std::move(records))) return;
+                    parts_.runtime.partition(), records.size(), gone.size());
+    // Before the write, which may take only a part: the rows say what is left.
     for (const std::string& group_id : gone) parts_.groups.erase(group_id);
+    if (!write(std::move(records))) return;
   }
   if (finished) return drop_idle_objects();
-  next_turn("expire slice", [this, pass, after = std::move(after)] { expire_slice(pass, after); });
+  next_turn("expire slice",
+            [this, rows, position = std::move(position)] { expire_slice(rows, position); });
 }
 
 void GroupUpkeep::expire_group(const std::string& group_id,
                                std::vector<coordinator::Record>& records,
                                std::vector<std::string>& gone) const {
-  parts_.groups.peek(group_id, [&](const ClassicGroup& group) {
-    const bool none_left = parts_.offsets.add_expired(group, records);
-    if (!none_left || !group.is_in(ClassicState::kEmpty) || group.has_pending_joins()) return;
-    records.push_back(group_tombstone(group_id));
+  parts_.groups.peek(group_id, [&](const Group& group) {
+    if (!group.expires() || !offsets_.add_expired(group, records) || !group.is_idle()) return;
+    parts_.groups.add_tombstones(group, records);
     gone.push_back(group_id);
   });
 }
@@ -102,11 +109,8 @@ void GroupUpkeep::expire_group(const std::string& group_id,
 void GroupUpkeep::drop_idle_objects() {
   parts_.groups.drop_unwritten();
   for (const std::string& id : parts_.groups.ids_in_use()) {
-    const ClassicGroup* group = parts_.groups.find_in_use(id);
-    if (group->durable() && group->is_in(ClassicState::kEmpty) && group->members().empty() &&
-        !group->has_pending_joins()) {
-      parts_.groups.erase(id);
-    }
+    const Group* group = parts_.groups.find_in_use(id);
+    if (group->durable() && group->is_idle()) parts_.groups.erase(id);
   }
 }
 

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,38 +20,30 @@ namespace cluster::groups {
 
 class GroupUpkeep {
  public:
-  struct Parts {
-    const GroupOptions& options;
-    coordinator::KeyedTimers& timers;
-    coordinator::Outbox& outbox;
-    coordinator::PartitionRuntime& runtime;
-    GroupTable& groups;
-    GroupOffsets& offsets;
-  };
-  // REQUIRES: every part outlives this.
-  explicit GroupUpkeep(Parts parts) : parts_(parts) {}
+  // REQUIRES: offsets outlive this.
+  GroupUpkeep(const ShardParts& parts, GroupOffsets& offsets) : parts_(parts), offsets_(offsets) {}
 
   // The partition has loaded.
   void start();
   void on_topics_deleted(std::vector<DeletedTopic> topics);
 
  private:
-  enum class Pass { kGroupsWithOffsets, kGroupsWithRecords };
-
-  void restore_slice(std::optional<std::string> after);
+  void restore_slice(std::string position);
   void schedule_expiry();
-  void expire_slice(Pass pass, std::optional<std::string> after);
+  void expire_slice(GroupTable::Rows rows, std::string position);
   void expire_group(const std::string& group_id, std::vector<coordinator::Record>& records,
                     std::vector<std::string>& gone) const;
   // Objects of groups that nobody uses at the moment; their rows bring them back.
   void drop_idle_objects();
   void forget(uint64_t deletion);
   void forget_slice(uint64_t deletion, const std::string& from_key);
-  // False if the log does not take them now: the next pass finds them again.
+  // False if the log does not take them now: the next pass finds them again.  Any first part of the
+  // tombstones of a group leaves a valid group.
   bool write(std::vector<coordinator::Record> records);
   void next_turn(const char* name, wire::Callback<void()> action);
 
-  Parts parts_;
+  ShardParts parts_;
+  GroupOffsets& offsets_;
   bool has_started_ = false;
   // Topics whose offsets are not all deleted yet.  After a rebuild of the rows their walks begin again.
   std::map<uint64_t, std::vector<DeletedTopic>> deletions_;

@@ -13,26 +13,24 @@ namespace cluster::metadata {
 
 namespace {
 
+// By name.  Without its row, a protocol of groups is off, whatever the log has finalised.
 constexpr std::array kEnforced = {
-    FeatureRange{kElrVersionFeature, 0, 1},
+    FeatureRange{kElrVersionFeature, 0, 1, 26},    // 4.1-IV0
+    FeatureRange{kGroupVersionFeature, 0, 1, 22},  // 4.0-IV0
     FeatureRange{kKRaftVersionFeature, 0, 1},
     FeatureRange{kMetadataVersionFeature, kMinMetadataVersion, kLatestMetadataVersion},
-    FeatureRange{kTransactionVersionFeature, 0, 2},
-};
-
-// The other features whose records this program can read: those of Apache Kafka 4.3.
-constexpr std::array kReadable = {
-    FeatureRange{kGroupVersionFeature, 0, 1},
-    FeatureRange{kShareVersionFeature, 0, 1},
-    FeatureRange{kStreamsVersionFeature, 0, 1},
+    FeatureRange{kShareVersionFeature, 0, 1, 28},        // 4.2-IV0
+    FeatureRange{kStreamsVersionFeature, 0, 1, 29},      // 4.2-IV1
+    FeatureRange{kTransactionVersionFeature, 0, 2, 24},  // 4.0-IV2
 };
 
 bool is_readable(std::string_view name, int16_t level) {
   const auto holds = [&](const FeatureRange& range) {
     return range.name == name && level <= range.max_version;
   };
-  return level == 0 || std::any_of(kEnforced.begin(), kEnforced.end(), holds) ||
-         std::any_of(kReadable.begin(), kReadable.end(), holds);
+  // Level 1 of the features of groups changes no metadata record.
+  return level == 0 || (level == 1 && is_group_feature(name)) ||
+         std::any_of(kEnforced.begin(), kEnforced.end(), holds);
 }
 
 // Levels 16 and 18 were reserved and never used, yet a log may name them.
@@ -71,6 +69,16 @@ bool metadata_changed_between(int16_t a, int16_t b) {
 
 std::span<const FeatureRange> enforced_features() {
   return kEnforced;
+}
+
+bool is_group_feature(std::string_view feature) {
+  return feature == kGroupVersionFeature || feature == kShareVersionFeature ||
+         feature == kStreamsVersionFeature;
+}
+
+bool is_enforced(std::string_view feature) {
+  return std::any_of(kEnforced.begin(), kEnforced.end(),
+                     [&](const FeatureRange& range) { return range.name == feature; });
 }
 
 std::vector<FeatureRange> registration_features(const FeaturesImage& finalized) {

@@ -53,13 +53,16 @@ struct FeatureRange {
   std::string_view name;
   int16_t min_version = 0;
   int16_t max_version = 0;
+  // A fresh cluster with at least this metadata.version finalises max_version; 0: none does.
+  int16_t default_since = 0;
 };
 
 // What this node enforces, so what it advertises (ApiVersions), finalises on a fresh cluster and
-// agrees to in UpdateFeatures.  A feature that is not served yet (group.version: KIP-848;
-// share.version; streams.version) is not in it: clients choose their protocol
-// by the finalised level.
+// agrees to in UpdateFeatures.
 std::span<const FeatureRange> enforced_features();
+bool is_enforced(std::string_view feature);
+// Whether it turns a protocol of groups on.
+bool is_group_feature(std::string_view feature);
 
 struct FeaturesImage;
 // What a broker says when it registers: the enforced ranges, widened to hold what the log has

@@ -15,6 +15,7 @@ controller::ControllerOptions controller_options(const config::BrokerConfig& con
   options.unclean_election_interval_ms = config.get_long("unclean.leader.election.interval.ms");
   options.auto_leader_rebalance = config.get_bool("auto.leader.rebalance.enable");
   options.fast_fencing = config.get_bool("odradek.fast.fencing.enable");
+  options.raise_group_features = config.get_bool("odradek.raise.group.features");
   return options;
 }
 

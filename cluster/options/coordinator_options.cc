@@ -1,11 +1,90 @@
 #include "cluster/options/coordinator_options.h"
 
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
 #include "cluster/config/config_text.h"
+#include "cluster/config/value_rules.h"
+#include "wire/base/text.h"
 
 namespace cluster::options {
+namespace {
+
+// The configs PREFIX.NAME, PREFIX.min.NAME and PREFIX.max.NAME.
+groups::Bounded bounded(const config::BrokerConfig& config, const std::string& prefix,
+                        const char* name) {
+  return {config.get_int(prefix + name), config.get_int(prefix + ".min" + name),
+          config.get_int(prefix + ".max" + name)};
+}
+
+groups::MemberOptions member_options(const config::BrokerConfig& config, const std::string& type) {
+  const std::vector<std::string> listed = config.get_list("group.coordinator.rebalance.protocols");
+  const std::string prefix = "group." + type;
+  return {.is_listed = std::find(listed.begin(), listed.end(), type) != listed.end(),
+          .session_timeout_ms = bounded(config, prefix, ".session.timeout.ms"),
+          .heartbeat_interval_ms = bounded(config, prefix, ".heartbeat.interval.ms"),
+          .assignment_interval_ms = bounded(config, prefix, ".assignment.interval.ms"),
+          .max_size = config.get_int(prefix + ".max.size")};
+}
+
+void read_consumer_options(const config::BrokerConfig& config, groups::GroupOptions& options) {
+  options.consumer = member_options(config, "consumer");
+  std::vector<std::string> assignors;
+  for (const std::string& listed : config.get_list("group.consumer.assignors")) {
+    const std::string_view name = config::built_in_assignor(listed);
+    if (!name.empty()) assignors.emplace_back(name);
+  }
+  if (!assignors.empty()) options.consumer_assignors = std::move(assignors);
+  const std::string policy = wire::to_lower(config.get_string("group.consumer.migration.policy"));
+  options.consumer_upgrade_enabled = policy == "bidirectional" || policy == "upgrade";
+  options.consumer_downgrade_enabled = policy == "bidirectional" || policy == "downgrade";
+  options.consumer_regex_refresh_interval_ms =
+      config.get_int("group.consumer.regex.refresh.interval.ms");
+}
+
+void read_share_options(const config::BrokerConfig& config, groups::GroupOptions& options) {
+  const std::string prefix = "group.share";
+  options.share = member_options(config, "share");
+  options.share_record_lock_duration_ms = bounded(config, prefix, ".record.lock.duration.ms");
+  options.share_delivery_count_limit = bounded(config, prefix, ".delivery.count.limit");
+  options.share_partition_max_record_locks = bounded(config, prefix, ".partition.max.record.locks");
+  options.share_max_share_sessions = config.get_int("group.share.max.share.sessions");
+  // As in Apache Kafka, a retry does not begin while the first write may still succeed.
+  options.share_initialize_retry_interval_ms =
+      std::max(config.get_int("group.share.initialize.retry.interval.ms"),
+               config.get_int("offsets.commit.timeout.ms"));
+
+  groups::ShareCoordinatorOptions& state = options.share_coordinator;
+  state.state_topic_num_partitions = config.get_int("share.coordinator.state.topic.num.partitions");
+  state.state_topic_compression.type = static_cast<wire::CompressionType>(
+      config.get_int("share.coordinator.state.topic.compression.codec"));
+  state.state_topic_prune_interval_ms =
+      config.get_int("share.coordinator.state.topic.prune.interval.ms");
+  state.snapshot_update_records_per_snapshot =
+      config.get_int("share.coordinator.snapshot.update.records.per.snapshot");
+  state.cold_partition_snapshot_interval_ms =
+      config.get_int("share.coordinator.cold.partition.snapshot.interval.ms");
+  state.load_buffer_size =
+      static_cast<size_t>(config.get_int("share.coordinator.load.buffer.size"));
+  state.write_timeout_ms = config.get_int("share.coordinator.write.timeout.ms");
+}
+
+void read_streams_options(const config::BrokerConfig& config, groups::GroupOptions& options) {
+  options.streams = member_options(config, "streams");
+  options.streams_num_standby_replicas = {config.get_int("group.streams.num.standby.replicas"), 0,
+                                          config.get_int("group.streams.max.standby.replicas")};
+  options.streams_initial_rebalance_delay_ms.value =
+      config.get_int("group.streams.initial.rebalance.delay.ms");
+}
+
+}  // namespace
 
 groups::GroupOptions group_options(const config::BrokerConfig& config) {
   groups::GroupOptions options;
+  options.node_id = config.node_id();
   options.group_min_session_timeout_ms = config.get_int("group.min.session.timeout.ms");
   options.group_max_session_timeout_ms = config.get_int("group.max.session.timeout.ms");
   options.group_initial_rebalance_delay_ms = config.get_int("group.initial.rebalance.delay.ms");
@@ -20,6 +99,9 @@ groups::GroupOptions group_options(const config::BrokerConfig& config) {
       static_cast<wire::CompressionType>(config.get_int("offsets.topic.compression.codec"));
   options.offsets_load_buffer_size =
       static_cast<size_t>(config.get_int("offsets.load.buffer.size"));
+  read_consumer_options(config, options);
+  read_share_options(config, options);
+  read_streams_options(config, options);
   return options;
 }
 

@@ -94,6 +94,7 @@ Properties lone_broker_defaults(const DevOptions& options) {
        "PLAINTEXT://127.0.0.1:" + std::to_string(options.port) + ",CONTROLLER://127.0.0.1:0"},
       {"controller.quorum.bootstrap.servers", "127.0.0.1:0"},  // none: it is alone
       {"odradek.advertised.rescue", "true"},
+      {"odradek.raise.group.features", "true"},
       {"offsets.topic.replication.factor", "1"},
       {"transaction.state.log.replication.factor", "1"},
       {"transaction.state.log.min.isr", "1"},

@@ -12,8 +12,8 @@ namespace cluster::groups {
 
 using wire::ErrorCode;
 
-std::string_view state_name(ClassicState state) {
-  switch (state) {
+std::string_view ClassicGroup::state_name() const {
+  switch (state_) {
     case ClassicState::kEmpty:
       return "Empty";
     case ClassicState::kPreparingRebalance:
@@ -29,14 +29,13 @@ std::string_view state_name(ClassicState state) {
 }
 
 ClassicGroup::ClassicGroup(std::string group_id, wire::TimestampMs now)
-    : group_id_(std::move(group_id)), state_timestamp_(now) {}
+    : Group(kType, std::move(group_id)), state_timestamp_(now) {}
 
 ClassicGroup::ClassicGroup(std::string group_id, const wire::GroupMetadataValue& value)
-    : group_id_(std::move(group_id)),
+    : Group(kType, std::move(group_id)),
       state_(value.members.empty() ? ClassicState::kEmpty : ClassicState::kStable),
       protocol_name_(value.protocol),
-      generation_id_(value.generation),
-      durable_(true) {
+      generation_id_(value.generation) {
   if (value.current_state_timestamp != wire::kNoTimestamp) {
     state_timestamp_ = value.current_state_timestamp;
   }
@@ -209,20 +208,18 @@ ErrorCode ClassicGroup::validate_member(std::string_view member_id,
   return has_member(member_id) ? ErrorCode::kNone : ErrorCode::kUnknownMemberId;
 }
 
-ErrorCode ClassicGroup::validate_offset_commit(std::string_view member_id,
-                                               const std::optional<std::string>& instance_id,
-                                               int32_t generation_id, Commit kind) const {
+ErrorCode ClassicGroup::validate_commit(const Committer& committer) const {
   if (is_in(ClassicState::kDead)) return ErrorCode::kCoordinatorNotAvailable;
   // A simple consumer, or a tool that sets the offsets of a group without members.
-  if (generation_id < 0 && is_in(ClassicState::kEmpty)) return ErrorCode::kNone;
-  if (generation_id >= 0 || !member_id.empty() || instance_id) {
-    const ErrorCode error = validate_member(member_id, instance_id);
+  if (committer.epoch < 0 && is_in(ClassicState::kEmpty)) return ErrorCode::kNone;
+  if (committer.epoch >= 0 || !committer.member_id.empty() || committer.instance_id) {
+    const ErrorCode error = validate_member(committer.member_id, committer.instance_id);
     if (error != ErrorCode::kNone) return error;
-    if (generation_id != generation_id_) return ErrorCode::kIllegalGeneration;
-  } else if (kind == Commit::kPlain && !is_in(ClassicState::kEmpty)) {
+    if (committer.epoch != generation_id_) return ErrorCode::kIllegalGeneration;
+  } else if (!committer.is_transactional && !is_in(ClassicState::kEmpty)) {
     return ErrorCode::kUnknownMemberId;
   }
-  if (kind == Commit::kTransactional) return ErrorCode::kNone;
+  if (committer.is_transactional) return ErrorCode::kNone;
   // The commit would be of the generation whose assignment nobody has yet.
   if (is_in(ClassicState::kCompletingRebalance)) return ErrorCode::kRebalanceInProgress;
   return ErrorCode::kNone;
@@ -235,9 +232,17 @@ ErrorCode ClassicGroup::validate_offset_delete() const {
   return ErrorCode::kNonEmptyGroup;
 }
 
-ErrorCode ClassicGroup::validate_delete() const {
-  if (is_in(ClassicState::kDead)) return ErrorCode::kGroupIdNotFound;
-  return is_in(ClassicState::kEmpty) ? ErrorCode::kNone : ErrorCode::kNonEmptyGroup;
+std::string_view ClassicGroup::listed_protocol_type() const {
+  return protocol_type_ ? std::string_view(*protocol_type_) : std::string_view();
+}
+
+// A group's offsets outlive its members by the retention.  While there are members, only topics
+// that nobody subscribes to lose theirs, and only in groups of consumers, where that is known.
+OffsetExpiry ClassicGroup::offset_expiry() const {
+  if (!protocol_type_) return {};
+  if (is_empty()) return {.since_ms = state_timestamp_.value_or(wire::kNoTimestamp)};
+  return {.expires = uses_consumer_protocol() && subscribed_topics_.has_value() &&
+                     is_in(ClassicState::kStable)};
 }
 
 bool ClassicGroup::is_subscribed_to(std::string_view topic) const {
@@ -266,7 +271,7 @@ void ClassicGroup::compute_subscribed_topics() {
     subscription.decode(reader, 0);
     if (!reader.ok()) {
       wire::log::warn("group {}: a member's subscription does not parse; its topics are unknown",
-                      wire::log::printable(group_id_));
+                      wire::log::printable(group_id()));
       return;
     }
     topics.insert(subscription.topics.begin(), subscription.topics.end());

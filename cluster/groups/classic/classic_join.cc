@@ -46,29 +46,31 @@ std::string_view reason_of(const wire::JoinGroupRequest& request) {
 
 }  // namespace
 
-void ClassicProtocol::join(wire::JoinGroupRequest request, const RequestIdentity& identity,
-                           JoinReply reply) {
-  const bool is_unknown = request.member_id.empty();
-  ClassicGroup* group = parts_.groups.find(request.group_id);
-  const bool is_new_group = group == nullptr;
-  if (is_new_group) {
-    const ErrorCode error =
-        parts_.runtime.if_intact(is_unknown ? ErrorCode::kNone : ErrorCode::kUnknownMemberId);
-    if (error != ErrorCode::kNone) {
-      return parts_.outbox.send(std::move(reply), refusal(error, request.member_id));
-    }
-    group = &parts_.groups.create(request.group_id);
+void ClassicProtocol::join_new_group(const wire::JoinGroupRequest& request,
+                                     const RequestIdentity& identity, JoinReply reply) {
+  const ErrorCode error = parts_.runtime.if_intact(
+      request.member_id.empty() ? ErrorCode::kNone : ErrorCode::kUnknownMemberId);
+  if (error != ErrorCode::kNone) {
+    return parts_.outbox.send(std::move(reply), refusal(error, request.member_id));
   }
-  if (!accepts(*group, request.member_id)) {
-    group->remove(request.member_id);
-    parts_.outbox.send(std::move(reply), refusal(ErrorCode::kGroupMaxSizeReached, ""));
-  } else if (is_unknown) {
-    join_new_member(request, identity, *group, std::move(reply));
-  } else {
-    join_known_member(request, identity, *group, std::move(reply));
-  }
+  Records records;
+  Group& group = parts_.groups.put(make_group(request.group_id), records);
+  join(group, request, identity, std::move(reply));
   // Even if it was refused: Kafka's group is there from now on.
-  if (is_new_group) store_new_group(*group);
+  store_new_group(static_cast<ClassicGroup&>(group), std::move(records));
+}
+
+void ClassicProtocol::join(Group& joined, const wire::JoinGroupRequest& request,
+                           const RequestIdentity& identity, JoinReply reply) {
+  auto& group = static_cast<ClassicGroup&>(joined);
+  if (!accepts(group, request.member_id)) {
+    group.remove(request.member_id);
+    parts_.outbox.send(std::move(reply), refusal(ErrorCode::kGroupMaxSizeReached, ""));
+  } else if (request.member_id.empty()) {
+    join_new_member(request, identity, group, std::move(reply));
+  } else {
+    join_known_member(request, identity, group, std::move(reply));
+  }
 }
 
 bool ClassicProtocol::accepts(const ClassicGroup& group, std::string_view member_id) const {
@@ -91,21 +93,22 @@ bool ClassicProtocol::accepts(const ClassicGroup& group, std::string_view member
          group.members().size() < static_cast<size_t>(std::max(parts_.options.group_max_size, 0));
 }
 
-void ClassicProtocol::store_new_group(ClassicGroup& group) {
+void ClassicProtocol::store_new_group(ClassicGroup& group, Records records) {
   wire::GroupMetadataValue value;
   value.protocol = std::nullopt;
   value.leader = std::nullopt;
   value.current_state_timestamp = group.state_timestamp().value_or(wire::kNoTimestamp);
   const std::string& group_id = group.group_id();
-  write(group_record(group_id, value), [this, group_id](ErrorCode error) {
-    ClassicGroup* stored = parts_.groups.find_in_use(group_id);
+  records.push_back(group_record(group_id, value));
+  parts_.runtime.write(std::move(records), [this, group_id](ErrorCode error) {
+    coordinator::Outbox::Turn turn(parts_.outbox);
+    ClassicGroup* stored = in_use(group_id);
     if (stored == nullptr) return;
     if (error == ErrorCode::kNone) return stored->set_durable();
     if (stored->durable()) return;
     wire::log::warn("group {} could not be created: {}", wire::log::printable(group_id),
                     wire::error_name(error));
-    dissolve(*stored, error);
-    parts_.groups.erase(group_id);
+    parts_.groups.erase(group_id, error);
   });
 }
 
@@ -313,7 +316,7 @@ void ClassicProtocol::store_static_replacement(ClassicGroup& group, StaticReplac
 
 void ClassicProtocol::on_static_replacement_stored(const StaticReplacement& replacement,
                                                    ErrorCode error) {
-  ClassicGroup* group = parts_.groups.find_in_use(replacement.group_id);
+  ClassicGroup* group = in_use(replacement.group_id);
   ClassicMember* member = group == nullptr ? nullptr : group->member(replacement.new_member_id);
   if (member == nullptr) return;
   if (error != ErrorCode::kNone) {

@@ -42,8 +42,9 @@ class ClassicProtocol final : public GroupProtocol {
 
   explicit ClassicProtocol(const ShardParts& parts) : GroupProtocol(parts) {}
 
-  // Without a record, it is the group of a simple consumer.
+  // Null if there is no classic record.
   std::unique_ptr<Group> restore(const GroupRows& rows) const override;
+  // An empty group without a record.
   std::unique_ptr<Group> make_group(std::string_view group_id) const;
   void on_restored(Group& group) override;
   // Its members' timers end, too.

@@ -47,7 +47,25 @@ void ClassicProtocol::write(coordinator::Record record, wire::Callback<void(Erro
   });
 }
 
-void ClassicProtocol::on_restored(ClassicGroup& group) {
+std::unique_ptr<Group> ClassicProtocol::restore(const GroupRows& rows) const {
+  wire::GroupMetadataValue value;
+  if (!rows.read(value)) return nullptr;
+  return std::make_unique<ClassicGroup>(std::string(rows.group_id()), value);
+}
+
+std::unique_ptr<Group> ClassicProtocol::make_group(std::string_view group_id) const {
+  return std::make_unique<ClassicGroup>(std::string(group_id), now());
+}
+
+void ClassicProtocol::on_commit(Group& committing, std::string_view member_id) {
+  auto& group = static_cast<ClassicGroup&>(committing);
+  if (group.is_in(ClassicState::kStable) || group.is_in(ClassicState::kPreparingRebalance)) {
+    note_alive(group, member_id);
+  }
+}
+
+void ClassicProtocol::on_restored(Group& restored) {
+  auto& group = static_cast<ClassicGroup&>(restored);
   for (const auto& [id, member] : group.members()) {
     start_session(group, member, member.session_timeout_ms);
   }
@@ -56,7 +74,8 @@ void ClassicProtocol::on_restored(ClassicGroup& group) {
   }
 }
 
-void ClassicProtocol::dissolve(ClassicGroup& group, ErrorCode error) {
+void ClassicProtocol::on_dropped(Group& dropped, ErrorCode error) {
+  auto& group = static_cast<ClassicGroup&>(dropped);
   parts_.timers.cancel(join_timer(group));
   parts_.timers.cancel(sync_timer(group));
   for (auto& [id, member] : group.members()) {
@@ -104,13 +123,13 @@ void ClassicProtocol::prepare_rebalance(ClassicGroup& group, std::string_view wh
   }
   if (group.has_all_members_joined()) return complete_join(group);
   after(join_timer(group), group.rebalance_timeout_ms(), [this, group_id] {
-    if (ClassicGroup* late = parts_.groups.find_in_use(group_id)) complete_join(*late);
+    if (ClassicGroup* late = in_use(group_id)) complete_join(*late);
   });
 }
 
 void ClassicProtocol::on_initial_delay_over(const std::string& group_id, int32_t delay_ms,
                                             int32_t remaining_ms) {
-  ClassicGroup* group = parts_.groups.find_in_use(group_id);
+  ClassicGroup* group = in_use(group_id);
   if (group == nullptr) return;
   if (!group->new_member_added() || remaining_ms == 0) return complete_join(*group);
   group->set_new_member_added(false);
@@ -147,7 +166,7 @@ void ClassicProtocol::complete_join(ClassicGroup& group) {
   if (!group.members().empty() && !group.elect_joined_leader()) {
     // Only absent static members are left: wait for one of them, or for their sessions to end.
     after(join_timer(group), group.rebalance_timeout_ms(), [this, group_id] {
-      if (ClassicGroup* late = parts_.groups.find_in_use(group_id)) complete_join(*late);
+      if (ClassicGroup* late = in_use(group_id)) complete_join(*late);
     });
     return;
   }
@@ -161,7 +180,7 @@ void ClassicProtocol::complete_join(ClassicGroup& group) {
       // The next coordinator will find the generation before, whose members will time out there.
       wire::log::warn("group {}: that it is empty could not be stored: {}",
                       wire::log::printable(group_id), wire::error_name(error));
-    } else if (ClassicGroup* stored = parts_.groups.find_in_use(group_id)) {
+    } else if (ClassicGroup* stored = in_use(group_id)) {
       stored->set_durable();
     }
   });
@@ -184,7 +203,7 @@ void ClassicProtocol::tell_generation(ClassicGroup& group) {
 }
 
 void ClassicProtocol::on_sync_deadline(const std::string& group_id, int32_t generation_id) {
-  ClassicGroup* group = parts_.groups.find_in_use(group_id);
+  ClassicGroup* group = in_use(group_id);
   if (group == nullptr || group->generation_id() != generation_id) return;
   if (!group->is_in(ClassicState::kCompletingRebalance) && !group->is_in(ClassicState::kStable)) {
     return;
@@ -200,7 +219,7 @@ void ClassicProtocol::on_sync_deadline(const std::string& group_id, int32_t gene
 }
 
 void ClassicProtocol::on_session_over(const std::string& group_id, const std::string& member_id) {
-  ClassicGroup* group = parts_.groups.find_in_use(group_id);
+  ClassicGroup* group = in_use(group_id);
   if (group == nullptr) return;
   if (group->is_pending_join(member_id)) {
     group->remove(member_id);

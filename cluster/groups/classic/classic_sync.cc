@@ -25,12 +25,11 @@ bool contradicts(const std::optional<std::string>& claimed,
 
 }  // namespace
 
-void ClassicProtocol::sync(wire::SyncGroupRequest request,
+void ClassicProtocol::sync(Group& synced, const wire::SyncGroupRequest& request,
                            wire::Reply<wire::SyncGroupResponse> reply) {
-  ClassicGroup* group = parts_.groups.find(request.group_id);
-  if (group == nullptr || group->is_in(ClassicState::kEmpty)) {
-    return parts_.outbox.send(std::move(reply),
-                              refusal(parts_.runtime.if_intact(ErrorCode::kUnknownMemberId)));
+  auto* group = static_cast<ClassicGroup*>(&synced);
+  if (group->is_empty()) {
+    return parts_.outbox.send(std::move(reply), refusal(ErrorCode::kUnknownMemberId));
   }
   const ErrorCode error = validate_sync(*group, request);
   if (error != ErrorCode::kNone) return parts_.outbox.send(std::move(reply), refusal(error));
@@ -83,7 +82,7 @@ void ClassicProtocol::store_assignment(ClassicGroup& group, const wire::SyncGrou
   coordinator::Record record = group_record(group.group_id(), group.to_record(&assignments));
   write(std::move(record), [this, assignments = std::move(assignments), group_id = group.group_id(),
                             generation = group.generation_id()](ErrorCode error) mutable {
-    ClassicGroup* stored = parts_.groups.find_in_use(group_id);
+    ClassicGroup* stored = in_use(group_id);
     if (stored == nullptr) return;
     if (error == ErrorCode::kNone) stored->set_durable();
     // A member may have joined meanwhile: then this generation is over already.
@@ -120,9 +119,8 @@ void ClassicProtocol::answer_syncs(ClassicGroup& group, ErrorCode error) {
   }
 }
 
-ErrorCode ClassicProtocol::heartbeat(const wire::HeartbeatRequest& request) {
-  ClassicGroup* group = parts_.groups.find(request.group_id);
-  if (group == nullptr) return parts_.runtime.if_intact(ErrorCode::kUnknownMemberId);
+ErrorCode ClassicProtocol::heartbeat(Group& beating, const wire::HeartbeatRequest& request) {
+  auto* group = static_cast<ClassicGroup*>(&beating);
   const ErrorCode error = group->validate_member(request.member_id, request.group_instance_id);
   if (error != ErrorCode::kNone) return error;
   if (request.generation_id != group->generation_id()) return ErrorCode::kIllegalGeneration;
@@ -132,25 +130,50 @@ ErrorCode ClassicProtocol::heartbeat(const wire::HeartbeatRequest& request) {
                                                          : ErrorCode::kNone;
 }
 
-wire::LeaveGroupResponse ClassicProtocol::leave(const wire::LeaveGroupRequest& request) {
-  wire::LeaveGroupResponse response;
-  ClassicGroup* group = parts_.groups.find(request.group_id);
+void ClassicProtocol::leave(Group& left, const wire::LeaveGroupRequest& request,
+                            wire::Reply<wire::LeaveGroupResponse> reply) {
+  auto& group = static_cast<ClassicGroup&>(left);
+  wire::LeaveGroupResponse response = unknown_members(request);
   bool any_left = false;
-  for (const auto& identity : request.members) {
-    auto& result = response.members.emplace_back();
-    result.member_id = identity.member_id;
-    result.group_instance_id = identity.group_instance_id;
-    result.error_code =
-        group == nullptr ? ErrorCode::kUnknownMemberId : leave_one(*group, identity);
-    any_left = any_left || result.error_code == ErrorCode::kNone;
+  for (size_t i = 0; i < request.members.size(); ++i) {
+    response.members[i].error_code = leave_one(group, request.members[i]);
+    any_left = any_left || response.members[i].error_code == ErrorCode::kNone;
   }
-  if (!any_left) return response;
-  if (group->is_in(ClassicState::kStable) || group->is_in(ClassicState::kCompletingRebalance)) {
-    prepare_or_complete(*group, "members have left");
-  } else {
-    maybe_complete_join(*group);
+  if (any_left) {
+    if (group.is_in(ClassicState::kStable) || group.is_in(ClassicState::kCompletingRebalance)) {
+      prepare_or_complete(group, "members have left");
+    } else {
+      maybe_complete_join(group);
+    }
   }
-  return response;
+  // If the last member has left, that is a record: the answer waits until it is committed.
+  parts_.runtime.write({}, [this, response = std::move(response),
+                            reply = std::move(reply)](ErrorCode error) mutable {
+    coordinator::Outbox::Turn turn(parts_.outbox);
+    if (error != ErrorCode::kNone) {
+      response.members.clear();
+      response.error_code = error;
+    }
+    parts_.outbox.send(std::move(reply), std::move(response));
+  });
+}
+
+void ClassicProtocol::describe(const Group& shown,
+                               wire::DescribeGroupsResponse::DescribedGroup& described) {
+  const auto& group = static_cast<const ClassicGroup&>(shown);
+  const bool is_stable = group.is_in(ClassicState::kStable);
+  described.group_state = group.state_name();
+  described.protocol_type = group.listed_protocol_type();
+  if (is_stable) described.protocol_data = group.protocol_name().value_or("");
+  for (const auto& [id, member] : group.members()) {
+    auto& entry = described.members.emplace_back();
+    entry.member_id = id;
+    entry.group_instance_id = member.group_instance_id;
+    entry.client_id = member.client_id;
+    entry.client_host = member.client_host;
+    entry.member_assignment = member.assignment;
+    if (is_stable) entry.member_metadata = member.metadata(described.protocol_data);
+  }
 }
 
 ErrorCode ClassicProtocol::leave_one(ClassicGroup& group,

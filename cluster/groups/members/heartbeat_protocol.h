@@ -30,9 +30,6 @@ inline constexpr int32_t kJoinEpoch = 0;
 inline constexpr int32_t kLeaveEpoch = -1;
 inline constexpr int32_t kStaticLeaveEpoch = -2;
 
-// The error message of a request that failed in the coordinator itself, as Apache Kafka words it.
-std::optional<std::string> coordinator_error_message(wire::ErrorCode error);
-
 class HeartbeatProtocol : public GroupProtocol {
  protected:
   HeartbeatProtocol(GroupType type, const ShardParts& parts);
@@ -73,7 +70,7 @@ class HeartbeatProtocol : public GroupProtocol {
                    if (error != wire::ErrorCode::kNone) {
                      response = Response();
                      response.error_code = error;
-                     response.error_message = coordinator_error_message(error);
+                     response.error_message = std::nullopt;
                    }
                    parts_.outbox.send(std::move(reply), std::move(response));
                  });
@@ -89,6 +86,7 @@ class HeartbeatProtocol : public GroupProtocol {
   Group* own_group(std::string_view group_id);
 
   GroupType type_;
+  uint64_t last_job_ = 0;
   std::shared_ptr<HeartbeatProtocol*> self_;  // null once this is destroyed
 };
 

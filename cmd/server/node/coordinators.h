@@ -33,7 +33,8 @@ class Coordinators {
     storage::KeyValueStore& store;
     cluster::transactions::ProducerIdSource& producer_ids;
     cluster::Transport& transport;
-    storage::DiskExecutor& disk;  // reads what is in no memory
+    storage::DiskExecutor& disk;        // reads what is in no memory
+    storage::DiskExecutor& background;  // computes assignments
   };
   // REQUIRES: every port outlives this.
   Coordinators(Ports ports, const cluster::config::BrokerConfig& config);

@@ -215,7 +215,8 @@ void NodeBroker::make_coordinators() {
                                                          .store = ports_.storage.store(),
                                                          .producer_ids = *producer_ids_,
                                                          .transport = transport_,
-                                                         .disk = *ports_.threads.reads},
+                                                         .disk = *ports_.threads.reads,
+                                                         .background = *ports_.threads.groups},
                                      config_);
   services_.coordinators.groups = &coordinators_->groups();
   services_.coordinators.transactions = &coordinators_->transactions();

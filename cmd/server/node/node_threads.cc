@@ -11,6 +11,7 @@ using Priority = ThreadPool::Priority;
 constexpr int kReadThreads = 4;
 constexpr int kValidationThreads = 2;
 constexpr int kLoginThreads = 2;
+constexpr int kGroupThreads = 2;
 // The upper limit of log.cleaner.threads.
 constexpr int kCleanerThreadsMax = 8;
 
@@ -34,6 +35,7 @@ NodeThreads::NodeThreads(Machine& machine, size_t log_directories)
       reads(machine.make_pool("disk reads", kReadThreads, Priority::kNormal)),
       validation(machine.make_pool("validation", kValidationThreads, Priority::kNormal)),
       logins(machine.make_pool("logins", kLoginThreads, Priority::kNormal)),
+      groups(machine.make_pool("groups", kGroupThreads, Priority::kNormal)),
       cleaner(machine.make_pool("cleaner", kCleanerThreadsMax, Priority::kLow)),
       removal(removal_pools(machine, log_directories)) {}
 
@@ -42,7 +44,7 @@ void NodeThreads::finish_log_jobs() const {
 }
 
 void NodeThreads::stop() const {
-  for (const auto* pool : {&cleaner, &removal, &reads, &validation, &logins, &disk})
+  for (const auto* pool : {&cleaner, &removal, &reads, &validation, &logins, &groups, &disk})
     (*pool)->stop();
 }
 

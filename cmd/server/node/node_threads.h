@@ -20,6 +20,7 @@ struct NodeThreads {
   const std::unique_ptr<ThreadPool> reads;       // fetches that miss the page cache
   const std::unique_ptr<ThreadPool> validation;  // decompresses produced batches
   const std::unique_ptr<ThreadPool> logins;      // steps of logins that may block: Kerberos
+  const std::unique_ptr<ThreadPool> groups;      // assignments and regular expressions
   const std::unique_ptr<ThreadPool> cleaner;
   const std::unique_ptr<ThreadPool> removal;  // of deleted files
 };

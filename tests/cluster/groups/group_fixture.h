@@ -9,6 +9,7 @@
 
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_records.h"
+#include "cluster/metadata/delta.h"
 #include "gtest/gtest.h"
 #include "storage/kv/memory_store.h"
 #include "tests/cluster/coordinator/memory_partition.h"
@@ -42,12 +43,20 @@ class GroupFixture : public ::testing::Test {
   static constexpr int16_t kJoinVersion = 9;
   static constexpr wire::Uuid kTopicId{1, 2};
 
-  GroupFixture() { start(); }
+  GroupFixture() {
+    start();
+    set_feature(metadata::kMetadataVersionFeature, metadata::kLatestMetadataVersion);
+    for (const auto feature : {metadata::kGroupVersionFeature, metadata::kShareVersionFeature,
+                               metadata::kStreamsVersionFeature}) {
+      set_feature(feature, 1);
+    }
+  }
 
   // Makes the coordinator anew, over the same log and the same rows, and elects it.
   void start(wire::Epoch epoch = 1) {
     coordinator_ = std::make_unique<GroupCoordinator>(
         options_, GroupPorts{clock_, random_, timers_, partitions_, partitions_, store_});
+    coordinator_->on_image(metadata::everything_in(*image_), image_);
     partitions_.on_high_watermark = [this](wire::PartitionIndex partition, wire::Offset offset) {
       if (coordinator_) coordinator_->on_high_watermark(partition, offset);
     };
@@ -60,6 +69,58 @@ class GroupFixture : public ::testing::Test {
   void restart(wire::Epoch epoch = 2) {
     coordinator_.reset();
     start(epoch);
+  }
+
+  // Publishes the next image.
+  void change_metadata(const std::vector<metadata::MetadataRecord>& records) {
+    metadata::MetadataDelta delta(image_);
+    for (const auto& record : records) EXPECT_TRUE(delta.replay(record, 0).ok());
+    const metadata::ImageChanges changes = delta.changes();
+    image_ = std::move(delta).build({});
+    coordinator_->on_image(changes, image_);
+    std::vector<DeletedTopic> deleted;
+    for (const auto& [id, name] : changes.deleted_topics) deleted.push_back({id, name});
+    coordinator_->on_topics_deleted(deleted);
+  }
+  void set_feature(std::string_view name, int16_t level) {
+    wire::FeatureLevelRecord record;
+    record.name = name;
+    record.feature_level = level;
+    change_metadata({{record, 0}});
+  }
+  // Creates the topic, or adds partitions to it.
+  void set_topic(const std::string& name, const wire::Uuid& id, int32_t partitions) {
+    std::vector<metadata::MetadataRecord> records;
+    const metadata::TopicPtr known = image_->topic(id);
+    if (!known) {
+      wire::TopicRecord topic;
+      topic.name = name;
+      topic.topic_id = id;
+      records.push_back({topic, 0});
+    }
+    wire::PartitionRecord partition;
+    partition.topic_id = id;
+    partition.replicas = partition.isr = {1};
+    partition.leader = 1;
+    partition.partition_id = known ? static_cast<int32_t>(known->partitions.size()) : 0;
+    for (; partition.partition_id < partitions; ++partition.partition_id) {
+      records.push_back({partition, 0});
+    }
+    change_metadata(records);
+  }
+  void delete_topic(const std::string& name) {
+    wire::RemoveTopicRecord record;
+    record.topic_id = image_->topic(name)->id;
+    change_metadata({{record, 0}});
+  }
+  void set_group_config(const std::string& group, const std::string& name,
+                        const std::string& value) {
+    wire::ConfigRecord record;
+    record.resource_type = static_cast<int8_t>(metadata::ConfigResourceType::kGroup);
+    record.resource_name = group;
+    record.name = name;
+    record.value = value;
+    change_metadata({{record, 0}});
   }
 
   static RequestIdentity identity(int16_t version, std::string client = "client") {
@@ -242,6 +303,7 @@ class GroupFixture : public ::testing::Test {
   FakeTimers timers_{clock_};
   coordinator::MemoryPartitions partitions_;
   storage::MemoryStore store_;
+  metadata::ImagePtr image_ = std::make_shared<const metadata::MetadataImage>();
   std::unique_ptr<GroupCoordinator> coordinator_;
 };
 

@@ -1,0 +1,45 @@
+#include "cluster/config/iso_duration.h"
+
+#include <charconv>
+#include <string>
+
+#include <re2/re2.h>
+
+#include "cluster/config/config_text.h"
+
+namespace cluster::config {
+
+std::optional<int64_t> offset_reset_duration_ms(std::string_view text) {
+  static const re2::RE2 kPattern(
+      R"(by_duration:(?i)([-+]?)P(?:([-+]?\d+)D)?)"
+      R"((T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+)(?:[.,](\d{0,9}))?S)?)?)");
+  constexpr int64_t kUnitMs[] = {24 * kHourMs, kHourMs, kMinuteMs, 1'000};
+  std::string sign;
+  std::string time;
+  std::string numbers[4];
+  std::string fraction;
+  if (!re2::RE2::FullMatch(std::string(text), kPattern, &sign, &numbers[0], &time, &numbers[1],
+                           &numbers[2], &numbers[3], &fraction) ||
+      time.size() == 1 || (time.empty() && numbers[0].empty())) {
+    return std::nullopt;
+  }
+  fraction.resize(3, '0');
+  int64_t total = 0;
+  std::from_chars(fraction.data(), fraction.data() + fraction.size(), total);
+  if (numbers[3].starts_with('-')) total = -total;
+  for (size_t unit = 0; unit < 4; ++unit) {
+    const std::string& number = numbers[unit];
+    if (number.empty()) continue;
+    int64_t value = 0;
+    const char* const begin = number.data() + (number.starts_with('+') ? 1 : 0);
+    if (std::from_chars(begin, number.data() + number.size(), value).ec != std::errc() ||
+        __builtin_mul_overflow(value, kUnitMs[unit], &value) ||
+        __builtin_add_overflow(total, value, &total)) {
+      return std::nullopt;
+    }
+  }
+  if (sign == "-" && __builtin_mul_overflow(total, -1, &total)) return std::nullopt;
+  return total < 0 ? std::nullopt : std::optional(total);
+}
+
+}  // namespace cluster::config
