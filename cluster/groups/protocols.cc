@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "cluster/groups/classic/classic_protocol.h"
+#include "cluster/groups/consumer/consumer_protocol.h"
 #include "cluster/groups/group_protocol.h"
 
 namespace cluster::groups {
@@ -13,7 +14,7 @@ std::unique_ptr<GroupProtocol> make_protocol(GroupType type, const ShardParts& p
       return std::make_unique<ClassicProtocol>(parts);
 
     case GroupType::kConsumer:
-      return nullptr;
+      return std::make_unique<consumer::ConsumerProtocol>(parts);
 
     case GroupType::kShare:
       return nullptr;

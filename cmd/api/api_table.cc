@@ -34,6 +34,7 @@
 #include "wire/api/broker_heartbeat.h"
 #include "wire/api/broker_registration.h"
 #include "wire/api/consumer_group_describe.h"
+#include "wire/api/consumer_group_heartbeat.h"
 #include "wire/api/controller_registration.h"
 #include "wire/api/create_acls.h"
 #include "wire/api/create_delegation_token.h"
@@ -185,6 +186,8 @@ constexpr ApiRow kTable[] = {
     {ApiKey::kListTransactions, 0, 2, kBroker, serve<handle_list_transactions, Guarded>},
     {ApiKey::kAllocateProducerIds, 0, 0, kController,
      serve<handle_allocate_producer_ids, OnCluster<kClusterAction>>},
+    {ApiKey::kConsumerGroupHeartbeat, 0, 1, kBroker,
+     serve<handle_consumer_group_heartbeat, Guarded>},
     {ApiKey::kConsumerGroupDescribe, 0, 1, kBroker, serve<handle_consumer_group_describe, Guarded>},
     {ApiKey::kControllerRegistration, 0, 0, kController,
      serve<handle_controller_registration, OnCluster<kClusterAction>>},

@@ -26,6 +26,9 @@ inline constexpr int32_t kTopicOperations =
     acl_operation::kRead | acl_operation::kWrite | acl_operation::kCreate |
     acl_operation::kDescribe | acl_operation::kDelete | acl_operation::kAlter |
     acl_operation::kDescribeConfigs | acl_operation::kAlterConfigs;
+inline constexpr int32_t kGroupOperations =
+    acl_operation::kRead | acl_operation::kDescribe | acl_operation::kDelete |
+    acl_operation::kDescribeConfigs | acl_operation::kAlterConfigs;
 inline constexpr int32_t kClusterOperations =
     acl_operation::kCreate | acl_operation::kClusterAction | acl_operation::kDescribeConfigs |
     acl_operation::kAlterConfigs | acl_operation::kIdempotentWrite | acl_operation::kAlter |

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "cluster/groups/cluster_metadata.h"
+#include "cluster/groups/group_coordinator.h"
 #include "cmd/api/access/topic_names.h"
 #include "cmd/api/authorized_operations.h"
 
@@ -253,9 +255,64 @@ Ruling<wire::DescribeGroupsResponse> guard(const Access& access,
   return guard_descriptions<wire::DescribeGroupsResponse>(access, request.groups);
 }
 
+namespace {
+
+using ConsumerDescription = wire::ConsumerGroupDescribeResponse::DescribedGroup;
+
+// If not, the handlers refuse every request as unsupported.  That error comes before a denial.
+bool serves_consumer_groups(const Access& access) {
+  return access.services().coordinators.groups->metadata().is_enabled(
+      cluster::groups::GroupType::kConsumer);
+}
+
+bool has_hidden_topic(const Access& access, const ConsumerDescription& group) {
+  for (const auto& member : group.members) {
+    for (const auto* assignment : {&member.assignment, &member.target_assignment}) {
+      for (const auto& topic : assignment->topic_partitions) {
+        if (!access.may(Operation::kDescribe, ResourceType::kTopic, topic.topic_name)) return true;
+      }
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Ruling<wire::ConsumerGroupHeartbeatResponse> guard(const Access& access,
+                                                   wire::ConsumerGroupHeartbeatRequest& request) {
+  if (!serves_consumer_groups(access)) return {};
+  wire::ConsumerGroupHeartbeatResponse refusal;
+  if (!access.may(Operation::kRead, ResourceType::kGroup, request.group_id)) {
+    refusal.error_code = ErrorCode::kGroupAuthorizationFailed;
+    return refuse(std::move(refusal));
+  }
+  // The topics of a regular expression are checked when the coordinator finds them.
+  if (!request.subscribed_topic_names) return {};
+  for (const std::string& topic : *request.subscribed_topic_names) {
+    if (access.may(Operation::kDescribe, ResourceType::kTopic, topic)) continue;
+    refusal.error_code = ErrorCode::kTopicAuthorizationFailed;
+    return refuse(std::move(refusal));
+  }
+  return {};
+}
+
 Ruling<wire::ConsumerGroupDescribeResponse> guard(const Access& access,
                                                   wire::ConsumerGroupDescribeRequest& request) {
-  return guard_descriptions<wire::ConsumerGroupDescribeResponse>(access, request.group_ids);
+  using Response = wire::ConsumerGroupDescribeResponse;
+  if (!serves_consumer_groups(access)) return {};
+  Ruling<Response> of_groups = guard_descriptions<Response>(access, request.group_ids);
+  return amend<Response>([first = std::move(of_groups.amend), access](Response& response) mutable {
+    first(response);
+    for (ConsumerDescription& group : response.groups) {
+      if (!has_hidden_topic(access, group)) continue;
+      ConsumerDescription hidden;
+      hidden.group_id = group.group_id;
+      hidden.error_code = ErrorCode::kTopicAuthorizationFailed;
+      hidden.error_message =
+          "The group has described topic(s) that the client is not authorized to describe.";
+      group = std::move(hidden);
+    }
+  });
 }
 
 Ruling<wire::ListGroupsResponse> guard(const Access& access, wire::ListGroupsRequest&) {

@@ -3,6 +3,7 @@
 
 #include "cmd/api/access/guard.h"
 #include "wire/api/consumer_group_describe.h"
+#include "wire/api/consumer_group_heartbeat.h"
 #include "wire/api/delete_groups.h"
 #include "wire/api/describe_groups.h"
 #include "wire/api/find_coordinator.h"
@@ -22,6 +23,8 @@ Ruling<wire::FindCoordinatorResponse> guard(const Access& access,
                                             wire::FindCoordinatorRequest& request);
 Ruling<wire::DescribeGroupsResponse> guard(const Access& access,
                                            wire::DescribeGroupsRequest& request);
+Ruling<wire::ConsumerGroupHeartbeatResponse> guard(const Access& access,
+                                                   wire::ConsumerGroupHeartbeatRequest& request);
 Ruling<wire::ConsumerGroupDescribeResponse> guard(const Access& access,
                                                   wire::ConsumerGroupDescribeRequest& request);
 Ruling<wire::ListGroupsResponse> guard(const Access& access, wire::ListGroupsRequest& request);

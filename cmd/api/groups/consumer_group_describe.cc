@@ -1,56 +1,48 @@
-// ConsumerGroupDescribe (key 69), v0-v1.  KIP-848.
-// Not supported: groups of the consumer protocol.  Every group here is a classic one, which Kafka
-// reports as GROUP_ID_NOT_FOUND.
+// ConsumerGroupDescribe (key 69), v0-v1.  KIP-848.  v1: the type of each member (KIP-1099).
 #include "wire/api/consumer_group_describe.h"
 
-#include <optional>
+#include <string>
 #include <utility>
 
+#include "cluster/groups/consumer/consumer_protocol.h"
 #include "cluster/groups/group_coordinator.h"
-#include "cmd/api/groups/group_identity.h"
+#include "cmd/api/authorized_operations.h"
 #include "cmd/api/groups/handlers.h"
 
 namespace api {
 namespace {
 
-using wire::ErrorCode;
+wire::ConsumerGroupDescribeResponse::DescribedGroup describe_consumer_group(
+    cluster::groups::GroupCoordinator& groups, const std::string& group_id) {
+  using cluster::groups::consumer::ConsumerProtocol;
+  wire::ConsumerGroupDescribeResponse::DescribedGroup failed;
+  failed.group_id = group_id;
+  // Admin clients ask this of classic groups, too, so a refusal is not logged.
+  if (!groups.metadata().is_enabled(ConsumerProtocol::kType)) {
+    failed.error_code = wire::ErrorCode::kUnsupportedVersion;
+  } else if (group_id.empty()) {
+    failed.error_code = wire::ErrorCode::kInvalidGroupId;
+  } else if (auto* protocol = groups.protocol_for<ConsumerProtocol>(
+                 group_id, cluster::groups::GroupCoordinator::Access::kRead, failed.error_code)) {
+    return protocol->describe(group_id);
+  }
+  return failed;
+}
 
 }  // namespace
 
 void handle_consumer_group_describe(RequestContext& context,
                                     wire::ConsumerGroupDescribeRequest request,
                                     wire::Reply<wire::ConsumerGroupDescribeResponse> reply) {
-  using Described = wire::ConsumerGroupDescribeResponse::DescribedGroup;
   wire::ConsumerGroupDescribeResponse response;
-  wire::DescribeGroupsRequest known;
-  for (std::string& id : request.group_ids) {
-    if (!id.empty()) {
-      known.groups.push_back(std::move(id));
-      continue;
+  for (const std::string& id : request.group_ids) {
+    auto& group = response.groups.emplace_back(
+        describe_consumer_group(*context.services.coordinators.groups, id));
+    if (request.include_authorized_operations && group.error_code == wire::ErrorCode::kNone) {
+      group.authorized_operations = kGroupOperations;
     }
-    response.groups.emplace_back().error_code = ErrorCode::kInvalidGroupId;
   }
-  wire::Reply<wire::DescribeGroupsResponse> translated(
-      [response = std::move(response),
-       reply = std::move(reply)](std::optional<wire::DescribeGroupsResponse> found) mutable {
-        if (!found) return;
-        for (const auto& group : found->groups) {
-          Described& described = response.groups.emplace_back();
-          described.group_id = group.group_id;
-          described.error_code = group.error_code;
-          if (group.error_code == ErrorCode::kGroupIdNotFound) {
-            described.error_message = group.error_message;
-          } else if (group.error_code == ErrorCode::kNone) {
-            described.error_code = ErrorCode::kGroupIdNotFound;
-            described.error_message = "Group " + group.group_id + " is not a consumer group.";
-          }
-        }
-        reply(std::move(response));
-      });
-  cluster::groups::RequestIdentity identity = group_identity(context);
-  identity.api_version = wire::DescribeGroupsRequest::kMaxVersion;  // has GROUP_ID_NOT_FOUND
-  context.services.coordinators.groups->describe_groups(std::move(known), identity,
-                                                        std::move(translated));
+  reply(std::move(response));
 }
 
 }  // namespace api

@@ -8,13 +8,6 @@
 #include "cmd/api/groups/handlers.h"
 
 namespace api {
-namespace {
-
-constexpr int32_t kGroupOperations = acl_operation::kRead | acl_operation::kDescribe |
-                                     acl_operation::kDelete | acl_operation::kDescribeConfigs |
-                                     acl_operation::kAlterConfigs;
-
-}  // namespace
 
 void handle_describe_groups(RequestContext& context, wire::DescribeGroupsRequest request,
                             wire::Reply<wire::DescribeGroupsResponse> reply) {

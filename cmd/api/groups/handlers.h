@@ -10,6 +10,8 @@
 namespace wire {
 struct ConsumerGroupDescribeRequest;
 struct ConsumerGroupDescribeResponse;
+struct ConsumerGroupHeartbeatRequest;
+struct ConsumerGroupHeartbeatResponse;
 struct DeleteGroupsRequest;
 struct DeleteGroupsResponse;
 struct DescribeGroupsRequest;
@@ -58,6 +60,9 @@ void handle_delete_groups(RequestContext& context, wire::DeleteGroupsRequest req
                           wire::Reply<wire::DeleteGroupsResponse> reply);
 void handle_offset_delete(RequestContext& context, wire::OffsetDeleteRequest request,
                           wire::Reply<wire::OffsetDeleteResponse> reply);
+void handle_consumer_group_heartbeat(RequestContext& context,
+                                     wire::ConsumerGroupHeartbeatRequest request,
+                                     wire::Reply<wire::ConsumerGroupHeartbeatResponse> reply);
 void handle_consumer_group_describe(RequestContext& context,
                                     wire::ConsumerGroupDescribeRequest request,
                                     wire::Reply<wire::ConsumerGroupDescribeResponse> reply);

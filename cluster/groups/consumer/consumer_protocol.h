@@ -1,0 +1,110 @@
+// The consumer protocol (KIP-848): what heartbeats and the passing of time do to consumer groups.
+//
+// One for each coordinator partition, on its shard.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/groups/consumer/consumer_group.h"
+#include "cluster/groups/consumer/regex_scan.h"
+#include "cluster/groups/members/heartbeat_protocol.h"
+#include "wire/api/consumer_group_describe.h"
+#include "wire/api/consumer_group_heartbeat.h"
+#include "wire/base/reply.h"
+#include "wire/base/result.h"
+
+namespace cluster::groups::consumer {
+
+class AssignmentJob;
+
+// What is wrong with a request whatever the state of its group.
+wire::Status validate_heartbeat(const wire::ConsumerGroupHeartbeatRequest& request,
+                                int16_t api_version, const GroupOptions& options);
+
+class ConsumerProtocol final : public HeartbeatProtocol {
+ public:
+  static constexpr GroupType kType = GroupType::kConsumer;
+
+  struct Heartbeat {
+    wire::ConsumerGroupHeartbeatRequest request;
+    RequestIdentity identity;
+    MayDescribe may_describe;
+  };
+  using HeartbeatReply = wire::Reply<wire::ConsumerGroupHeartbeatResponse>;
+
+  explicit ConsumerProtocol(const ShardParts& parts) : HeartbeatProtocol(kType, parts) {}
+
+  // REQUIRES: validate_heartbeat() has accepted the request.
+  void consumer_heartbeat(Heartbeat heartbeat, HeartbeatReply reply);
+  wire::ConsumerGroupDescribeResponse::DescribedGroup describe(const std::string& group_id);
+
+  std::unique_ptr<Group> restore(const GroupRows& rows) const override;
+  void on_restored(Group& group) override;
+
+ private:
+  // consumer_heartbeat.cc
+  struct HeldHeartbeat;
+  void check_regex_then_serve(Heartbeat heartbeat, HeartbeatReply reply);
+  void serve(Heartbeat& heartbeat, const std::string& regex_problem, HeartbeatReply reply);
+  void serve_leave(const wire::ConsumerGroupHeartbeatRequest& request, HeartbeatReply reply);
+  // The group for a member that joins, made or converted from `found`, which is no consumer group.
+  wire::Result<ConsumerGroup*> group_for_join(const std::string& group_id, Group* found,
+                                              Records& records);
+  wire::ConsumerGroupHeartbeatResponse apply(ConsumerGroup& group, Heartbeat& heartbeat,
+                                             const PartitionSet* owned, Records& records);
+  void refuse(wire::Error error, HeartbeatReply reply);
+
+  // consumer_protocol.cc: the steps of a heartbeat or of a classic join, in their order.  Each
+  // changes the group and adds its records.
+  bool is_full(const ConsumerGroup& group, std::string_view member_id,
+               const std::optional<std::string>& instance_id) const;
+  // The new member gets all that the old one had, at epoch 0.  `old` is destroyed.
+  const Member& replace_static_member(ConsumerGroup& group, const Member& old,
+                                      const std::string& member_id, Records& records);
+  enum class SubscriptionChange {
+    kNone,
+    kUnresolvedRegex,  // the epoch rises when the topics are known
+    kTopics,
+  };
+  SubscriptionChange update_member(ConsumerGroup& group, const Member& member,
+                                   MemberMetadata metadata, Records& records);
+  // Raises the group epoch if `must_rise`, or if the subscribed topics have changed.
+  void update_epoch(ConsumerGroup& group, bool must_rise, Records& records);
+  // The target may stay behind the epoch: for the assignment interval, or for a large group.
+  void update_target(ConsumerGroup& group, Records& records);
+  // `owned` is what the member reports, or null.  True if its assigned partitions have changed.
+  bool reconcile(ConsumerGroup& group, const Member& member, const PartitionSet* owned,
+                 bool has_new_subscription, Records& records);
+  void keep_alive(const ConsumerGroup& group, const Member& member);
+
+  // Removes the members and writes that, as write() does.  The group's object may be destroyed.
+  // REQUIRES: they are members, each once.
+  void fence(ConsumerGroup& group, const std::vector<std::string>& member_ids,
+             wire::Callback<void(wire::ErrorCode)> done);
+  void remove_member(ConsumerGroup& group, const Member& member, Records& records);
+  void drop_unused_regexes(ConsumerGroup& group, Records& records);
+  void apply_target(ConsumerGroup& group, AssignmentJob& job, Records& records);
+  // Fences the member, if it still is one.
+  void expel(ConsumerGroup& group, const std::string& member_id, std::string_view why);
+  void on_session_timeout(Group& group, const std::string& member_id) override;
+  void on_rebalance_timeout(Group& group, const std::string& member_id,
+                            int32_t member_epoch) override;
+  // Null unless its object is in use.
+  ConsumerGroup* group_in_use(std::string_view group_id);
+
+  // consumer_regexes.cc
+  struct RegexJob;
+  // Takes `may_describe` if it begins a scan.
+  void refresh_regexes(ConsumerGroup& group, MayDescribe& may_describe);
+  void continue_scan(std::shared_ptr<RegexJob> job);
+  void apply_scan(ConsumerGroup& group, RegexJob& job);
+
+  uint64_t last_job_ = 0;
+};
+
+}  // namespace cluster::groups::consumer
