@@ -21,14 +21,19 @@
 #include "wire/api/broker_registration.h"
 #include "wire/api/controller_registration.h"
 #include "wire/api/create_topics.h"
+#include "wire/api/delete_share_group_state.h"
 #include "wire/api/end_quorum_epoch.h"
 #include "wire/api/envelope.h"
 #include "wire/api/fetch.h"
 #include "wire/api/fetch_snapshot.h"
+#include "wire/api/initialize_share_group_state.h"
 #include "wire/api/list_offsets.h"
+#include "wire/api/read_share_group_state.h"
+#include "wire/api/read_share_group_state_summary.h"
 #include "wire/api/remove_raft_voter.h"
 #include "wire/api/update_raft_voter.h"
 #include "wire/api/vote.h"
+#include "wire/api/write_share_group_state.h"
 #include "wire/api/write_txn_markers.h"
 #include "wire/base/callback.h"
 #include "wire/base/large_variant.h"
@@ -44,7 +49,10 @@ using PeerRequestVariant = std::variant<
     wire::AddRaftVoterRequest, wire::RemoveRaftVoterRequest, wire::UpdateRaftVoterRequest,
     wire::ApiVersionsRequest, wire::WriteTxnMarkersRequest, wire::AddPartitionsToTxnRequest,
     wire::AssignReplicasToDirsRequest, wire::ControllerRegistrationRequest,
-    wire::ListOffsetsRequest, wire::EnvelopeRequest, wire::CreateTopicsRequest>;
+    wire::ListOffsetsRequest, wire::EnvelopeRequest, wire::CreateTopicsRequest,
+    wire::InitializeShareGroupStateRequest, wire::ReadShareGroupStateRequest,
+    wire::WriteShareGroupStateRequest, wire::DeleteShareGroupStateRequest,
+    wire::ReadShareGroupStateSummaryRequest>;
 using PeerResponseVariant = std::variant<
     wire::VoteResponse, wire::BeginQuorumEpochResponse, wire::EndQuorumEpochResponse,
     wire::FetchResponse, wire::FetchSnapshotResponse, wire::BrokerRegistrationResponse,
@@ -52,7 +60,10 @@ using PeerResponseVariant = std::variant<
     wire::AddRaftVoterResponse, wire::RemoveRaftVoterResponse, wire::UpdateRaftVoterResponse,
     wire::ApiVersionsResponse, wire::WriteTxnMarkersResponse, wire::AddPartitionsToTxnResponse,
     wire::AssignReplicasToDirsResponse, wire::ControllerRegistrationResponse,
-    wire::ListOffsetsResponse, wire::EnvelopeResponse, wire::CreateTopicsResponse>;
+    wire::ListOffsetsResponse, wire::EnvelopeResponse, wire::CreateTopicsResponse,
+    wire::InitializeShareGroupStateResponse, wire::ReadShareGroupStateResponse,
+    wire::WriteShareGroupStateResponse, wire::DeleteShareGroupStateResponse,
+    wire::ReadShareGroupStateSummaryResponse>;
 using PeerRequest = wire::LargeVariant<PeerRequestVariant>;
 using PeerResponse = wire::LargeVariant<PeerResponseVariant>;
 

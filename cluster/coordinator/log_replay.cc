@@ -30,13 +30,14 @@ bool is_within(const AppliedPosition& applied, const LogBounds& bounds) {
 }  // namespace
 
 LogReplay::LogReplay(const wire::Clock& clock, PartitionReader& reader, MaterializedState& state,
-                     wire::PartitionIndex partition, Inspect inspect, size_t read_bytes)
+                     wire::PartitionIndex partition, Inspect inspect, size_t read_bytes, Fold fold)
     : clock_(clock),
       reader_(reader),
       state_(state),
       partition_(partition),
       inspect_(inspect),
       read_bytes_(read_bytes),
+      fold_(fold),
       self_(std::make_shared<LogReplay*>(this)) {}
 
 LogReplay::~LogReplay() {
@@ -168,6 +169,7 @@ wire::Result<wire::Offset> LogReplay::stage_batches(wire::Bytes bytes, wire::Off
     }
     std::vector<AppendedRecord> records;
     if (wire::Status status = read_batch(batch, from, records); !status.ok()) return status.error();
+    if (fold_ != nullptr && !batch.is_transactional()) fold_(state_, records);
     for (AppendedRecord& record : records) {
       if (batch.is_transactional()) {
         state_.stage_transactional(batch.producer_id(), std::move(record));
@@ -183,7 +185,8 @@ wire::Result<wire::Offset> LogReplay::stage_batches(wire::Bytes bytes, wire::Off
 
 wire::Status LogReplay::commit(Run& run) {
   if (!run.position) return {};
-  const Run whole = std::exchange(run, {});
+  Run whole = std::exchange(run, {});
+  if (fold_ != nullptr) fold_(state_, whole.records);
   return state_.commit(whole.records, *whole.position);
 }
 

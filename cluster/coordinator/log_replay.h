@@ -44,7 +44,8 @@ class LogReplay {
 
   // Reads `read_bytes` of the log at a time.  REQUIRES: clock, reader and state outlive this.
   LogReplay(const wire::Clock& clock, PartitionReader& reader, MaterializedState& state,
-            wire::PartitionIndex partition, Inspect inspect, size_t read_bytes);
+            wire::PartitionIndex partition, Inspect inspect, size_t read_bytes,
+            Fold fold = nullptr);
   ~LogReplay();
   LogReplay(const LogReplay&) = delete;
   LogReplay& operator=(const LogReplay&) = delete;
@@ -87,6 +88,7 @@ class LogReplay {
   const wire::PartitionIndex partition_;
   const Inspect inspect_;
   const size_t read_bytes_;
+  const Fold fold_;
   bool has_begun_ = false;  // the rows are in its care
   // The log's compacted offset when this object began the rows; nothing if it found them.
   std::optional<wire::Offset> built_from_;

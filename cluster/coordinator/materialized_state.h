@@ -39,7 +39,7 @@
 namespace cluster::coordinator {
 
 // Whose rows.
-enum class CoordinatorKind : uint8_t { kGroup = 'g', kTransaction = 't' };
+enum class CoordinatorKind : uint8_t { kGroup = 'g', kTransaction = 't', kShare = 's' };
 
 // What a read may see: answers to clients are made from committed rows, decisions from the latest.
 enum class View { kCommitted, kLatest };
@@ -59,6 +59,12 @@ struct AppendedRecord {
   wire::Offset offset = 0;
   Record record;
 };
+
+class MaterializedState;
+
+// For a log whose records are changes, not whole values: replaces each record by the row that it leads
+// to, beginning with the latest rows.  Not applied to the records of transactions.
+using Fold = void (*)(const MaterializedState& rows, std::span<AppendedRecord> records);
 
 // Those that can be read.
 std::vector<wire::PartitionIndex> partitions_with_rows(storage::KeyValueStore& store,

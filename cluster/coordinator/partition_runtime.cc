@@ -59,7 +59,8 @@ PartitionRuntime::PartitionRuntime(Ports ports, Options options, CoordinatorKind
       partition_(partition),
       leader_epoch_(leader_epoch),
       state_(ports.store, kind, partition, [this] { on_damage(); }),
-      replay_(ports.clock, ports.reader, state_, partition, inspect, options.load_bytes),
+      replay_(ports.clock, ports.reader, state_, partition, inspect, options.load_bytes,
+              options.fold),
       load_backoff_(kLoadRetryFirstMs, kLoadRetryMaxMs) {}
 
 PartitionRuntime::~PartitionRuntime() {
@@ -193,6 +194,7 @@ bool PartitionRuntime::append(wire::Bytes batch, const storage::AppendRules& rul
   pending.records.reserve(records.size());
   wire::Offset offset = appended->first_offset;
   for (Record& record : records) pending.records.push_back({offset++, std::move(record)});
+  if (options_.fold != nullptr) options_.fold(state_, pending.records);
   if (!is_committed(pending)) stage(pending);
   const wire::DurationMs due_ms = pending.deadline_ms;
   pending_.push_back(std::move(pending));

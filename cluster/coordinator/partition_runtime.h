@@ -16,7 +16,7 @@
 //   kActive   -> kDamaged   the store has failed; kLoading rebuilds the rows in the next turn
 //   any       -> kClosed    close()
 //
-// Shared by the group and the transaction coordinator.  Lives on the shard of its partition.
+// Shared by the group, transaction and share coordinators.  Lives on the shard of its partition.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +49,8 @@ class PartitionRuntime {
     wire::DurationMs commit_timeout_ms = 5'000;
     size_t load_bytes = 1 << 20;         // read from the log at a time
     wire::Compression compression = {};  // of the batches it writes
+    // With a fold, the callback of a write must not write: the latest rows may be behind then.
+    Fold fold = nullptr;
   };
   struct Ports {
     const wire::Clock& clock;

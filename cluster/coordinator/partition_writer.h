@@ -42,6 +42,15 @@ class PartitionWriter {
                                         wire::Bytes batch, const storage::AppendRules& rules) = 0;
 };
 
+// For a coordinator whose topic is not compacted.
+class PartitionPruner {
+ public:
+  virtual ~PartitionPruner() = default;
+
+  // Moves the log start up to `offset`, as leader.  REQUIRES: it is not above the high watermark.
+  virtual wire::Status prune(wire::PartitionIndex partition, wire::Offset offset) = 0;
+};
+
 // The bounds of a partition's log at this moment.
 struct LogBounds {
   wire::Uuid topic_id;

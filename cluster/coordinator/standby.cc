@@ -9,7 +9,7 @@ namespace cluster::coordinator {
 Standby::Followed::Followed(const Standby& standby, wire::PartitionIndex partition)
     : state(standby.ports_.store, standby.kind_, partition),
       replay(standby.ports_.clock, standby.ports_.reader, state, partition, standby.inspect_,
-             kPartBytes) {}
+             kPartBytes, standby.fold_) {}
 
 void Standby::on_replicated(wire::PartitionIndex partition) {
   if (is_closed_) return;

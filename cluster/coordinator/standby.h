@@ -46,8 +46,8 @@ class Standby {
   };
 
   // REQUIRES: the ports outlive this.
-  Standby(Ports ports, CoordinatorKind kind, LogReplay::Inspect inspect)
-      : ports_(ports), kind_(kind), inspect_(inspect) {}
+  Standby(Ports ports, CoordinatorKind kind, LogReplay::Inspect inspect, Fold fold = nullptr)
+      : ports_(ports), kind_(kind), inspect_(inspect), fold_(fold) {}
   ~Standby() { close(); }
   Standby(const Standby&) = delete;
   Standby& operator=(const Standby&) = delete;
@@ -88,6 +88,7 @@ class Standby {
   const Ports ports_;
   const CoordinatorKind kind_;
   const LogReplay::Inspect inspect_;
+  const Fold fold_;
 
   std::map<wire::PartitionIndex, std::unique_ptr<Followed>> followed_;
   std::set<wire::PartitionIndex> changed_;  // in the last tenth of a second

@@ -120,4 +120,19 @@ transactions::TransactionOptions transaction_options(const config::BrokerConfig&
   return options;
 }
 
+share_state::StateOptions share_state_options(const config::BrokerConfig& config) {
+  share_state::StateOptions options;
+  options.updates_per_snapshot =
+      config.get_int("share.coordinator.snapshot.update.records.per.snapshot");
+  options.write_timeout_ms = config.get_int("share.coordinator.write.timeout.ms");
+  options.prune_interval_ms = config.get_int("share.coordinator.state.topic.prune.interval.ms");
+  options.cold_snapshot_interval_ms =
+      config.get_int("share.coordinator.cold.partition.snapshot.interval.ms");
+  options.load_buffer_size =
+      static_cast<size_t>(config.get_int("share.coordinator.load.buffer.size"));
+  options.compression.type = static_cast<wire::CompressionType>(
+      config.get_int("share.coordinator.state.topic.compression.codec"));
+  return options;
+}
+
 }  // namespace cluster::options

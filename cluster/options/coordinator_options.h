@@ -3,11 +3,13 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/groups/group_options.h"
+#include "cluster/share_state/state_options.h"
 #include "cluster/transactions/transaction_options.h"
 
 namespace cluster::options {
 
 groups::GroupOptions group_options(const config::BrokerConfig& config);
 transactions::TransactionOptions transaction_options(const config::BrokerConfig& config);
+share_state::StateOptions share_state_options(const config::BrokerConfig& config);
 
 }  // namespace cluster::options

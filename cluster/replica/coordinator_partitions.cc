@@ -22,6 +22,14 @@ wire::Result<coordinator::Appended> CoordinatorPartitions::append(
   return coordinator::Appended{appended->first_offset, appended->last_offset};
 }
 
+wire::Status CoordinatorPartitions::prune(wire::PartitionIndex partition, wire::Offset offset) {
+  const auto found = replicas_.find(topic_, partition);
+  Leader* const leader = found ? found->as_leader() : nullptr;
+  if (leader == nullptr) return Error{ErrorCode::kNotLeaderOrFollower, topic_ + " has moved"};
+  const auto moved = leader->delete_records_before(offset);
+  return moved.ok() ? wire::Status() : moved.error();
+}
+
 std::optional<coordinator::LogBounds> CoordinatorPartitions::bounds(
     wire::PartitionIndex partition) const {
   const auto found = replicas_.find(topic_, partition);

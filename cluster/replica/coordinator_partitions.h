@@ -14,7 +14,8 @@
 namespace cluster::replica {
 
 class CoordinatorPartitions final : public coordinator::PartitionWriter,
-                                    public coordinator::PartitionReader {
+                                    public coordinator::PartitionReader,
+                                    public coordinator::PartitionPruner {
  public:
   // What is in no memory is read on `disk`; null: by the shard, which waits.
   // REQUIRES: both outlive this, and the disk owes nothing any more when this is destroyed.
@@ -25,6 +26,7 @@ class CoordinatorPartitions final : public coordinator::PartitionWriter,
   wire::Result<coordinator::Appended> append(wire::PartitionIndex partition,
                                              wire::Epoch leader_epoch, wire::Bytes batch,
                                              const storage::AppendRules& rules) override;
+  wire::Status prune(wire::PartitionIndex partition, wire::Offset offset) override;
   std::optional<coordinator::LogBounds> bounds(wire::PartitionIndex partition) const override;
   wire::Offset end_offset_for_epoch(wire::PartitionIndex partition,
                                     wire::Epoch epoch) const override;

@@ -16,6 +16,7 @@
 #include "cmd/api/records/handlers.h"
 #include "cmd/api/records/produce.h"
 #include "cmd/api/security/handlers.h"
+#include "cmd/api/share/state_handlers.h"
 #include "cmd/api/topics/handlers.h"
 #include "cmd/api/transactions/handlers.h"
 #include "wire/api/add_offsets_to_txn.h"
@@ -43,6 +44,7 @@
 #include "wire/api/delete_acls.h"
 #include "wire/api/delete_groups.h"
 #include "wire/api/delete_records.h"
+#include "wire/api/delete_share_group_state.h"
 #include "wire/api/delete_topics.h"
 #include "wire/api/describe_acls.h"
 #include "wire/api/describe_client_quotas.h"
@@ -67,6 +69,7 @@
 #include "wire/api/heartbeat.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/init_producer_id.h"
+#include "wire/api/initialize_share_group_state.h"
 #include "wire/api/join_group.h"
 #include "wire/api/leave_group.h"
 #include "wire/api/list_config_resources.h"
@@ -80,6 +83,8 @@
 #include "wire/api/offset_fetch.h"
 #include "wire/api/offset_for_leader_epoch.h"
 #include "wire/api/produce.h"
+#include "wire/api/read_share_group_state.h"
+#include "wire/api/read_share_group_state_summary.h"
 #include "wire/api/remove_raft_voter.h"
 #include "wire/api/renew_delegation_token.h"
 #include "wire/api/sasl_authenticate.h"
@@ -90,6 +95,7 @@
 #include "wire/api/update_features.h"
 #include "wire/api/update_raft_voter.h"
 #include "wire/api/vote.h"
+#include "wire/api/write_share_group_state.h"
 #include "wire/api/write_txn_markers.h"
 #include "wire/control/response_header.h"
 
@@ -201,6 +207,16 @@ constexpr ApiRow kTable[] = {
     {ApiKey::kRemoveRaftVoter, 0, 0, kBoth, serve<handle_remove_raft_voter, OnCluster<kAlter>>},
     {ApiKey::kUpdateRaftVoter, 0, 0, kController,
      serve<handle_update_raft_voter, OnCluster<kClusterAction>>},
+    {ApiKey::kInitializeShareGroupState, 0, 0, kBroker,
+     serve<handle_initialize_share_group_state, OnShareState>},
+    {ApiKey::kReadShareGroupState, 0, 0, kBroker,
+     serve<handle_read_share_group_state, OnShareState>},
+    {ApiKey::kWriteShareGroupState, 0, 1, kBroker,
+     serve<handle_write_share_group_state, OnShareState>},
+    {ApiKey::kDeleteShareGroupState, 0, 0, kBroker,
+     serve<handle_delete_share_group_state, OnShareState>},
+    {ApiKey::kReadShareGroupStateSummary, 0, 1, kBroker,
+     serve<handle_read_share_group_state_summary, OnShareState>},
 };
 // clang-format on
 

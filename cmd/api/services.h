@@ -26,6 +26,7 @@ struct SaslSettings;
 }  // namespace security
 namespace cluster {
 class Timers;
+class Transport;
 namespace config {
 class BrokerConfig;
 }
@@ -49,6 +50,10 @@ class FetchSessionCache;
 class ReplicaSet;
 class TransactionVerifier;
 }  // namespace replica
+namespace share_state {
+class Persister;
+class ShareCoordinator;
+}  // namespace share_state
 namespace transactions {
 class TransactionCoordinator;
 }
@@ -83,6 +88,11 @@ struct Services {
   struct Coordinators {
     cluster::groups::GroupCoordinator* groups = nullptr;
     cluster::transactions::TransactionCoordinator* transactions = nullptr;
+    cluster::share_state::ShareCoordinator* share = nullptr;
+    // To the share coordinator of any broker.
+    cluster::share_state::Persister* share_persister = nullptr;
+    cluster::Transport* transport =
+        nullptr;  // to the leaders of partitions, for a share group's lag
   };
 
   // The metadata quorum and what decides about the cluster: of the role `controller`.

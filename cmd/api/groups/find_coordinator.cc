@@ -1,12 +1,13 @@
 // FindCoordinator (key 10), v0-v6.  v1: transactions.  v4: several keys.  v6: share groups.
-// Not supported: coordinators of share groups.
 #include "wire/api/find_coordinator.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/metadata/image.h"
+#include "cluster/share_state/share_coordinator.h"
 #include "cluster/transactions/transaction_coordinator.h"
 #include "cmd/api/groups/handlers.h"
 #include "cmd/api/internal_topics.h"
@@ -21,7 +22,14 @@ using wire::FindCoordinatorResponse;
 
 constexpr int8_t kGroupKey = 0;
 constexpr int8_t kTransactionKey = 1;
+constexpr int8_t kShareKey = 2;
 constexpr int16_t kManyKeysVersion = 4;
+constexpr int16_t kShareKeyVersion = 6;
+
+std::string_view topic_for(int8_t key_type) {
+  if (key_type == kShareKey) return kShareStateTopic;
+  return key_type == kGroupKey ? kOffsetsTopic : kTransactionTopic;
+}
 
 FindCoordinatorResponse::Coordinator no_coordinator(const std::string& key, ErrorCode error) {
   FindCoordinatorResponse::Coordinator none;
@@ -40,11 +48,16 @@ FindCoordinatorResponse::Coordinator find_coordinator(Services& services, int8_t
                                              : services.coordinators.transactions == nullptr;
   if (is_gone) return no_coordinator(key, ErrorCode::kCoordinatorNotAvailable);
   const auto image = services.image;
-  const LeaderHint hint =
-      key_type == kGroupKey
-          ? leader_of(*image, kOffsetsTopic, services.coordinators.groups->partition_for(key))
-          : leader_of(*image, kTransactionTopic,
-                      services.coordinators.transactions->partition_for(key));
+  wire::PartitionIndex partition = 0;
+  if (key_type == kShareKey) {
+    const auto share_key = cluster::share_state::parse_coordinator_key(key);
+    if (!share_key) return no_coordinator(key, ErrorCode::kInvalidRequest);
+    partition = cluster::share_state::state_partition(*image, *share_key);
+  } else {
+    partition = key_type == kGroupKey ? services.coordinators.groups->partition_for(key)
+                                      : services.coordinators.transactions->partition_for(key);
+  }
+  const LeaderHint hint = leader_of(*image, topic_for(key_type), partition);
   auto address = address_of(*image, hint.leader_id, view);
   if (!address) return no_coordinator(key, ErrorCode::kCoordinatorNotAvailable);
   FindCoordinatorResponse::Coordinator found;
@@ -82,14 +95,18 @@ void handle_find_coordinator(RequestContext& context, wire::FindCoordinatorReque
                                       ? std::move(request.coordinator_keys)
                                       : std::vector{std::move(request.key)};
   const int16_t version = context.api_version;
-  if (request.key_type != kGroupKey && request.key_type != kTransactionKey) {
+  const bool has_share_key = request.key_type == kShareKey && version >= kShareKeyVersion &&
+                             std::any_of(keys.begin(), keys.end(), [](const std::string& key) {
+                               return cluster::share_state::parse_coordinator_key(key).has_value();
+                             });
+  if (request.key_type != kGroupKey && request.key_type != kTransactionKey && !has_share_key) {
     std::vector<FindCoordinatorResponse::Coordinator> none;
     for (const std::string& key : keys) {
       none.push_back(no_coordinator(key, ErrorCode::kInvalidRequest));
     }
     return reply(make_response(std::move(none), version));
   }
-  const std::string_view topic = request.key_type == kGroupKey ? kOffsetsTopic : kTransactionTopic;
+  const std::string_view topic = topic_for(request.key_type);
   auto respond = [&services = context.services, keys = std::move(keys), version,
                   key_type = request.key_type, view = context.connection.view,
                   reply = std::move(reply)]() mutable {

@@ -72,6 +72,33 @@ TopicCreator::Topic transaction_topic(const BrokerConfig& config) {
   return topic;
 }
 
+// Small clusters set the replication factor of `__consumer_offsets`, but were set up before share
+// groups.  So the default is capped at that topic's.
+TopicCreator::Topic share_state_topic(const BrokerConfig& config, const MetadataImage& image) {
+  const auto capped = [&config](const std::string& name, int32_t cap) {
+    const int32_t value = config.get_int(name);
+    return config.given().contains(name) ? value : std::min(value, cap);
+  };
+  const auto offsets = image.topic(kOffsetsTopic);
+  const int32_t replicas =
+      capped("share.coordinator.state.topic.replication.factor",
+             offsets == nullptr || offsets->partitions.empty()
+                 ? config.get_int("offsets.topic.replication.factor")
+                 : static_cast<int32_t>(offsets->partitions[0]->replicas.size()));
+  TopicCreator::Topic topic;
+  topic.name = kShareStateTopic;
+  topic.num_partitions = config.get_int("share.coordinator.state.topic.num.partitions");
+  topic.replication_factor = static_cast<int16_t>(replicas);
+  add_config(topic, "cleanup.policy", "delete");
+  add_config(topic, "compression.type", "producer");
+  add_config(topic, "segment.bytes",
+             std::to_string(config.get_int("share.coordinator.state.topic.segment.bytes")));
+  add_config(topic, "min.insync.replicas",
+             std::to_string(capped("share.coordinator.state.topic.min.isr", replicas)));
+  add_config(topic, "retention.ms", "-1");
+  return topic;
+}
+
 // Of the partitions that these topics are to have, those that the image lacks.
 size_t missing_partitions(const MetadataImage& image, const std::map<std::string, size_t>& wanted) {
   size_t missing = 0;
@@ -156,6 +183,7 @@ TopicCreator::Topic TopicCreator::configured_topic(const std::string& name) cons
   const BrokerConfig& config = *services_.config;
   if (name == kOffsetsTopic) return offsets_topic(config);
   if (name == kTransactionTopic) return transaction_topic(config);
+  if (name == kShareStateTopic) return share_state_topic(config, *services_.image);
   for (cluster::config::FirstTopic first : config.first_topics()) {
     if (first.name != name) continue;
     // A client needs a first topic that still waits for brokers.  Compose files with one broker ask

@@ -1,16 +1,32 @@
 #include "cmd/server/node/coordinators.h"
 
 #include <string>
+#include <utility>
 
 #include "cluster/options/coordinator_options.h"
 
 namespace server {
 
 using cluster::groups::kOffsetsTopic;
+using cluster::share_state::kStateTopic;
 using cluster::transactions::kTransactionTopic;
 
 Coordinators::Coordinators(Ports ports, const cluster::config::BrokerConfig& config)
     : rows_(ports.store, ports.timers),
+      share_state_partitions_(std::string(kStateTopic), ports.replicas, &ports.disk),
+      share_(cluster::options::share_state_options(config),
+             {.clock = ports.clock,
+              .timers = ports.timers,
+              .writer = share_state_partitions_,
+              .reader = share_state_partitions_,
+              .store = rows_},
+             share_state_partitions_),
+      persister_({.clock = ports.clock,
+                  .timers = ports.timers,
+                  .transport = ports.transport,
+                  .coordinator = share_,
+                  .node_id = config.node_id(),
+                  .create_topic = std::move(ports.create_share_state_topic)}),
       offsets_partitions_(std::string(kOffsetsTopic), ports.replicas, &ports.disk),
       groups_(cluster::options::group_options(config), {.clock = ports.clock,
                                                         .random = ports.random,
@@ -33,6 +49,7 @@ Coordinators::Coordinators(Ports ports, const cluster::config::BrokerConfig& con
       transaction_leadership_(transactions_) {
   ports.replicas.listen(std::string(kOffsetsTopic), group_leadership_);
   ports.replicas.listen(std::string(kTransactionTopic), transaction_leadership_);
+  ports.replicas.listen(std::string(kStateTopic), share_);
 }
 
 void Coordinators::listen(cluster::metadata::ImageLoader& loader) {

@@ -13,6 +13,7 @@
 #include "cluster/replica/replica_fetchers.h"
 #include "cluster/replica/replica_set.h"
 #include "cluster/replica/transaction_verifier.h"
+#include "cmd/api/topics/topic_creator.h"
 #include "cmd/api/transactions/producer_ids.h"
 #include "cmd/server/node/coordinators.h"
 #include "cmd/server/peers/local_transport.h"
@@ -120,6 +121,7 @@ void NodeBroker::start_replicas() {
   // The replicas get each image before the coordinators that live in them.
   cluster::metadata::ImageLoader& loader = ports_.quorum.loader();
   loader.add_listener(coordinators_->cluster_view());
+  loader.add_listener(coordinators_->share());
   loader.add_listener(*replicas_);
   coordinators_->listen(loader);
 }
@@ -207,19 +209,28 @@ void NodeBroker::make_transaction_verifier() {
 }
 
 void NodeBroker::make_coordinators() {
-  coordinators_ =
-      std::make_unique<Coordinators>(Coordinators::Ports{.clock = clock_,
-                                                         .timers = timers_,
-                                                         .random = ports_.machine.random(),
-                                                         .replicas = *replicas_,
-                                                         .store = ports_.storage.store(),
-                                                         .producer_ids = *producer_ids_,
-                                                         .transport = transport_,
-                                                         .disk = *ports_.threads.reads,
-                                                         .background = *ports_.threads.groups},
-                                     config_);
+  const auto create_share_state_topic = [this](wire::Callback<void()> done) {
+    services_.topic_creator->create_internal(
+        std::string(cluster::share_state::kStateTopic),
+        [done = std::move(done)](const api::TopicCreator::Failures&) mutable { done(); });
+  };
+  coordinators_ = std::make_unique<Coordinators>(
+      Coordinators::Ports{.clock = clock_,
+                          .timers = timers_,
+                          .random = ports_.machine.random(),
+                          .replicas = *replicas_,
+                          .store = ports_.storage.store(),
+                          .producer_ids = *producer_ids_,
+                          .transport = transport_,
+                          .disk = *ports_.threads.reads,
+                          .background = *ports_.threads.groups,
+                          .create_share_state_topic = create_share_state_topic},
+      config_);
   services_.coordinators.groups = &coordinators_->groups();
   services_.coordinators.transactions = &coordinators_->transactions();
+  services_.coordinators.share = &coordinators_->share();
+  services_.coordinators.share_persister = &coordinators_->persister();
+  services_.coordinators.transport = &transport_;
 }
 
 // --- Stop ----------------------------------------------------------------------------------------

@@ -7,6 +7,7 @@
 #include "cluster/controller/controller.h"
 #include "cluster/raft/driver.h"
 #include "cmd/api/cluster/handlers.h"
+#include "cmd/api/records/handlers.h"
 #include "cmd/api/request_context.h"
 #include "cmd/api/transactions/handlers.h"
 
@@ -119,6 +120,9 @@ struct Delivery {
   }
   void operator()(wire::WriteTxnMarkersRequest& request) {
     to_handler(api::handle_write_txn_markers, request);
+  }
+  void operator()(wire::ListOffsetsRequest& request) {
+    to_handler(api::handle_list_offsets, request);
   }
   void operator()(wire::EnvelopeRequest& request) { to_handler(api::handle_envelope, request); }
   // What a node asks of others alone: a change of the quorum (KIP-853), the data of partitions.
