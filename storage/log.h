@@ -27,6 +27,7 @@
 
 #include "storage/active_logs.h"
 #include "storage/append_rules.h"
+#include "storage/batch_extent.h"
 #include "storage/deleted_files.h"
 #include "storage/file_edit.h"
 #include "storage/leader_epochs.h"
@@ -98,6 +99,12 @@ struct FetchedRecords {
   // How much of max_bytes Kafka's answer would have used: it adds the beginning of the next batch.
   size_t filled = 0;
   // Set if the read may not wait and must: then nothing else is.
+  std::optional<ColdRange> cold = {};
+};
+
+struct ListedBatches {
+  std::vector<BatchExtent> batches = {};
+  // Set if the listing may not wait and must: then there are no batches.
   std::optional<ColdRange> cold = {};
 };
 
@@ -212,6 +219,9 @@ class Log {
   // --- Reads.  OFFSET_OUT_OF_RANGE below the log start offset or above the log end offset.
 
   wire::Result<FetchedRecords> read(const ReadRequest& request);
+  // The batches that read() would return, up to the first that reaches `last_offset`.  Reads only their
+  // headers.  REQUIRES: the offset is within the log.
+  wire::Result<ListedBatches> list_batches(const ReadRequest& request, wire::Offset last_offset);
   // The first record whose timestamp is at least `timestamp`; nothing if there is none
   // (ListOffsets).
   wire::Result<std::optional<TimestampOffset>> offset_for_timestamp(wire::TimestampMs timestamp);
