@@ -17,7 +17,7 @@ LEVELS = ['wire', 'storage', 'cluster', 'cmd']  # each sees itself and those to 
 # The order of the folders within a folder. Each sees itself and those to its left; '' is the files of the folder itself.
 FOLDER_ORDERS = {
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
-                'share_state', 'groups',
+                'share_state', 'groups', 'share',
                 'transactions', 'membership', 'options'],
     'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
     'cmd/cli/shims': ['', 'kafka', 'kcat', 'rpk'],

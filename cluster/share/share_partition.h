@@ -1,0 +1,117 @@
+// A share partition on its leader (KIP-932): the records in flight of one share group in one topic
+// partition, their locks, and the writes of their state to the share coordinator.
+//
+//   loading --state read--> active --+--> closed
+//      +-----------------------------+    the read failed, a write was fenced, another broker
+//                                         leads, or the group has no session here any more
+//
+// A closed share partition is replaced by one that reads the state again.  On the partition's shard.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cluster/groups/group_config.h"
+#include "cluster/share/in_flight_records.h"
+#include "cluster/share/record_selection.h"
+#include "cluster/share_state/persister.h"
+#include "cluster/timers.h"
+#include "wire/base/bytes.h"
+#include "wire/base/clock.h"
+
+namespace cluster::replica {
+class ParkedFetch;
+class Partition;
+struct ReadLimits;
+}  // namespace cluster::replica
+
+namespace cluster::share {
+
+// They outlive every share partition that is not closed.
+struct SharePorts {
+  const wire::Clock& clock;
+  Timers& timers;
+  share_state::Persister& persister;
+};
+
+// What a member can acquire.  It is valid until the share partition changes.
+struct Offer {
+  wire::Bytes records;  // whole batches, as the log has them
+  std::vector<RecordRange> selection;
+  int64_t count = 0;      // of acquired offsets
+  bool has_more = false;  // the log has visible records behind these
+};
+
+class SharePartition : public std::enable_shared_from_this<SharePartition> {
+ public:
+  // REQUIRES: this broker leads the partition; load() is the next call.
+  SharePartition(const SharePorts& ports, std::string group_id,
+                 std::shared_ptr<replica::Partition> partition, const groups::GroupConfig& config);
+
+  void load();
+  // Acknowledgements that are being written still get their results.
+  void close();
+  // False if it is closed.  Closes it if another broker may have led the partition.
+  bool check_open();
+  // Why it was closed while it loaded; else kNone.
+  wire::ErrorCode load_error() const { return load_error_; }
+
+  const std::shared_ptr<replica::Partition>& partition() const { return partition_; }
+  void set_config(const groups::GroupConfig& config);
+
+  // Whether it is active and below its limit of records in flight, or has records to redeliver.
+  bool can_acquire() const;
+  // Reads the next records and takes them off the limits.  Offers nothing if it adds to limits.cold.
+  // REQUIRES: check_open() in this turn; max_records > 0.
+  wire::Result<Offer> offer(const AcquireRequest& request, replica::ReadLimits& limits);
+  void acquire(const Offer& offer);
+  // Wakes the fetch when records are released or can_acquire() becomes true, or at close().  New
+  // records in the log do not wake it: for those it watches the partition.
+  void watch(const std::shared_ptr<replica::ParkedFetch>& fetch);
+
+  // Calls `done` when the share coordinator has the new state; at once if there is nothing to write.
+  // REQUIRES: check_open() in this turn; are_valid(batches).
+  void acknowledge(Owner owner, std::span<const AcknowledgementBatch> batches,
+                   wire::Callback<void(wire::Status)> done);
+  // The member's session has ended.
+  void release(Owner owner);
+
+ private:
+  enum class State : uint8_t { kLoading, kActive, kClosed };
+
+  wire::Status restore(const share_state::StateResult& stored);
+  wire::Result<wire::Offset> reset_offset() const;
+  wire::Offset next_offset();
+  wire::Result<Offer> read(const AcquireRequest& request,
+                           std::span<const storage::BatchExtent> batches,
+                           replica::ReadLimits& limits);
+  // `done` may be empty.
+  void write(share_state::ShareState state, WriteId id, wire::Callback<void(wire::Status)> done);
+  void expire_locks();
+  void after_change();
+  void wake_fetches();
+
+  const SharePorts ports_;
+  const share_state::ShareKey key_;
+  const std::shared_ptr<replica::Partition> partition_;
+  groups::GroupConfig config_;
+
+  State state_ = State::kLoading;
+  wire::ErrorCode load_error_ = wire::ErrorCode::kNone;
+  wire::Epoch leader_epoch_;
+  int32_t state_epoch_ = 0;
+  InFlightRecords records_;
+  WriteId last_write_ = kNoWrite;
+  bool has_write_failed_ = false;                     // the last one; limits the log
+  wire::Offset unreadable_offset_ = wire::kNoOffset;  // likewise
+
+  TimerId lock_timer_ = kNoTimer;
+  wire::DurationMs lock_timer_due_ms_ = InFlightRecords::kNever;
+  std::vector<std::weak_ptr<replica::ParkedFetch>> fetches_;
+  bool has_blocked_fetch_ = false;  // one of them came while can_acquire() was false
+};
+
+}  // namespace cluster::share
