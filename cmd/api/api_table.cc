@@ -16,6 +16,7 @@
 #include "cmd/api/records/handlers.h"
 #include "cmd/api/records/produce.h"
 #include "cmd/api/security/handlers.h"
+#include "cmd/api/share/record_handlers.h"
 #include "cmd/api/share/state_handlers.h"
 #include "cmd/api/topics/handlers.h"
 #include "cmd/api/transactions/handlers.h"
@@ -89,6 +90,8 @@
 #include "wire/api/renew_delegation_token.h"
 #include "wire/api/sasl_authenticate.h"
 #include "wire/api/sasl_handshake.h"
+#include "wire/api/share_acknowledge.h"
+#include "wire/api/share_fetch.h"
 #include "wire/api/sync_group.h"
 #include "wire/api/txn_offset_commit.h"
 #include "wire/api/unregister_broker.h"
@@ -203,6 +206,8 @@ constexpr ApiRow kTable[] = {
      serve<handle_list_config_resources, OnCluster<kDescribeConfigs>>},
     {ApiKey::kDescribeTopicPartitions, 0, 0, kBroker,
      serve<handle_describe_topic_partitions, Guarded>},
+    {ApiKey::kShareFetch, 1, 2, kBroker, serve<handle_share_fetch, Nothing>},
+    {ApiKey::kShareAcknowledge, 1, 2, kBroker, serve<handle_share_acknowledge, Nothing>},
     {ApiKey::kAddRaftVoter, 0, 1, kBoth, serve<handle_add_raft_voter, OnCluster<kAlter>>},
     {ApiKey::kRemoveRaftVoter, 0, 0, kBoth, serve<handle_remove_raft_voter, OnCluster<kAlter>>},
     {ApiKey::kUpdateRaftVoter, 0, 0, kController,

@@ -37,7 +37,9 @@ struct ConnectionInfo {
   bool reached_advertised_address = false;
   ListenerKind kind = ListenerKind::kBroker;
   bool is_envelope = false;  // a broker has forwarded the request (KIP-590)
-  std::string client_host;   // "127.0.0.1"; Apache shows it as "/127.0.0.1" in group descriptions
+  // Set on the handlers' shard.  With odradek.shards > 1 a request may be served after that.
+  mutable bool is_closed = false;
+  std::string client_host;  // "127.0.0.1"; Apache shows it as "/127.0.0.1" in group descriptions
   // Until the client has proved who it is, and for as long as it may do so again; null: nobody logs in
   // at this listener.
   std::shared_ptr<Login> login;

@@ -50,6 +50,9 @@ class FetchSessionCache;
 class ReplicaSet;
 class TransactionVerifier;
 }  // namespace replica
+namespace share {
+class ShareSessions;
+}
 namespace share_state {
 class Persister;
 class ShareCoordinator;
@@ -79,6 +82,7 @@ struct Services {
     cluster::replica::TransactionVerifier* transaction_verifier = nullptr;
     std::shared_ptr<ProduceMemory> produce_memory;  // made by the first produce
     cluster::replica::FetchSessionCache* fetch_sessions = nullptr;
+    cluster::share::ShareSessions* share_sessions = nullptr;
     int32_t fetch_max_bytes = 57671680;             // fetch.max.bytes
     bool selects_by_rack = false;                   // replica.selector.class
     ConversionMemory* conversion_memory = nullptr;  // of Fetch v0-v3

@@ -2,7 +2,7 @@
 //
 // A guard looks at a decoded request.  It refuses the whole of it, or takes out what the client may not do
 // and says afterwards what became of that, or hides a part of the response.  So handlers see only what is
-// allowed, and know nothing of ACLs; Produce and Fetch alone ask for themselves.
+// allowed, and know nothing of ACLs; Produce, Fetch, ShareFetch and ShareAcknowledge ask for themselves.
 #pragma once
 
 #include <algorithm>

@@ -8,6 +8,7 @@
 
 #include "cluster/controller/controller.h"
 #include "cluster/quota/client_quotas.h"
+#include "cluster/share/share_sessions.h"
 #include "cmd/api/address_watch.h"
 #include "cmd/api/security/login.h"
 #include "cmd/api/topics/open_files.h"
@@ -165,6 +166,9 @@ void ClientConnections::closed(const api::ConnectionInfo& info) {
     services_.clients.address_watch->closed(info.id);
   if (info.kind == api::ListenerKind::kController && services_.quorum.controller != nullptr)
     services_.quorum.controller->on_connection_closed(info.id);
+  info.is_closed = true;
+  if (services_.records.share_sessions != nullptr)
+    services_.records.share_sessions->on_connection_closed(info.id);
 }
 
 void ClientConnections::drain(wire::Callback<void()> done) {

@@ -14,6 +14,7 @@
 #include "cluster/replica/replica_set.h"
 #include "cluster/replica/transaction_verifier.h"
 #include "cmd/api/topics/topic_creator.h"
+#include "cluster/share/share_sessions.h"
 #include "cmd/api/transactions/producer_ids.h"
 #include "cmd/server/node/coordinators.h"
 #include "cmd/server/peers/local_transport.h"
@@ -86,6 +87,7 @@ NodeBroker::~NodeBroker() {
   services_.records.replicas = nullptr;
   services_.records.transaction_verifier = nullptr;
   services_.records.fetch_sessions = nullptr;
+  services_.records.share_sessions = nullptr;
 }
 
 bool NodeBroker::is_registered() const {
@@ -113,6 +115,7 @@ void NodeBroker::start_replicas() {
   watch_directories();
   make_transaction_verifier();
   make_coordinators();
+  make_share_sessions();
   fetch_sessions_ = std::make_unique<replica::FetchSessionCache>(
       static_cast<size_t>(config_.get_int("max.incremental.fetch.session.cache.slots")), clock_,
       ports_.machine.random());
@@ -124,6 +127,7 @@ void NodeBroker::start_replicas() {
   loader.add_listener(coordinators_->share());
   loader.add_listener(*replicas_);
   coordinators_->listen(loader);
+  loader.add_listener(*share_sessions_);
 }
 
 void NodeBroker::make_replica_set() {
@@ -231,6 +235,14 @@ void NodeBroker::make_coordinators() {
   services_.coordinators.share = &coordinators_->share();
   services_.coordinators.share_persister = &coordinators_->persister();
   services_.coordinators.transport = &transport_;
+}
+
+void NodeBroker::make_share_sessions() {
+  const cluster::groups::GroupCoordinator& groups = coordinators_->groups();
+  share_sessions_ = std::make_unique<cluster::share::ShareSessions>(
+      cluster::share::SharePorts{clock_, timers_, coordinators_->persister()},
+      static_cast<size_t>(groups.options().share_max_share_sessions), groups.metadata());
+  services_.records.share_sessions = share_sessions_.get();
 }
 
 // --- Stop ----------------------------------------------------------------------------------------

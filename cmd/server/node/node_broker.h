@@ -27,6 +27,9 @@ class InSyncChanges;
 class ReplicaFetchers;
 struct ReplicationQuotas;
 }  // namespace cluster::replica
+namespace cluster::share {
+class ShareSessions;
+}
 
 namespace server {
 
@@ -83,6 +86,7 @@ class NodeBroker {
   void on_directory_failed(storage::LogDirectory& directory);
   void make_transaction_verifier();
   void make_coordinators();
+  void make_share_sessions();
   int32_t fetcher_count() const;
 
   Ports ports_;
@@ -103,6 +107,7 @@ class NodeBroker {
   std::unique_ptr<cluster::replica::TransactionVerifier> transaction_verifier_;
   std::unique_ptr<Coordinators> coordinators_;
   std::unique_ptr<cluster::replica::FetchSessionCache> fetch_sessions_;
+  std::unique_ptr<cluster::share::ShareSessions> share_sessions_;
 };
 
 }  // namespace server
