@@ -46,6 +46,10 @@ class MetadataImage;
 struct ImageChanges;
 }  // namespace cluster::metadata
 
+namespace cluster::share_state {
+class Persister;
+}
+
 namespace cluster::groups {
 
 inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
@@ -61,6 +65,8 @@ struct GroupPorts {
   storage::KeyValueStore& store;
   // For assignments and regular expressions.  If null, they run on the shard, in a later turn.
   storage::DiskExecutor* background = nullptr;
+  // If null, the partitions of share groups cannot be initialized or deleted.
+  share_state::Persister* persister = nullptr;
 };
 
 // The partition of `__consumer_offsets` that a group belongs to.

@@ -29,17 +29,6 @@ struct MemberOptions {
   int32_t max_size = std::numeric_limits<int32_t>::max();
 };
 
-// share.coordinator.*
-struct ShareCoordinatorOptions {
-  int32_t state_topic_num_partitions = 50;
-  wire::Compression state_topic_compression;
-  wire::DurationMs state_topic_prune_interval_ms = 300'000;
-  int32_t snapshot_update_records_per_snapshot = 500;
-  wire::DurationMs cold_partition_snapshot_interval_ms = 300'000;
-  size_t load_buffer_size = 5 * 1024 * 1024;
-  wire::DurationMs write_timeout_ms = 5'000;
-};
-
 struct GroupOptions {
   wire::NodeId node_id = wire::kNoNode;
 
@@ -72,8 +61,6 @@ struct GroupOptions {
   Bounded share_delivery_count_limit = {5, 2, 10};
   Bounded share_partition_max_record_locks = {2'000, 100, 4'000};
   int32_t share_max_share_sessions = 2'000;
-  wire::DurationMs share_initialize_retry_interval_ms = 30'000;
-  ShareCoordinatorOptions share_coordinator;
 
   MemberOptions streams;
   Bounded streams_num_standby_replicas = {0, 0, 2};

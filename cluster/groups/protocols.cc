@@ -5,6 +5,7 @@
 #include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/consumer/consumer_protocol.h"
 #include "cluster/groups/group_protocol.h"
+#include "cluster/groups/share/share_protocol.h"
 
 namespace cluster::groups {
 
@@ -17,7 +18,7 @@ std::unique_ptr<GroupProtocol> make_protocol(GroupType type, const ShardParts& p
       return std::make_unique<consumer::ConsumerProtocol>(parts);
 
     case GroupType::kShare:
-      return nullptr;
+      return std::make_unique<share::ShareProtocol>(parts);
 
     case GroupType::kStreams:
       return nullptr;

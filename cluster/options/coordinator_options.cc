@@ -52,24 +52,6 @@ void read_share_options(const config::BrokerConfig& config, groups::GroupOptions
   options.share_delivery_count_limit = bounded(config, prefix, ".delivery.count.limit");
   options.share_partition_max_record_locks = bounded(config, prefix, ".partition.max.record.locks");
   options.share_max_share_sessions = config.get_int("group.share.max.share.sessions");
-  // As in Apache Kafka, a retry does not begin while the first write may still succeed.
-  options.share_initialize_retry_interval_ms =
-      std::max(config.get_int("group.share.initialize.retry.interval.ms"),
-               config.get_int("offsets.commit.timeout.ms"));
-
-  groups::ShareCoordinatorOptions& state = options.share_coordinator;
-  state.state_topic_num_partitions = config.get_int("share.coordinator.state.topic.num.partitions");
-  state.state_topic_compression.type = static_cast<wire::CompressionType>(
-      config.get_int("share.coordinator.state.topic.compression.codec"));
-  state.state_topic_prune_interval_ms =
-      config.get_int("share.coordinator.state.topic.prune.interval.ms");
-  state.snapshot_update_records_per_snapshot =
-      config.get_int("share.coordinator.snapshot.update.records.per.snapshot");
-  state.cold_partition_snapshot_interval_ms =
-      config.get_int("share.coordinator.cold.partition.snapshot.interval.ms");
-  state.load_buffer_size =
-      static_cast<size_t>(config.get_int("share.coordinator.load.buffer.size"));
-  state.write_timeout_ms = config.get_int("share.coordinator.write.timeout.ms");
 }
 
 void read_streams_options(const config::BrokerConfig& config, groups::GroupOptions& options) {

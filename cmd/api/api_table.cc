@@ -16,6 +16,7 @@
 #include "cmd/api/records/handlers.h"
 #include "cmd/api/records/produce.h"
 #include "cmd/api/security/handlers.h"
+#include "cmd/api/share/group_handlers.h"
 #include "cmd/api/share/record_handlers.h"
 #include "cmd/api/share/state_handlers.h"
 #include "cmd/api/topics/handlers.h"
@@ -206,6 +207,8 @@ constexpr ApiRow kTable[] = {
      serve<handle_list_config_resources, OnCluster<kDescribeConfigs>>},
     {ApiKey::kDescribeTopicPartitions, 0, 0, kBroker,
      serve<handle_describe_topic_partitions, Guarded>},
+    {ApiKey::kShareGroupHeartbeat, 1, 1, kBroker, serve<handle_share_group_heartbeat, Guarded>},
+    {ApiKey::kShareGroupDescribe, 1, 1, kBroker, serve<handle_share_group_describe, Guarded>},
     {ApiKey::kShareFetch, 1, 2, kBroker, serve<handle_share_fetch, Nothing>},
     {ApiKey::kShareAcknowledge, 1, 2, kBroker, serve<handle_share_acknowledge, Nothing>},
     {ApiKey::kAddRaftVoter, 0, 1, kBoth, serve<handle_add_raft_voter, OnCluster<kAlter>>},
@@ -222,6 +225,12 @@ constexpr ApiRow kTable[] = {
      serve<handle_delete_share_group_state, OnShareState>},
     {ApiKey::kReadShareGroupStateSummary, 0, 1, kBroker,
      serve<handle_read_share_group_state_summary, OnShareState>},
+    {ApiKey::kDescribeShareGroupOffsets, 0, 1, kBroker,
+     serve<handle_describe_share_group_offsets, Guarded>},
+    {ApiKey::kAlterShareGroupOffsets, 0, 0, kBroker,
+     serve<handle_alter_share_group_offsets, Guarded>},
+    {ApiKey::kDeleteShareGroupOffsets, 0, 0, kBroker,
+     serve<handle_delete_share_group_offsets, Guarded>},
 };
 // clang-format on
 

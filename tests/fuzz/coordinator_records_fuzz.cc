@@ -1,4 +1,4 @@
-// The keys and values of `__consumer_offsets` and `__transaction_state`: read from a log that any
+// The keys and values of the coordinators' topics: read from a log that any
 // broker, or a broken disk, may have written.
 #include <cstddef>
 #include <cstdint>
@@ -6,10 +6,29 @@
 
 #include "cluster/groups/classic/classic_group.h"
 #include "cluster/groups/group_records.h"
+#include "cluster/share_state/share_coordinator.h"
+#include "cluster/share_state/state_records.h"
 #include "cluster/transactions/transaction_records.h"
+#include "storage/kv/memory_store.h"
 
 using namespace cluster::groups;  // NOLINT: a program of one function
 namespace transactions = cluster::transactions;
+
+static void fuzz_share_state(std::string_view key, std::string_view value) {
+  namespace coordinator = cluster::coordinator;
+  namespace share_state = cluster::share_state;
+  (void)share_state::parse_coordinator_key(key);
+  (void)share_state::parse_row_key(key);
+  (void)share_state::parse_row(value);
+  coordinator::Record record{wire::Bytes::copy(key), wire::Bytes::copy(value)};
+  if (share_state::inspect_state_record(record) != coordinator::LogReplay::Verdict::kTake) return;
+  storage::MemoryStore store;
+  const coordinator::MaterializedState rows(store, coordinator::CoordinatorKind::kShare, 0);
+  coordinator::AppendedRecord records[] = {{0, record}, {1, record}};
+  share_state::fold_state_records(rows, records);
+  const auto& row = records[1].record.value;
+  if (!row || !share_state::parse_row(row->view())) std::abort();
+}
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (size == 0) return 0;
@@ -44,6 +63,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const auto written = transactions::transaction_record("id", *metadata, 2);
     if (transactions::parse_transaction_value(written.value->view()) != metadata) std::abort();
   }
+  fuzz_share_state(key, value);
   cluster::coordinator::Record record{wire::Bytes::copy(key), wire::Bytes::copy(value)};
   (void)inspect_record(record);
   (void)transactions::inspect_record(record);

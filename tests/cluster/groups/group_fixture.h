@@ -55,7 +55,8 @@ class GroupFixture : public ::testing::Test {
   // Makes the coordinator anew, over the same log and the same rows, and elects it.
   void start(wire::Epoch epoch = 1) {
     coordinator_ = std::make_unique<GroupCoordinator>(
-        options_, GroupPorts{clock_, random_, timers_, partitions_, partitions_, store_});
+        options_, GroupPorts{clock_, random_, timers_, partitions_, partitions_, store_, nullptr,
+                             persister_});
     coordinator_->on_image(metadata::everything_in(*image_), image_);
     partitions_.on_high_watermark = [this](wire::PartitionIndex partition, wire::Offset offset) {
       if (coordinator_) coordinator_->on_high_watermark(partition, offset);
@@ -304,6 +305,7 @@ class GroupFixture : public ::testing::Test {
   coordinator::MemoryPartitions partitions_;
   storage::MemoryStore store_;
   metadata::ImagePtr image_ = std::make_shared<const metadata::MetadataImage>();
+  share_state::Persister* persister_ = nullptr;
   std::unique_ptr<GroupCoordinator> coordinator_;
 };
 

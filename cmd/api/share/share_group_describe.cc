@@ -1,0 +1,39 @@
+// ShareGroupDescribe (key 77), v1.  KIP-932.
+#include "wire/api/share_group_describe.h"
+
+#include <string>
+#include <utility>
+
+#include "cluster/groups/group_coordinator.h"
+#include "cluster/groups/share/share_protocol.h"
+#include "cmd/api/authorized_operations.h"
+#include "cmd/api/share/group_handlers.h"
+
+namespace api {
+
+void handle_share_group_describe(RequestContext& context, wire::ShareGroupDescribeRequest request,
+                                 wire::Reply<wire::ShareGroupDescribeResponse> reply) {
+  using cluster::groups::GroupCoordinator;
+  using cluster::groups::share::ShareProtocol;
+  GroupCoordinator& groups = *context.services.coordinators.groups;
+  wire::ShareGroupDescribeResponse response;
+  for (const std::string& id : request.group_ids) {
+    auto& described = response.groups.emplace_back();
+    described.group_id = id;
+    if (!groups.metadata().admits(ShareProtocol::kType)) {
+      described.error_code = wire::ErrorCode::kUnsupportedVersion;
+    } else if (id.empty()) {
+      described.error_code = wire::ErrorCode::kInvalidGroupId;
+    } else if (auto* const protocol = groups.protocol_for<ShareProtocol>(
+                   id, GroupCoordinator::Access::kRead, described.error_code)) {
+      described = protocol->describe(id);
+    } else {
+      described.error_message = std::string(wire::error_message(described.error_code));
+    }
+    if (request.include_authorized_operations && described.error_code == wire::ErrorCode::kNone)
+      described.authorized_operations = kGroupOperations;
+  }
+  reply(std::move(response));
+}
+
+}  // namespace api
