@@ -157,7 +157,6 @@ bool is_full_request(const HeartbeatRequest& request) {
 HeartbeatResponse failed_heartbeat(ErrorCode error) {
   HeartbeatResponse response;
   response.error_code = error;
-  response.error_message = coordinator_error_message(error);
   return response;
 }
 

@@ -46,10 +46,7 @@ void handle_consumer_group_heartbeat(RequestContext& context,
   }
   auto* protocol = groups.protocol_for<ConsumerProtocol>(
       request.group_id, GroupCoordinator::Access::kWrite, refusal.error_code);
-  if (protocol == nullptr) {
-    refusal.error_message = cluster::groups::coordinator_error_message(refusal.error_code);
-    return reply(std::move(refusal));
-  }
+  if (protocol == nullptr) return reply(std::move(refusal));
   protocol->consumer_heartbeat(
       {std::move(request), group_identity(context), topic_rights_of(context)}, std::move(reply));
 }
