@@ -51,6 +51,7 @@ StateClient::~StateClient() {
 void StateClient::close() {
   *self_ = nullptr;
   ready_.clear();
+  held_.clear();
   backing_off_.clear();
   for (auto& [key, calls] : std::exchange(queues_, {})) {
     for (Call& call : calls) {
@@ -104,31 +105,33 @@ wire::NodeId StateClient::coordinator_of(const ShareKey& key) const {
 }
 
 void StateClient::flush() {
-  // By coordinator, operation and group.
-  std::map<std::string, std::vector<Queue>> requests;
+  // In the order of their first operations, so that no group is held for ever.
+  std::vector<std::vector<Queue>> requests;
+  std::map<std::string, size_t> open_requests;  // by coordinator, operation and group
   for (const Queue queue : std::exchange(ready_, {})) {
     const ShareKey& key = queue->first;
     Call& call = queue->second.front();
-    call.was_sent = true;
     const wire::NodeId node = coordinator_of(key);
     if (node == wire::kNoNode) {
       create_topic();
       complete(queue, wire::Error{ErrorCode::kCoordinatorNotAvailable,
                                   "The share coordinator is not available."});
     } else if (node == ports_.node_id) {
+      call.was_sent = true;
       ports_.coordinator.handle(call.operation, key, call.state,
                                 [self = self_, queue](const StateResult& result) {
                                   if (*self != nullptr) (*self)->complete(queue, result);
                                 });
     } else {
-      std::vector<Queue>& request =
-          requests[std::to_string(node) + ' ' + static_cast<char>(call.operation) + key.group_id];
-      request.push_back(queue);
-      if (request.size() == kPartitionsPerRequest) send(node, std::exchange(request, {}));
+      const auto [open, is_new] = open_requests.try_emplace(
+          std::to_string(node) + ' ' + static_cast<char>(call.operation) + key.group_id,
+          requests.size());
+      if (is_new) requests.emplace_back();
+      requests[open->second].push_back(queue);
+      if (requests[open->second].size() == kPartitionsPerRequest) open_requests.erase(open);
     }
   }
-  for (auto& [name, queues] : requests) {
-    if (queues.empty()) continue;
+  for (std::vector<Queue>& queues : requests) {
     const wire::NodeId node = coordinator_of(queues.front()->first);
     send(node, std::move(queues));
   }
@@ -146,6 +149,12 @@ void StateClient::create_topic() {
 }
 
 void StateClient::send(wire::NodeId node, std::vector<Queue> queues) {
+  if (requests_in_flight_[node] == kRequestsInFlightMax) {
+    held_.insert(held_.end(), queues.begin(), queues.end());
+    return;
+  }
+  ++requests_in_flight_[node];
+  for (const Queue queue : queues) queue->second.front().was_sent = true;
   // Apache's coordinator expects each topic once.
   std::sort(queues.begin(), queues.end(),
             [](Queue left, Queue right) { return left->first.topic_id < right->first.topic_id; });
@@ -176,7 +185,8 @@ void StateClient::send_as(wire::NodeId node, std::vector<Queue> queues) {
     copy_fields(queue->second.front().state, add_partition(request.topics, queue->first));
   ports_.transport.send(
       broker_peer(node), std::move(request),
-      [self = self_, queues = std::move(queues)](const wire::Result<PeerResponse>& response) {
+      [self = self_, node, queues = std::move(queues)](const wire::Result<PeerResponse>& response) {
+        if (*self != nullptr) (*self)->on_response(node);
         for (const Queue queue : queues) {
           if (*self == nullptr) return;
           (*self)->complete(queue, response.ok()
@@ -184,6 +194,11 @@ void StateClient::send_as(wire::NodeId node, std::vector<Queue> queues) {
                                        : StateResult(response.error()));
         }
       });
+}
+
+void StateClient::on_response(wire::NodeId node) {
+  --requests_in_flight_[node];
+  for (const Queue queue : std::exchange(held_, {})) make_ready(queue);
 }
 
 bool StateClient::is_retriable(const ShareKey& key, ErrorCode error) const {

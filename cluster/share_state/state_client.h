@@ -26,6 +26,8 @@ class StateClient final : public Persister {
   static constexpr wire::DurationMs kRetryForMs = 30'000;
   // More operations fail with COORDINATOR_NOT_AVAILABLE.
   static constexpr size_t kPendingMax = 1'000'000;
+  // To one broker.  Transactions use the same connections, and must not queue behind many of these.
+  static constexpr int kRequestsInFlightMax = 4;
 
   struct Ports {
     const wire::Clock& clock;
@@ -55,7 +57,7 @@ class StateClient final : public Persister {
     int failures = 0;
     bool was_sent = false;
   };
-  // The first call of each queue is in ready_, in flight, or in backing_off_.
+  // The first call of each queue is in flight, or in one of ready_, held_ and backing_off_.
   using Queues = std::map<ShareKey, std::vector<Call>>;
   using Queue = Queues::iterator;
 
@@ -67,6 +69,7 @@ class StateClient final : public Persister {
   void send(wire::NodeId node, std::vector<Queue> queues);
   template <typename Request, typename Response>
   void send_as(wire::NodeId node, std::vector<Queue> queues);
+  void on_response(wire::NodeId node);
   bool is_retriable(const ShareKey& key, wire::ErrorCode error) const;
   void complete(Queue queue, const StateResult& result);
   void retry_now();
@@ -75,7 +78,9 @@ class StateClient final : public Persister {
   Queues queues_;
   size_t pending_ = 0;  // callbacks in queues_
   std::vector<Queue> ready_;
+  std::vector<Queue> held_;  // until a request has its response
   std::vector<Queue> backing_off_;
+  std::map<wire::NodeId, int> requests_in_flight_;
   TimerId flush_timer_ = kNoTimer;
   TimerId retry_timer_ = kNoTimer;
   bool is_creating_topic_ = false;

@@ -82,6 +82,18 @@ TEST_F(StateClientTest, BatchesPartitionsAndJoinsWaitingWrites) {
   EXPECT_EQ(last_error(), ErrorCode::kFencedLeaderEpoch);
 }
 
+TEST_F(StateClientTest, LimitsTheRequestsInFlightAndServesTheOldestFirst) {
+  add_topic(kStateTopic, kStateTopicId, 1, 2);
+  for (const char* group : {"f", "e", "d", "c", "b", "a"})
+    client_.submit(Operation::kWrite, {group, kTopicId, 0}, {}, collect());
+  timers_.run_due();
+  ASSERT_EQ(std::ssize(sent_), StateClient::kRequestsInFlightMax);
+  respond(ErrorCode::kNone);
+  timers_.run_due();
+  ASSERT_EQ(sent_.size(), 5U);
+  EXPECT_EQ(last_write().group_id, "b");
+}
+
 TEST_F(StateClientTest, RetriesForABoundedTime) {
   add_topic(kStateTopic, kStateTopicId, 1, 2);
   write(0, 1);
