@@ -13,14 +13,14 @@ function(add_tier name options)
     <absl/container/flat_hash_map.h> <absl/functional/any_invocable.h> <fmt/core.h> ${ARGN})
 endfunction()
 
+# For the callers of the libraries that throw: CLI11, yaml-cpp, Beast and spdlog.  It comes first, because all else waits for the generator.
+add_tier(catching $<IF:$<CONFIG:Debug>,-O0,-Og>)
 # Our code returns its errors, so it needs no code that cleans up after an exception.  That code is slow to compile.
 set(no_exceptions $<$<NOT:$<BOOL:$<TARGET_PROPERTY:ODRADEK_EXCEPTIONS>>>:-fno-exceptions>)
 # hot is at the level of the build type.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches before its hot calls.
 add_tier(hot "${no_exceptions};$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100>")
 add_tier(warm "${no_exceptions};$<$<NOT:$<CONFIG:Debug>>:-O1>")
 add_tier(cold "${no_exceptions};$<IF:$<CONFIG:Debug>,-O0,-Og>")
-# For the callers of the libraries that throw: CLI11, yaml-cpp, Beast and spdlog.
-add_tier(catching $<IF:$<CONFIG:Debug>,-O0,-Og>)
 
 # add_batch(TARGET TIER FOLDER... [EXCLUDE REGEX]): adds to TARGET the sources in and below the folders, except entry points and the
 # sources of earlier batches.  So a subfolder comes before its parent.  TARGET must have its libraries already.

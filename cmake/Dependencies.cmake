@@ -103,3 +103,7 @@ add_library(deps_spdlog INTERFACE)
 target_link_libraries(deps_spdlog INTERFACE spdlog::spdlog_header_only fmt::fmt)
 # From fmt 12.2 on, <fmt/core.h> declares fmt::format only with this.  In older versions it is the header that compiles faster.
 target_compile_definitions(deps_spdlog INTERFACE FMT_DEPRECATED_HEAVY_CORE)
+# Checking each format string while compiling takes about 7 % of the build. Like -Werror, that is for contributors and CI.
+if(NOT ODRADEK_WERROR AND fmt_VERSION VERSION_LESS 11)
+  target_compile_definitions(deps_spdlog INTERFACE FMT_CONSTEVAL=)
+endif()

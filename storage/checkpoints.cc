@@ -3,10 +3,10 @@
 #include <iterator>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
 #include "storage/checkpoint_text.h"
 #include "wire/base/text.h"
+#include "wire/json/json_object.h"
 
 namespace storage {
 
@@ -54,16 +54,12 @@ std::string to_clean_shutdown_text(int64_t broker_epoch) {
 wire::Result<int64_t> parse_clean_shutdown(std::string_view text, const std::string& path) {
   // Brokers before 3.7 leave an empty file.
   if (text.empty()) return int64_t{-1};
-  const auto json = nlohmann::json::parse(text, nullptr, false);
-  if (!json.is_object()) return malformed(path, "it is no JSON object");
-  const auto version = json.find("version");
-  const auto epoch = json.find("brokerEpoch");
-  if (version == json.end() || !version->is_number_integer() || version->get<int64_t>() != 0) {
-    return malformed(path, "its version is not 0");
-  }
-  if (epoch == json.end() || !epoch->is_number_integer())
-    return malformed(path, "it has no brokerEpoch");
-  return epoch->get<int64_t>();
+  const auto json = wire::JsonObject::parse(text);
+  if (!json) return malformed(path, "it is no JSON object");
+  if (json->integer("version") != 0) return malformed(path, "its version is not 0");
+  const auto epoch = json->integer("brokerEpoch");
+  if (!epoch) return malformed(path, "it has no brokerEpoch");
+  return *epoch;
 }
 
 std::string to_partition_metadata_text(wire::Uuid topic_id) {

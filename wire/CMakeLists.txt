@@ -10,9 +10,9 @@ target_precompile_headers(kafka_codegen REUSE_FROM tier_catching)
 include(generated.cmake)
 
 add_library(wire STATIC)
-target_link_libraries(wire PUBLIC odradek_options wire_generated_headers deps_spdlog deps_absl
+target_link_libraries(wire PUBLIC odradek_options wire_generated_headers deps_spdlog deps_absl nlohmann_json::nlohmann_json
   PRIVATE deps_zlib deps_snappy deps_lz4 deps_zstd deps_xxhash)
-add_batch(wire catching log)
+add_batch(wire catching log json)
 add_batch(wire hot .)
 add_batch_of_sources(wire hot hot_messages ${generated_hot_apis} ${generated_records} ${generated_tables})
 add_batch_of_sources(wire cold cold_messages ${generated_apis} ${generated_tools})

@@ -7,10 +7,11 @@
 #include "cmd/api/address_watch.h"
 #include "cmd/api/api_dispatch.h"
 #include "cmd/api/api_table.h"
-#include "cmd/api/cluster/api_versions.h"
+#include "cmd/api/discovery/api_versions.h"
 #include "cmd/api/request_charge.h"
 #include "cmd/api/security/login.h"
 #include "wire/control/request_header.h"
+#include "wire/control/response_header.h"
 
 namespace api {
 
@@ -85,8 +86,8 @@ int32_t settle_charge(ResponseSlot& slot) {
   return throttle_ms;
 }
 
-// Every request passes here.  Without flatten, the rows of api_table.cc use up what the compiler
-// inlines in this batch.
+// Every request passes here.  Without flatten, the handlers use up what the compiler inlines in this
+// batch.
 [[gnu::flatten]] void dispatch(Services& services, ConnectionInfo& connection, wire::Bytes frame,
                                ResponseSlot& slot) {
   if (connection.login != nullptr && connection.login->awaits_token(frame))
@@ -119,6 +120,13 @@ int32_t settle_charge(ResponseSlot& slot) {
   if (!connection.reached_advertised_address) update_address_watch(context);
   if (is_charged(context)) return serve_charged(*row, context, reader, request_bytes);
   row->serve(context, reader);
+}
+
+void encode_response_header(wire::Writer& writer, wire::ApiKey key, int16_t version,
+                            int32_t correlation_id) {
+  wire::ResponseHeader header;
+  header.correlation_id = correlation_id;
+  header.encode(writer, wire::response_header_version(key, version));
 }
 
 }  // namespace api

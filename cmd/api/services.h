@@ -11,7 +11,7 @@
 #include <memory>
 #include <string>
 
-#include "cmd/api/cluster/api_versions_cache.h"
+#include "cmd/api/discovery/api_versions_cache.h"
 #include "wire/base/types.h"
 
 namespace wire {

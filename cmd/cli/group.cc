@@ -15,6 +15,7 @@
 #include "cmd/cli/text_file.h"
 #include "cmd/cli/verbs.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli {
 namespace {
@@ -92,7 +93,7 @@ int describe_members(Client& client, const GroupOptions& options) {
     row["lag"] = has_end && has_offset ? Json(end.offset - found->second.offset) : Json(nullptr);
     row["member"] = member.empty() ? Json(nullptr) : Json(member);
     const auto cell = [&](const char* name) {
-      return row[name].is_null() ? std::string("-") : row[name].dump();
+      return row[name].is_null() ? std::string("-") : wire::json_text(row[name]);
     };
     table.add({partition.topic, std::to_string(partition.partition), cell("committed"), cell("end"),
                cell("lag"), member.empty() ? "-" : member});

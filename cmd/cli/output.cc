@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "wire/json/json_text.h"
+
 namespace cli {
 
 std::string Table::text() const {
@@ -29,8 +31,7 @@ void Table::print(std::FILE* to) const {
 }
 
 void print_json(const nlohmann::ordered_json& document) {
-  const std::string text =
-      document.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  const std::string text = wire::json_text(document, 2);
   std::printf("%s\n", text.c_str());
 }
 

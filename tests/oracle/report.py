@@ -1,6 +1,6 @@
 """Writes docs/compatibility.md: each API and each test suite beside Apache Kafka.
 
-Written from cmd/api/api_table.cc (what is served), exceptions.py, the counts of a run, and compat/results.tsv.  The counts and Apache's
+Written from cmd/api/table/api_table.cc (what is served), exceptions.py, the counts of a run, and compat/results.tsv.  The counts and Apache's
 versions are read back from the page itself when it is checked without a run, so that whatever else is stale shows.
 """
 import os
@@ -25,7 +25,7 @@ def read(*path):
 
 def served():
     """name -> (first, last) on the listeners of clients, as the table of the sources has it."""
-    rows = TABLE_ROW.findall(read('cmd', 'api', 'api_table.cc'))
+    rows = TABLE_ROW.findall(read('cmd', 'api', 'table', 'api_table.cc'))
     return {name: (int(first), int(last)) for name, first, last, listeners in rows if listeners != 'Controller'}
 
 

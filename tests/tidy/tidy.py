@@ -35,8 +35,7 @@ EXCEPTIONS = {
         'wire/base/log.': 'a log line carries the wall clock',
     },
     'json': {
-        'storage/checkpoints.cc': '.kafka_cleanshutdown is JSON',
-        'cluster/raft/quorum_state': 'quorum-state is JSON',
+        'wire/json/': 'some files of Kafka are JSON, and the command line shares its parser',
     },
     'throwing': {
         'cmd/api/topics/startup_topics.cc': 'it reads back a number that std::to_string wrote',
@@ -225,7 +224,7 @@ def rule_json(tree):
         if not path.startswith('wire/codegen/') and not excepted('json', path):
             for number, target in includes(tree, path):
                 if target.startswith('nlohmann/'):
-                    yield '%s:%d: nlohmann/json is for wire/codegen and cmd' % (path, number)
+                    yield '%s:%d: nlohmann/json is for wire/codegen and cmd; use wire/json/json_object.h' % (path, number)
 
 
 def rule_join(tree: Tree) -> Iterator[str]:
@@ -390,7 +389,7 @@ API_ROW = re.compile(r'\{ApiKey::k(\w+),[^}]*?\b((?:handle|serve)_\w+)')
 
 def rule_handlers(tree):
     """The schema of each API that is served names the file with its handler, which is named as the API is."""
-    page = 'cmd/api/api_table.cc'
+    page = 'cmd/api/table/api_table.cc'
     served = dict(API_ROW.findall(tree.code(page))) if page in tree.files else {}
     for path in sorted(tree.files):
         named = re.match(r'wire/schema/\d+_(\w+)\.json$', path)

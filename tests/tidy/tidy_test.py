@@ -139,7 +139,7 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
     def test_schemas_name_their_handlers(self):
         schema = '{"api": "JoinGroup", "handler": "cmd/api/groups/%s.cc"}'
-        table = {'cmd/api/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
+        table = {'cmd/api/table/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
         file, definition = 'cmd/api/groups/join_group.cc', {'cmd/api/groups/join_group.cc': 'void handle_join_group(int) {}\n'}
         path = 'wire/schema/11_join_group.json'
         self.assertEqual([], breaches('handlers', {path: schema % 'join_group', **table, **definition}))
@@ -149,9 +149,9 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
                 (path + ': its handler is to be in cmd/api/FAMILY/join_group.cc, not in cmd/api/groups/groups.cc',
                  {path: schema % 'groups', **table, **definition}),
                 (file + ': does not define handle_join_group', {path: schema % 'join_group', **table, file: '// handle_join_group(\n'}),
-                (path + ': has a handler, and cmd/api/api_table.cc has no row', {path: schema % 'join_group', **definition}),
+                (path + ': has a handler, and cmd/api/table/api_table.cc has no row', {path: schema % 'join_group', **definition}),
                 (path + ': handle_join_group serves it, and no "handler" says where that is', {path: '{"api": "JoinGroup"}', **table}),
-                ('cmd/api/api_table.cc: JoinGroup has no schema', table)):
+                ('cmd/api/table/api_table.cc: JoinGroup has no schema', table)):
             self.assertEqual([wrong], breaches('handlers', files))
 
 

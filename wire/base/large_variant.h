@@ -4,6 +4,9 @@
 // Declare a LargeVariant `extern template` in its header, and instantiate it in one source.
 #pragma once
 
+#include <memory>
+#include <utility>
+
 namespace wire {
 
 template <typename Variant>
@@ -25,9 +28,18 @@ LargeVariant<Variant>::LargeVariant(const LargeVariant& other) = default;
 template <typename Variant>
 LargeVariant<Variant>::LargeVariant(LargeVariant&& other) noexcept = default;
 template <typename Variant>
-LargeVariant<Variant>& LargeVariant<Variant>::operator=(const LargeVariant& other) = default;
+LargeVariant<Variant>& LargeVariant<Variant>::operator=(const LargeVariant& other) {
+  return *this = LargeVariant(other);
+}
+// Constructs anew: std::variant's own would instantiate the assignments of every message, too.
 template <typename Variant>
-LargeVariant<Variant>& LargeVariant<Variant>::operator=(LargeVariant&& other) noexcept = default;
+LargeVariant<Variant>& LargeVariant<Variant>::operator=(LargeVariant&& other) noexcept {
+  if (this != &other) {
+    std::destroy_at(this);
+    std::construct_at(this, std::move(other));
+  }
+  return *this;
+}
 template <typename Variant>
 LargeVariant<Variant>::~LargeVariant() = default;
 

@@ -1,4 +1,4 @@
-// Handlers of requests about topics: their metadata, creation and deletion.
+// Handlers of requests about topics: their description, creation and deletion.
 //
 // Each is in the file that is named as its API.  A header a family, so that a change of one does
 // not compile all handlers again.
@@ -16,14 +16,10 @@ struct DeleteTopicsRequest;
 struct DeleteTopicsResponse;
 struct DescribeTopicPartitionsRequest;
 struct DescribeTopicPartitionsResponse;
-struct MetadataRequest;
-struct MetadataResponse;
 }  // namespace wire
 
 namespace api {
 
-void handle_metadata(RequestContext& context, wire::MetadataRequest request,
-                     wire::Reply<wire::MetadataResponse> reply);
 void handle_create_topics(RequestContext& context, wire::CreateTopicsRequest request,
                           wire::Reply<wire::CreateTopicsResponse> reply);
 void handle_delete_topics(RequestContext& context, wire::DeleteTopicsRequest request,

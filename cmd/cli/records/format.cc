@@ -7,6 +7,7 @@
 #include "wire/base/base64.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/utf8.h"
+#include "wire/json/json_text.h"
 #include "wire/text_encoding.h"
 
 namespace cli {
@@ -39,7 +40,7 @@ void set_bytes(Json& object, const std::string& name, std::optional<std::string_
 }
 
 void append_line(const Json& document, std::string& to) {
-  to += document.dump(-1, ' ', false, Json::error_handler_t::replace);
+  to += wire::json_text(document);
   to += '\n';
 }
 

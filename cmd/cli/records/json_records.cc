@@ -13,6 +13,7 @@
 #include "cmd/cli/surface.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 #include "wire/text_encoding.h"
 
 namespace cli {
@@ -56,7 +57,7 @@ NullableBytes bytes_of_json(const std::string& json) {
   if (json == "null") return std::nullopt;
   if (!json.starts_with('"')) return json;
   if (json.find('\\') == std::string::npos) return json.substr(1, json.size() - 2);
-  return nlohmann::ordered_json::parse(json, nullptr, false).get<std::string>();
+  return wire::parse_json(json).get<std::string>();
 }
 
 JsonMembers members_of(std::string_view object) {
@@ -124,8 +125,7 @@ wire::Status read_json_headers(const std::string& json, OutgoingRecord& into,
 
 wire::Result<OutgoingRecord> JsonRecords::parse(std::string_view text) {
   // The library takes a zero byte for the end of the text.
-  if (!text.starts_with('{') || text.find('\0') != std::string_view::npos ||
-      !nlohmann::ordered_json::accept(text)) {
+  if (!text.starts_with('{') || text.find('\0') != std::string_view::npos || !wire::is_json(text)) {
     constexpr size_t kShownBytes = 200;
     return wrong(
         fmt::format("this line is no JSON object{}: {}",

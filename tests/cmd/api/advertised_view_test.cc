@@ -9,6 +9,7 @@
 
 #include "cluster/metadata/delta.h"
 #include "cmd/api/cluster/handlers.h"
+#include "cmd/api/discovery/handlers.h"
 #include "cmd/api/leader_hint.h"
 #include "cmd/api/topics/handlers.h"
 #include "cmd/api/topics/image_watch.h"

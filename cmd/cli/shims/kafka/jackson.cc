@@ -9,6 +9,7 @@
 
 #include "cmd/cli/client_properties.h"
 #include "cmd/cli/surface.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -251,7 +252,7 @@ wire::Result<nlohmann::ordered_json> parse_as_jackson(std::string_view text) {
         "the file's JSON value ends in line {}: what follows it is not read",
         std::count(text.begin(), text.begin() + static_cast<ptrdiff_t>(*end), '\n') + 1));
   }
-  auto value = nlohmann::ordered_json::parse(text.substr(0, *end), nullptr, false);
+  auto value = wire::parse_json(text.substr(0, *end));
   if (value.is_discarded()) return wrong("a number or an escaped character is not JSON's");
   return value;
 }

@@ -12,6 +12,7 @@
 #include "cmd/cli/shims/kafka/java_order.h"
 #include "cmd/cli/shims/tool.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -115,7 +116,7 @@ int kafka_log_dirs(const Words& words) {
     brokers.push_back({{"broker", id}, {"logDirs", directories_json(response, topics)}});
   }
   const Json document = {{"brokers", std::move(brokers)}, {"version", 1}};
-  std::printf("%s\n", document.dump().c_str());
+  std::printf("%s\n", wire::json_text(document).c_str());
   return 0;
 }
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "wire/coordinator/offset_commit.h"
+#include "wire/json/json_text.h"
 #include "wire/reader.h"
 
 namespace cli::shims {
@@ -40,7 +41,7 @@ std::string offset_json(const OffsetRecord& record) {
     if (record.version == 1) data["expireTimestamp"] = record.value->expire_timestamp;
     if (!record.value->topic_id.is_zero()) data["topicId"] = record.value->topic_id.to_string();
   }
-  return document.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
+  return wire::json_text(document);
 }
 
 std::string legacy_offset_line(const OffsetRecord& record) {

@@ -10,6 +10,7 @@
 #include "cmd/cli/client_properties.h"
 #include "cmd/cli/shims/kafka/jackson.h"
 #include "cmd/cli/surface.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -24,7 +25,7 @@ wire::Result<int64_t> integer_of_entry(const nlohmann::ordered_json& entry, cons
                                    : field->get<int64_t>() >= -max);
   if (fits) return field->get<int64_t>();
   return wrong(fmt::format("\"{}\" must be a whole number without quotes, at most {}: {}", name,
-                           max, entry.dump()));
+                           max, wire::json_text(entry)));
 }
 
 }  // namespace
@@ -41,7 +42,7 @@ nlohmann::ordered_json parse_partitions_file(std::string_view text) {
 wire::Result<TopicPartition> partition_of_entry(const nlohmann::ordered_json& entry) {
   const auto topic = entry.find("topic");
   if (topic == entry.end() || !topic->is_string())
-    return wrong("a partition lacks its topic: " + entry.dump());
+    return wrong("a partition lacks its topic: " + wire::json_text(entry));
   const auto index = integer_of_entry(entry, "partition", INT32_MAX);
   if (!index.ok()) return index.error();
   return TopicPartition{topic->get<std::string>(), static_cast<int32_t>(*index)};

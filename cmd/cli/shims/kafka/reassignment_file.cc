@@ -12,6 +12,7 @@
 #include "cmd/cli/shims/kafka/java_order.h"
 #include "cmd/cli/shims/kafka/partitions_file.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -31,7 +32,7 @@ wire::Error refuse_mapping(const std::string& why) {
 }
 
 std::string text_of(const Json& node) {
-  return node.is_discarded() ? "" : node.dump();
+  return node.is_discarded() ? "" : wire::json_text(node);
 }
 wire::Error unexpected(std::string_view type, const Json& node) {
   return refuse_mapping(fmt::format("Expected `{}` value, received {}", type, text_of(node)));
@@ -199,7 +200,7 @@ std::string reassignment_json(const Moves& moves, const DirectoryMoves& director
                           {"replicas", replicas},
                           {"log_dirs", places}});
   }
-  return Json({{"version", 1}, {"partitions", std::move(partitions)}}).dump();
+  return wire::json_text(Json({{"version", 1}, {"partitions", std::move(partitions)}}));
 }
 
 }  // namespace cli::shims

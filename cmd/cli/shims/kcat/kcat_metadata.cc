@@ -10,6 +10,7 @@
 #include "cmd/cli/output.h"
 #include "cmd/cli/shims/kcat/kcat.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -96,7 +97,7 @@ void print_metadata_json(const Answering& from, const KcatOptions& options,
   KcatJson& topics = document["topics"] = KcatJson::array();
   for (const auto& topic : metadata.topics) topics.push_back(topic_json(topic));
   // Without a line's end, as kcat.
-  std::printf("%s", document.dump(-1, ' ', false, KcatJson::error_handler_t::replace).c_str());
+  std::printf("%s", wire::json_text(document).c_str());
 }
 
 }  // namespace
@@ -161,7 +162,7 @@ int kcat_query(Client& client, const KcatOptions& options) {
     std::printf("%s [%d] offset %lld\n", partition.topic.c_str(), partition.partition,
                 static_cast<long long>(answer.offset));
   }
-  if (options.json) std::printf("%s", document.dump().c_str());
+  if (options.json) std::printf("%s", wire::json_text(document).c_str());
   return 0;
 }
 

@@ -22,6 +22,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/text_file.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -211,7 +212,7 @@ void emit_yaml(const RpkJson& document, YAML::Emitter& out) {
                          text != "true" && text != "false" && text != "null";
     out << (is_word ? YAML::Auto : YAML::DoubleQuoted) << text;
   } else {
-    out << document.dump();
+    out << wire::json_text(document);
   }
 }
 
@@ -221,7 +222,7 @@ std::optional<int> print_formatted(const ToolOptions& options, const RpkJson& do
   const std::string format = options.value_or("format", "text");
   if (format == "text" || format == "wide") return std::nullopt;
   if (format == "json") {
-    std::printf("%s\n", document.dump(-1, ' ', false, RpkJson::error_handler_t::replace).c_str());
+    std::printf("%s\n", wire::json_text(document).c_str());
     return 0;
   }
   if (format == "yaml") {

@@ -15,6 +15,7 @@
 #include "cmd/cli/records/line_source.h"
 #include "cmd/cli/surface.h"
 #include "wire/base/base64.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -350,7 +351,7 @@ wire::Result<std::string> RpkInput::read_json() {
     const bool closed = c == '"' || c == '}' || c == ']';
     if (closed && depth == 0 && !in_string) break;
   }
-  if (!nlohmann::json::accept(text)) return wrong("\"" + text + "\" is not JSON");
+  if (!wire::is_json(text)) return wrong("\"" + text + "\" is not JSON");
   return text;
 }
 

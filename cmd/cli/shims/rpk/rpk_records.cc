@@ -17,6 +17,7 @@
 #include "cmd/cli/shims/tool.h"
 #include "cmd/cli/surface.h"
 #include "wire/base/text.h"
+#include "wire/json/json_text.h"
 
 namespace cli::shims {
 namespace {
@@ -221,7 +222,7 @@ std::string record_json(const FetchedRecord& fetched, bool pretty, bool meta_onl
   document["timestamp"] = record.timestamp;
   document["partition"] = fetched.partition.partition;
   document["offset"] = record.offset;
-  return document.dump(pretty ? 2 : -1, ' ', false, RecordJson::error_handler_t::replace) + "\n";
+  return wire::json_text(document, pretty ? 2 : -1) + "\n";
 }
 
 // Prints records until there are enough, or each partition has reached its end.

@@ -1,5 +1,5 @@
 // Answers that are kept must not be kept for too long, nor be given to the wrong asker.
-#include "cmd/api/cluster/api_versions.h"
+#include "cmd/api/discovery/api_versions.h"
 
 #include <algorithm>
 #include <memory>

@@ -8,10 +8,12 @@
 #include "cmd/api/access/topic_guards.h"
 #include "cmd/api/access/transaction_guards.h"
 #include "cmd/api/api_dispatch.h"
-#include "cmd/api/cluster/api_versions.h"
 #include "cmd/api/cluster/handlers.h"
 #include "cmd/api/configs/handlers.h"
+#include "cmd/api/discovery/api_versions.h"
+#include "cmd/api/discovery/handlers.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/hot_apis.h"
 #include "cmd/api/quorum/handlers.h"
 #include "cmd/api/records/handlers.h"
 #include "cmd/api/records/produce.h"
@@ -101,7 +103,6 @@
 #include "wire/api/vote.h"
 #include "wire/api/write_share_group_state.h"
 #include "wire/api/write_txn_markers.h"
-#include "wire/control/response_header.h"
 
 namespace api {
 namespace {
@@ -259,13 +260,6 @@ const ApiRow* find_api(int16_t key, ListenerKind kind) {
   const int8_t row = kRowOfKey[static_cast<size_t>(key)];
   if (row < 0 || !contains(kTable[row].listeners, kind)) return nullptr;
   return &kTable[row];
-}
-
-void encode_response_header(wire::Writer& writer, wire::ApiKey key, int16_t version,
-                            int32_t correlation_id) {
-  wire::ResponseHeader header;
-  header.correlation_id = correlation_id;
-  header.encode(writer, wire::response_header_version(key, version));
 }
 
 }  // namespace api

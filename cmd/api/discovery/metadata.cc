@@ -19,10 +19,10 @@
 #include "cluster/metadata/topic_name.h"
 #include "cmd/api/address_watch.h"
 #include "cmd/api/authorized_operations.h"
+#include "cmd/api/discovery/handlers.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/leader_hint.h"
 #include "cmd/api/partition_view.h"
-#include "cmd/api/topics/handlers.h"
 #include "cmd/api/topics/image_watch.h"
 #include "cmd/api/topics/topic_creator.h"
 

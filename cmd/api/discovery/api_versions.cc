@@ -1,7 +1,7 @@
 // ApiVersions (key 18), v0-v4.  v1: throttle time.  v3: flexible, the client's name and version,
 // features (KIP-584). v4: features whose lowest version is 0 are listed too (KIP-1022 found that v3
 // clients choke on them).
-#include "cmd/api/cluster/api_versions.h"
+#include "cmd/api/discovery/api_versions.h"
 
 #include <cctype>
 #include <optional>
