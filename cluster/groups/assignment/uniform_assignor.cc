@@ -101,7 +101,8 @@ class UniformAssignor {
       const uint32_t slot = slots[--untried];
       const uint32_t taker = least_loaded(layout_.pool_of[slot], load_[member] - 2);
       if (taker == kNobody) continue;
-      slots.erase(slots.begin() + untried);
+      slots[untried] = slots.back();
+      slots.pop_back();
       --load_[member];
       give(slot, taker);
       return true;
