@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "cluster/groups/classic/classic_group.h"
+#include "cluster/groups/consumer/embedded_protocol.h"
 #include "cluster/groups/group_records.h"
 #include "cluster/share_state/share_coordinator.h"
 #include "cluster/share_state/state_records.h"
@@ -55,6 +56,15 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const ClassicGroup group("group", *stored);
     (void)group.is_subscribed_to("topic");
     (void)group.to_record(nullptr);
+  }
+  // What classic members embed in their requests, and so in these records.
+  wire::ConsumerProtocolSubscription subscription;
+  wire::ConsumerProtocolAssignment assignment;
+  const wire::Bytes embedded = wire::Bytes::copy(value);
+  (void)consumer::decode_embedded(embedded, assignment);
+  if (consumer::decode_embedded(embedded, subscription)) {
+    const auto encoded = consumer::encode_assignment({}, embedded, {});
+    if (!encoded || !consumer::decode_embedded(*encoded, assignment)) std::abort();
   }
   if (const auto id = transactions::parse_transaction_key(key)) {
     if (transactions::parse_transaction_key(transactions::transaction_key(*id)) != id) std::abort();

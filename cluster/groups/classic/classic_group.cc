@@ -72,6 +72,13 @@ void ClassicGroup::init_next_generation(wire::TimestampMs now) {
   pending_sync_.clear();
 }
 
+void ClassicGroup::continue_generation(int32_t generation_id) {
+  generation_id_ = generation_id;
+  protocol_name_ = select_protocol();
+  compute_subscribed_topics();
+  state_ = ClassicState::kStable;
+}
+
 ClassicMember* ClassicGroup::member(std::string_view member_id) {
   const auto found = members_.find(member_id);
   return found == members_.end() ? nullptr : &found->second;

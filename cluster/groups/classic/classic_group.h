@@ -69,6 +69,8 @@ class ClassicGroup final : public Group {
   }
   // Counts the generation up and chooses its protocol; the group is then completing, or empty.
   void init_next_generation(wire::TimestampMs now);
+  // Makes a new group stable with the members that it has taken over from a consumer group.
+  void continue_generation(int32_t generation_id);
 
   // Members.  A pointer lives until its member is removed.
   Members& members() { return members_; }

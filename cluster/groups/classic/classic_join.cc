@@ -13,8 +13,6 @@ namespace {
 using wire::ErrorCode;
 using wire::JoinGroupResponse;
 
-// KIP-394: since this version a new member joins twice, the second time with the id it was given.
-constexpr int16_t kKnownMemberIdVersion = 4;
 // KIP-814: since this version a returning static leader is told to leave the assignment as it is.
 constexpr int16_t kSkipAssignmentVersion = 9;
 
@@ -25,8 +23,13 @@ JoinGroupResponse refusal(ErrorCode error, std::string_view member_id) {
   return response;
 }
 
-// Small and kept for long: copied out of the request's frame.  A name counts once, as in Kafka's
-// collection.
+std::string_view reason_of(const wire::JoinGroupRequest& request) {
+  return request.reason && !request.reason->empty() ? std::string_view(*request.reason)
+                                                    : std::string_view("not provided");
+}
+
+}  // namespace
+
 std::vector<MemberProtocol> own_protocols(const wire::JoinGroupRequest& request) {
   std::vector<MemberProtocol> protocols;
   protocols.reserve(request.protocols.size());
@@ -38,13 +41,6 @@ std::vector<MemberProtocol> own_protocols(const wire::JoinGroupRequest& request)
   }
   return protocols;
 }
-
-std::string_view reason_of(const wire::JoinGroupRequest& request) {
-  return request.reason && !request.reason->empty() ? std::string_view(*request.reason)
-                                                    : std::string_view("not provided");
-}
-
-}  // namespace
 
 void ClassicProtocol::join_new_group(const wire::JoinGroupRequest& request,
                                      const RequestIdentity& identity, JoinReply reply) {

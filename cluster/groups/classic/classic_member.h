@@ -24,6 +24,13 @@ struct MemberProtocol {
   bool operator==(const MemberProtocol&) const = default;
 };
 
+// Small and kept for long: copied out of the request's frame.  A name counts once, as in Kafka's
+// collection.
+std::vector<MemberProtocol> own_protocols(const wire::JoinGroupRequest& request);
+
+// KIP-394: since this version a new member joins twice, the second time with the id it was given.
+inline constexpr int16_t kKnownMemberIdVersion = 4;
+
 struct ClassicMember {
   std::string member_id;
   std::optional<std::string> group_instance_id;  // KIP-345: static membership

@@ -224,15 +224,6 @@ void ConsumerProtocol::refuse(wire::Error error, HeartbeatReply reply) {
   parts_.outbox.send(std::move(reply), std::move(response));
 }
 
-wire::Result<ConsumerGroup*> ConsumerProtocol::group_for_join(const std::string& group_id,
-                                                              Group* found, Records& records) {
-  if (found != nullptr && (found->type() != GroupType::kClassic || !found->is_empty())) {
-    return not_a_consumer_group(group_id);
-  }
-  return group_as<ConsumerGroup>(
-      &parts_.groups.put(std::make_unique<ConsumerGroup>(group_id), records));
-}
-
 void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_problem,
                              HeartbeatReply reply) {
   HeartbeatRequest& request = heartbeat.request;
@@ -246,10 +237,18 @@ void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_prob
     return refuse({ErrorCode::kGroupIdNotFound, "Consumer group " + group_id + " not found."},
                   std::move(reply));
   }
+  // A new group enters the table after the checks, so a refused member disturbs no classic group.
+  std::unique_ptr<ConsumerGroup> made;
   if (is_new) {
-    const wire::Result<ConsumerGroup*> made = group_for_join(group_id, found, records);
-    if (!made.ok()) return refuse(made.error(), std::move(reply));
-    group = *made;
+    if (found != nullptr && found->type() != GroupType::kClassic) {
+      return refuse(not_a_consumer_group(group_id), std::move(reply));
+    }
+    made = std::make_unique<ConsumerGroup>(group_id);
+    group = made.get();
+    if (found != nullptr && !found->is_empty()) {
+      const wire::Status copied = copy_classic_group(*found, *group);
+      if (!copied.ok()) return refuse(copied.error(), std::move(reply));
+    }
   }
   if (request.member_id.empty()) request.member_id = wire::Uuid::random(parts_.random).to_string();
 
@@ -266,9 +265,10 @@ void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_prob
                           "SubscribedTopicRegex `" + *request.subscribed_topic_regex +
                               "` is not a valid regular expression: " + regex_problem + "."};
   }
-  if (!checked.ok()) {
-    if (is_new) parts_.groups.reload(group_id);
-    return refuse(checked.error(), std::move(reply));
+  if (!checked.ok()) return refuse(checked.error(), std::move(reply));
+  if (is_new) {
+    parts_.groups.put(std::move(made), records);
+    if (!group->is_empty()) complete_upgrade(*group, records);
   }
   HeartbeatResponse response = apply(*group, heartbeat, owned, records);
   respond(group_id, std::move(records), std::move(response), std::move(reply));

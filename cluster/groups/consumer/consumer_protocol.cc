@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "cluster/groups/classic/classic_group.h"
 #include "cluster/groups/consumer/assignment_job.h"
 #include "cluster/groups/consumer/consumer_records.h"
 #include "cluster/groups/consumer/reconciliation.h"
@@ -175,19 +176,27 @@ void ConsumerProtocol::keep_alive(const ConsumerGroup& group, const Member& memb
 
 void ConsumerProtocol::remove_member(ConsumerGroup& group, const Member& member, Records& records) {
   cancel_timers(group, member.id);
+  if (member.is_classic()) cancel_classic_deadlines(group, member.id);
   add_member_tombstones(records, group, member.id);
   group.remove_member(member);
 }
 
 void ConsumerProtocol::fence(ConsumerGroup& group, const std::vector<std::string>& member_ids,
                              wire::Callback<void(wire::ErrorCode)> done) {
+  const std::string group_id = group.group_id();
   Records records;
-  if (!member_ids.empty()) {
+  if (member_ids.empty()) {
+    write(group_id, {}, std::move(done));
+    return;
+  }
+  if (std::unique_ptr<ClassicGroup> classic = downgraded(group, member_ids)) {
+    downgrade(group, std::move(classic), true, records);
+  } else {
     for (const std::string& id : member_ids) remove_member(group, *group.member(id), records);
     drop_unused_regexes(group, records);
     update_epoch(group, true, records);
   }
-  write(std::string(group.group_id()), std::move(records), std::move(done));
+  write(group_id, std::move(records), std::move(done));
 }
 
 void ConsumerProtocol::expel(ConsumerGroup& group, const std::string& member_id,

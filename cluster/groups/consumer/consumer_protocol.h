@@ -18,6 +18,10 @@
 #include "wire/base/reply.h"
 #include "wire/base/result.h"
 
+namespace cluster::groups {
+class ClassicGroup;
+}
+
 namespace cluster::groups::consumer {
 
 class AssignmentJob;
@@ -46,15 +50,21 @@ class ConsumerProtocol final : public HeartbeatProtocol {
   std::unique_ptr<Group> restore(const GroupRows& rows) const override;
   void on_restored(Group& group) override;
 
+  // The requests of members that use the classic protocol.
+  void join(Group& group, const wire::JoinGroupRequest& request, const RequestIdentity& identity,
+            wire::Reply<wire::JoinGroupResponse> reply) override;
+  void sync(Group& group, const wire::SyncGroupRequest& request,
+            wire::Reply<wire::SyncGroupResponse> reply) override;
+  wire::ErrorCode heartbeat(Group& group, const wire::HeartbeatRequest& request) override;
+  void leave(Group& group, const wire::LeaveGroupRequest& request,
+             wire::Reply<wire::LeaveGroupResponse> reply) override;
+
  private:
   // consumer_heartbeat.cc
   struct HeldHeartbeat;
   void check_regex_then_serve(Heartbeat heartbeat, HeartbeatReply reply);
   void serve(Heartbeat& heartbeat, const std::string& regex_problem, HeartbeatReply reply);
   void serve_leave(const wire::ConsumerGroupHeartbeatRequest& request, HeartbeatReply reply);
-  // The group for a member that joins, made or converted from `found`, which is no consumer group.
-  wire::Result<ConsumerGroup*> group_for_join(const std::string& group_id, Group* found,
-                                              Records& records);
   wire::ConsumerGroupHeartbeatResponse apply(ConsumerGroup& group, Heartbeat& heartbeat,
                                              const PartitionSet* owned, Records& records);
   void refuse(wire::Error error, HeartbeatReply reply);
@@ -83,7 +93,7 @@ class ConsumerProtocol final : public HeartbeatProtocol {
   void keep_alive(const ConsumerGroup& group, const Member& member);
 
   // Removes the members and writes that, as write() does.  The group's object may be destroyed.
-  // REQUIRES: they are members, each once.
+  // REQUIRES: they are members, each once, in ascending order.
   void fence(ConsumerGroup& group, const std::vector<std::string>& member_ids,
              wire::Callback<void(wire::ErrorCode)> done);
   void remove_member(ConsumerGroup& group, const Member& member, Records& records);
@@ -96,6 +106,27 @@ class ConsumerProtocol final : public HeartbeatProtocol {
                             int32_t member_epoch) override;
   // Null unless its object is in use.
   ConsumerGroup* group_in_use(std::string_view group_id);
+
+  // classic_members.cc
+  wire::ErrorCode check_join(const ConsumerGroup& group,
+                             const wire::JoinGroupRequest& request) const;
+  void expect_join(const ConsumerGroup& group, const Member& member);
+  // Fences the member unless it takes the step in time: "join" or "sync".
+  void start_deadline(const char* step, const std::string& group_id, const std::string& member_id,
+                      int32_t timeout_ms);
+  void cancel_classic_deadlines(const ConsumerGroup& group, const std::string& member_id);
+
+  // migration.cc
+  // Fills a new group with the members of the classic group `found`, if that may be upgraded.
+  wire::Status copy_classic_group(const Group& found, ConsumerGroup& group) const;
+  // Adds the records of that copy and starts its sessions, once it is in the table.
+  void complete_upgrade(ConsumerGroup& group, Records& records);
+  // The classic group of the members that stay.  Null if the group cannot be downgraded.
+  std::unique_ptr<ClassicGroup> downgraded(const ConsumerGroup& group,
+                                           const std::vector<std::string>& leaving) const;
+  // Destroys `group`.
+  void downgrade(ConsumerGroup& group, std::unique_ptr<ClassicGroup> replacement,
+                 bool needs_rebalance, Records& records);
 
   // consumer_regexes.cc
   struct RegexJob;

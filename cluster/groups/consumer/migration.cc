@@ -1,0 +1,178 @@
+// Converts a group with members from the classic to the consumer protocol, and back (KIP-848).
+//
+// The first consumer that joins a classic group upgrades it, and the last one that leaves downgrades
+// it. The new group is built aside, so a refused conversion changes nothing. One batch has the
+// tombstones of the old group and the records of the new one.
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cluster/groups/classic/classic_group.h"
+#include "cluster/groups/classic/classic_protocol.h"
+#include "cluster/groups/consumer/consumer_protocol.h"
+#include "cluster/groups/consumer/consumer_records.h"
+#include "cluster/groups/consumer/embedded_protocol.h"
+#include "cluster/groups/group_records.h"
+#include "wire/base/clock.h"
+#include "wire/base/log.h"
+
+namespace cluster::groups::consumer {
+namespace {
+
+// The group's protocol is missing in its first rebalance, and a new member need not offer it.
+const wire::Bytes& subscription_of(const ClassicGroup& group, const ClassicMember& member) {
+  for (const MemberProtocol& protocol : member.protocols) {
+    if (protocol.name == group.protocol_name()) return protocol.metadata;
+  }
+  return member.protocols.front().metadata;
+}
+
+// Adds the members, each stable with its last assignment. Returns why that is impossible, or null.
+const char* add_classic_members(ConsumerGroup& group, const ClassicGroup& classic,
+                                const metadata::MetadataImage& image) {
+  bool has_assignments = false;
+  for (const auto& [id, old] : classic.members()) has_assignments |= !old.assignment.empty();
+  for (const auto& [id, old] : classic.members()) {
+    wire::ConsumerProtocolAssignment assignment;
+    wire::ConsumerProtocolSubscription subscription;
+    const bool is_readable = old.assignment.empty() || decode_embedded(old.assignment, assignment);
+    if (is_readable && assignment.user_data && !assignment.user_data->empty()) {
+      return "an unsupported custom assignor is in use. Please refer to the documentation or "
+             "switch "
+             "to a default assignor before re-attempting the upgrade";
+    }
+    if (!is_readable || !decode_embedded(subscription_of(classic, old), subscription)) {
+      return "the embedded consumer protocol is malformed";
+    }
+    MemberMetadata metadata = *blank_metadata();
+    metadata.instance_id = old.group_instance_id;
+    metadata.client_id = old.client_id;
+    metadata.client_host = old.client_host;
+    metadata.rebalance_timeout_ms = old.rebalance_timeout_ms;
+    set_classic_subscription(metadata, subscription, old.protocols, old.session_timeout_ms);
+
+    // An interrupted rebalance drops all assignments, but cooperative members go on consuming.
+    PartitionSet partitions;
+    for (const TopicIdPartition& each : has_assignments ? assigned_partitions(assignment, image)
+                                                        : owned_partitions(subscription, image)) {
+      if (!group.is_held(each)) partitions.insert(each);
+    }
+    const Member& member = group.add_member(id);
+    group.set_metadata(member, std::make_shared<const MemberMetadata>(std::move(metadata)));
+    group.set_current(member, {group.epoch,
+                               group.epoch,
+                               MemberState::kStable,
+                               OwnedPartitions::since(group.epoch, partitions),
+                               {}});
+    group.set_target(member, std::move(partitions));
+  }
+  return nullptr;
+}
+
+ClassicMember to_classic_member(const Member& member) {
+  const MemberMetadata& metadata = *member.metadata;
+  ClassicMember classic;
+  classic.member_id = member.id;
+  classic.group_instance_id = metadata.instance_id;
+  classic.client_id = metadata.client_id;
+  classic.client_host = metadata.client_host;
+  classic.rebalance_timeout_ms = metadata.rebalance_timeout_ms;
+  classic.session_timeout_ms = metadata.classic_member_metadata->session_timeout_ms;
+  classic.protocol_type = kConsumerProtocolType;
+  for (const auto& protocol : metadata.classic_member_metadata->supported_protocols) {
+    classic.protocols.push_back({protocol.name, protocol.metadata});
+  }
+  return classic;
+}
+
+}  // namespace
+
+wire::Status ConsumerProtocol::copy_classic_group(const Group& found, ConsumerGroup& group) const {
+  const auto& classic = static_cast<const ClassicGroup&>(found);
+  // Epoch 0 means that a member joins, so a group in its first rebalance begins at 1.
+  group.epoch = std::max(classic.generation_id(), 1);
+  group.assignment_epoch = group.epoch;
+  const char* problem = nullptr;
+  if (!parts_.options.consumer_upgrade_enabled) {
+    problem = "online upgrade is disabled";
+  } else if (!classic.uses_consumer_protocol()) {
+    problem = "the group does not use the consumer embedded protocol";
+  } else if (classic.members().size() > static_cast<size_t>(parts_.options.consumer.max_size)) {
+    problem = "the group size exceeds the consumer group maximum size";
+  } else {
+    problem = add_classic_members(group, classic, parts_.metadata.image());
+  }
+  if (problem != nullptr) {
+    return wire::Error{wire::ErrorCode::kGroupIdNotFound,
+                       "Cannot upgrade classic group " + group.group_id() +
+                           " to consumer group because " + problem + "."};
+  }
+  group.metadata_hash = parts_.metadata.metadata_hash(group.subscribed_topics());
+  return {};
+}
+
+void ConsumerProtocol::complete_upgrade(ConsumerGroup& group, Records& records) {
+  for (const auto& [id, member] : group.members()) add_metadata_record(records, group, member);
+  add_epoch_record(records, group);
+  for (const auto& [id, member] : group.members()) add_target_record(records, group, member);
+  add_assignment_epoch_record(records, group);
+  for (const auto& [id, member] : group.members()) add_current_record(records, group, member);
+  on_restored(group);
+  wire::log::info("group {} is upgraded to the consumer protocol",
+                  wire::log::printable(group.group_id()));
+}
+
+std::unique_ptr<ClassicGroup> ConsumerProtocol::downgraded(
+    const ConsumerGroup& group, const std::vector<std::string>& leaving) const {
+  const size_t size = group.members().size() - leaving.size();
+  if (!parts_.options.consumer_downgrade_enabled || size == 0 ||
+      size > static_cast<size_t>(std::max(parts_.options.group_max_size, 0))) {
+    return nullptr;
+  }
+  const auto stays = [&](const std::string& id) {
+    return !std::binary_search(leaving.begin(), leaving.end(), id);
+  };
+  for (const auto& [id, member] : group.members()) {
+    if (!member.is_classic() && stays(id)) return nullptr;
+  }
+  auto classic = std::make_unique<ClassicGroup>(group.group_id(), parts_.clock.wall_ms());
+  for (const auto& [id, member] : group.members()) {
+    if (stays(id)) classic->add(to_classic_member(member));
+  }
+  classic->continue_generation(group.epoch);
+  for (auto& [id, member] : classic->members()) {
+    std::optional<wire::Bytes> assignment =
+        encode_assignment(group.member(id)->target, member.metadata(*classic->protocol_name()),
+                          parts_.metadata.image());
+    if (!assignment) {
+      wire::log::warn(
+          "group {} keeps the consumer protocol: member {} has a malformed subscription",
+          wire::log::printable(group.group_id()), wire::log::printable(id));
+      return nullptr;
+    }
+    member.assignment = std::move(*assignment);
+  }
+  return classic;
+}
+
+void ConsumerProtocol::downgrade(ConsumerGroup& group, std::unique_ptr<ClassicGroup> replacement,
+                                 bool needs_rebalance, Records& records) {
+  // The members keep their ids, and the group may be upgraded again.
+  for (const auto& [id, member] : group.members()) {
+    cancel_timers(group, id);
+    cancel_classic_deadlines(group, id);
+  }
+  auto& classic = static_cast<ClassicGroup&>(parts_.groups.put(std::move(replacement), records));
+  records.push_back(group_record(classic.group_id(), classic.to_record(nullptr)));
+  wire::log::info("group {} is downgraded to the classic protocol",
+                  wire::log::printable(classic.group_id()));
+  ClassicProtocol& protocol = parts_.groups.classic();
+  protocol.on_restored(classic);
+  if (needs_rebalance) protocol.prepare_rebalance(classic, "the group is downgraded");
+}
+
+}  // namespace cluster::groups::consumer
