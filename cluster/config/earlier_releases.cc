@@ -22,8 +22,8 @@ struct Old {
 };
 constexpr std::string_view kNoZooKeeper = "the controller is built in, there is no ZooKeeper";
 constexpr std::string_view kNoSuchChoice = "there is nothing to choose any more";
-constexpr std::string_view kNoShareGroups = "this version has no share groups";
-constexpr std::string_view kNoNewGroups = "this version has only classic groups";
+constexpr std::string_view kNoDeadLetters = "share groups have no dead letter queues here";
+constexpr std::string_view kOwnOffload = "the broker chooses the thread of an assignment";
 constexpr std::string_view kNoTiers = "this version has no tiered storage";
 constexpr std::array kOld = {
     Old{"zookeeper.*", kNoZooKeeper},
@@ -45,9 +45,9 @@ constexpr std::array kOld = {
     Old{"quota.consumer.default", "quotas are set with kafka-configs --entity-type clients"},
     Old{"group.coordinator.new.enable", kNoSuchChoice},
     Old{"eligible.leader.replicas.enable", "it is a feature, which the controller turns on"},
-    Old{"group.share.enable", kNoShareGroups},
-    Old{"group.share.max.groups", kNoShareGroups},
-    Old{"share.fetch.max.fetch.records", kNoShareGroups},
+    Old{"group.share.enable", "the feature share.version takes its place"},
+    Old{"group.share.max.groups", kNoSuchChoice},
+    Old{"share.fetch.max.fetch.records", "share consumers ask for a number of records"},
     Old{"metadata.log.segment.min.bytes",
         "metadata.log.segment.bytes has no lower limit of its own"},
     Old{"auto.include.jmx.reporter", "there is no JMX"},
@@ -56,11 +56,11 @@ constexpr std::array kOld = {
     Old{"port", "listeners takes its place"},
     Old{"advertised.host.name", "advertised.listeners takes its place"},
     Old{"advertised.port", "advertised.listeners takes its place"},
-    Old{"errors.deadletterqueue.*", kNoShareGroups, true},
-    Old{"group.share.assignor.offload.enable", kNoShareGroups, true},
-    Old{"group.share.dlq.manager.class.name", kNoShareGroups, true},
-    Old{"group.consumer.assignor.offload.enable", kNoNewGroups, true},
-    Old{"group.streams.*", kNoNewGroups, true},
+    Old{"errors.deadletterqueue.*", kNoDeadLetters, true},
+    Old{"group.share.assignor.offload.enable", kOwnOffload, true},
+    Old{"group.share.dlq.manager.class.name", kNoDeadLetters, true},
+    Old{"group.consumer.assignor.offload.enable", kOwnOffload, true},
+    Old{"group.streams.*", "streams groups work as in Apache Kafka 4.3", true},
     Old{"log.remote.copy.lag.*", kNoTiers, true},
     Old{"sasl.oauthbearer.allow.unverified.*",
         "a token may have an audience only if sasl.oauthbearer.expected.audience names it", true},

@@ -138,8 +138,8 @@ bool ClusterMetadata::admits(GroupType type) const {
         type_name(type));
   } else {
     wire::log::warn(
-        "a client needs {} groups, which are off. When all nodes are upgraded, run: kafka-features "
-        "--bootstrap-server HOST:PORT upgrade --feature {}=1",
+        "a client needs {} groups, which are off. When all nodes are upgraded, run: odradek "
+        "kafka-features --bootstrap-server HOST:PORT upgrade --feature {}=1",
         type_name(type), kFeatureOfType[index]);
   }
   return false;

@@ -128,7 +128,9 @@ void GroupTable::reload(const std::string& group_id) {
   // The caller's string may be the group's own.
   const std::string id(group_id);  // NOLINT(performance-unnecessary-copy-initialization)
   erase(id, wire::ErrorCode::kCoordinatorNotAvailable);
+  is_reloading_ = true;
   if (runtime_.availability() == wire::ErrorCode::kNone) find(id);
+  is_reloading_ = false;
 }
 
 void GroupTable::clear() {

@@ -49,6 +49,7 @@ class GroupTable {
   void erase(std::string_view group_id, wire::ErrorCode error = wire::ErrorCode::kUnknownMemberId);
   // Replaces an object that has changes which could not be written by that of the rows.
   void reload(const std::string& group_id);
+  bool is_reloading() const { return is_reloading_; }
   void clear();
 
   // Adds the tombstones that delete the group, in the order that Apache Kafka's coordinator needs.
@@ -97,6 +98,7 @@ class GroupTable {
   std::array<std::unique_ptr<GroupProtocol>, kGroupTypeCount> protocols_;
   coordinator::StringMap<std::unique_ptr<Group>> groups_;
   coordinator::StringMap<wire::Offset> unwritten_;  // group -> what was written when it was made
+  bool is_reloading_ = false;
 };
 
 }  // namespace cluster::groups

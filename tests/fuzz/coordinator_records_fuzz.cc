@@ -7,6 +7,7 @@
 #include "cluster/groups/classic/classic_group.h"
 #include "cluster/groups/consumer/embedded_protocol.h"
 #include "cluster/groups/group_records.h"
+#include "cluster/groups/record_types.h"
 #include "cluster/share_state/share_coordinator.h"
 #include "cluster/share_state/state_records.h"
 #include "cluster/transactions/transaction_records.h"
@@ -47,6 +48,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto group = parse_group_key(key)) {
     if (parse_group_key(group_key(*group)) != group) std::abort();
   }
+  (void)parse_record_key(key);
+  for (const GroupRecordType& type : group_record_types()) (void)type.parses(value);
   if (const auto committed = parse_offset_value(value)) {
     const auto record = offset_record("group", "topic", 0, *committed);
     const auto again = parse_offset_value(record.value->view());

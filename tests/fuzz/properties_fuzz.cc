@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "cluster/config/iso_duration.h"
 #include "cluster/config/properties.h"
 #include "cmd/cli/properties_text.h"
 #include "wire/base/check.h"
@@ -12,6 +13,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (!properties.ok()) {
     CHECK(!properties.error().detail.empty());
     return 0;
+  }
+  for (const auto& [name, value] : *properties) {
+    CHECK(cluster::config::offset_reset_duration_ms("by_duration:" + value).value_or(0) >= 0);
   }
   const auto again = cluster::config::parse_properties(cli::format_properties(*properties));
   CHECK(again.ok());

@@ -35,12 +35,13 @@ Group* HeartbeatProtocol::own_group(std::string_view group_id) {
 
 void HeartbeatProtocol::start_session(const Group& group, const std::string& member_id,
                                       int32_t timeout_ms) {
-  parts_.timers.schedule(member_timer(kSessionTimer, group, member_id), timeout_ms,
-                         [this, group_id = group.group_id(), member_id] {
-                           coordinator::Outbox::Turn turn(parts_.outbox);
-                           if (Group* own = own_group(group_id))
-                             on_session_timeout(*own, member_id);
-                         });
+  const std::string name = member_timer(kSessionTimer, group, member_id);
+  // Or one member whose records are refused again and again would keep dead members alive.
+  if (parts_.groups.is_reloading() && parts_.timers.is_scheduled(name)) return;
+  parts_.timers.schedule(name, timeout_ms, [this, group_id = group.group_id(), member_id] {
+    coordinator::Outbox::Turn turn(parts_.outbox);
+    if (Group* own = own_group(group_id)) on_session_timeout(*own, member_id);
+  });
 }
 
 void HeartbeatProtocol::start_rebalance_timeout(const Group& group, const std::string& member_id,

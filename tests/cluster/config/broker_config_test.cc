@@ -213,7 +213,7 @@ TEST(BrokerConfig, NamesWhatIsWithoutEffectInOneLine) {
   std::vector<std::string> warnings;
   Properties properties = with("metric.reporters", "com.example.Reporter",
                                with("remote.log.storage.system.enable", "true"));
-  properties["group.consumer.max.size"] = "2147483647";  // the default
+  properties["remote.log.manager.thread.pool.size"] = "2";  // the default
   properties["listener.name.plaintext.ssl.provider"] = "/a";
   ASSERT_TRUE(BrokerConfig::load(properties, warnings).ok());
   EXPECT_EQ(warnings,
@@ -254,6 +254,11 @@ TEST(BrokerConfig, RefusesInKafkasWords) {
   EXPECT_NE(refusal(with("log.retention.ms", "0")), "");
   EXPECT_EQ(refusal(with("offsets.topic.compression.codec", "5")),
             "Unknown compression type id: 5");
+  EXPECT_TRUE(refusal(with("group.coordinator.rebalance.protocols", "consumer"))
+                  .starts_with("Disabling the 'classic' protocol is not supported."));
+  EXPECT_TRUE(
+      refusal(with("group.share.record.lock.duration.ms", "1000"))
+          .starts_with("group.share.record.lock.duration.ms must be greater than or equal"));
 }
 
 // "host:port" of the controller's listeners.

@@ -170,7 +170,14 @@ TEST(ConfigTable, HasAnEffectOnlyWhereTheValueIsRead) {
   }
   for (const ConfigDef* row : configs(Scope::kBroker)) {
     const bool composed = row->name.ends_with(".segment.bytes");  // with the internal topic's name
-    const bool obeyed = is_read(row->name) || by_topics.contains(row->name) || composed;
+    // Of group.TYPE.NAME and its bounds group.TYPE.min.NAME and group.TYPE.max.NAME.
+    std::string_view tail = row->name.substr(std::min(row->name.find('.', 6), row->name.size()));
+    if (tail.ends_with(".ms") || tail.ends_with(".limit") || tail.ends_with(".locks")) {
+      if (tail.starts_with(".min.") || tail.starts_with(".max.")) tail.remove_prefix(4);
+    }
+    const bool of_group_type = row->name.starts_with("group.") && !tail.empty() && is_read(tail);
+    const bool obeyed =
+        is_read(row->name) || by_topics.contains(row->name) || composed || of_group_type;
     EXPECT_TRUE(row->effect != Effect::kYes || obeyed) << row->name;
   }
 }

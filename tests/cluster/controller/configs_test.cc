@@ -161,10 +161,10 @@ TEST(UpdateFeatures, RefusesWhatIsNotServedOrWouldLoseMetadata) {
   cluster.start(1);
   const std::string all =
       "The update failed for all features since the following feature had an error: ";
-  const auto refused = update(cluster, "group.version", 1);
+  const auto refused = update(cluster, "other.version", 1);
   EXPECT_EQ(refused.error_code, ErrorCode::kInvalidUpdateVersion);
   EXPECT_EQ(refused.error_message, all +
-                                       "Invalid update version 1 for feature group.version. Local "
+                                       "Invalid update version 1 for feature other.version. Local "
                                        "controller 1 does not support this "
                                        "feature.");
   EXPECT_EQ(update(cluster, "metadata.version", 25).error_message,

@@ -17,16 +17,19 @@ TEST(Controller, BootstrapsAnEmptyLogInOneTransaction) {
   Cluster cluster;
   cluster.log.elect(FakeMetadataLog::kSelf);
   const auto records = cluster.log.records();
-  ASSERT_EQ(records.size(), 6u);
+  ASSERT_EQ(records.size(), 9u);
   EXPECT_EQ(as<wire::BeginTransactionRecord>(records[0]).name, "Bootstrap records");
   EXPECT_EQ(as<wire::FeatureLevelRecord>(records[1]).name, "metadata.version");
   EXPECT_EQ(as<wire::FeatureLevelRecord>(records[1]).feature_level, 30);
   EXPECT_EQ(as<wire::FeatureLevelRecord>(records[2]).name, "eligible.leader.replicas.version");
-  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[3]).name, "transaction.version");
-  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[3]).feature_level, 2);
-  EXPECT_EQ(as<wire::ConfigRecord>(records[4]).name, "min.insync.replicas");
-  EXPECT_EQ(as<wire::ConfigRecord>(records[4]).value, "1");
-  EXPECT_TRUE(std::holds_alternative<wire::EndTransactionRecord>(records[5].message));
+  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[3]).name, "group.version");
+  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[4]).name, "share.version");
+  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[5]).name, "streams.version");
+  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[6]).name, "transaction.version");
+  EXPECT_EQ(as<wire::FeatureLevelRecord>(records[6]).feature_level, 2);
+  EXPECT_EQ(as<wire::ConfigRecord>(records[7]).name, "min.insync.replicas");
+  EXPECT_EQ(as<wire::ConfigRecord>(records[7]).value, "1");
+  EXPECT_TRUE(std::holds_alternative<wire::EndTransactionRecord>(records[8].message));
   EXPECT_EQ(cluster.log.batch_count(), 1u);
   EXPECT_EQ(cluster.image().features().metadata_version().level, 30);
   EXPECT_TRUE(cluster.controller.is_active());
@@ -39,6 +42,25 @@ TEST(Controller, TakesTheBootstrapRecordsItIsGiven) {
   cluster.log.elect(FakeMetadataLog::kSelf);
   EXPECT_EQ(cluster.image().features().metadata_version().level, 25);
   EXPECT_FALSE(cluster.image().features().elr_enabled());
+}
+
+TEST(Controller, RaisesTheFeaturesOfGroupsOnlyWhileItIsAlone) {
+  auto options = Cluster::default_options();
+  options.bootstrap_records = bootstrap_records({{"metadata.version", 25}});
+  options.raise_group_features = true;
+  Cluster cluster(options);
+  cluster.log.elect(FakeMetadataLog::kSelf);
+  EXPECT_EQ(cluster.image().features().level("group.version"), 1);
+  EXPECT_EQ(cluster.image().features().finalized.size(), 2u) << "the others came after 4.0";
+  wire::UpdateFeaturesRequest request;
+  auto& update = request.feature_updates.emplace_back();
+  update.feature = "metadata.version";
+  update.max_version_level = 30;
+  ASSERT_EQ(cluster.call(&Controller::update_features, request).error_code, wire::ErrorCode::kNone);
+  cluster.register_broker(2);
+  cluster.log.elect(FakeMetadataLog::kSelf + 1);
+  cluster.log.elect(FakeMetadataLog::kSelf);
+  EXPECT_EQ(cluster.image().features().level("share.version"), 0);
 }
 
 TEST(Controller, WritesNothingWhenItTakesOverALogThatHasAVersion) {

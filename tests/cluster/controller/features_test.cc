@@ -56,7 +56,21 @@ TEST_F(FeatureUpdates, AFeatureThatThereIsNotHasNoLevelAtAll) {
   EXPECT_EQ(refused.error_message,
             "The update failed for all features since the following feature had an error: Invalid "
             "update version 0 for feature nonsense. Feature nonsense not found.");
-  EXPECT_EQ(update("share.version", 0).error_code, ErrorCode::kNone);
+  EXPECT_EQ(update("share.version", 0, kSafeDowngrade).error_code, ErrorCode::kNone);
+}
+
+TEST_F(FeatureUpdates, AProtocolStaysOffWhileABrokerLacksIt) {
+  EXPECT_EQ(level("group.version"), 1);
+  ASSERT_EQ(update("group.version", 0, kSafeDowngrade).error_code, ErrorCode::kNone);
+  auto released = cluster_.registration(2, 1);
+  std::erase_if(released.features, [](const auto& range) { return range.name == "group.version"; });
+  ASSERT_EQ(cluster_.call(&Controller::register_broker, released).error_code, ErrorCode::kNone);
+  EXPECT_EQ(update("group.version", 1).error_message,
+            "The update failed for all features since the following feature had an error: Invalid "
+            "update version 1 for feature group.version. Broker 2 does not support this feature.");
+  cluster_.register_broker(2, 1);
+  EXPECT_EQ(update("group.version", 1).error_code, ErrorCode::kNone);
+  EXPECT_EQ(level("group.version"), 1);
 }
 
 TEST_F(FeatureUpdates, OldVersionsAnswerEachFeature) {

@@ -156,7 +156,7 @@ TEST(GroupRecords, WhatIsNotUnderstoodIsNotSkipped) {
   record.key = wire::Bytes::copy(std::string("\0\x63", 2));
   EXPECT_EQ(inspect_record(record), Verdict::kSkip) << "a type of a later version, as Kafka does";
   record.key = wire::Bytes::copy(std::string("\0\x03\0\1g", 5));
-  EXPECT_EQ(inspect_record(record), Verdict::kTake) << "kept for KIP-848";
+  EXPECT_EQ(inspect_record(record), Verdict::kTake) << "the tombstone of a consumer group";
 }
 
 }  // namespace

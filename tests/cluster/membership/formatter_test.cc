@@ -55,7 +55,7 @@ TEST_F(FormatterTest, GivesEachDirectoryAnIdentityAndTheFirstRecords) {
   EXPECT_EQ(a->node_id, 3);
   EXPECT_NE(a->directory_id, b->directory_id);
   const auto records = bootstrap("/data/a");
-  ASSERT_EQ(records.size(), 3u);
+  ASSERT_EQ(records.size(), 6u);
   EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[0].message).name, "metadata.version");
   EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[0].message).feature_level, 30);
 }
@@ -81,19 +81,21 @@ TEST_F(FormatterTest, AReleaseBringsItsOwnLevels) {
   options_.metadata_version = metadata::metadata_version_level("4.0");
   ASSERT_TRUE(format().ok());
   const auto records = bootstrap("/data/b");
-  ASSERT_EQ(records.size(), 2u);
+  ASSERT_EQ(records.size(), 3u);
   EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[0].message).feature_level, 25);
-  EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[1].message).name, "transaction.version");
-  EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[1].message).feature_level, 2);
+  EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[1].message).name, "group.version");
+  EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[2].message).name, "transaction.version");
+  EXPECT_EQ(std::get<wire::FeatureLevelRecord>(records[2].message).feature_level, 2);
 }
 
 TEST_F(FormatterTest, RefusesFeaturesThatAreNotServed) {
-  options_.features["group.version"] = 1;
+  options_.features["other.version"] = 1;
   const auto refused = format();
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().detail,
-            "Unsupported feature: group.version. Supported features are: "
-            "eligible.leader.replicas.version, kraft.version, transaction.version");
+            "Unsupported feature: other.version. Supported features are: "
+            "eligible.leader.replicas.version, group.version, kraft.version, share.version, "
+            "streams.version, transaction.version");
   EXPECT_FALSE(files_.exists("/data/a/meta.properties"));
 }
 

@@ -194,16 +194,11 @@ TEST(ImageChanges, NameWhatToLookAt) {
   EXPECT_TRUE(next->configs().topic("tweets").empty());
 }
 
-TEST(Features, WhatIsNotServedIsKeptButNotAdvertised) {
+TEST(Features, AProtocolOfGroupsIsAdvertisedOnceItIsFinalised) {
   const ImagePtr image =
       replayed(empty(), {feature("metadata.version", 30), feature("group.version", 1)});
-  EXPECT_EQ(image->features().level("group.version"), 1);
-  EXPECT_FALSE(advertised_levels(image->features()).contains("group.version"));
-  bool registered = false;
-  for (const FeatureRange& range : registration_features(image->features())) {
-    if (range.name == "group.version") registered = range.max_version == 1;
-  }
-  EXPECT_TRUE(registered);
+  EXPECT_EQ(advertised_levels(image->features()).at("group.version"), 1);
+  EXPECT_FALSE(advertised_levels(image->features()).contains("share.version"));
 }
 
 }  // namespace

@@ -9,6 +9,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "cluster/groups/cluster_metadata.h"
+#include "cluster/groups/group_coordinator.h"
 #include "cluster/options/config_validator.h"
 #include "cluster/replica/replica_fetchers.h"
 #include "cluster/replica/replica_set.h"
@@ -127,6 +129,60 @@ std::vector<Change> defaults_of_topics() {
   return changes;
 }
 
+const cluster::groups::GroupConfig& config_of_readers(const Node& node) {
+  return node.services().coordinators.groups->metadata().config_of("readers");
+}
+
+// By the names of groups, with "group." in front for brokers.
+Change assignment_intervals(const std::string& prefix) {
+  return {{{prefix + "consumer.assignment.interval.ms", "1"},
+           {prefix + "share.assignment.interval.ms", "2"},
+           {prefix + "streams.assignment.interval.ms", "3"}},
+          [](const Node& node) {
+            const auto& group = config_of_readers(node);
+            return group.consumer.assignment_interval_ms == 1 &&
+                   group.share.assignment_interval_ms == 2 &&
+                   group.streams.assignment_interval_ms == 3;
+          }};
+}
+
+std::vector<Change> changes_of_groups() {
+  return {assignment_intervals(""),
+          {{{"consumer.session.timeout.ms", "50001"},
+            {"share.session.timeout.ms", "50002"},
+            {"streams.session.timeout.ms", "50003"},
+            {"consumer.heartbeat.interval.ms", "6001"},
+            {"share.heartbeat.interval.ms", "6002"},
+            {"streams.heartbeat.interval.ms", "6003"}},
+           [](const Node& node) {
+             const auto& group = config_of_readers(node);
+             int32_t step = 0;
+             for (const auto& member : {group.consumer, group.share, group.streams}) {
+               if (member.session_timeout_ms != 50'000 + ++step) return false;
+               if (member.heartbeat_interval_ms != 6000 + step) return false;
+             }
+             return true;
+           }},
+          {{{"share.auto.offset.reset", "earliest"},
+            {"share.delivery.count.limit", "3"},
+            {"share.isolation.level", "read_committed"},
+            {"share.partition.max.record.locks", "400"},
+            {"share.record.lock.duration.ms", "20000"},
+            {"share.renew.acknowledge.enable", "false"},
+            {"streams.initial.rebalance.delay.ms", "5"},
+            {"streams.num.standby.replicas", "1"}},
+           [](const Node& node) {
+             const auto& group = config_of_readers(node);
+             return group.share_auto_offset_reset == cluster::groups::OffsetReset::kEarliest &&
+                    group.share_delivery_count_limit == 3 && group.share_read_committed &&
+                    group.share_partition_max_record_locks == 400 &&
+                    group.share_record_lock_duration_ms == 20'000 &&
+                    !group.share_renew_acknowledge_enable &&
+                    group.streams_initial_rebalance_delay_ms == 5 &&
+                    group.streams_num_standby_replicas == 1;
+           }}};
+}
+
 std::vector<Change> changes_of_all_brokers() {
   using Cleaner = storage::CleanerOptions;
   const auto cleaner = [](const char* name, const char* text, auto option, auto value) {
@@ -139,6 +195,7 @@ std::vector<Change> changes_of_all_brokers() {
     return [holds](const Node& node) { return holds(sockets_of(node).clients().limits()); };
   };
   return {
+      assignment_intervals("group."),
       cleaner("log.cleaner.threads", "2", &Cleaner::threads, 2),
       cleaner("log.cleaner.io.max.bytes.per.second", "5000", &Cleaner::io_bytes_per_second, 5000.0),
       cleaner("log.cleaner.dedupe.buffer.size", "4000000", &Cleaner::dedupe_buffer_bytes,
@@ -422,13 +479,18 @@ TEST_F(DynamicConfigs, EveryRowThatClaimsAnEffectIsTried) {
   expect_all(Scope::kTopic, {changes_of_topics()});
   expect_all(Scope::kBroker,
              {defaults_of_topics(), changes_of_all_brokers(), changes_of_one_broker(folder_)});
-  expect_all(Scope::kGroup, {});
+  expect_all(Scope::kGroup, {changes_of_groups()});
   expect_all(Scope::kClientMetrics, {});
 }
 
 TEST_F(DynamicConfigs, OfATopicTakeEffect) {
   for (const Change& change : changes_of_topics())
     expect_effect(change, file(), cli::ConfigResourceType::kTopic, "tweets");
+}
+
+TEST_F(DynamicConfigs, OfAGroupTakeEffect) {
+  for (const Change& change : changes_of_groups())
+    expect_effect(change, file(), cli::ConfigResourceType::kGroup, "readers");
 }
 
 TEST_F(DynamicConfigs, DefaultsOfTopicsTakeEffect) {
