@@ -192,7 +192,7 @@ void ConsumerProtocol::consumer_heartbeat(Heartbeat heartbeat, HeartbeatReply re
 }
 
 // A heartbeat that waits for another thread.  If the partition unloads meanwhile, this is destroyed
-// unserved.  A connection has one such request at most.
+// unserved.
 struct ConsumerProtocol::HeldHeartbeat {
   HeldHeartbeat(Heartbeat held, HeartbeatReply to)
       : heartbeat(std::move(held)), reply(std::move(to)) {}
@@ -206,15 +206,19 @@ struct ConsumerProtocol::HeldHeartbeat {
 };
 
 void ConsumerProtocol::check_regex_then_serve(Heartbeat heartbeat, HeartbeatReply reply) {
+  if (!has_room_for_job()) {
+    return parts_.outbox.send(std::move(reply),
+                              failed_heartbeat(ErrorCode::kCoordinatorLoadInProgress));
+  }
   // The other thread gets no share of the reply, which belongs to the shard.
   const auto problem = std::make_shared<std::string>();
   std::string pattern = *heartbeat.request.subscribed_topic_regex;
   auto held = std::make_unique<HeldHeartbeat>(std::move(heartbeat), std::move(reply));
-  run_in_background([problem, pattern = std::move(pattern)] { *problem = regex_problem(pattern); },
-                    [this, problem, held = std::move(held)] {
-                      held->is_served = true;
-                      serve(held->heartbeat, *problem, std::move(held->reply));
-                    });
+  start_job([problem, pattern = std::move(pattern)] { *problem = regex_problem(pattern); },
+            [this, problem, held = std::move(held)] {
+              held->is_served = true;
+              serve(held->heartbeat, *problem, std::move(held->reply));
+            });
 }
 
 void ConsumerProtocol::refuse(wire::Error error, HeartbeatReply reply) {

@@ -31,6 +31,27 @@ ConsumerGroup* ConsumerProtocol::group_in_use(std::string_view group_id) {
   return group_as<ConsumerGroup>(parts_.groups.find_in_use(group_id));
 }
 
+bool ConsumerProtocol::has_room_for_job() const {
+  constexpr int64_t kJobsMax = 256;  // of one coordinator partition
+  return job_ticket_.use_count() <= kJobsMax;
+}
+
+void ConsumerProtocol::start_job(wire::Callback<void()> work, wire::Callback<void()> done) {
+  run_in_background(std::move(work),
+                    [ticket = job_ticket_, done = std::move(done)]() mutable { done(); });
+}
+
+void ConsumerProtocol::write_result(const std::string& group_id, Records records) {
+  write(group_id, std::move(records), [group_id](wire::ErrorCode error) {
+    // After any other error, the next heartbeat or the next coordinator tries again.
+    if (error != wire::ErrorCode::kUnknownServerError) return;
+    wire::log::warn(
+        "the topics or the assignment of group {} could not be written; raise max.message.bytes of "
+        "__consumer_offsets",
+        wire::log::printable(group_id));
+  });
+}
+
 bool ConsumerProtocol::is_full(const ConsumerGroup& group, std::string_view member_id,
                                const std::optional<std::string>& instance_id) const {
   return group.members().size() >= static_cast<size_t>(parts_.options.consumer.max_size) &&
@@ -116,16 +137,17 @@ void ConsumerProtocol::update_target(ConsumerGroup& group, Records& records) {
     job->run();
     return apply_target(group, *job, records);
   }
+  if (!has_room_for_job()) return;
   group.assignment_job = ++last_job_;
-  run_in_background([job] { job->run(); },
-                    [this, job, id = group.group_id(), number = last_job_] {
-                      ConsumerGroup* same = group_in_use(id);
-                      if (same == nullptr || same->assignment_job != number) return;
-                      same->assignment_job = 0;
-                      Records changes;
-                      apply_target(*same, *job, changes);
-                      write(id, std::move(changes));
-                    });
+  start_job([job] { job->run(); },
+            [this, job, id = group.group_id(), number = last_job_] {
+              ConsumerGroup* same = group_in_use(id);
+              if (same == nullptr || same->assignment_job != number) return;
+              same->assignment_job = 0;
+              Records changes;
+              apply_target(*same, *job, changes);
+              write_result(id, std::move(changes));
+            });
 }
 
 // Members may have come and gone since the job began.  Then the group epoch is ahead of the job's,

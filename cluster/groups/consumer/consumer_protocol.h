@@ -128,6 +128,12 @@ class ConsumerProtocol final : public HeartbeatProtocol {
   void downgrade(ConsumerGroup& group, std::unique_ptr<ClassicGroup> replacement,
                  bool needs_rebalance, Records& records);
 
+  // run_in_background() with a limit.  A job that finds no room begins with a later heartbeat.
+  bool has_room_for_job() const;
+  void start_job(wire::Callback<void()> work, wire::Callback<void()> done);
+  // write() for the result of a job, whose failure no client hears of.
+  void write_result(const std::string& group_id, Records records);
+
   // consumer_regexes.cc
   struct RegexJob;
   // Takes `may_describe` if it begins a scan.
@@ -136,6 +142,8 @@ class ConsumerProtocol final : public HeartbeatProtocol {
   void apply_scan(ConsumerGroup& group, RegexJob& job);
 
   uint64_t last_job_ = 0;
+  // Each job shares it, until it is done or dropped.
+  std::shared_ptr<int> job_ticket_ = std::make_shared<int>();
 };
 
 }  // namespace cluster::groups::consumer

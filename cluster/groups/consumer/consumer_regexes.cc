@@ -52,7 +52,7 @@ void ConsumerProtocol::refresh_regexes(ConsumerGroup& group, MayDescribe& may_de
     is_due |= !regex.is_resolved || age_ms < 0 ||
               age_ms > parts_.options.consumer_regex_refresh_interval_ms;
   }
-  if (!is_due) return;
+  if (!is_due || !has_room_for_job()) return;
   std::vector<std::string> patterns;
   for (const auto& [pattern, regex] : group.regexes()) patterns.push_back(pattern);
   auto job = std::make_shared<RegexJob>(patterns, parts_.metadata.image(), std::move(may_describe));
@@ -64,15 +64,15 @@ void ConsumerProtocol::refresh_regexes(ConsumerGroup& group, MayDescribe& may_de
 }
 
 void ConsumerProtocol::continue_scan(std::shared_ptr<RegexJob> job) {
-  run_in_background([job] { job->scan.match_slice(); },
-                    [this, job] {
-                      ConsumerGroup* group = group_in_use(job->group_id);
-                      if (group == nullptr || group->regex_job != job->number) return;
-                      job->scan.authorize_slice();
-                      if (!job->scan.is_done()) return continue_scan(job);
-                      group->regex_job = 0;
-                      apply_scan(*group, *job);
-                    });
+  start_job([job] { job->scan.match_slice(); },
+            [this, job] {
+              ConsumerGroup* group = group_in_use(job->group_id);
+              if (group == nullptr || group->regex_job != job->number) return;
+              job->scan.authorize_slice();
+              if (!job->scan.is_done()) return continue_scan(job);
+              group->regex_job = 0;
+              apply_scan(*group, *job);
+            });
 }
 
 void ConsumerProtocol::apply_scan(ConsumerGroup& group, RegexJob& job) {
@@ -89,7 +89,7 @@ void ConsumerProtocol::apply_scan(ConsumerGroup& group, RegexJob& job) {
   group.topics_version = 0;
   update_epoch(group, has_other_topics || has_stale_target(group, parts_.metadata.image().topics()),
                records);
-  write(job.group_id, std::move(records));
+  write_result(job.group_id, std::move(records));
 }
 
 }  // namespace cluster::groups::consumer

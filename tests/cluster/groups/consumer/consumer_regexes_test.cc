@@ -107,6 +107,15 @@ TEST_F(ConsumerRegexes, AHeartbeatThatWaitsIsAnsweredAfterAResignation) {
   EXPECT_EQ(pending->error_code, ErrorCode::kNotCoordinator);
 }
 
+TEST_F(ConsumerRegexes, OnlySoManyHeartbeatsWait) {
+  for (int i = 0; i < 256; ++i) ASSERT_FALSE(send(subscription_of({"a"}, "top.*")).answered());
+  const Pending<Response> refused = send(subscription_of({"b"}, "top.*"));
+  ASSERT_TRUE(refused.answered());
+  EXPECT_EQ(refused->error_code, ErrorCode::kCoordinatorLoadInProgress);
+  timers_.run_due();
+  subscribed("b", "other");
+}
+
 TEST(RegexScan, FindsEveryTopicInSlices) {
   metadata::TopicsImage topics;
   for (uint64_t i = 0; i < 1'200; ++i) {
