@@ -6,6 +6,7 @@
 #include "cluster/groups/consumer/consumer_protocol.h"
 #include "cluster/groups/group_protocol.h"
 #include "cluster/groups/share/share_protocol.h"
+#include "cluster/groups/streams/streams_protocol.h"
 
 namespace cluster::groups {
 
@@ -21,7 +22,7 @@ std::unique_ptr<GroupProtocol> make_protocol(GroupType type, const ShardParts& p
       return std::make_unique<share::ShareProtocol>(parts);
 
     case GroupType::kStreams:
-      return nullptr;
+      return std::make_unique<streams::StreamsProtocol>(parts);
   }
   return nullptr;
 }

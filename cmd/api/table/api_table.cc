@@ -5,6 +5,7 @@
 
 #include "cmd/api/access/config_guards.h"
 #include "cmd/api/access/group_guards.h"
+#include "cmd/api/access/streams_guards.h"
 #include "cmd/api/access/topic_guards.h"
 #include "cmd/api/access/transaction_guards.h"
 #include "cmd/api/api_dispatch.h"
@@ -13,6 +14,7 @@
 #include "cmd/api/discovery/api_versions.h"
 #include "cmd/api/discovery/handlers.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/groups/streams_handlers.h"
 #include "cmd/api/hot_apis.h"
 #include "cmd/api/quorum/handlers.h"
 #include "cmd/api/records/handlers.h"
@@ -226,6 +228,8 @@ constexpr ApiRow kTable[] = {
      serve<handle_delete_share_group_state, OnShareState>},
     {ApiKey::kReadShareGroupStateSummary, 0, 1, kBroker,
      serve<handle_read_share_group_state_summary, OnShareState>},
+    {ApiKey::kStreamsGroupHeartbeat, 0, 0, kBroker, serve<handle_streams_group_heartbeat, Guarded>},
+    {ApiKey::kStreamsGroupDescribe, 0, 0, kBroker, serve<handle_streams_group_describe, Guarded>},
     {ApiKey::kDescribeShareGroupOffsets, 0, 1, kBroker,
      serve<handle_describe_share_group_offsets, Guarded>},
     {ApiKey::kAlterShareGroupOffsets, 0, 0, kBroker,

@@ -22,6 +22,8 @@ using wire::ErrorCode;
 constexpr int16_t kControllersDefault = -1;
 constexpr wire::DurationMs kLogIntervalMs = 60'000;
 constexpr size_t kLoggedFailuresMax = 100;  // in that interval
+// Further topics are tried at each heartbeat.
+constexpr size_t kStreamsAttemptsMax = 1'000;
 
 void add_config(TopicCreator::Topic& topic, std::string name, std::string value) {
   auto& config = topic.configs.emplace_back();
@@ -293,6 +295,45 @@ void TopicCreator::create_automatic(RequestContext& context, const std::vector<s
   creation.api_key = wire::CreateTopicsRequest::kApiKey;
   creation.api_version = wire::CreateTopicsRequest::kMaxVersion;
   create_topics(creation, std::move(request), std::move(reply));
+}
+
+void TopicCreator::create_for_streams(RequestContext& context, std::vector<Topic> topics,
+                                      wire::DurationMs retry_ms) {
+  const wire::DurationMs now_ms = services_.clock->monotonic_ms();
+  std::erase_if(streams_attempts_,
+                [&](const auto& attempt) { return attempt.second.until_ms <= now_ms; });
+  wire::CreateTopicsRequest request = request_for({});
+  std::vector<std::string> names;
+  for (Topic& topic : topics) {
+    if (streams_attempts_.contains(topic.name)) continue;
+    if (streams_attempts_.size() < kStreamsAttemptsMax) {
+      streams_attempts_[topic.name].until_ms = now_ms + kWaitMs;
+      names.push_back(topic.name);
+    }
+    request.topics.push_back(std::move(topic));
+  }
+  if (request.topics.empty()) return;
+  Done note_failures = [this, names = std::move(names), retry_ms](Failures failures) {
+    for (const std::string& name : names) {
+      const auto attempt = streams_attempts_.find(name);
+      if (attempt == streams_attempts_.end()) continue;
+      if (const auto failure = failures.find(name); failure != failures.end()) {
+        attempt->second = {failure->second.detail, services_.clock->monotonic_ms() + retry_ms};
+      } else {
+        streams_attempts_.erase(attempt);
+      }
+    }
+  };
+  auto reply = await_topics(request, log_failures(std::move(note_failures)));
+  create_topics(context, std::move(request), std::move(reply));
+}
+
+std::string TopicCreator::streams_failure(const std::string& name) const {
+  const auto attempt = streams_attempts_.find(name);
+  if (attempt == streams_attempts_.end() ||
+      attempt->second.until_ms <= services_.clock->monotonic_ms())
+    return "";
+  return attempt->second.failure;
 }
 
 void TopicCreator::create_internal(const std::string& name, Done done) {

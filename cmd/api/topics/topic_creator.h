@@ -3,6 +3,7 @@
 //   topic      asked for by                      principal at the controller
 //   explicit   CreateTopics, CreatePartitions    the client's, with its quota
 //   automatic  Metadata                          the client's, with its quota
+//   streams    StreamsGroupHeartbeat             the client's, with its quota
 //   internal   FindCoordinator                   the broker's own login
 //   first      odradek.create.topics             the broker's own login
 //
@@ -50,6 +51,12 @@ class TopicCreator {
                          wire::Reply<wire::CreatePartitionsResponse> reply);
   // The caller checks auto.create.topics.enable.  Failures are logged.
   void create_automatic(RequestContext& context, const std::vector<std::string>& names, Done done);
+  // The internal topics of a streams group. Leaves out a topic whose creation is pending, or has
+  // failed in the last `retry_ms`. The caller checks the client's rights. Failures are logged.
+  void create_for_streams(RequestContext& context, std::vector<Topic> topics,
+                          wire::DurationMs retry_ms);
+  // Why that has failed in this time; empty if it has not.
+  std::string streams_failure(const std::string& name) const;
   // Failures are logged.
   void create_internal(const std::string& name, Done done);
   // Under the broker's own login.  One attempt; the caller reports a failure.
@@ -81,6 +88,11 @@ class TopicCreator {
   // Clients ask again and again: a failure is logged once a minute.
   std::set<std::pair<std::string, wire::ErrorCode>> logged_;
   wire::DurationMs logged_since_ms_ = 0;
+  struct StreamsAttempt {
+    std::string failure;  // empty while the creation is pending
+    wire::DurationMs until_ms = 0;
+  };
+  std::map<std::string, StreamsAttempt> streams_attempts_;
 };
 
 // What an operator can do about a failure, as a sentence; empty if the error says it all.

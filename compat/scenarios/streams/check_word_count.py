@@ -1,8 +1,12 @@
 """Apache's WordCountDemo counts words of a text that is written in three parts: before it starts, after the broker was stopped
 and started again, and after the demo was.  Each word's last count must be exact: everything was closed cleanly.
 
-The closing line is `N passed, N failed`, a word each.
+With `--protocol streams` it is a streams group (KIP-1071) and runs exactly once, the broker is killed instead of stopped, and Apache's
+kafka-streams-groups lists, describes, resets and deletes the group.
+
+The closing line is `N passed, N failed`: one for each word, and for each check of the tool.
 """
+import argparse
 import collections
 import os
 import random
@@ -13,11 +17,15 @@ import time
 
 import apache_tools
 import harness
+from streams_groups_tool import check_idle_group, check_running_group
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'streams')
 INPUT, OUTPUT = 'streams-plaintext-input', 'streams-wordcount-output'
 WORDS = 'thread spool star flat broken knotted laughter leaves staircase lobby house father children outlive'.split()
 LINES = 300
+APPLICATION = 'word-count'
+# Nothing listens at the endpoint: members only tell each other of it.
+STREAMS_GROUP = {'group.protocol': 'streams', 'processing.guarantee': 'exactly_once_v2', 'application.server': 'localhost:7070'}
 DEMO = 'org.apache.kafka.streams.examples.wordcount.WordCountDemo'
 
 
@@ -27,15 +35,16 @@ def text(part):
 
 
 class WordCount:
-    def __init__(self, broker, libs):
+    def __init__(self, broker, libs, properties):
         self.broker, self.libs = broker, libs
         self.expected = collections.Counter()
         self.patience_ms = 3000  # of the reader, for the next record
         self.config = apache_tools.write_properties(os.path.join(broker.home, 'streams.properties'), {
-            'bootstrap.servers': broker.bootstrap, 'application.id': 'word-count', 'state.dir': os.path.join(broker.home, 'state'),
+            'bootstrap.servers': broker.bootstrap, 'application.id': APPLICATION, 'state.dir': os.path.join(broker.home, 'state'),
             'commit.interval.ms': 500, 'num.stream.threads': 2,
             'default.key.serde': 'org.apache.kafka.common.serialization.Serdes$StringSerde',
-            'default.value.serde': 'org.apache.kafka.common.serialization.Serdes$StringSerde', 'auto.offset.reset': 'earliest'})
+            'default.value.serde': 'org.apache.kafka.common.serialization.Serdes$StringSerde', 'auto.offset.reset': 'earliest',
+            **properties})
 
     def write(self, part):
         lines = text(part)
@@ -55,7 +64,7 @@ class WordCount:
         """The last count of each word: what a compacted topic keeps."""
         out = apache_tools.tool(self.libs, 'org.apache.kafka.tools.consumer.ConsoleConsumer', '--bootstrap-server',
                                 self.broker.bootstrap, '--topic', OUTPUT, '--from-beginning', '--timeout-ms', self.patience_ms,
-                                '--formatter-property', 'print.key=true', '--formatter-property',
+                                '--isolation-level', 'read_committed', '--formatter-property', 'print.key=true', '--formatter-property',
                                 'value.deserializer=org.apache.kafka.common.serialization.LongDeserializer')
         return {word: int(count) for word, count in (line.split('\t') for line in out.splitlines() if '\t' in line)}
 
@@ -72,38 +81,54 @@ class WordCount:
 
 
 def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('--protocol', choices=('classic', 'streams'), default='classic', help='group.protocol (classic)')
+    is_streams_group = parser.parse_args().protocol == 'streams'
     harness.end_all_on_signals()
     kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
     kind.prepare()
     libs = apache_tools.jars('streams-4.3.1', 'org.apache.kafka:kafka-streams:4.3.1', 'org.apache.kafka:kafka-streams-examples:4.3.1',
                              'org.apache.kafka:kafka-tools:4.3.1', 'org.slf4j:slf4j-simple:1.7.36')
-    shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)
-    broker = kind(os.path.join(HOME, kind.name))
+    home = os.path.join(HOME + ('-group' if is_streams_group else ''), kind.name)
+    shutil.rmtree(home, ignore_errors=True)
+    broker = kind(home)
     broker.start()
-    story = WordCount(broker, libs)
+    story = WordCount(broker, libs, STREAMS_GROUP if is_streams_group else {})
+    checks = {}
     try:
         apache_tools.create_topic(libs, broker.bootstrap, INPUT, 3)
         apache_tools.create_topic(libs, broker.bootstrap, OUTPUT, 3, 'cleanup.policy=compact')
         story.write(1)
         story.start()
         story.wait()
-        broker.stop()
+        if is_streams_group:
+            broker.kill()
+        else:
+            broker.stop()
         broker.start()
         story.write(2)
         story.wait()
+        if is_streams_group:
+            checks.update(check_running_group(libs, broker.bootstrap, APPLICATION, INPUT))
         story.stop()
         story.write(3)
         story.start()
         counts = story.wait()
         story.stop()
+        if is_streams_group:
+            checks.update(check_idle_group(libs, broker.bootstrap, APPLICATION, INPUT))
     finally:
         harness.end_program(story.demo)
         broker.stop()
     wrong = {word: (counts.get(word), count) for word, count in story.expected.items() if counts.get(word) != count}
     for word, (got, count) in wrong.items():
         print('%s: %s, and it was written %d times' % (word, got, count))
-    print('%d passed, %d failed' % (len(story.expected) - len(wrong), len(wrong)))
-    sys.exit(1 if wrong else 0)
+    untrue = [what for what, holds in checks.items() if not holds]
+    for what in untrue:
+        print('not true: kafka-streams-groups %s' % what)
+    failed = len(wrong) + len(untrue)
+    print('%d passed, %d failed' % (len(story.expected) + len(checks) - failed, failed))
+    sys.exit(1 if failed else 0)
 
 
 main()

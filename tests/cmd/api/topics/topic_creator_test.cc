@@ -180,6 +180,30 @@ class TopicCreation : public testing::Test,
                           .timeout_ms = 6'000}};
 };
 
+TEST_F(TopicCreation, TopicsOfAStreamsGroupAreForwardedOnceAsTheClient) {
+  start(1);
+  TopicCreator::Topic store = creator_.configured_topic("store");
+  store.replication_factor = 2;
+  const auto ask = [&] {
+    RequestContext creation = context(wire::ApiKey::kCreateTopics, 7);
+    creator_.create_for_streams(creation, {store}, 1'000);
+  };
+  ask();
+  ask();
+  settle();
+  ask();
+  settle();
+  EXPECT_THAT(principals_, ElementsAre("User:anna at 10.0.0.7"));
+  EXPECT_NE(creator_.streams_failure("store"), "");
+
+  add_broker(2);
+  cluster_.timers.advance(1'000);
+  ask();
+  settle();
+  EXPECT_EQ(shape_of("store"), "4x2");
+  EXPECT_EQ(creator_.streams_failure("store"), "");
+}
+
 TEST_F(TopicCreation, AutomaticTopicsAreTheClientsAndInternalOnesTheBrokers) {
   start(3, {{"offsets.topic.num.partitions", "5"}});
   ask_for("orders");

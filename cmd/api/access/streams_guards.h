@@ -1,0 +1,16 @@
+// The guards of streams groups. The right to create internal topics is checked when a heartbeat
+// finds some missing (cmd/api/groups/streams_topics.h).
+#pragma once
+
+#include "cmd/api/access/guard.h"
+#include "wire/api/streams_group_describe.h"
+#include "wire/api/streams_group_heartbeat.h"
+
+namespace api {
+
+Ruling<wire::StreamsGroupHeartbeatResponse> guard(const Access& access,
+                                                  wire::StreamsGroupHeartbeatRequest& request);
+Ruling<wire::StreamsGroupDescribeResponse> guard(const Access& access,
+                                                 wire::StreamsGroupDescribeRequest& request);
+
+}  // namespace api
