@@ -144,7 +144,6 @@ void ShareProtocol::share_heartbeat(wire::ShareGroupHeartbeatRequest request,
   ShareMember& member = group->members[request.member_id];
   const bool has_new_subscription = update_metadata(member, request, identity, records);
   const int32_t group_epoch = group->epoch;
-  const int32_t epoch_before = member.epoch;
   PartitionSet uninitialized = refresh(*group, has_new_subscription, records);
   const bool has_changed =
       (group->epoch != group_epoch || member.epoch != group->assignment_epoch) &&
@@ -158,8 +157,8 @@ void ShareProtocol::share_heartbeat(wire::ShareGroupHeartbeatRequest request,
   start_session(*group, request.member_id, config.session_timeout_ms);
   response.member_epoch = member.epoch;
   response.heartbeat_interval_ms = config.heartbeat_interval_ms;
-  // A member with an older epoch has missed the response with its assignment.
-  if (has_changed || request.subscribed_topic_names || request.member_epoch != epoch_before) {
+  // A member sends its subscription when it joins, and after it has missed a response.
+  if (has_changed || request.subscribed_topic_names) {
     response.assignment = wire::ShareGroupHeartbeatResponse::Assignment();
     member.assigned.append_to(response.assignment->topic_partitions);
   }

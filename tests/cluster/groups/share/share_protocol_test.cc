@@ -142,7 +142,7 @@ TEST_F(ShareProtocolTest, ChecksMembersEpochsAndSize) {
   EXPECT_EQ(beat("b", 3)->error_code, ErrorCode::kUnknownMemberId);
   EXPECT_EQ(beat("a", 4)->error_code, ErrorCode::kFencedMemberEpoch);
   EXPECT_EQ(beat("a", 1)->error_code, ErrorCode::kFencedMemberEpoch);
-  EXPECT_EQ(assigned(beat("a", 2)), 2) << "it has missed a response";
+  EXPECT_EQ(beat("a", 2)->member_epoch, 3) << "it has missed a response";
   EXPECT_EQ(assigned(beat("b", 0)), 0) << "the next assignment is not due";
   EXPECT_EQ(beat("c", 0)->error_code, ErrorCode::kGroupMaxSizeReached);
   EXPECT_EQ(assigned(later_beat("b", 3)), 1);
