@@ -12,6 +12,8 @@ namespace {
 using Indexes = Topology::Indexes;
 using TopicInfo = Topology::Value::TopicInfo;
 
+constexpr size_t kIdBytesPerTask = 256;
+
 wire::Error invalid_topology(std::string detail) {
   return {wire::ErrorCode::kStreamsInvalidTopology, std::move(detail)};
 }
@@ -206,6 +208,8 @@ class LayoutSteps {
     for (const size_t topic : leading) {
       if (count_of(topic) != count) return report_unequal(sources.empty() ? repartitions : sources);
     }
+    // They are equal, so the first stands for all from now on.
+    if (sources.empty() && !fixed_.empty()) fixed_.resize(1);
     for (const size_t topic : in_hash_order(topology_.topics(), repartitions)) {
       if (kinds_[topic] == kFixed && count_of(topic) != count) {
         return report(StatusCode::kIncorrectlyPartitionedTopics,
@@ -232,7 +236,9 @@ class LayoutSteps {
         return invalid_topology("No source topics found for subtopology " +
                                 topology_.subtopologies()[subtopology].subtopology_id);
       }
-      total += count;
+      // Each member's records repeat the id.
+      const size_t id_bytes = topology_.subtopologies()[subtopology].subtopology_id.size();
+      total += count * static_cast<int64_t>(1 + id_bytes / kIdBytesPerTask);
     }
     for (const size_t index : topology_.visiting_order()) {
       const auto& subtopology = topology_.subtopologies()[index];
@@ -244,8 +250,8 @@ class LayoutSteps {
         decided_[topic] = layout_.task_counts[index];
     }
     if (total <= kMaxTasks) return {};
-    return invalid_topology("The topology has " + std::to_string(total) + " tasks. The limit is " +
-                            std::to_string(kMaxTasks) + ".");
+    return invalid_topology("A topology may have " + std::to_string(kMaxTasks) +
+                            " tasks, or fewer if its subtopologies have long ids.");
   }
 
   void find_missing_internal_topics() {

@@ -1,6 +1,7 @@
 #include "cluster/groups/streams/layout.h"
 
 #include <map>
+#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -99,6 +100,34 @@ TEST_F(StreamsLayout, RefusesMalformedAndHugeTopologies) {
   EXPECT_EQ(check_topology(value_).error().code, wire::ErrorCode::kUnknownServerError);
   value_.subtopologies.resize(kMaxSubtopologies + 1);
   EXPECT_EQ(check_topology(value_).error().code, wire::ErrorCode::kStreamsInvalidTopology);
+}
+
+TEST_F(StreamsLayout, AnyTopologyIsRefusedOrHasPositiveCounts) {
+  std::mt19937 random(1);
+  const auto below = [&](uint32_t limit) { return static_cast<int16_t>(random() % limit); };
+  const auto name = [&] { return std::to_string(below(6)); };
+  int ready = 0;
+  for (int round = 0; round < 2'000; ++round) {
+    value_.subtopologies.clear();
+    for (int i = below(4); i > 0; --i) {
+      auto& added = value_.subtopologies.emplace_back();
+      added.subtopology_id = std::to_string(i);
+      while (below(3) != 0) added.source_topics.push_back(name());
+      while (below(2) == 0) added.repartition_sink_topics.push_back(name());
+      while (below(3) == 0)
+        added.repartition_source_topics.push_back({name(), below(4) - 1, 0, {}});
+      while (below(3) == 0) added.state_changelog_topics.push_back({name(), 0, 0, {}});
+      while (below(5) == 0) added.copartition_groups.push_back({{below(2)}, {}, {below(2)}});
+    }
+    const auto layout = with({{"0", 1}, {"1", 2}, {"2", 2}, {"3", 2}});
+    if (!layout.ok()) continue;
+    for (const auto& topic : layout->missing_topics) ASSERT_GT(topic.partitions, 0) << round;
+    if (!layout->is_ready()) continue;
+    ++ready;
+    ASSERT_EQ(layout->task_counts.size(), value_.subtopologies.size()) << round;
+    for (const int32_t count : layout->task_counts) ASSERT_GT(count, 0) << round;
+  }
+  EXPECT_GT(ready, 100);
 }
 
 TEST_F(StreamsLayout, SubtopologiesAreVisitedInTheOrderOfJavasHashMap) {
