@@ -44,28 +44,11 @@ Indexes find_pools(const AssignmentSpec& spec) {
   return pool_of;
 }
 
-std::vector<Indexes> find_subscribers(const AssignmentSpec& spec, const Indexes& pool_of_topic) {
-  std::vector<Indexes> subscribers(spec.topics.size() + 1);
-  std::vector<Indexes> pools(spec.subscriptions.size());
-  Indexes seen_by(subscribers.size());
-  for (uint32_t member = 0; member < spec.members.size(); ++member) {
-    const uint32_t subscription = spec.members[member].subscription;
-    if (pools[subscription].empty()) {
-      for (const uint32_t topic : spec.subscriptions[subscription]) {
-        const uint32_t pool = pool_of_topic[topic];
-        if (std::exchange(seen_by[pool], member + 1) <= member) pools[subscription].push_back(pool);
-      }
-    }
-    for (const uint32_t pool : pools[subscription]) subscribers[pool].push_back(member);
-  }
-  return subscribers;
-}
-
 }  // namespace
 
-Layout::Layout(const AssignmentSpec& spec) : previous(spec.members.size()) {
+Layout::Layout(const AssignmentSpec& spec)
+    : subscribers(spec.topics.size() + 1), previous(spec.members.size()) {
   const Indexes pool_of_topic = find_pools(spec);
-  subscribers = find_subscribers(spec, pool_of_topic);
 
   // The number is the topic's index here, to share the sort of PartitionSet.
   std::vector<TopicIdPartition> topics;
@@ -80,41 +63,62 @@ Layout::Layout(const AssignmentSpec& spec) : previous(spec.members.size()) {
       partitions.push_back({id, partition});
       pool_of.push_back(pool_of_topic[topic]);
     }
+    topic_end.resize(slot_count(), slot_count());
   }
 
-  // By pool: the position of the first subscriber that is not before `member`.
-  Indexes position(subscribers.size());
-  const TopicIdPartition* const first = partitions.data();
+  std::vector<Indexes> pools(spec.subscriptions.size());  // by subscription
+  Indexes last_subscriber(subscribers.size(), ~0U);       // by pool
   for (uint32_t member = 0; member < spec.members.size(); ++member) {
-    if (!spec.members[member].previous) continue;
-    uint32_t slot = 0;
-    for (const TopicIdPartition& partition : *spec.members[member].previous) {
-      // The next partition is often near, so the search widens from the last one.
-      uint32_t step = 1;
-      for (; slot + step < slot_count() && first[slot + step] < partition; step *= 2) slot += step;
-      const TopicIdPartition* const last = first + std::min(slot + step, slot_count());
-      slot = static_cast<uint32_t>(std::lower_bound(first + slot, last, partition) - first);
-      if (slot == slot_count()) break;
-      if (first[slot] != partition) continue;
-      const Indexes& members = subscribers[pool_of[slot]];
-      uint32_t& next = position[pool_of[slot]];
-      while (next < members.size() && members[next] < member) ++next;
-      if (next < members.size() && members[next] == member) previous[member].push_back(slot);
+    const AssignmentSpec::Member& each = spec.members[member];
+    Indexes& own = pools[each.subscription];
+    if (own.empty()) {
+      own.reserve(spec.subscriptions[each.subscription].size());
+      for (const uint32_t topic : spec.subscriptions[each.subscription]) {
+        const uint32_t pool = pool_of_topic[topic];
+        if (std::exchange(last_subscriber[pool], member) != member) own.push_back(pool);
+      }
+    }
+    for (const uint32_t pool : own) {
+      subscribers[pool].push_back(member);
+      last_subscriber[pool] = member;
+    }
+    if (!each.previous) continue;
+    previous[member].reserve(each.previous->size());
+    uint32_t topic_start = 0;
+    for (const TopicIdPartition& partition : *each.previous) {
+      const uint32_t slot = find_slot(partition, topic_start);
+      if (slot < slot_count() && last_subscriber[pool_of[slot]] == member) {
+        previous[member].push_back(slot);
+      }
     }
   }
 }
 
-uint32_t Layout::topic_end(uint32_t slot) const {
-  uint32_t end = slot;
-  while (end < slot_count() && partitions[end].topic_id == partitions[slot].topic_id) ++end;
-  return end;
+uint32_t Layout::find_slot(const TopicIdPartition& partition, uint32_t& topic_start) const {
+  // A member of a share group has partitions of most topics, so its next topic is near.
+  constexpr int kNearTopics = 8;
+  for (int i = 0; i < kNearTopics && topic_start < slot_count(); ++i) {
+    if (partitions[topic_start].topic_id == partition.topic_id) {
+      const uint32_t slot = topic_start + static_cast<uint32_t>(partition.partition);
+      if (slot < slot_count() && partitions[slot] == partition) return slot;
+      break;
+    }
+    topic_start = topic_end[topic_start];
+  }
+  const TopicIdPartition* const first = partitions.data();
+  const auto slot =
+      static_cast<uint32_t>(std::lower_bound(first, first + slot_count(), partition) - first);
+  if (slot == slot_count() || first[slot] != partition) return slot_count();
+  topic_start = slot - std::min(slot, static_cast<uint32_t>(partition.partition));
+  return slot;
 }
 
 TargetAssignment Layout::to_assignment(const std::vector<Indexes>& slots) const {
   TargetAssignment result(slots.size());
   for (size_t member = 0; member < slots.size(); ++member) {
-    std::vector<TopicIdPartition> assigned(slots[member].size());
-    for (size_t i = 0; i < assigned.size(); ++i) assigned[i] = partitions[slots[member][i]];
+    std::vector<TopicIdPartition> assigned;
+    assigned.reserve(slots[member].size());
+    for (const uint32_t slot : slots[member]) assigned.push_back(partitions[slot]);
     result[member] = PartitionSet(std::move(assigned));
   }
   return result;

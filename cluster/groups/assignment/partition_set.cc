@@ -8,7 +8,10 @@ namespace cluster::groups {
 
 PartitionSet::PartitionSet(std::vector<TopicIdPartition> partitions)
     : sorted_(std::move(partitions)) {
-  if (!std::is_sorted(sorted_.begin(), sorted_.end())) std::sort(sorted_.begin(), sorted_.end());
+  size_t ordered = 1;
+  while (ordered < size() && sorted_[ordered - 1] < sorted_[ordered]) ++ordered;
+  if (ordered >= size()) return;
+  std::sort(sorted_.begin(), sorted_.end());
   sorted_.erase(std::unique(sorted_.begin(), sorted_.end()), sorted_.end());
 }
 

@@ -48,7 +48,7 @@ TargetAssignment assign_range(const AssignmentSpec& spec) {
   TargetAssignment result(order.size());
   for (uint32_t slot = 0; slot < layout.slot_count();) {
     const assignment::Indexes& ranks = layout.subscribers[layout.pool_of[slot]];
-    const size_t count = layout.topic_end(slot) - slot;
+    const size_t count = layout.topic_end[slot] - slot;
     for (size_t i = 0; i < std::min(count, ranks.size()); ++i) {
       size_t quota = count / ranks.size() + (i < count % ranks.size() ? 1 : 0);
       for (; quota > 0; --quota) result[order[ranks[i]]].insert(layout.partitions[slot++]);

@@ -1,5 +1,6 @@
 // Each partition has the same number of seats. Each member gets a quota of seats, and the seats that
 // remain go to one member each. Members keep the seats that they have, within these limits.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -26,7 +27,7 @@ class SimpleAssignor {
       equal_subscriptions &= layout_.subscribers[pool].size() == assigned_.size();
     }
     for (uint32_t first = 0; first < layout_.slot_count();) {
-      const uint32_t end = equal_subscriptions ? layout_.slot_count() : layout_.topic_end(first);
+      const uint32_t end = equal_subscriptions ? layout_.slot_count() : layout_.topic_end[first];
       share(first, end, layout_.subscribers[layout_.pool_of[first]]);
       first = end;
     }
@@ -87,7 +88,13 @@ class SimpleAssignor {
   }
 
   void seat(uint32_t member, uint32_t slot) {
-    assigned_[member].push_back(slot);
+    // In order, which spares the sort of the result.
+    Indexes& slots = assigned_[member];
+    if (slots.empty() || slots.back() < slot) {
+      slots.push_back(slot);
+    } else {
+      slots.insert(std::lower_bound(slots.begin(), slots.end(), slot), slot);
+    }
     ++seats_[member];
     --free_seats_[slot];
   }

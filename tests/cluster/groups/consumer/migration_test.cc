@@ -103,7 +103,8 @@ class GroupMigration : public GroupFixture {
 
   ConsumerProtocol& protocol() {
     ErrorCode error = ErrorCode::kNone;
-    return *coordinator_->protocol_for<ConsumerProtocol>("group", GroupCoordinator::Access::kWrite, error);
+    return *coordinator_->protocol_for<ConsumerProtocol>("group", GroupCoordinator::Access::kWrite,
+                                                         error);
   }
   std::string type_and_state() {
     const auto listed = list().at(0);
@@ -194,7 +195,7 @@ TEST_F(GroupMigration, UpgradeIsRefusedByPolicyAndSize) {
   restart(4);
   const auto waiting = join(classic_request(""), 3);
   EXPECT_NE(consume(0)->error_message->find("size exceeds"), std::string::npos);
-  leave({{id}});
+  leave({{id, {}, {}}});
   // The group fits, but the consumer does not.
   EXPECT_EQ(consume(0)->error_code, ErrorCode::kGroupMaxSizeReached);
   EXPECT_EQ(heartbeat(waiting->member_id, 2), ErrorCode::kNone);
@@ -272,7 +273,8 @@ TEST_F(GroupMigration, HeartbeatAndLeaveCheckTheMember) {
   EXPECT_EQ(heartbeat(id, 1), ErrorCode::kIllegalGeneration);
   EXPECT_EQ(heartbeat("new", 2), ErrorCode::kUnknownMemberId);
   EXPECT_EQ(heartbeat(id, 2, "instance"), ErrorCode::kFencedInstanceId);
-  const auto left = leave({{"nobody"}, {id, "instance"}, {id}, {"", "instance"}, {id}});
+  const auto left = leave(
+      {{"nobody", {}, {}}, {id, "instance", {}}, {id, {}, {}}, {"", "instance", {}}, {id, {}, {}}});
   std::vector<ErrorCode> errors;
   for (const auto& member : left->members) errors.push_back(member.error_code);
   EXPECT_EQ(errors, (std::vector{ErrorCode::kUnknownMemberId, ErrorCode::kFencedInstanceId,
@@ -353,7 +355,7 @@ TEST_F(GroupMigration, AGroupAboveTheClassicLimitIsNotDowngraded) {
   join(classic_request("second"));
   consume(-1);
   EXPECT_EQ(type_and_state(), "consumer Assigning");
-  leave({{id}});
+  leave({{id, {}, {}}});
   EXPECT_EQ(type_and_state(), "classic PreparingRebalance");
 }
 
