@@ -3,6 +3,7 @@
 
   images.py [FILE...]      names of compose/, without .yml; without names all with one broker, and some with three
   images.py --three        all with three brokers
+  images.py manual         the manual's blocks with `docker` (manual.py); a run without names has them, too
 
 A failure prints the containers' log.  The closing line is `N passed, N failed`.
 """
@@ -17,6 +18,7 @@ import time
 
 import certificates
 import clusters
+import manual
 import restarts
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -62,6 +64,7 @@ FILES = {
     'confluent-sasl-zookeeper-converted': ('kafka:9092', 'localhost:29092'),
 }
 CONVERTED = '-converted'
+MANUAL = 'manual'  # it builds and runs the image `odradek`, whatever $ODRADEK_IMAGE says
 # Of those with three brokers, what CI runs.
 THREE_FOR_CI = ('apache-three', 'wurstmeister-three')
 # How clients of the secured files log in, in the network and on the host: protocol, mechanism, user; the password is USER-secret.
@@ -266,15 +269,17 @@ def main():
     shutil.rmtree(FOLDER, ignore_errors=True)
     shutil.copytree(os.path.join(HERE, 'compose'), FOLDER)
     certificates.make(SECRETS)
-    names = sys.argv[1:] or [*FILES, *THREE_FOR_CI]
+    names = sys.argv[1:] or [*FILES, *THREE_FOR_CI, *([] if 'ODRADEK_IMAGE' in os.environ else [MANUAL])]
     if names == ['--three']:
         names = list(clusters.FILES)
-    unknown = [name for name in names if name not in FILES and name not in clusters.FILES]
+    unknown = [name for name in names if name not in (*FILES, *clusters.FILES, MANUAL)]
     if unknown:
         sys.exit('no such file: %s; there are %s' % (' '.join(unknown), ' '.join([*FILES, *clusters.FILES])))
     failed = run_side_by_side([Project(name) for name in names if name in FILES])
     # One after the other: podman's name server often answers nobody while containers of other networks come and go.
     failed += sum(not passes(Project(name)) for name in names if name in clusters.FILES)
+    if MANUAL in names:
+        failed += not manual.passes(ODRADEK, os.path.join(WORK, MANUAL))
     print('%d passed, %d failed' % (len(names) - failed, failed))
     sys.exit(1 if failed else 0)
 
