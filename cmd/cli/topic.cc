@@ -304,7 +304,8 @@ int remove_topics(Client& client, const TopicOptions& options) {
 
 int trim(Client& client, const TopicOptions& options) {
   const auto start = parse_start(options.before);
-  if (!start) {
+  // ListOffsets takes the time -1 for the end.
+  if (!start || start->value < 0) {
     std::fprintf(stderr, "error: --before takes an offset, end or @time, not \"%s\"\n",
                  options.before.c_str());
     return kWrongUsage;

@@ -7,7 +7,9 @@
 
 #include "cmd/cli/admin/scram.h"
 #include "cmd/cli/cli.h"
+#include "cmd/cli/client_properties.h"
 #include "cmd/cli/output.h"
+#include "cmd/cli/print.h"
 #include "cmd/cli/verbs.h"
 
 namespace cli {
@@ -19,7 +21,7 @@ struct UserOptions {
   Surface surface;
   std::string name;
   std::string password;
-  std::string mechanism = "SCRAM-SHA-256";
+  std::string mechanism;
   int32_t iterations = kScramIterationsMin;
 };
 
@@ -53,29 +55,37 @@ wire::Status require_scram(Client& client) {
 
 int create_user(Client& client, const UserOptions& options) {
   if (auto served = require_scram(client); !served.ok()) return fail(served.error());
-  const auto altered = alter_credentials(
-      client,
-      {{options.name, *scram_by_name(options.mechanism), options.iterations, options.password}},
-      {});
+  const auto present = mechanisms_of(client, options.name);
+  if (!present.ok()) return fail(present.error());
+  const bool is_named = !options.mechanism.empty();
+  const ScramMechanism mechanism =
+      is_named ? *scram_by_name(options.mechanism) : ScramMechanism::kSha256;
+  const auto altered =
+      change_password(client, {options.name, mechanism, options.iterations, options.password},
+                      is_named ? std::vector<ScramMechanism>() : *present);
   if (!altered.ok()) return fail(altered.error());
-  std::printf("user %s: %s\n", options.name.c_str(), options.mechanism.c_str());
+  print_output("user {}: {}\n", options.name, scram_name(mechanism));
+  for (const ScramMechanism other : *present) {
+    if (other == mechanism) continue;
+    if (is_named) {
+      warn_once(fmt::format("user {} keeps its password for {}; without --mechanism, both change",
+                            options.name, scram_name(other)));
+    } else {
+      print_output("user {}: {}\n", options.name, scram_name(other));
+    }
+  }
   return kDone;
 }
 
 int delete_user(Client& client, const UserOptions& options) {
   if (auto served = require_scram(client); !served.ok()) return fail(served.error());
-  const auto users = describe_credentials(client, {options.name});
-  if (!users.ok()) return fail(users.error());
-  std::vector<ScramDeletion> deletions;
-  for (const ScramUser& user : *users) {
-    for (const ScramCredential& credential : user.credentials)
-      deletions.push_back({user.name, credential.mechanism});
-  }
-  if (deletions.empty()) {
+  const auto present = mechanisms_of(client, options.name);
+  if (!present.ok()) return fail(present.error());
+  if (present->empty()) {
     return fail(wire::Error{wire::ErrorCode::kResourceNotFound,
                             "there is no user \"" + options.name + "\""});
   }
-  const auto altered = alter_credentials(client, {}, deletions);
+  const auto altered = delete_credentials(client, options.name, *present);
   if (!altered.ok()) return fail(altered.error());
   std::printf("user %s deleted\n", options.name.c_str());
   return kDone;
@@ -101,9 +111,10 @@ Examples:
   creating->add_option("name", options.name, "User")->required();
   creating->add_option("--password", options.password, "Password; salted before it is sent")
       ->required();
-  creating->add_option("--mechanism", options.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512")
-      ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}))
-      ->capture_default_str();
+  creating
+      ->add_option("--mechanism", options.mechanism,
+                   "Only this one (default: SCRAM-SHA-256, and SCRAM-SHA-512 if the user has it)")
+      ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
   creating->add_option("--iterations", options.iterations, "How often it is salted")
       ->check(CLI::Range(kScramIterationsMin, 16384))
       ->capture_default_str();

@@ -77,4 +77,37 @@ wire::Result<std::vector<ScramUser>> describe_credentials(Client& client,
   return found;
 }
 
+wire::Result<std::vector<ScramMechanism>> mechanisms_of(Client& client, const std::string& user) {
+  const auto users = describe_credentials(client, {user});
+  if (!users.ok()) return users.error();
+  std::vector<ScramMechanism> mechanisms;
+  for (const ScramUser& found : *users) {
+    for (const ScramCredential& credential : found.credentials)
+      mechanisms.push_back(credential.mechanism);
+  }
+  return mechanisms;
+}
+
+// Here and below, each mechanism has a request of its own: a broker refuses one that names a user twice.
+wire::Status change_password(Client& client, ScramUpsert upsert,
+                             const std::vector<ScramMechanism>& others) {
+  if (auto altered = alter_credentials(client, {upsert}, {}); !altered.ok()) return altered;
+  const ScramMechanism first = upsert.mechanism;
+  for (const ScramMechanism mechanism : others) {
+    if (mechanism == first) continue;
+    upsert.mechanism = mechanism;
+    if (auto altered = alter_credentials(client, {upsert}, {}); !altered.ok()) return altered;
+  }
+  return {};
+}
+
+wire::Status delete_credentials(Client& client, const std::string& user,
+                                const std::vector<ScramMechanism>& mechanisms) {
+  for (const ScramMechanism mechanism : mechanisms) {
+    if (auto altered = alter_credentials(client, {}, {{user, mechanism}}); !altered.ok())
+      return altered;
+  }
+  return {};
+}
+
 }  // namespace cli

@@ -44,4 +44,12 @@ struct ScramUser {
 wire::Result<std::vector<ScramUser>> describe_credentials(Client& client,
                                                           const std::vector<std::string>& users);
 
+// The mechanisms by which a user can log in; none if there is no such user.
+wire::Result<std::vector<ScramMechanism>> mechanisms_of(Client& client, const std::string& user);
+// Sets the password for its own mechanism and for `others`, so that the old one works with none of them.
+wire::Status change_password(Client& client, ScramUpsert upsert,
+                             const std::vector<ScramMechanism>& others);
+wire::Status delete_credentials(Client& client, const std::string& user,
+                                const std::vector<ScramMechanism>& mechanisms);
+
 }  // namespace cli

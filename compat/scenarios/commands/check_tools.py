@@ -1,10 +1,11 @@
-"""rpk's ACLs, configs and version, kafka-streams-application-reset, and the image's scripts for secured brokers of the years with ZooKeeper."""
+"""rpk's ACLs, users, configs and version, tools that delete or abort, and the image's scripts for secured brokers of the years with ZooKeeper."""
 import json
 import os
 import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import time
 import traceback
 from collections.abc import Callable, Mapping
@@ -74,6 +75,81 @@ def rpk_acls(broker: str) -> None:
     assert 'DELETIONS' in acl('delete --group readers', stdin='y\n')
     assert rows(acl('delete --allow-principal anna --no-confirm')) == anna[:2]
     eventually(lambda: rows(acl('list')) == [bert])
+
+
+def no_old_password_remains(_: str) -> None:
+    plain, secured, controller = harness.free_ports(3)
+    node = harness.Odradek(str(HOME / 'logins'), {
+        'listeners': f'PLAINTEXT://127.0.0.1:{plain},SASL_PLAINTEXT://127.0.0.1:{secured},CONTROLLER://127.0.0.1:{controller}',
+        'advertised.listeners': None, 'controller.quorum.voters': f'1@127.0.0.1:{controller}', 'odradek.durability': 'relaxed',
+        'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+        'sasl.enabled.mechanisms': 'SCRAM-SHA-256,SCRAM-SHA-512', 'connection.failed.authentication.delay.ms': 0})
+
+    def admin(line: str, code: int = 0) -> str:
+        return run(*line.split(), '--brokers' if line.startswith('rpk') else '-b', node.bootstrap, code=code)
+
+    def expect_logins(*accepted: str) -> None:
+        """Each is BITS:PASSWORD."""
+        def attempt(login: str) -> str:
+            bits, password = login.split(':')
+            return run('topic', 'list', '-b', f'127.0.0.1:{secured}', '-X', f'sasl.mechanism=SCRAM-SHA-{bits}', '-X', 'sasl.username=anna',
+                       '-X', f'sasl.password={password}', code=0 if login in accepted else 1)
+        eventually(lambda: [attempt(login) for login in ('256:old', '512:old', '256:new', '512:new')])
+
+    node.start()
+    try:
+        admin('topic list --wait 60s')
+        for change, deletion in (('user create anna --password new', 'user delete anna'),
+                                 ('rpk security user update anna --new-password new', 'rpk security user delete anna'),
+                                 ('rpk acl user create anna -p new --mechanism scram-sha-256', 'rpk acl user delete anna')):
+            admin('user create anna --password old --mechanism SCRAM-SHA-512')
+            expect_logins('512:old')
+            admin(change)
+            expect_logins('256:new', '512:new')
+            assert 'keeps its password for SCRAM-SHA-512' in admin('user create anna --password old --mechanism SCRAM-SHA-256')
+            expect_logins('256:old', '512:new')
+            admin(deletion)
+            expect_logins()
+        assert 'does not exist' in admin('rpk security user update anna --new-password new', code=1)
+        assert 'one username' in admin('rpk security user delete bert anna', code=1)
+    finally:
+        node.stop()
+
+
+def trimming_deletes_only_what_is_named(broker: str) -> None:
+    def trim(line: str, code: int = 0) -> str:
+        return run('rpk', 'topic', 'trim-prefix', *line.split(), '--no-confirm', '--brokers', broker, code=code)
+
+    def begins() -> list[int]:
+        return [partition['begin'] for partition in json.loads(run('topic', 'offsets', 'kept', '-o', 'json', '-b', broker))]
+
+    run('topic', 'create', 'kept', '-p', '2', '-b', broker)
+    for partition in '01':
+        run('produce', 'kept', '-p', partition, '-b', broker, stdin='record\n' * 10)
+    file = HOME / 'trim.txt'
+    file.write_text('kept 1 4\n')
+    for line, complaint in (('kept -o 1622505600', 'OFFSET_OUT_OF_RANGE'), ('kept -o 5 -p 0,7', 'no partition kept-7'),
+                            (f'other -f {file}', 'the file has the topic "kept"'), (f'kept other -f {file}', 'one topic')):
+        assert complaint in trim(line, code=1), line
+    run('topic', 'trim', 'kept', '--before', '@-1', '-b', broker, code=2)
+    assert begins() == [0, 0]
+    trim(f'kept -f {file}')
+    trim('kept -o 2')
+    assert begins() == [2, 4]
+    trim('kept -o end -p 0')
+    assert begins() == [10, 4]
+
+
+def forced_end_of_a_transaction(broker: str) -> None:
+    run('topic', 'create', 'blocked', '-p', '1', '-b', broker)
+    run('produce', 'blocked', '-b', broker, stdin='before\n')
+    subprocess.run([sys.executable, pathlib.Path(__file__).with_name('open_transaction.py'), broker.rpartition(':')[2], 'stuck', 'blocked'],
+                   check=True, timeout=SECONDS)
+    run('produce', 'blocked', '-b', broker, stdin='after\n')
+    read = ('consume', 'blocked', '-o', 'start', '-e', '--isolation-level', 'read_committed', '-b', broker)
+    assert 'after' not in run(*read)
+    assert run('kafka-transactions', '--bootstrap-server', broker, 'forceTerminateTransaction', '--transactionalId', 'stuck') == ''
+    eventually(lambda: run(*read) == 'before\nafter\n')
 
 
 def rpk_cluster_config(broker: str) -> None:
@@ -196,7 +272,8 @@ def main() -> int:
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS',
         'odradek.durability': 'relaxed', 'offsets.topic.num.partitions': 1})
     node.start()
-    checks = (rpk_acls, rpk_cluster_config, rpk_version, streams_reset_of_a_running_application, secured_brokers_find_their_controller)
+    checks = (rpk_acls, no_old_password_remains, trimming_deletes_only_what_is_named, forced_end_of_a_transaction, rpk_cluster_config, rpk_version,
+              streams_reset_of_a_running_application, secured_brokers_find_their_controller)
     failed = 0
     try:
         run('topic', 'list', '-b', node.bootstrap, '--wait', '60s')

@@ -7,6 +7,7 @@
 #include "cmd/cli/admin/topics.h"
 #include "cmd/cli/admin/transactions.h"
 #include "cmd/cli/output.h"
+#include "cmd/cli/records/transaction.h"
 #include "cmd/cli/shims/kafka/pretty_table.h"
 #include "cmd/cli/shims/tool.h"
 #include "cmd/cli/surface.h"
@@ -19,7 +20,8 @@ constexpr std::string_view kOfPartitions = "describe-producers abort find-hangin
 constexpr OptionRow kTransactionsOptions[] = {
     {"bootstrap-server", Takes::kText, "The Kafka server to connect to."},
     kCommandConfigRow,
-    {"transactional-id|transactionalId", Takes::kText, "The id.", Use::kRead, "", "describe"},
+    {"transactional-id|transactionalId", Takes::kText, "The id.", Use::kRead, "",
+     "describe forceTerminateTransaction"},
     {"duration-filter", Takes::kLong, "Only those that are open for longer, in ms.", Use::kRead, "",
      "list"},
     {"transactional-id-pattern", Takes::kText, "A regular expression.", Use::kRead, "", "list"},
@@ -216,6 +218,15 @@ int find_hanging(Client& client, const ToolOptions& options) {
   return 0;
 }
 
+// A new producer with the id fences the old one, and the coordinator aborts its transaction in all partitions.
+int force_termination(Client& client, const ToolOptions& options) {
+  constexpr int32_t kTransactionTimeoutMs = 30'000;
+  const std::string id = options.value_or("transactional-id", "");
+  const auto successor = Transaction::open(client, id, kTransactionTimeoutMs);
+  if (successor.ok()) return 0;
+  return failed_to("Failed to force terminate transactionalId `" + id + "`", successor.error());
+}
+
 }  // namespace
 
 int kafka_transactions(const Words& words) {
@@ -229,7 +240,7 @@ int kafka_transactions(const Words& words) {
   if (options->has("help") || command.empty()) {
     usage(
         "kafka-transactions --bootstrap-server HOST:PORT list | describe | describe-producers | "
-        "abort | find-hanging",
+        "abort | find-hanging | forceTerminateTransaction",
         kTransactionsOptions);
     return options->has("help") ? 0 : 1;
   }
@@ -245,7 +256,8 @@ int kafka_transactions(const Words& words) {
       return usage(fmt::format("argument --{} is required", needed), kTransactionsOptions);
     }
   }
-  if (command == "describe" && !options->has("transactional-id")) {
+  const bool of_id = command == "describe" || command == "forceTerminateTransaction";
+  if (of_id && !options->has("transactional-id")) {
     return usage("argument --transactional-id is required", kTransactionsOptions);
   }
   auto client = connect(*options, "adminclient-1");
@@ -255,6 +267,7 @@ int kafka_transactions(const Words& words) {
   if (command == "describe-producers") return describe_producers(**client, *options);
   if (command == "abort") return abort(**client, *options);
   if (command == "find-hanging") return find_hanging(**client, *options);
+  if (command == "forceTerminateTransaction") return force_termination(**client, *options);
   return usage("invalid choice: '" + command + "'", kTransactionsOptions);
 }
 

@@ -341,6 +341,7 @@ int topic_delete(const RpkCall& call) {
 }
 
 int topic_add_partitions(const RpkCall& call) {
+  if (call.names.empty()) return failed("topic add-partitions takes the names of topics");
   const auto more = static_cast<int32_t>(call.options.number_or("num", 0));
   if (more < 1) return failed("--num takes the number of partitions to add");
   const auto topics = describe_topics(call.client, call.names);
@@ -357,6 +358,7 @@ int topic_add_partitions(const RpkCall& call) {
 }
 
 int topic_alter_config(const RpkCall& call) {
+  if (call.names.empty()) return failed("topic alter-config takes the names of topics");
   using Operation = ConfigChange::Operation;
   std::vector<ConfigChange> changes;
   constexpr std::pair<const char*, Operation> kLists[] = {
@@ -389,28 +391,44 @@ wire::Result<std::map<TopicPartition, wire::Offset>> new_starts(const RpkCall& c
     return wrong(
         "--from-file says which offsets and partitions: leave out --offset and --partitions");
   }
+  if (call.names.size() > 1) return wrong("trim-prefix takes one topic");
   std::map<TopicPartition, wire::Offset> starts;
   if (of_file) {
     const auto lines = read_offset_file(call.options.value_or("from-file", ""));
     if (!lines.ok()) return lines.error();
     for (const OffsetLine& line : *lines) {
       if (!line.offset) return wrong(line.partition.to_string() + " has no offset in the file");
+      if (!call.names.empty() && line.partition.topic != call.names[0]) {
+        return wrong("the file has the topic \"" + line.partition.topic +
+                     "\", but the command names \"" + call.names[0] + "\"");
+      }
       starts[line.partition] = *line.offset;
     }
     return starts;
   }
-  if (call.names.size() != 1) return wrong("trim-prefix takes a topic and --offset");
+  if (call.names.empty()) return wrong("trim-prefix takes a topic and --offset");
   const auto range = parse_offset_range(call.options.value_or("offset", ""), now_ms());
   if (!range.ok()) return range.error();
   if (range->to) return wrong("trim-prefix takes one offset, not a range");
   const auto only = parse_indexes(call.options.values("partitions"));
   if (!only.ok()) return only.error();
-  auto partitions = partitions_of(call.client, call.names[0]);
+  auto partitions =
+      partitions_of(call.client, call.names[0],
+                    only->empty() ? Client::Leaders::kRequired : Client::Leaders::kOptional);
   if (!partitions.ok()) return partitions.error();
+  for (const wire::PartitionIndex index : *only) {
+    const TopicPartition partition{call.names[0], index};
+    if (!partitions->contains(partition))
+      return wrong("there is no partition " + partition.to_string());
+  }
   std::erase_if(*partitions, [&](const TopicPartition& partition) {
     return !only->empty() && !only->contains(partition.partition);
   });
-  return offsets_of(call.client, *partitions, range->from, Isolation::kReadUncommitted);
+  if (range->from.kind != OffsetBound::Kind::kOffset)
+    return offsets_of(call.client, *partitions, range->from, Isolation::kReadUncommitted);
+  // The broker refuses an offset beyond the end.  offsets_of() would make it the end, which deletes all records.
+  for (const TopicPartition& partition : *partitions) starts[partition] = range->from.value;
+  return starts;
 }
 
 int topic_trim_prefix(const RpkCall& call) {

@@ -10,6 +10,7 @@
 #include "cmd/cli/output.h"
 #include "cmd/cli/shims/rpk/rpk.h"
 #include "cmd/cli/shims/tool.h"
+#include "cmd/cli/surface.h"
 #include "cmd/server/runtime/system_random.h"
 #include "wire/base/text.h"
 
@@ -52,33 +53,47 @@ std::string generate_password() {
 }
 
 // The word behind the verb, or the option that it once was.
-std::string name_of(const RpkCall& call, std::string_view option) {
-  return call.names.empty() ? call.options.value_or(option, "") : call.names.front();
+wire::Result<std::string> name_of(const RpkCall& call, std::string_view option) {
+  if (call.names.size() > 1)
+    return wrong(fmt::format("it takes one username, not {}", call.names.size()));
+  std::string name = call.names.empty() ? call.options.value_or(option, "") : call.names.front();
+  if (name.empty()) return wrong("missing required username argument");
+  return name;
 }
 
-// Sets the password; 0 if that is done.
+enum class MissingUser : bool { kCreated, kRefused };
+
+// Sets the password; 0 if that is done.  A user of Redpanda has only one, so it is set for every mechanism that the user has.
 int set_password(const RpkCall& call, const std::string& name, const std::string& password,
-                 std::string& mechanism) {
+                 MissingUser missing, std::string& mechanism) {
   mechanism = wire::to_upper(call.options.value_or("mechanism", "SCRAM-SHA-256"));
   const auto known = scram_by_name(mechanism);
   if (!known) return failed(fmt::format("unsupported mechanism \"{}\"", mechanism));
+  const auto present = mechanisms_of(call.client, name);
+  if (present.ok() && present->empty() && missing == MissingUser::kRefused)
+    return failed(fmt::format("user \"{}\" does not exist", name));
   const auto altered =
-      alter_credentials(call.client, {{name, *known, kScramIterationsMin, password}}, {});
+      present.ok()
+          ? change_password(call.client, {name, *known, kScramIterationsMin, password}, *present)
+          : wire::Status(present.error());
   if (altered.ok()) return 0;
   return failed(
       fmt::format("unable to set the password of user \"{}\": {}", name, altered.error().detail));
 }
 
 int user_create(const RpkCall& call) {
-  const std::string name = name_of(call, "new-username");
-  if (name.empty()) return failed("missing required username argument");
+  const auto given = name_of(call, "new-username");
+  if (!given.ok()) return rpk_failed(given.error());
+  const std::string& name = *given;
   std::string password = call.options.value_or("new-password", "");
   if (password.empty() && !call.options.has("user"))
     password = call.options.value_or("password", "");
   const bool is_generated = password.empty();
   if (is_generated) password = generate_password();
   std::string mechanism;
-  if (const int code = set_password(call, name, password, mechanism); code != 0) return code;
+  if (const int code = set_password(call, name, password, MissingUser::kCreated, mechanism);
+      code != 0)
+    return code;
   UserJson document = {{"user", name}, {"mechanism", mechanism}};
   if (is_generated) document["password"] = password;
   if (const auto code = print_formatted(call.options, document)) return *code;
@@ -89,10 +104,12 @@ int user_create(const RpkCall& call) {
 
 int user_update(const RpkCall& call) {
   const std::string password = call.options.value_or("new-password", "");
-  if (call.names.empty() || password.empty())
+  if (call.names.size() != 1 || password.empty())
     return failed("it takes a username and --new-password");
   std::string mechanism;
-  if (const int code = set_password(call, call.names.front(), password, mechanism); code != 0)
+  if (const int code =
+          set_password(call, call.names.front(), password, MissingUser::kRefused, mechanism);
+      code != 0)
     return code;
   const UserJson document = {{"user", call.names.front()}, {"mechanism", mechanism}};
   if (const auto code = print_formatted(call.options, document)) return *code;
@@ -101,22 +118,14 @@ int user_update(const RpkCall& call) {
 }
 
 int user_delete(const RpkCall& call) {
-  const std::string name = name_of(call, "delete-username");
-  if (name.empty()) return failed("missing required username argument");
-  const auto users = describe_credentials(call.client, {name});
-  if (!users.ok()) return rpk_failed(users.error());
-  std::vector<ScramDeletion> deletions;
-  for (const ScramUser& user : *users) {
-    for (const ScramCredential& credential : user.credentials)
-      deletions.push_back({user.name, credential.mechanism});
-  }
+  const auto given = name_of(call, "delete-username");
+  if (!given.ok()) return rpk_failed(given.error());
+  const std::string& name = *given;
+  const auto present = mechanisms_of(call.client, name);
+  if (!present.ok()) return rpk_failed(present.error());
   // Redpanda's admin port deletes who is not there, too.
-  if (!deletions.empty()) {
-    const auto altered = alter_credentials(call.client, {}, deletions);
-    if (!altered.ok()) {
-      return failed(fmt::format("unable to delete user \"{}\": {}", name, altered.error().detail));
-    }
-  }
+  if (const auto deleted = delete_credentials(call.client, name, *present); !deleted.ok())
+    return failed(fmt::format("unable to delete user \"{}\": {}", name, deleted.error().detail));
   if (const auto code = print_formatted(call.options, {{"user", name}})) return *code;
   std::printf("Deleted user \"%s\".\n", name.c_str());
   return 0;
