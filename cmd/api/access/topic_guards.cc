@@ -76,9 +76,7 @@ std::optional<DeletionResult> refuse_deletion(const Access& access, const std::s
 std::optional<DeletionResult> refuse_deletion(const Access& access, const wire::Uuid& id) {
   const std::string name = topic_name(access, id);
   if (name.empty()) {
-    // In Kafka, Delete on the cluster counts for a topic of any name.
-    if (!is_deletion_enabled(access) || access.may(Operation::kDelete, Audit::kSilent))
-      return std::nullopt;
+    if (!is_deletion_enabled(access)) return std::nullopt;
     return failed_deletion(std::nullopt, id, ErrorCode::kUnknownTopicId);
   }
   if (access.may(Operation::kDelete, ResourceType::kTopic, name)) return std::nullopt;
@@ -233,6 +231,8 @@ Ruling<wire::DeleteTopicsResponse> guard(const Access& access, wire::DeleteTopic
   // Their topics are looked up before anybody asks for rights, and that comes too late.
   if (is_deletion_enabled(access) && cluster::controller::is_out_of_time(request))
     return refuse(cluster::controller::refused(request, ErrorCode::kRequestTimedOut));
+  // As in Kafka, this counts for every topic, whatever the topic's own ACLs say.
+  if (access.may(Operation::kDelete, Audit::kSilent)) return {};
   std::vector<DeletionResult> refusals;
   const auto is_refused = [&](const std::optional<std::string>& name, const wire::Uuid& id) {
     auto refusal =

@@ -6,6 +6,7 @@
 
 #include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
+#include "cmd/api/access/access.h"
 #include "cmd/api/authorized_operations.h"
 #include "cmd/api/cluster/handlers.h"
 #include "cmd/api/leader_hint.h"
@@ -54,6 +55,12 @@ void handle_describe_cluster(RequestContext& context, wire::DescribeClusterReque
   const Services& services = context.services;
   const bool to_controller = context.connection.kind == ListenerKind::kController;
   wire::DescribeClusterResponse response;
+  // KIP-919: only administrators talk to controllers.
+  if (to_controller && !Access(context).may(Operation::kAlter)) {
+    response.error_code = ErrorCode::kClusterAuthorizationFailed;
+    response.error_message = "A request to a controller needs the operation Alter on the cluster.";
+    return reply(std::move(response));
+  }
   if (request.endpoint_type != (to_controller ? kEndpointsOfControllers : kEndpointsOfBrokers)) {
     const bool unknown = request.endpoint_type != kEndpointsOfBrokers &&
                          request.endpoint_type != kEndpointsOfControllers;
