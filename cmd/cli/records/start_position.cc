@@ -50,23 +50,22 @@ wire::Result<ListedOffsets> list_starts(Client& client, const std::set<TopicPart
   const wire::TimestampMs asked = start.kind == Kind::kEarliest    ? kEarliestTime
                                   : start.kind == Kind::kTimestamp ? start.value
                                                                    : kLatestTime;
+  // -N stops at the start, and a time after all records means the end.  That end is asked for first:
+  // a record that arrives between the two requests must not be skipped or deleted.
+  const bool is_from_end = start.kind == Kind::kFromEnd;
+  const bool needs_ends = is_from_end || start.kind == Kind::kTimestamp;
+  const auto ends = list_offsets(client, needs_ends ? partitions : std::set<TopicPartition>(),
+                                 is_from_end ? kEarliestTime : kLatestTime, isolation);
+  if (!ends.ok()) return ends;
   auto listed = list_offsets(client, partitions, asked, isolation);
   if (!listed.ok()) return listed;
-  // Those that need their other end: -N stops at the start, and a time after all records means the end.
-  std::set<TopicPartition> unsettled;
-  const bool is_from_end = start.kind == Kind::kFromEnd;
   for (auto& [partition, found] : *listed) {
     if (found.error != wire::ErrorCode::kNone) continue;
-    if (is_from_end || found.offset == wire::kNoOffset) unsettled.insert(partition);
     if (start.kind == Kind::kEarliest) found.offset += start.value;
-  }
-  const auto ends =
-      list_offsets(client, unsettled, is_from_end ? kEarliestTime : kLatestTime, isolation);
-  if (!ends.ok()) return ends;
-  for (const auto& [partition, end] : *ends) {
-    ListedOffset& found = (*listed)[partition];
-    found.error = end.error;
-    found.offset = is_from_end ? std::max(found.offset - start.value, end.offset) : end.offset;
+    const auto end = ends->find(partition);
+    if (end == ends->end() || (!is_from_end && found.offset != wire::kNoOffset)) continue;
+    found.error = end->second.error;
+    found.offset = std::max(is_from_end ? found.offset - start.value : 0, end->second.offset);
   }
   return listed;
 }
@@ -116,7 +115,8 @@ std::optional<wire::TimestampMs> parse_time(const std::string& text) {
   parts.tm_year -= 1900;
   parts.tm_mon -= 1;
   const std::time_t seconds = timegm(&parts);
-  return (int64_t{seconds} - *zone * 60) * 1000 + millis;
+  // ListOffsets would take a time before 1970 for the end of the log, or refuse it.
+  return std::max<int64_t>(0, (int64_t{seconds} - *zone * 60) * 1000 + millis);
 }
 
 std::optional<StartPosition> parse_start(const std::string& text) {

@@ -39,6 +39,7 @@ TEST(ParseTime, ReadsDatesAndZones) {
   EXPECT_EQ(parse_time("1970-01-01T00:00:01.250Z"), 1250);
   EXPECT_EQ(parse_time("1970-01-01T01:30+01:00"), 30 * 60'000);
   EXPECT_EQ(parse_time("1970-01-01T00:00-0030"), 30 * 60'000);
+  EXPECT_EQ(parse_time("1969-12-31T23:59:59.999Z"), 0);
   EXPECT_EQ(parse_time("soon"), std::nullopt);
   EXPECT_EQ(parse_time("1970-01-01Tnoon"), std::nullopt);
   EXPECT_EQ(parse_time("2026-13-01"), std::nullopt);
