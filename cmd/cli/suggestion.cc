@@ -88,7 +88,8 @@ std::optional<std::string> suggestion(const CLI::App& app, const std::vector<std
     if (is_among(word, verbs)) {
       at = at->get_subcommand(word);
       path += " " + word;
-    } else if (!verbs.empty()) {
+    } else if (!verbs.empty() && (at->get_require_subcommand_min() > 0 || nearest(word, verbs))) {
+      // Where a verb is optional, the word may be an argument, as in `up 3`.
       return question(path + " has no verb", word, verbs);
     }
   }

@@ -221,6 +221,28 @@ wire::Status check_shared_settings(const Properties& settings, const DevOptions&
   return {};
 }
 
+// A new cluster has no ACLs, so its nodes would deny each other's votes for ever.
+wire::Status check_nodes_have_rights(Properties node, const Properties& settings,
+                                     const DevOptions& options) {
+  const bool is_new = options.memory ||
+                      ::access((data_of(options, 1) + "/logs/meta.properties").c_str(), F_OK) != 0;
+  if (!is_new || node["authorizer.class.name"].empty() ||
+      wire::to_lower(wire::trim(node["allow.everyone.if.no.acl.found"])) == "true")
+    return {};
+  // With settings of listeners, the nodes may log in as anybody.
+  const auto listener = settings.lower_bound("listener.");
+  const bool has_own_logins =
+      listener != settings.end() && listener->first.starts_with("listener.");
+  const char* const user = has_own_logins   ? "User:"
+                           : options.secure ? "User:dev"
+                                            : "User:ANONYMOUS";
+  if (node["super.users"].find(user) != std::string::npos) return {};
+  return wrong(fmt::format(
+      "with authorizer.class.name the nodes deny each other's requests: add their user to "
+      "super.users, as in super.users={}{}",
+      user, has_own_logins ? "NAME" : ""));
+}
+
 wire::Result<LocalNode> plan_node(const UpOptions& options, const Layout& layout, int id,
                                   const std::string& cluster_id, const DevSecrets* secrets) {
   const auto settings = parse_settings(options.broker.settings);
@@ -230,6 +252,8 @@ wire::Result<LocalNode> plan_node(const UpOptions& options, const Layout& layout
   auto status = check_shared_settings(*settings, options.broker);
   if (status.ok()) status = apply_settings(*settings, properties);
   if (status.ok() && options.broker.strict) status = check_strictly(properties, layout.brokers);
+  if (status.ok() && options.broker.strict)
+    status = check_nodes_have_rights(properties, *settings, options.broker);
   if (status.ok()) status = format(options.broker, id, cluster_id);
   if (!status.ok()) return status.error();
   Properties later = properties;

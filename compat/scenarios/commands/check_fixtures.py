@@ -81,6 +81,15 @@ def up_refuses_settings_that_nodes_cannot_share() -> None:
     assert 'one port for each broker' in odradek('up', '3', '--ports', '1,2', code=2)
 
 
+def up_names_what_is_wrong_with_its_options() -> None:
+    assert '--port' in odradek('up', '3', '--port', 'x', code=2)
+    assert 'did you mean kill' in odradek('up', 'kil', '2', code=2)
+    acls = ['up', '2', '--port', '0', '--strict', '--set', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer']
+    assert 'super.users=User:ANONYMOUS' in odradek(*acls, '--memory', code=1)
+    assert 'super.users=User:dev' in odradek(*acls, '--data', 'locked', '--secure', '--set', 'super.users=User:admin', code=1)
+    start(PROGRAM, *acls, '--data', 'locked', '--secure', '--set', 'super.users=User:admin;User:dev')
+
+
 def first_topics_are_spread_over_all_brokers() -> None:
     _, log = start(PROGRAM, 'up', '4', '--memory', '--port', '0', '--set', 'odradek.create.topics=orders:4:1')
     for address in re.findall(r'^node \d  (\S+)', log, re.MULTILINE):
@@ -122,8 +131,8 @@ def a_cluster_without_running_nodes_ends_with_its_parent() -> None:
 
 CHECKS: list[Callable[[], None]] = [
     a_closed_pipe_ends_no_broker, sighup_stops_a_broker_cleanly_unless_under_nohup, dev_takes_other_listeners,
-    up_refuses_settings_that_nodes_cannot_share, first_topics_are_spread_over_all_brokers, a_cluster_comes_back_from_an_outage,
-    a_cluster_without_running_nodes_ends_with_its_parent]
+    up_refuses_settings_that_nodes_cannot_share, up_names_what_is_wrong_with_its_options, first_topics_are_spread_over_all_brokers,
+    a_cluster_comes_back_from_an_outage, a_cluster_without_running_nodes_ends_with_its_parent]
 
 
 def main() -> int:
