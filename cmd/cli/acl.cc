@@ -103,6 +103,9 @@ wire::Result<std::vector<AclImage>> named_acls(const AclOptions& options) {
 }
 
 int add_acls(Client& client, const AclOptions& options) {
+  // A broker would store it, and it would concern nobody.  `remove` takes such an ACL.
+  if (options.principal.find(':') + 1 == options.principal.size() || options.host.empty())
+    return fail(wrong("the user's name or the host is empty; * stands for all"));
   const auto acls = named_acls(options);
   if (!acls.ok()) return fail(acls.error());
   if (auto created = create_acls(client, *acls); !created.ok()) return refused(created.error());
@@ -143,9 +146,14 @@ void add_acl_options(CLI::App& command, AclOptions& options) {
                   "What: read, write, create, delete, alter, describe, describe-configs, "
                   "alter-configs, idempotent-write, all")
       ->required();
-  command.add_option("--topic", options.topic, "On this topic; * for every one");
-  command.add_option("--group", options.group, "On this group");
-  command.add_option("--transactional-id", options.transactional_id, "On this transactional id");
+  for (CLI::Option* resource :
+       {command.add_option("--topic", options.topic, "On this topic; * for every one"),
+        command.add_option("--group", options.group, "On this group"),
+        command.add_option("--transactional-id", options.transactional_id,
+                           "On this transactional id")}) {
+    resource->check(
+        [](const std::string& name) { return std::string(name.empty() ? "it is empty" : ""); });
+  }
   command.add_flag("--cluster", options.cluster, "On the cluster as a whole");
   command.add_flag("--prefixed", options.prefixed, "On all whose names begin so");
   command.add_flag("--deny", options.deny, "Denies it, which counts more than any permission");

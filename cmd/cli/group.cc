@@ -199,7 +199,7 @@ wire::Result<std::set<TopicPartition>> scope_of(Client& client, const GroupOptio
                                                 const ResetTarget& target) {
   std::set<TopicPartition> scope;
   for (const std::string& topic : options.topics) {
-    const auto partitions = parse_partitions(client, topic);
+    const auto partitions = parse_partitions(client, topic, Client::Leaders::kRequired);
     if (!partitions.ok()) return partitions.error();
     scope.insert(partitions->begin(), partitions->end());
   }
@@ -276,7 +276,7 @@ int remove_groups(Client& client, const GroupOptions& options) {
 int remove_offsets(Client& client, const GroupOptions& options) {
   std::set<TopicPartition> partitions;
   for (const std::string& topic : options.topics) {
-    const auto named = parse_partitions(client, topic);
+    const auto named = parse_partitions(client, topic, Client::Leaders::kOptional);
     if (!named.ok()) return fail(named.error());
     partitions.insert(named->begin(), named->end());
   }

@@ -109,9 +109,10 @@ wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
   return plan;
 }
 
-wire::Result<std::set<TopicPartition>> parse_partitions(Client& client, const std::string& text) {
+wire::Result<std::set<TopicPartition>> parse_partitions(Client& client, const std::string& text,
+                                                        Client::Leaders leaders) {
   const std::vector<std::string> parts = wire::split(text, ':');
-  if (parts.size() == 1) return partitions_of(client, text);
+  if (parts.size() == 1) return partitions_of(client, text, leaders);
   if (parts.size() != 2) {
     return wrong(fmt::format("Invalid topic arg '{}', expected topic name and partitions", text));
   }

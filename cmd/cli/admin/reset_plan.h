@@ -50,7 +50,8 @@ wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
     const ResetTarget& target);
 
 // "tweets" (all partitions) or "tweets:0,2".
-wire::Result<std::set<TopicPartition>> parse_partitions(Client& client, const std::string& text);
+wire::Result<std::set<TopicPartition>> parse_partitions(Client& client, const std::string& text,
+                                                        Client::Leaders leaders);
 
 // The offsets of `group` in a file (offsets_file.h).  `all_groups`: those that the command resets, if it has several.  Warns of the
 // rows of any other group.

@@ -10,10 +10,14 @@ namespace cli {
 namespace {
 
 wire::Result<BrokerConnection*> leader_of(Client& client, const TopicPartition& partition) {
-  const auto places = client.partitions(partition.topic, Client::Create::kNo);
-  if (!places.ok()) return places.error();
-  for (const PartitionPlace& place : *places) {
-    if (place.index == partition.partition) return client.node(place.leader);
+  // The second look waits for an election.  The first is not held up by the topic's other partitions.
+  for (const auto leaders : {Client::Leaders::kOptional, Client::Leaders::kRequired}) {
+    const auto places = client.partitions(partition.topic, Client::Create::kNo, leaders);
+    if (!places.ok()) return places.error();
+    for (const PartitionPlace& place : *places) {
+      if (place.index == partition.partition && place.leader != wire::kNoNode)
+        return client.node(place.leader);
+    }
   }
   return wire::Error{wire::ErrorCode::kUnknownTopicOrPartition,
                      "there is no partition " + partition.to_string()};

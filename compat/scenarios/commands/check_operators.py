@@ -2,10 +2,14 @@
 
   check_operators.py [STORY...]
 """
+import contextlib
+import itertools
 import json
 import os
+import socket
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable
 from typing import Any
@@ -14,6 +18,7 @@ import harness
 
 HOME = os.path.join(harness.ROOT, 'build', 'commands', 'operators')
 PATIENCE_SECONDS = 90
+LIST_OFFSETS = 2  # its API key
 WAIT = ('--wait', f'{PATIENCE_SECONDS}s')
 Done = subprocess.CompletedProcess[str]
 
@@ -238,6 +243,82 @@ def acls() -> None:
         cluster.fails('cluster', 'health', '-X', 'request.timeout.ms=1000', saying='not healthy')
 
 
+def rights_on_the_cluster() -> None:
+    properties = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}
+    with Operated('rights', controllers=1, brokers=1, properties=properties) as cluster:
+        for principal, *more in ['User:', '--topic', 't'], ['User:a', '--topic', 't', '--host', ''], ['User:a', '--topic', '', '--group', 'g']:
+            cluster.fails('acl', 'add', principal, 'read', '--deny', *more, saying='is empty', code=2)
+        cluster.create('secret', '1')
+        cluster.run('acl', 'add', 'User:*', 'all', '--deny', '--topic', 'secret')
+        until('the topic is hidden', lambda: 'secret' not in cluster.run('topic', 'list'))
+        cluster.run('acl', 'add', 'User:*', 'cluster-action', 'alter', '--cluster')
+        until('only these are allowed', lambda: cluster.attempt('quota', 'list').returncode == 1)
+        cluster.fails('topic', 'delete', 'secret', saying='TOPIC_AUTHORIZATION_FAILED')
+        cluster.run('acl', 'add', 'User:*', 'delete', 'describe', '--cluster')
+        until('Delete on the cluster counts', lambda: cluster.attempt('topic', 'delete', 'secret').returncode == 0)
+
+        def ask_controller() -> Done:
+            return subprocess.run([harness.Odradek.program, 'kafka-cluster', 'cluster-id', '--bootstrap-controller', cluster.nodes[11].bootstrap],
+                                  capture_output=True, text=True, timeout=PATIENCE_SECONDS, check=False)
+        expect(ask_controller().returncode == 0, 'the controller refuses an administrator')
+        cluster.run('acl', 'remove', 'User:*', 'alter', '--cluster')
+        until('the controller asks for Alter', lambda: 'needs the operation Alter' in ask_controller().stderr)
+
+
+def a_partition_without_a_leader() -> None:
+    """It holds up only the commands that need its offsets."""
+    with Operated('leaderless', controllers=1, brokers=2, properties={'offsets.topic.replication.factor': 2}) as cluster:
+        cluster.create('half', '1,2')
+        cluster.run('produce', 'half', '-p', '0', text='a\nb\n')
+        for group in 'own', 'rpk', 'kafka':
+            cluster.run('group', 'reset-offsets', group, '--to', 'end', '-t', 'half')
+        cluster.stop(2)
+        until('half-1 has no leader', lambda: cluster.partitions('half')[1]['leader'] == -1)
+        cluster.fails('group', 'reset-offsets', 'own', '--to', 'start', saying='half-1: LEADER_NOT_AVAILABLE')
+        cluster.run('group', 'reset-offsets', 'own', '--to', 'start', '-t', 'half:0')
+        expect('half-1' in cluster.run('group', 'delete-offsets', 'own', '-t', 'half'), 'an offset stays')
+        cluster.run('rpk', 'group', 'offset-delete', 'rpk', '-t', 'half')
+        cluster.run('kafka-consumer-groups', '--delete-offsets', '--group', 'kafka', '--topic', 'half')
+        cluster.run('kafka-transactions', 'describe-producers', '--topic', 'half', '--partition', '0')
+        cluster.run('rpk', 'topic', 'trim-prefix', 'half', '-p', '0', '-o', '1')
+        expect(cluster.run('consume', 'half', '-p', '0', '-o', 'start', '-e') == 'b\n', 'half-0 is not trimmed')
+        cluster.fails('rpk', 'topic', 'trim-prefix', 'half', '-p', '7', '-o', '1', saying='half-7')
+
+
+def trimming_during_writes() -> None:
+    """A record arrives before each ListOffsets but the first.  All are later than the time, so all stay."""
+    with Operated('trimming', controllers=1, brokers=1) as cluster, socket.create_server(('127.0.0.1', 0)) as relay:
+        node = cluster.nodes[1]
+        node.stop()
+        node.configure({'advertised.listeners': f'PLAINTEXT://127.0.0.1:{relay.getsockname()[1]}'})
+        lookups = itertools.count()
+
+        def forward(client: socket.socket) -> None:
+            with contextlib.suppress(OSError), client, socket.create_connection((node.host, node.port)) as broker:
+                while size := client.recv(4, socket.MSG_WAITALL):
+                    request = client.recv(int.from_bytes(size, 'big'), socket.MSG_WAITALL)
+                    if int.from_bytes(request[:2], 'big') == LIST_OFFSETS and next(lookups) > 0:
+                        cluster.run('produce', 'log', text='new\n')
+                    broker.sendall(size + request)
+                    size = broker.recv(4, socket.MSG_WAITALL)
+                    client.sendall(size + broker.recv(int.from_bytes(size, 'big'), socket.MSG_WAITALL))
+
+        def accept() -> None:
+            with contextlib.suppress(OSError):
+                while True:
+                    threading.Thread(target=forward, args=(relay.accept()[0],), daemon=True).start()
+
+        threading.Thread(target=accept, daemon=True).start()
+        node.start()
+        cluster.until_running(1)
+        cluster.create('log', '1')
+        cluster.run('produce', 'log', text='old\n')
+        time_ms = int(time.time() * 1000) + 1
+        until('the time has passed', lambda: time.time() * 1000 > time_ms)
+        trimmed = cluster.ask('topic', 'trim', 'log', '--before', f'@{time_ms}')
+        expect(trimmed[0]['begin'] == 1, trimmed)
+
+
 def topics() -> None:
     """The verbs that change topics take their options."""
     with Operated('topics', controllers=1, brokers=1) as cluster:
@@ -254,7 +335,8 @@ def topics() -> None:
 def main() -> int:
     harness.end_all_on_signals()
     harness.Odradek.prepare()
-    stories = {story.__name__: story for story in (quorum, moves, unclean_elections, acls, topics)}
+    stories = {story.__name__: story for story in (quorum, moves, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
+                                                   trimming_during_writes, topics)}
     failed = 0
     names = sys.argv[1:] or list(stories)
     for name in names:

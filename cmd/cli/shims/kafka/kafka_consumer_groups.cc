@@ -180,10 +180,11 @@ int delete_groups(Client& client, const ToolOptions& options) {
 
 // Partitions that --topic names without saying which of them there are.
 wire::Result<std::set<TopicPartition>> named_partitions(Client& client,
-                                                        const std::vector<std::string>& topics) {
+                                                        const std::vector<std::string>& topics,
+                                                        Client::Leaders leaders) {
   std::set<TopicPartition> partitions;
   for (const std::string& topic : topics) {
-    const auto named = parse_partitions(client, topic);
+    const auto named = parse_partitions(client, topic, leaders);
     if (!named.ok() && named.error().code == wire::ErrorCode::kUnknownTopicOrPartition) {
       return wire::Error{named.error().code, java_message(named.error().code)};
     }
@@ -218,7 +219,7 @@ int delete_group_offsets(Client& client, const ToolOptions& options) {
   std::set<TopicPartition> known;
   std::map<TopicPartition, wire::ErrorCode> results;
   for (const std::string& topic : options.values("topic")) {
-    const auto named = named_partitions(client, {topic});
+    const auto named = named_partitions(client, {topic}, Client::Leaders::kOptional);
     if (named.ok()) {
       known.insert(named->begin(), named->end());
     } else if (named.error().code == wire::ErrorCode::kUnknownTopicOrPartition) {
@@ -312,7 +313,8 @@ wire::Result<std::set<TopicPartition>> reset_scope(Client& client, const ToolOpt
     for (const auto& [partition, offset] : *committed) scope.insert(partition);
     return scope;
   }
-  if (options.has("topic")) return named_partitions(client, options.values("topic"));
+  if (options.has("topic"))
+    return named_partitions(client, options.values("topic"), Client::Leaders::kRequired);
   return wrong("One of the reset scopes should be defined: --all-topics, --topic.");
 }
 

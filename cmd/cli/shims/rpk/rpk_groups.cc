@@ -280,7 +280,7 @@ int group_offset_delete(const RpkCall& call) {
   if (call.names.size() != 1) return failed("offset-delete takes a group");
   std::set<TopicPartition> partitions;
   for (const std::string& text : call.options.values("topic")) {
-    const auto named = parse_partitions(call.client, text);
+    const auto named = parse_partitions(call.client, text, Client::Leaders::kOptional);
     if (!named.ok()) return rpk_failed(named.error());
     partitions.insert(named->begin(), named->end());
   }
