@@ -65,6 +65,7 @@ TEST_F(ConsumerLog, ANewCoordinatorGoesOnInTheMiddleOfARebalance) {
   Consumer a = joined("a", "instance");
   Consumer b = joined("b");
   beat(a);
+  beat(b);
   const auto before = described();
   restart();
   EXPECT_EQ(described(), before);
