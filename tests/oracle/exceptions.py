@@ -11,20 +11,8 @@ import schema
 
 # APIs that clients may call and that are left out until Odradek serves them.
 NOT_YET = {}
-
-
-def each(names, reason):
-    return dict.fromkeys(names.split(), reason)
-
-
 # What Apache serves and Odradek does not, why.
-UNSERVED = {
-    **each('ConsumerGroupHeartbeat', 'not supported: groups of the consumer protocol (KIP-848)'),
-    **each('ShareGroupHeartbeat ShareGroupDescribe ShareFetch ShareAcknowledge InitializeShareGroupState ReadShareGroupState WriteShareGroupState '
-           'DeleteShareGroupState ReadShareGroupStateSummary DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets',
-           'not supported: share groups (KIP-932)'),
-    **each('StreamsGroupHeartbeat StreamsGroupDescribe', 'not supported: groups of the Streams protocol (KIP-1071)'),
-}
+UNSERVED = {}
 # Apache 4.3.1 advertises Produce from 0 so that librdkafka keeps its codecs (KAFKA-18659), and closes the connection on v0-v2.
 ADVERTISED_ONLY_BELOW = {'Produce': 3}
 # APIs whose lowest version is another than that of 3.9, why.
@@ -48,15 +36,6 @@ def broker_times(step, difference):
     return difference.name() in ('log_append_time_ms', 'transaction_start_time_ms', 'last_timestamp', 'last_fetch_timestamp',
                                    'last_caught_up_timestamp', 'timestamp', 'batch_timestamp', 'batch_max_timestamp', 'message_timestamp') and \
         is_time(difference.apache) and is_time(difference.ours)
-
-
-LATER_FEATURES = {'group.version', 'share.version', 'streams.version'}
-
-
-def later_features(step, difference):
-    """Features that only Apache has, and only these."""
-    return difference.name() in ('supported_features', 'finalized_features') and isinstance(difference.apache, list) and \
-        isinstance(difference.ours, str) and {feature['name'] for feature in difference.apache} <= LATER_FEATURES
 
 
 def is_created(step, difference):
@@ -164,7 +143,6 @@ EXCEPTIONS = [
     Rule('disk sizes', 'DescribeLogDirs', 'the free and total bytes of a disk change while they are measured',
          lambda step, difference: step.api.name == 'DescribeLogDirs' and difference.name() in ('usable_bytes', 'total_bytes') and
          difference.apache > 0 and difference.ours > 0),
-    Rule('features', ('ApiVersions',), 'features of group protocols that Odradek does not support: ' + ', '.join(sorted(LATER_FEATURES)), later_features),
     Rule('features epoch', ('ApiVersions',), 'it is an offset in the metadata log, to which each controller writes its own records',
          lambda step, difference: difference.name() == 'finalized_features_epoch' and min(difference.apache, difference.ours) >= 0),
     Rule('topic auto-creation', ('Metadata',), 'Apache Kafka responds that the topic is unknown, and then creates it; Odradek creates it first, '

@@ -68,7 +68,6 @@ def main() -> int:
     harness.Odradek.prepare()
 
     node = harness.Odradek(HOME, {'offsets.topic.num.partitions': 5})
-    node.configure({name: None for name in node.properties if name.startswith('share.')})  # they would be warned of
     x86_64 = (node.program, [])
     arm64 = (os.path.abspath(options.program), ['qemu-aarch64-static', '-p', options.page_bytes])
     found = []
