@@ -114,6 +114,7 @@ class Member(threading.Thread):
 def migrate(node: harness.Node, name: str, way_back: Config, static: bool) -> None:
     group = Group(node.bootstrap, name)
     instances = [f'instance-{index}' if static else None for index in range(MEMBERS)]
+    # librdkafka's cooperative assignor puts data into its assignments, so Apache Kafka's rules allow no upgrade from it.
     members = [Member(group, EAGER, instance) for instance in instances]
     group.settle(members)
     for config in (CONSUMER, way_back):

@@ -232,6 +232,7 @@ TEST_F(GroupMigration, ARefusedAppendLeavesTheGroupAsItWas) {
   partitions_.refuse_appends = refusal;
   EXPECT_EQ(join(classic_request(id))->error_code, ErrorCode::kCoordinatorNotAvailable);
   EXPECT_EQ(consume(-1)->error_code, ErrorCode::kCoordinatorNotAvailable);
+  partitions_.refuse_appends.reset();
   EXPECT_EQ(type_and_state(), "consumer Reconciling");
   EXPECT_EQ(given(consume(2)), Partitions{});
 }
