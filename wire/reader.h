@@ -97,6 +97,17 @@ class Reader {
                   // constructible
     value->decode(*this, version);
   }
+  // In a tagged field, Apache Kafka says it with a varint, and null is 0.
+  template <typename T>
+  void read_tagged_struct(std::optional<T>& value, int16_t version, bool may_be_null = true) {
+    value.reset();
+    if (read_unsigned_varint() != 0) {
+      value = T();
+      value->decode(*this, version);
+    } else if (!may_be_null) {
+      fail("a struct that cannot be null is null");
+    }
+  }
 
   // At most five (ten) bytes; more is an error.
   uint32_t read_unsigned_varint();

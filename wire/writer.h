@@ -112,6 +112,13 @@ class Writer {
     if (value) return value->encode(*this, version);
     if (!may_be_null) T().encode(*this, version);
   }
+  // In a tagged field, Apache Kafka says it with a varint, and null is 0.
+  template <typename T>
+  void write_tagged_struct(const std::optional<T>& value, int16_t version,
+                           bool may_be_null = true) {
+    if (!value && may_be_null) return write_unsigned_varint(0);
+    write_struct(value, version, may_be_null);
+  }
 
   void write_unsigned_varint(uint32_t value);
   void write_varint(int32_t value);   // zigzag

@@ -73,9 +73,9 @@ class StructEmitter {
       return out + ".write_array(" + field.name + ", v" + nullable_argument(field) + ");";
     }
     if (field.kind == Kind::kStruct) {
-      if (field.nullable)
-        return out + ".write_struct(" + field.name + ", v" + nullable_argument(field) + ");";
-      return field.name + ".encode(" + out + ", v);";
+      if (!field.nullable) return field.name + ".encode(" + out + ", v);";
+      const char* function = field.tag ? ".write_tagged_struct(" : ".write_struct(";
+      return out + function + field.name + ", v" + nullable_argument(field) + ");";
     }
     const char* function = field.kind == Kind::kLegacyString ? ".write_legacy(" : ".write(";
     return out + function + field.name + nullable_argument(field) + ");";
@@ -87,9 +87,9 @@ class StructEmitter {
              std::to_string(min_element_bytes(message_, field)) + nullable_argument(field) + ");";
     }
     if (field.kind == Kind::kStruct) {
-      if (field.nullable)
-        return "in.read_struct(" + field.name + ", v" + nullable_argument(field) + ");";
-      return field.name + ".decode(in, v);";
+      if (!field.nullable) return field.name + ".decode(in, v);";
+      const char* function = field.tag ? "in.read_tagged_struct(" : "in.read_struct(";
+      return function + field.name + ", v" + nullable_argument(field) + ");";
     }
     const char* function = field.kind == Kind::kLegacyString ? "in.read_legacy(" : "in.read(";
     return function + field.name + nullable_argument(field) + ");";

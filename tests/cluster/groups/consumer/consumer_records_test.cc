@@ -1,6 +1,7 @@
 // Consumer groups and their log: commits of writes, failures, and new coordinators.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/groups/group_rows.h"
@@ -88,6 +89,18 @@ TEST_F(ConsumerLog, ANewCoordinatorStartsTheTimersWithoutARequest) {
   EXPECT_EQ(described().members.at(0).member_id, "b");
   timers_.advance(35'000);
   EXPECT_EQ(described().group_state, "Empty");
+}
+
+TEST_F(ConsumerLog, AMembersRecordHasTheBytesOfApacheKafka) {
+  using std::string_view_literals::operator""sv;
+  // It ends with a tagged null struct, which is 0 and not -1.
+  constexpr std::string_view kWritten =
+      "\0\0\0\0\7client\13/127.0.0.1\2\6topic\1\0\0\x27\x10\0\1\0\1\0"sv;
+  joined("a");
+  EXPECT_EQ(partitions_.records(partition_of()).at(0).value->view(), kWritten);
+  MemberMetadata read;
+  ASSERT_TRUE(decode_value(kWritten, read));
+  EXPECT_FALSE(read.classic_member_metadata.has_value());
 }
 
 TEST_F(ConsumerLog, RecordsOfApacheKafka40AreUnderstood) {
