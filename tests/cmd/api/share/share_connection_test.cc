@@ -1,0 +1,44 @@
+// Share sessions at a whole broker, over sockets.
+#include <chrono>
+#include <thread>
+
+#include <gtest/gtest.h>
+
+#include "cmd/cli/client.h"
+#include "tests/cmd/server/node/broker_thread.h"
+#include "wire/api/share_fetch.h"
+
+namespace api {
+namespace {
+
+wire::ErrorCode error_of_share_fetch(cli::Client& client, int32_t epoch) {
+  wire::ShareFetchRequest request;
+  request.group_id = "workers";
+  request.member_id = "anna";
+  request.share_session_epoch = epoch;
+  const auto response = client.any().call<wire::ShareFetchResponse>(request);
+  return response.ok() ? response->error_code : response.error().code;
+}
+
+TEST(ShareConnection, EndsItsSessionWhenItCloses) {
+  using wire::ErrorCode;
+  for (const char* shards : {"1", "2"}) {
+    const server::BrokerThread broker(cluster::config::Properties{{"odradek.shards", shards}});
+    ASSERT_EQ(broker.failure(), "");
+    auto member = cli::Client::connect(broker.bootstrap());
+    const auto observer = cli::Client::connect(broker.bootstrap());
+    ASSERT_TRUE(member.ok() && observer.ok());
+    ASSERT_EQ(error_of_share_fetch(**member, 0), ErrorCode::kNone);
+    EXPECT_EQ(error_of_share_fetch(**observer, 7), ErrorCode::kInvalidShareSessionEpoch);
+
+    member->reset();
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+    while (error_of_share_fetch(**observer, 7) != ErrorCode::kShareSessionNotFound) {
+      ASSERT_TRUE(std::chrono::steady_clock::now() < deadline);
+      std::this_thread::yield();
+    }
+  }
+}
+
+}  // namespace
+}  // namespace api
