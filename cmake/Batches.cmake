@@ -14,11 +14,13 @@ function(add_tier name options)
 endfunction()
 
 # For the callers of the libraries that throw: CLI11, yaml-cpp, Beast and spdlog.  It comes first, because all else waits for the generator.
-add_tier(catching $<IF:$<CONFIG:Debug>,-O0,-Og>)
+add_tier(catching $<IF:$<CONFIG:Debug>,-O0,-Og> <nlohmann/json.hpp>)
+target_link_libraries(tier_catching PUBLIC nlohmann_json::nlohmann_json)
 # Our code returns its errors, so it needs no code that cleans up after an exception.  That code is slow to compile.
 set(no_exceptions $<$<NOT:$<BOOL:$<TARGET_PROPERTY:ODRADEK_EXCEPTIONS>>>:-fno-exceptions>)
 # hot is at the level of the build type.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches before its hot calls.
-add_tier(hot "${no_exceptions};$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100>")
+# Processors reorder instructions themselves, and identical functions are rare: these two passes only cost time.
+add_tier(hot "${no_exceptions};$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100;-fno-schedule-insns2;-fno-ipa-icf>")
 add_tier(warm "${no_exceptions};$<$<NOT:$<CONFIG:Debug>>:-O1>")
 add_tier(cold "${no_exceptions};$<IF:$<CONFIG:Debug>,-O0,-Og>")
 

@@ -28,7 +28,8 @@ add_batch(storage_tests test storage)
 
 add_test_program(cluster_tests cluster)
 add_batch(cluster_tests test cluster/replica)
-add_batch(cluster_tests test cluster/groups cluster/coordinator cluster/transactions)
+add_batch(cluster_tests test cluster/groups)
+add_batch(cluster_tests test cluster/coordinator cluster/transactions cluster/share cluster/share_state)
 add_batch(cluster_tests test cluster/controller cluster/raft)
 add_batch(cluster_tests test cluster)
 

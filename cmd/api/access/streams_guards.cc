@@ -8,7 +8,7 @@
 #include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cmd/api/authorized_operations.h"
-#include "cmd/api/groups/streams_topics.h"
+#include "cmd/api/streams/streams_topics.h"
 
 namespace api {
 namespace {

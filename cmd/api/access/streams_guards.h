@@ -1,5 +1,5 @@
 // The guards of streams groups. The right to create internal topics is checked when a heartbeat
-// finds some missing (cmd/api/groups/streams_topics.h).
+// finds some missing (cmd/api/streams/streams_topics.h).
 #pragma once
 
 #include "cmd/api/access/guard.h"

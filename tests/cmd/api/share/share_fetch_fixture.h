@@ -13,7 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/share/share_sessions.h"
-#include "cmd/api/share/record_handlers.h"
+#include "cmd/api/share_fetch/record_handlers.h"
 #include "tests/cmd/api/replicas_in_memory.h"
 #include "wire/api/share_acknowledge.h"
 #include "wire/api/share_fetch.h"

@@ -4,8 +4,8 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/streams/streams_protocol.h"
 #include "cmd/api/groups/group_identity.h"
-#include "cmd/api/groups/streams_handlers.h"
-#include "cmd/api/groups/streams_topics.h"
+#include "cmd/api/streams/streams_handlers.h"
+#include "cmd/api/streams/streams_topics.h"
 
 namespace api {
 

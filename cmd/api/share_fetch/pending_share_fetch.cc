@@ -1,4 +1,4 @@
-#include "cmd/api/share/pending_share_fetch.h"
+#include "cmd/api/share_fetch/pending_share_fetch.h"
 
 #include <algorithm>
 #include <utility>

@@ -5,9 +5,9 @@
 #include <memory>
 #include <utility>
 
-#include "cmd/api/share/pending_share_fetch.h"
-#include "cmd/api/share/record_handlers.h"
-#include "cmd/api/share/session_requests.h"
+#include "cmd/api/share_fetch/pending_share_fetch.h"
+#include "cmd/api/share_fetch/record_handlers.h"
+#include "cmd/api/share_fetch/session_requests.h"
 
 namespace api {
 namespace share_session {

@@ -3,8 +3,8 @@
 
 #include <utility>
 
-#include "cmd/api/share/record_handlers.h"
-#include "cmd/api/share/session_requests.h"
+#include "cmd/api/share_fetch/record_handlers.h"
+#include "cmd/api/share_fetch/session_requests.h"
 
 namespace api {
 

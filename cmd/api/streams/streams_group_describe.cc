@@ -5,7 +5,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/streams/streams_protocol.h"
 #include "cmd/api/authorized_operations.h"
-#include "cmd/api/groups/streams_handlers.h"
+#include "cmd/api/streams/streams_handlers.h"
 
 namespace api {
 

@@ -11,7 +11,7 @@
 
 #include "cluster/replica/partition_requests.h"
 #include "cluster/share/share_sessions.h"
-#include "cmd/api/share/session_requests.h"
+#include "cmd/api/share_fetch/session_requests.h"
 #include "wire/api/share_fetch.h"
 #include "wire/base/reply.h"
 

@@ -1,4 +1,4 @@
-#include "cmd/api/groups/streams_topics.h"
+#include "cmd/api/streams/streams_topics.h"
 
 #include <cstddef>
 #include <cstdint>

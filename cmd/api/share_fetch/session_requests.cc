@@ -1,4 +1,4 @@
-#include "cmd/api/share/session_requests.h"
+#include "cmd/api/share_fetch/session_requests.h"
 
 #include <memory>
 #include <utility>
