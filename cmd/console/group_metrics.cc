@@ -30,21 +30,42 @@ constexpr std::array<StateFamily, 5> kStates = {{
 
 }  // namespace
 
+void GroupMetrics::add(const wire::ListGroupsResponse::ListedGroup& group) {
+  ++of_state_[group.group_state];
+  ++of_type_and_state_[group.group_type + ' ' + group.group_state];
+}
+
+void GroupMetrics::add_offset(const std::string& group, const std::string& topic, int32_t partition,
+                              int64_t offset, int64_t lag) {
+  if (!budget_.take(kSeriesOfOffset)) return;
+  const std::string index = std::to_string(partition);
+  const Labels labels = {{"consumergroup", group}, {"topic", topic}, {"partition", index}};
+  committed_.sample(labels, offset);
+  if (lag >= 0) lag_.sample(labels, lag);
+}
+
 void GroupMetrics::add_offsets(const wire::OffsetFetchResponse::OffsetFetchResponseGroup& group,
                                const cluster::replica::ReplicaSet& replicas) {
   for (const auto& topic : group.topics) {
     for (const auto& partition : topic.partitions) {
-      if (partition.committed_offset < 0) continue;
+      const wire::Offset offset = partition.committed_offset;
+      if (offset < 0) continue;
       ++offsets_;
-      if (!budget_.take(kSeriesOfOffset)) continue;
-      const std::string index = std::to_string(partition.partition_index);
-      const Labels labels = {
-          {"consumergroup", group.group_id}, {"topic", topic.name}, {"partition", index}};
-      committed_.sample(labels, int64_t{partition.committed_offset});
       const auto replica = replicas.find(topic.name, partition.partition_index);
-      if (!replica) continue;
-      lag_.sample(labels,
-                  std::max<int64_t>(replica->high_watermark() - partition.committed_offset, 0));
+      add_offset(group.group_id, topic.name, partition.partition_index, offset,
+                 replica ? std::max<int64_t>(replica->high_watermark() - offset, 0) : -1);
+    }
+  }
+}
+
+void GroupMetrics::add_offsets(const wire::DescribeShareGroupOffsetsResponse& response) {
+  for (const auto& group : response.groups) {
+    for (const auto& topic : group.topics) {
+      for (const auto& partition : topic.partitions) {
+        if (partition.error_code != wire::ErrorCode::kNone || partition.start_offset < 0) continue;
+        add_offset(group.group_id, topic.topic_name, partition.partition_index,
+                   partition.start_offset, partition.lag);
+      }
     }
   }
 }
@@ -59,6 +80,12 @@ void GroupMetrics::finish(std::vector<std::string>& page) {
                  page);
   write_metric("kafka_coordinator_group_groupmetadatamanager_numoffsets", MetricType::kGauge,
                "Offsets that these groups have committed.", offsets_, page);
+  Family of_type("odradek_groups", MetricType::kGauge, "These groups, by type and state.");
+  for (const auto& [both, count] : of_type_and_state_) {
+    const size_t blank = both.find(' ');
+    of_type.sample({{"type", both.substr(0, blank)}, {"state", both.substr(blank + 1)}}, count);
+  }
+  page.push_back(of_type.take());
   page.push_back(committed_.take());
   page.push_back(lag_.take());
 }

@@ -7,6 +7,7 @@
 #include "cluster/replica/replica_set.h"
 #include "cluster/timers.h"
 #include "cmd/api/request_metrics.h"
+#include "cmd/api/share/group_handlers.h"
 #include "cmd/console/group_metrics.h"
 #include "cmd/console/metric_sections.h"
 #include "cmd/console/partition_metrics.h"
@@ -18,6 +19,8 @@ namespace {
 
 // A turn of the loop is to stay well below a millisecond.
 constexpr size_t kPartitionsPerTurn = 128;
+// The offsets of share groups come from other brokers.  The page goes without those that are late.
+constexpr wire::DurationMs kShareOffsetsWaitMs = 1'000;
 
 }  // namespace
 
@@ -61,8 +64,8 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
     next_turn(&Scrape::add_partitions);
   }
 
-  void next_turn(void (Scrape::*step)()) {
-    timer_ = services_.timers->schedule(0, [this, step] {
+  void next_turn(void (Scrape::*step)(), wire::DurationMs delay_ms = 0) {
+    timer_ = services_.timers->schedule(delay_ms, [this, step] {
       timer_ = cluster::kNoTimer;
       (this->*step)();
     });
@@ -97,17 +100,43 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
   void take_groups(const wire::ListGroupsResponse& response) {
     for (const auto& group : response.groups) {
       groups_.add(group);
-      group_ids_.push_back(group.group_id);
+      (group.group_type == "share" ? share_group_ids_ : group_ids_).push_back(group.group_id);
     }
     next_turn(&Scrape::add_next_group);
   }
 
+  void ask_next_share_group() {
+    if (share_group_ids_.empty()) {
+      is_waiting_ = true;
+      return pending_ == 0 ? finish_groups()
+                           : next_turn(&Scrape::finish_groups, kShareOffsetsWaitMs);
+    }
+    using Described = wire::DescribeShareGroupOffsetsResponse;
+    wire::DescribeShareGroupOffsetsRequest request;
+    request.groups.push_back({std::move(share_group_ids_.back()), std::nullopt});
+    share_group_ids_.pop_back();
+    ++pending_;
+    api::describe_share_group_offsets(
+        services_, std::move(request),
+        wire::Reply<Described>([weak = weak_from_this()](std::optional<Described> response) {
+          const auto self = weak.lock();
+          if (!self || self->done_) return;
+          if (response) self->groups_.add_offsets(*response);
+          if (--self->pending_ > 0 || !self->is_waiting_) return;
+          self->services_.timers->cancel(self->timer_);
+          self->next_turn(&Scrape::finish_groups);
+        }));
+    next_turn(&Scrape::ask_next_share_group);
+  }
+
+  void finish_groups() {
+    groups_.finish(page_);
+    finish();
+  }
+
   // A group's offsets are one answer, as they are to its members.
   void add_next_group() {
-    if (group_ids_.empty()) {
-      groups_.finish(page_);
-      return finish();
-    }
+    if (group_ids_.empty()) return ask_next_share_group();
     using Fetched = wire::OffsetFetchResponse::OffsetFetchResponseGroup;
     wire::OffsetFetchRequest::OffsetFetchRequestGroup asked;
     asked.group_id = std::move(group_ids_.back());
@@ -151,6 +180,9 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
   size_t partition_ = 0;  // of that topic
   PartitionMetrics partitions_;
   std::vector<std::string> group_ids_;  // not yet asked for
+  std::vector<std::string> share_group_ids_;
+  size_t pending_ = 0;       // share groups that were asked for
+  bool is_waiting_ = false;  // for nothing but those
   GroupMetrics groups_;
 };
 

@@ -224,11 +224,16 @@ void ShareOffsetsQuery::on_offsets() {
 
 }  // namespace
 
+void describe_share_group_offsets(Services& services,
+                                  wire::DescribeShareGroupOffsetsRequest request,
+                                  wire::Reply<wire::DescribeShareGroupOffsetsResponse> reply) {
+  std::make_shared<ShareOffsetsQuery>(services, std::move(reply))->start(std::move(request));
+}
+
 void handle_describe_share_group_offsets(
     RequestContext& context, wire::DescribeShareGroupOffsetsRequest request,
     wire::Reply<wire::DescribeShareGroupOffsetsResponse> reply) {
-  std::make_shared<ShareOffsetsQuery>(context.services, std::move(reply))
-      ->start(std::move(request));
+  describe_share_group_offsets(context.services, std::move(request), std::move(reply));
 }
 
 }  // namespace api

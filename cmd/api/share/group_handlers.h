@@ -15,6 +15,11 @@ namespace api {
 // A request with another id is refused before its topics are authorized.
 bool has_valid_member_id(const wire::ShareGroupHeartbeatRequest& request);
 
+// Without a client, for /metrics.
+void describe_share_group_offsets(Services& services,
+                                  wire::DescribeShareGroupOffsetsRequest request,
+                                  wire::Reply<wire::DescribeShareGroupOffsetsResponse> reply);
+
 void handle_share_group_heartbeat(RequestContext& context, wire::ShareGroupHeartbeatRequest request,
                                   wire::Reply<wire::ShareGroupHeartbeatResponse> reply);
 void handle_share_group_describe(RequestContext& context, wire::ShareGroupDescribeRequest request,
