@@ -52,13 +52,14 @@ int print_groups(Client& client, const GroupOptions& options) {
   return kDone;
 }
 
-// Who holds a partition; empty: nobody.
+// Who holds a partition; empty: nobody.  In a share group these may be several.
 std::string holder_of(const GroupDescription& group, const TopicPartition& partition) {
+  std::vector<std::string> holders;
   for (const GroupMember& member : group.members) {
     const auto& held = member.assignment;
-    if (std::find(held.begin(), held.end(), partition) != held.end()) return member.id;
+    if (std::find(held.begin(), held.end(), partition) != held.end()) holders.push_back(member.id);
   }
-  return "";
+  return wire::join(holders, ",");
 }
 
 std::set<TopicPartition> partitions_of_group(const GroupDescription& group,
@@ -74,12 +75,13 @@ std::set<TopicPartition> partitions_of_group(const GroupDescription& group,
 int describe_members(Client& client, const GroupOptions& options) {
   const auto group = describe_group(client, options.group);
   if (!group.ok()) return fail(group.error());
-  const auto committed = committed_offsets(client, options.group);
+  const auto committed = offsets_of(client, *group);
   if (!committed.ok()) return fail(committed.error());
   const auto partitions = partitions_of_group(*group, *committed);
   const auto ends = list_offsets(client, partitions, kLatestTime);
   if (!ends.ok()) return fail(ends.error());
-  Table table({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG", "MEMBER"});
+  Table table(
+      {"TOPIC", "PARTITION", group->is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER"});
   Json rows = Json::array();
   for (const TopicPartition& partition : partitions) {
     const ListedOffset& end = ends->at(partition);
@@ -90,7 +92,7 @@ int describe_members(Client& client, const GroupOptions& options) {
     Json row = {{"topic", partition.topic}, {"partition", partition.partition}};
     row["committed"] = has_offset ? Json(found->second.offset) : Json(nullptr);
     row["end"] = has_end ? Json(end.offset) : Json(nullptr);
-    row["lag"] = has_end && has_offset ? Json(end.offset - found->second.offset) : Json(nullptr);
+    row["lag"] = has_end && has_offset ? Json(found->second.lag_to(end.offset)) : Json(nullptr);
     row["member"] = member.empty() ? Json(nullptr) : Json(member);
     const auto cell = [&](const char* name) {
       return row[name].is_null() ? std::string("-") : wire::json_text(row[name]);
@@ -101,6 +103,7 @@ int describe_members(Client& client, const GroupOptions& options) {
   }
   if (options.surface.json()) {
     print_json({{"group", group->id},
+                {"type", group->type},
                 {"state", group->state},
                 {"assignor", group->assignor},
                 {"coordinator", group->coordinator},
@@ -108,10 +111,10 @@ int describe_members(Client& client, const GroupOptions& options) {
                 {"offsets", std::move(rows)}});
     return kDone;
   }
-  std::printf("%s  %s, coordinator %d, assignor %s, %zu member%s\n", group->id.c_str(),
+  std::printf("%s  %s, coordinator %d, assignor %s, %zu member%s, type %s\n", group->id.c_str(),
               group->state.c_str(), group->coordinator,
               group->assignor.empty() ? "none" : group->assignor.c_str(), group->members.size(),
-              group->members.size() == 1 ? "" : "s");
+              group->members.size() == 1 ? "" : "s", group->type.c_str());
   table.print();
   return kDone;
 }
@@ -151,7 +154,10 @@ wire::Result<ResetTarget> parse_target(Client& client, const GroupOptions& optio
   ResetTarget target;
   if (options.to == "current") return target;
   if (options.to.starts_with("group:")) {
-    const auto others = committed_offsets(client, options.to.substr(6));
+    const std::string id = options.to.substr(6);
+    const auto other = or_new_group(describe_group(client, id), id);
+    if (!other.ok()) return other.error();
+    const auto others = offsets_of(client, *other);
     if (!others.ok()) return others.error();
     target.kind = Kind::kOffsets;
     for (const auto& [partition, committed] : *others) target.offsets[partition] = committed.offset;
@@ -196,6 +202,7 @@ wire::Result<ResetTarget> parse_target(Client& client, const GroupOptions& optio
 
 // Those that are named; else those that the target names, or that the group has committed.
 wire::Result<std::set<TopicPartition>> scope_of(Client& client, const GroupOptions& options,
+                                                const GroupDescription& group,
                                                 const ResetTarget& target) {
   std::set<TopicPartition> scope;
   for (const std::string& topic : options.topics) {
@@ -212,7 +219,7 @@ wire::Result<std::set<TopicPartition>> scope_of(Client& client, const GroupOptio
   }
   for (const auto& [partition, offset] : target.offsets) scope.insert(partition);
   if (!target.offsets.empty()) return scope;
-  const auto committed = committed_offsets(client, options.group);
+  const auto committed = offsets_of(client, group);
   if (!committed.ok()) return committed.error();
   for (const auto& [partition, offset] : *committed) scope.insert(partition);
   if (scope.empty()) {
@@ -224,16 +231,17 @@ wire::Result<std::set<TopicPartition>> scope_of(Client& client, const GroupOptio
 }
 
 int reset_offsets(Client& client, const GroupOptions& options) {
-  const auto group = describe_group(client, options.group);
-  if (group.ok() && !group->members.empty()) {
+  const auto group = or_new_group(describe_group(client, options.group), options.group);
+  if (!group.ok()) return fail(group.error());
+  if (!group->members.empty()) {
     return fail("group \"" + options.group + "\" is " + group->state +
                 ": its offsets can be reset only when it has no members");
   }
   const auto target = parse_target(client, options);
   if (!target.ok()) return fail(target.error());
-  const auto scope = scope_of(client, options, *target);
+  const auto scope = scope_of(client, options, *group, *target);
   if (!scope.ok()) return fail(scope.error());
-  const auto plan = plan_reset(client, options.group, *scope, *target);
+  const auto plan = plan_reset(client, *group, *scope, *target);
   if (!plan.ok()) return fail(plan.error());
   Table table({"TOPIC", "PARTITION", "NEW OFFSET"});
   Json document = Json::array();
@@ -243,7 +251,7 @@ int reset_offsets(Client& client, const GroupOptions& options) {
         {{"topic", partition.topic}, {"partition", partition.partition}, {"offset", offset}});
   }
   if (!options.dry_run) {
-    const auto committed = commit_offsets(client, options.group, *plan);
+    const auto committed = set_offsets(client, *group, *plan);
     if (!committed.ok()) return fail(committed.error());
     for (const auto& [partition, error] : *committed) {
       if (error == wire::ErrorCode::kNone) continue;
@@ -283,6 +291,8 @@ int remove_offsets(Client& client, const GroupOptions& options) {
   const auto deleted = delete_offsets(client, options.group, partitions);
   if (!deleted.ok()) return fail(deleted.error());
   if (deleted->error != wire::ErrorCode::kNone) {
+    if (const auto group = describe_group(client, options.group); group.ok() && group->is_share())
+      return fail(options.group + " is a share group: use reset-offsets, or delete the group");
     return fail(wire::Error{deleted->error, options.group + ": " + describe(deleted->error)});
   }
   int exit_code = kDone;
@@ -310,7 +320,7 @@ CLI::Option* add_topics(CLI::App& command, GroupOptions& options) {
 }  // namespace
 
 void add_group(CLI::App& app, int& exit_code) {
-  auto* group = app.add_subcommand("group", "List, describe, reset and delete consumer groups");
+  auto* group = app.add_subcommand("group", "List, describe, reset and delete groups");
   group->require_subcommand(1);
   group->footer(R"(
 Examples:

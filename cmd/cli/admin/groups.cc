@@ -49,6 +49,7 @@ GroupDescription from_consumer_group(
   GroupDescription description;
   description.id = group.group_id;
   description.state = group.group_state;
+  description.type = "consumer";
   description.assignor = group.assignor_name;
   description.epoch = group.group_epoch;
   description.assignment_epoch = group.assignment_epoch;
@@ -70,6 +71,7 @@ GroupDescription from_classic_group(const wire::DescribeGroupsResponse::Describe
   GroupDescription description;
   description.id = group.group_id;
   description.state = group.group_state;
+  description.type = "classic";
   description.assignor = group.protocol_data;
   for (const auto& member : group.members) {
     GroupMember& added = description.members.emplace_back();
@@ -135,18 +137,24 @@ bool is_consumer_group(const GroupListing& group) {
   return group.protocol_type.empty() || group.protocol_type == "consumer";
 }
 
-wire::Result<GroupDescription> describe_group(Client& client, const std::string& id) {
+wire::Result<GroupDescription> describe_consumer_group(Client& client, const std::string& id) {
   wire::ConsumerGroupDescribeRequest request;
   request.group_ids.push_back(id);
   const auto response = ask_coordinator<wire::ConsumerGroupDescribeResponse>(
       client, id, request, [](const auto& answer) { return only_code(answer.groups); });
   if (!response.ok() && response.error().code != wire::ErrorCode::kUnsupportedVersion)
     return response.error();
-  const bool is_new = response.ok() && !response->groups.empty() &&
-                      only_code(response->groups) == wire::ErrorCode::kNone;
+  const auto* const group =
+      response.ok() && !response->groups.empty() ? &response->groups.front() : nullptr;
+  const auto code = group != nullptr ? group->error_code : wire::ErrorCode::kUnsupportedVersion;
+  // It has members, and they read a topic that this client may not describe.
+  if (code == wire::ErrorCode::kTopicAuthorizationFailed)
+    return wire::Error{code, describe(code, group->error_message)};
   // A classic group is none of the consumer protocol's: it is asked for the old way.
   auto described =
-      is_new ? from_consumer_group(response->groups.front()) : describe_classic(client, id);
+      code == wire::ErrorCode::kNone ? from_consumer_group(*group) : describe_classic(client, id);
+  if (!described.ok() && described.error().code == code && group != nullptr && group->error_message)
+    return wire::Error{code, describe(code, group->error_message)};
   if (!described.ok()) return described;
   const auto coordinator = client.find_coordinator(id, Client::CoordinatorType::kGroup);
   if (!coordinator.ok()) return coordinator.error();

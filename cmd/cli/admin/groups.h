@@ -35,20 +35,32 @@ struct GroupMember {
 };
 struct GroupDescription {
   std::string id;
+  std::string type;  // "classic", "consumer", "share" or "streams"
   std::string state;
   std::string assignor;
   std::vector<GroupMember> members;
   wire::NodeId coordinator = wire::kNoNode;
   std::optional<int32_t> epoch;  // the consumer protocol only
   std::optional<int32_t> assignment_epoch;
+
+  bool is_share() const { return type == "share"; }
 };
-// GROUP_ID_NOT_FOUND if there is none of that name, in the words of the broker.
+// A classic or consumer group.  Otherwise GROUP_ID_NOT_FOUND, in the words of the broker.
+wire::Result<GroupDescription> describe_consumer_group(Client& client, const std::string& id);
+// A group of any type.  A member of a streams group has the partitions that its active tasks read.
 wire::Result<GroupDescription> describe_group(Client& client, const std::string& id);
+// Turns GROUP_ID_NOT_FOUND into an empty group, which a commit creates.
+wire::Result<GroupDescription> or_new_group(wire::Result<GroupDescription> described,
+                                            const std::string& id);
 
 struct CommittedOffset {
   wire::Offset offset = wire::kNoOffset;
   std::optional<wire::Epoch> leader_epoch;
   std::string metadata;
+  int64_t lag = -1;  // of a share group, if the broker tells it
+
+  // A share group's lag leaves out the records behind its start offset that are done.
+  int64_t lag_to(wire::Offset end) const { return lag >= 0 ? lag : end - offset; }
 };
 using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;
 // Without those that are not there.
@@ -56,6 +68,12 @@ wire::Result<CommittedOffsets> committed_offsets(Client& client, const std::stri
 // For a group without members.
 wire::Result<std::map<TopicPartition, wire::ErrorCode>> commit_offsets(
     Client& client, const std::string& group,
+    const std::map<TopicPartition, wire::Offset>& offsets);
+
+// These two are for share groups, too, which have start offsets instead of commits.
+wire::Result<CommittedOffsets> offsets_of(Client& client, const GroupDescription& group);
+wire::Result<std::map<TopicPartition, wire::ErrorCode>> set_offsets(
+    Client& client, const GroupDescription& group,
     const std::map<TopicPartition, wire::Offset>& offsets);
 
 struct DeletedOffsets {

@@ -77,7 +77,7 @@ wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPa
 }
 
 wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
-    Client& client, const std::string& group, const std::set<TopicPartition>& partitions,
+    Client& client, const GroupDescription& group, const std::set<TopicPartition>& partitions,
     const ResetTarget& target) {
   const auto begins = listed(client, partitions, kEarliestTime);
   if (!begins.ok()) return begins.error();
@@ -91,7 +91,7 @@ wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
   }
   CommittedOffsets committed;
   if (target.kind == Kind::kCurrent || target.kind == Kind::kShiftBy) {
-    auto found = committed_offsets(client, group);
+    auto found = offsets_of(client, group);
     if (!found.ok()) return found.error();
     committed = std::move(*found);
   }

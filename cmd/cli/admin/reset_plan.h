@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/cli/admin/groups.h"
 #include "cmd/cli/admin/topic_partition.h"
 #include "cmd/cli/client.h"
 
@@ -46,7 +47,7 @@ wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPa
 
 // Asks for the facts and plans for each partition.
 wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
-    Client& client, const std::string& group, const std::set<TopicPartition>& partitions,
+    Client& client, const GroupDescription& group, const std::set<TopicPartition>& partitions,
     const ResetTarget& target);
 
 // "tweets" (all partitions) or "tweets:0,2".

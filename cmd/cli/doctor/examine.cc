@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
+#include "cmd/cli/admin/cluster.h"
 #include "cmd/cli/admin/configs.h"
 #include "cmd/cli/admin/topics.h"
 #include "cmd/cli/client.h"
@@ -89,6 +90,28 @@ void identify(const AddressFinding& at, const ExamineOptions& options, NodeFindi
   const auto answer = (*client)->call<wire::DescribeConfigsResponse>(request);
   if (!answer.ok() || answer->results.empty()) return;
   node.is_itself = answer->results[0].error_code == wire::ErrorCode::kNone;
+}
+
+// Those of Kafka 4 need a feature, which an upgraded cluster has only after it is raised.
+void report_group_protocols(Client& client, const Progress& progress) {
+  const auto response = api_versions(client, std::nullopt);
+  if (!response.ok()) return progress("group protocols", false, response.error().detail);
+  std::string enabled = "classic";
+  std::string raise;
+  for (const std::string protocol : {"consumer", "share", "streams"}) {
+    const std::string name = (protocol == "consumer" ? "group" : protocol) + ".version";
+    int16_t level = -1;
+    for (const auto& feature : response->supported_features) {
+      if (feature.name == name && feature.max_version > 0) level = 0;
+    }
+    for (const auto& feature : response->finalized_features) {
+      if (feature.name == name) level = feature.max_version_level;
+    }
+    if (level > 0) enabled += ", " + protocol;
+    if (level == 0) raise += " --feature " + name + "=1";
+  }
+  if (!raise.empty()) enabled += "; for the others: kafka-features upgrade" + raise;
+  progress("group protocols", true, enabled);
 }
 
 Step failed(const char* name, const wire::Error& error) {
@@ -199,6 +222,7 @@ Findings examine(const ExamineOptions& options, const Progress& progress) {
   progress("metadata", true,
            fmt::format("cluster {}, {} broker{}", findings.cluster_id, metadata->brokers.size(),
                        metadata->brokers.size() == 1 ? "" : "s"));
+  report_group_protocols(**client, progress);
   bool all_reached = !metadata->brokers.empty();
   for (const auto& broker : metadata->brokers) {
     NodeFinding& node = findings.nodes.emplace_back();

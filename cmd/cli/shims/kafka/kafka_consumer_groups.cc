@@ -127,7 +127,7 @@ int describe_groups(Client& client, const ToolOptions& options) {
   if (!names.ok()) return group_command_failed(names.error());
   std::map<std::string, GroupDescription> groups;
   for (const std::string& name : *names) {
-    auto group = describe_group(client, name);
+    auto group = describe_consumer_group(client, name);
     if (!group.ok()) return group_command_failed(group.error());
     groups[name] = std::move(*group);
   }
@@ -341,11 +341,10 @@ wire::Status warn_of_late_times(Client& client, const std::set<TopicPartition>& 
 using Plan = std::map<TopicPartition, wire::Offset>;
 wire::Result<Plan> reset_group(Client& client, const ToolOptions& options, const std::string& group,
                                const std::vector<std::string>& all_groups) {
-  const auto described = describe_group(client, group);
-  if (!described.ok() && described.error().code != wire::ErrorCode::kGroupIdNotFound) {
-    return described.error();
-  }
-  if (described.ok() && described->state != "Empty" && described->state != "Dead") {
+  // As in Apache's tool, it is the coordinator that protects a streams or share group.
+  const auto described = or_new_group(describe_consumer_group(client, group), group);
+  if (!described.ok()) return described.error();
+  if (described->state != "Empty" && described->state != "Dead") {
     std::printf(
         "\nError: Assignments can only be reset if the group '%s' is inactive, but the "
         "current state is %s.\n",
@@ -361,7 +360,7 @@ wire::Result<Plan> reset_group(Client& client, const ToolOptions& options, const
       return warned.error();
     }
   }
-  auto plan = plan_reset(client, group, *scope, *target);
+  auto plan = plan_reset(client, *described, *scope, *target);
   if (!plan.ok()) return plan;
   const bool dry_run = options.has("dry-run") || !options.has("execute");
   if (dry_run || plan->empty()) return plan;

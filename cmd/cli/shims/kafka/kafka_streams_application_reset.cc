@@ -152,6 +152,13 @@ class StreamsReset {
     if (!group.ok() && group.error().code == wire::ErrorCode::kGroupIdNotFound) return {};
     if (!group.ok()) return execution_exception(group.error());
     if (group->members.empty()) return {};
+    // Apache's tool does not see these members, and deletes the internal topics under them.
+    if (group->type == "streams" || group->is_share()) {
+      return java_exception("java.lang.IllegalStateException",
+                            fmt::format("The {} group '{}' is still active. Stop all of its "
+                                        "members: '--force' cannot remove them.",
+                                        group->type, group_));
+    }
     wire::LeaveGroupRequest request;
     request.group_id = group_;
     std::vector<std::string> members;

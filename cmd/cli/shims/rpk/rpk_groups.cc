@@ -62,20 +62,20 @@ int group_list(const RpkCall& call) {
 
 struct GroupRow {
   TopicPartition partition;
-  wire::Offset committed = wire::kNoOffset;
+  CommittedOffset committed;
   wire::Offset start = 0;
   wire::Offset end = 0;
   const GroupMember* member = nullptr;
 
-  int64_t lag() const { return end - (committed == wire::kNoOffset ? start : committed); }
+  int64_t lag() const { return committed.offset < 0 ? end - start : committed.lag_to(end); }
 };
 
 // What the group has committed, and what its members read.
 wire::Result<std::vector<GroupRow>> rows_of(Client& client, const GroupDescription& group) {
   std::map<TopicPartition, GroupRow> rows;
-  const auto committed = committed_offsets(client, group.id);
+  const auto committed = offsets_of(client, group);
   if (!committed.ok()) return committed.error();
-  for (const auto& [partition, offset] : *committed) rows[partition].committed = offset.offset;
+  for (const auto& [partition, offset] : *committed) rows[partition].committed = offset;
   for (const GroupMember& member : group.members) {
     for (const TopicPartition& partition : member.assignment) rows[partition].member = &member;
   }
@@ -112,7 +112,7 @@ void print_commits(const std::vector<GroupRow>& rows) {
   for (const GroupRow& row : rows) {
     const bool has_member = row.member != nullptr;
     table.add({row.partition.topic, std::to_string(row.partition.partition),
-               row.committed == wire::kNoOffset ? "-" : std::to_string(row.committed),
+               row.committed.offset < 0 ? "-" : std::to_string(row.committed.offset),
                std::to_string(row.start), std::to_string(row.end),
                row.end == 0 ? "-" : std::to_string(row.lag()), has_member ? row.member->id : "",
                has_member ? row.member->client_id : "", has_member ? row.member->host : ""});
@@ -241,12 +241,14 @@ wire::Result<Commits> wanted_commits(const RpkCall& call, const Commits& current
 
 int group_seek(const RpkCall& call) {
   if (call.names.size() != 1) return failed("seek takes a group");
-  const auto committed = committed_offsets(call.client, call.names[0]);
+  const auto group = or_new_group(describe_group(call.client, call.names[0]), call.names[0]);
+  if (!group.ok()) return rpk_failed(group.error());
+  const auto committed = offsets_of(call.client, *group);
   if (!committed.ok()) return rpk_failed(committed.error());
   const Commits current = offsets_alone(*committed);
   const auto wanted = wanted_commits(call, current);
   if (!wanted.ok()) return rpk_failed(wanted.error());
-  const auto done = commit_offsets(call.client, call.names[0], *wanted);
+  const auto done = set_offsets(call.client, *group, *wanted);
   if (!done.ok()) return rpk_failed(done.error());
   int exit_code = 0;
   Table table({"TOPIC", "PARTITION", "PRIOR-OFFSET", "CURRENT-OFFSET", "ERROR"});
