@@ -1,6 +1,7 @@
 // An application of the simulated cluster. It has one request in flight at a time.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,10 @@ class SimClient : public Requester {
   // Ends what was begun, and begins nothing more.
   void wind_down() { winding_down_ = true; }
   bool is_idle() const { return idle_; }
+  // Why it is not idle.
+  virtual std::string unfinished_work() const {
+    return fmt::format("client {} has not ended its work", number_);
+  }
   // How long ago the last thing that it wanted was done.
   wire::DurationMs standstill_ms() const { return world_.scheduler.now() - got_on_ms_; }
 
@@ -69,5 +74,7 @@ class SimClient : public Requester {
   bool winding_down_ = false;
   bool idle_ = false;
 };
+
+using Clients = std::vector<std::unique_ptr<SimClient>>;
 
 }  // namespace sim

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "sim/cluster/consumers.h"
+#include "sim/cluster/partition_owners.h"
 #include "sim/cluster/producers.h"
+#include "sim/cluster/share_consumers.h"
 #include "sim/cluster/transactional_producer.h"
 
 namespace sim {
@@ -58,6 +60,10 @@ SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
   // As long as by default, so that it is noticed who waits for what never comes.
   if (drawn.one_by_one || random.below(2) == 0) drawn.transaction_timeout_ms = 60'000;
   if (drawn.one_by_one) drawn.peer_timeout_ms = 30'000;
+  drawn.has_consumer_group = random.below(100) < 20;
+  drawn.has_share_group = random.below(100) < 20;
+  drawn.has_streams_group = random.below(100) < 20;
+  if (drawn.has_share_group && random.below(100) < 30) drawn.favourite_topic = kShareStateTopic;
   return drawn;
 }
 
@@ -156,6 +162,10 @@ void ClusterSim::add_clients() {
   }
   add(std::make_unique<Consumer>(world_, number++, /*read_committed=*/false));
   add(std::make_unique<Consumer>(world_, number++, /*read_committed=*/true));
+  if (world_.settings.has_consumer_group) add_consumer_group(world_, clients_);
+  if (world_.settings.has_share_group) add_share_group(world_, clients_);
+  if (world_.settings.has_streams_group) add_streams_group(world_, clients_);
+  for (auto i = static_cast<size_t>(number); i < clients_.size(); ++i) clients_[i]->start();
 }
 
 std::string ClusterSim::run() {
@@ -261,8 +271,8 @@ std::string ClusterSim::repair() {
     if (has_offline_directory(*node)) supervisor_.restart(*node);
   }
   if (std::string state = why_not_converged(world_); !state.empty()) return state;
-  for (size_t i = 0; i < clients_.size(); ++i) {
-    if (!clients_[i]->is_idle()) return fmt::format("client {} has not ended its work", i);
+  for (const auto& client : clients_) {
+    if (!client->is_idle()) return client->unfinished_work();
   }
   return missing;
 }

@@ -60,8 +60,7 @@ void CommittedLog::append(const LogEntry& entry, wire::DurationMs now) {
   if (!entry.batch) return;
   // A slice would keep a buffer of the broker alive.
   added.batch = wire::RecordBatchView::trusted(wire::Bytes::copy(entry.batch->bytes().span()));
-  if (!is_compacted_) return;
-  added.records = keyed_records(entry);
+  if (is_compacted_) added.records = keyed_records(entry);
   if (entry.batch->is_control()) {
     added.kind = CommittedEntry::Kind::kMarker;
     decide(*entry.batch);

@@ -174,7 +174,9 @@ void NodeCheck::check_log_start(wire::NodeId node, const storage::Log& log, Repl
   const auto first = committed.from(start);
   if (!first.empty() && first.front().base < start) ++starts_in_batch_;
   if (start <= world_.history.deletable_below[committed.name()]) return;
-  if (has_retention(log.name().topic) && start <= committed.end()) {
+  if (log.name().topic == kShareStateTopic && start <= committed.end()) {
+    ++world_.coverage.situation("share state is pruned");
+  } else if (has_retention(log.name().topic) && start <= committed.end()) {
     ++expired_;
   } else {
     world_.history.fail("{}: the log of node {} starts at {}, and nobody has deleted those records",

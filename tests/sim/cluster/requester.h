@@ -41,6 +41,7 @@ class Requester {
   using Done = wire::Callback<void(std::optional<Response>)>;
 
   wire::NodeId address() const { return 1'000 + number_; }
+  uint64_t connection_id() const;
   void after(wire::DurationMs delay_ms, wire::Callback<void()> action) {
     world_.scheduler.after(delay_ms, std::move(action));
   }
@@ -98,7 +99,6 @@ class Requester {
     std::optional<Response> response;
   };
 
-  uint64_t connection_id() const;
   void send(wire::NodeId to, api::ListenerKind listener, std::shared_ptr<PendingCall> pending,
             wire::Callback<void()> serve);
   void send_response(wire::NodeId from, std::shared_ptr<PendingCall> pending);

@@ -81,6 +81,26 @@ Properties timings_of(const SimSettings& settings) {
           {"log.cleaner.dedupe.buffer.size", "2097152"}};
 }
 
+Properties group_timings_of(const SimSettings& settings) {
+  Properties properties = {
+      {"group.streams.initial.rebalance.delay.ms", "100"},
+      {"group.share.min.record.lock.duration.ms", "1000"},
+      {"group.share.record.lock.duration.ms", "1500"},
+      {"group.share.max.delivery.count.limit", "25"},
+      {"share.coordinator.write.timeout.ms", to_string(settings.request_timeout_ms)},
+      {"share.coordinator.snapshot.update.records.per.snapshot", "10"},
+      {"share.coordinator.cold.partition.snapshot.interval.ms", "3000"},
+      {"share.coordinator.state.topic.prune.interval.ms", "1000"}};
+  for (const std::string prefix : {"group.consumer.", "group.share.", "group.streams."}) {
+    properties[prefix + "session.timeout.ms"] = properties[prefix + "min.session.timeout.ms"] =
+        "2000";
+    properties[prefix + "heartbeat.interval.ms"] =
+        properties[prefix + "min.heartbeat.interval.ms"] = "200";
+    properties[prefix + "assignment.interval.ms"] = settings.seed % 2 == 0 ? "0" : "200";
+  }
+  return properties;
+}
+
 }  // namespace
 
 Properties properties_of(const SimWorld& world, const SimNode& node) {
@@ -91,6 +111,9 @@ Properties properties_of(const SimWorld& world, const SimNode& node) {
     properties.try_emplace("controller.quorum.voters", static_voters(world));
   properties.merge(identity_of(node));
   properties.merge(timings_of(world.settings));
+  const SimSettings& settings = world.settings;
+  if (settings.has_consumer_group || settings.has_share_group || settings.has_streams_group)
+    properties.merge(group_timings_of(settings));
   return properties;
 }
 

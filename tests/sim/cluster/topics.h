@@ -21,13 +21,15 @@ inline constexpr char kCompactedTopic[] = "table";
 inline constexpr char kWindowedTopic[] = "table-stream";
 // Topics with this prefix are deleted and created again.
 inline constexpr char kPassingPrefix[] = "passing-";
+// Its coordinator deletes the records that it needs no more.
+inline constexpr char kShareStateTopic[] = "__share_group_state";
 
 inline bool is_internal(std::string_view topic) {
   return topic.starts_with("__");
 }
 inline bool is_compacted(std::string_view topic) {
   return topic.starts_with(kCompactedTopic) ||
-         (is_internal(topic) && topic != "__cluster_metadata");
+         (is_internal(topic) && topic != "__cluster_metadata" && topic != kShareStateTopic);
 }
 inline bool has_retention(std::string_view topic) {
   return topic.ends_with(kStreamTopic);

@@ -69,6 +69,9 @@ struct SimSettings {
   std::vector<std::string> topics;
   // Most operations are on this topic, so that they meet.
   std::string favourite_topic;
+  bool has_consumer_group = false;
+  bool has_share_group = false;
+  bool has_streams_group = false;
 
   wire::DurationMs session_timeout_ms = 1'500;  // broker.session.timeout.ms
   wire::DurationMs heartbeat_interval_ms = 400;

@@ -17,6 +17,7 @@ class FirstTopics final : public Operation {
     create(std::string(cluster::groups::kOffsetsTopic), 2);
     create(std::string(cluster::transactions::kTransactionTopic), 2);
     create(kLastingTopic, 2);
+    if (world_.settings.has_share_group) create(kShareStateTopic, 2);
     for (const std::string& topic : world_.settings.topics) create(topic, 1);
   }
 
