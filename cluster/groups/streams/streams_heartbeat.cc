@@ -300,9 +300,12 @@ void StreamsProtocol::reconcile_member(Heartbeat& heartbeat) {
   StreamsGroup& group = *heartbeat.group;
   StreamsMember& member = *heartbeat.member;
   const int32_t target_epoch = group.target.assignment_epoch;
-  bool has_other_tasks = false;
+  const Tasks owned = request.active_tasks ? owned_tasks(request, *group.topology) : Tasks();
+  // The response with its tasks may have been lost.  Apache Kafka does not send them again, and then
+  // nobody runs them.
+  bool has_other_tasks = request.active_tasks && !(contains_all(owned, member.current.tasks) &&
+                                                   contains_all(member.current.tasks, owned));
   if (!member.current.is_reconciled_to(target_epoch) && member.current.epoch <= target_epoch) {
-    const Tasks owned = request.active_tasks ? owned_tasks(request, *group.topology) : Tasks();
     const auto keep_released = [&](Tasks& wanted) {
       for (const auto& [id, other] : group.members) {
         const bool is_same_process = other.metadata.process_id == member.metadata.process_id;
@@ -313,7 +316,7 @@ void StreamsProtocol::reconcile_member(Heartbeat& heartbeat) {
     CurrentAssignment next = reconcile(member.current, target_epoch, member.target,
                                        request.active_tasks ? &owned : nullptr, keep_released);
     if (next != member.current) {
-      has_other_tasks = next.tasks != member.current.tasks;
+      has_other_tasks = has_other_tasks || next.tasks != member.current.tasks;
       member.current = std::move(next);
       add_current_record(heartbeat.records, group, request.member_id, member.current);
       if (member.current.state == MemberState::kUnrevokedTasks) {

@@ -132,6 +132,15 @@ class StreamsGroups : public GroupFixture {
   size_t records_seen_ = 0;
 };
 
+TEST_F(StreamsGroups, SendsTasksAgainAfterALostResponse) {
+  settle();
+  EXPECT_EQ(quit(b_), ErrorCode::kNone);
+  EXPECT_TRUE(send(request_of(a_)).active_tasks);
+  EXPECT_EQ(beat(a_).error_code, ErrorCode::kNone);
+  EXPECT_EQ(a_.active, (Partitions{0, 1}));
+  EXPECT_FALSE(beat(a_).active_tasks);
+}
+
 TEST_F(StreamsGroups, WritesKafkasRecordsFromJoinToDeletion) {
   const auto response = beat(a_);
   EXPECT_EQ(response.member_epoch, 2);
