@@ -41,6 +41,7 @@ int lenient_exit_code(wire::ErrorCode code) {
     case wire::ErrorCode::kNone:
     case wire::ErrorCode::kGroupIdNotFound:
     case wire::ErrorCode::kNonEmptyGroup:
+    case wire::ErrorCode::kUnknownMemberId:  // a commit to a group that has members
     case wire::ErrorCode::kGroupSubscribedToTopic:
     case wire::ErrorCode::kUnknownTopicOrPartition:
     case wire::ErrorCode::kOffsetOutOfRange:

@@ -366,10 +366,18 @@ wire::Result<Plan> reset_group(Client& client, const ToolOptions& options, const
   if (dry_run || plan->empty()) return plan;
   const auto committed = commit_offsets(client, group, *plan);
   if (!committed.ok()) return committed.error();
+  std::vector<std::string> refused;
+  wire::ErrorCode code = wire::ErrorCode::kNone;
   for (const auto& [partition, error] : *committed) {
-    if (error != wire::ErrorCode::kNone) return wire::Error{error, java_message(error)};
+    if (error == wire::ErrorCode::kNone) continue;
+    refused.push_back(partition.to_string());
+    if (lenient_exit_code(code) == 0) code = error;
   }
-  return plan;
+  if (refused.empty()) return plan;
+  // Apache's message does not name the reason.
+  warn_once(java_message(code));
+  return wire::Error{code, "Failed altering group offsets for the following partitions: [" +
+                               wire::join(refused, ", ") + "]"};
 }
 
 int reset_offsets(Client& client, const ToolOptions& options) {
