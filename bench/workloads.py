@@ -19,6 +19,7 @@ OVER_TLS = ' --tls-authority ' + os.path.join(STORES, 'ca.pem')
 ONE_BY_ONE = 'produce --batch-bytes 1024 --record-bytes 1024 --connections 1 --depth 1'
 ACKS_ALL_100KB = 'produce --acks -1 --batch-bytes 100000 --connections 1 --depth 5'
 FETCH_1MIB = 'fetch --batch-bytes 100000 --fetch-bytes 1048576 --connections 1 --depth 1'
+SHARE = 'share --batch-bytes 16000 --partitions 2 --connections 4'
 
 # figure -> (what the load generator calls it, unit, digits)
 FIGURES = {
@@ -102,6 +103,11 @@ WORKLOADS = [
     Workload('end-to-end-fsync', 'end-to-end --record-bytes 1024 --rate 1000', 'p50', durability='fsync', topic_apache={'flush.messages': 1}),
     Workload('idle-connections', 'produce --batch-bytes 1024 --record-bytes 1024 --connections 1 --depth 1 --idle-connections 10000', 'p50',
              {'RSS/connection': 5}),
+    Workload('share-consume-1KB', SHARE + ' --record-bytes 1000', 'cpu/GiB', ratio=4, topic=KEPT),
+    Workload('share-consume-100B', SHARE + ' --record-bytes 100', 'cpu/GiB', ratio=4, topic=KEPT),
+    # The last on these brokers, because the sessions of its members expire later.
+    Workload('group-heartbeats', 'heartbeat --groups 1000 --members 10 --partitions 20 --connections 100 --depth 1', 'cpu/request', ratio=4,
+             topic=RECYCLED_SMALL),
     Workload('three-nodes-produce', 'produce --batch-bytes 100000 --connections 1 --depth 5' + ON_THREE, 'cpu/GiB', ratio=4, topic_apache=LEFT_TO_FLUSH),
     Workload('three-nodes-p50', ONE_BY_ONE + ON_THREE, 'p50', ratio=2),
     Workload('three-nodes-p99', ONE_BY_ONE + ON_THREE, 'p99', ratio=2),

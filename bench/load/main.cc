@@ -9,6 +9,7 @@
 
 #include "bench/load/clock.h"
 #include "bench/load/end_to_end.h"
+#include "bench/load/groups.h"
 #include "bench/load/log_walk.h"
 #include "bench/load/process.h"
 #include "bench/load/replayer.h"
@@ -27,7 +28,8 @@ const std::map<std::string, Mode> kModes = {
     {"commit", Mode::kCommit},     {"api-versions", Mode::kApiVersions},
     {"metadata", Mode::kMetadata}, {"end-to-end", Mode::kEndToEnd},
     {"verify", Mode::kVerify},     {"check", Mode::kCheck},
-    {"create", Mode::kCreate}};
+    {"create", Mode::kCreate},     {"heartbeat", Mode::kHeartbeat},
+    {"share", Mode::kShare}};
 
 const std::map<std::string, wire::CompressionType> kCodecs = {
     {"none", wire::CompressionType::kNone},
@@ -68,6 +70,14 @@ Json costs(double seconds, int64_t requests, int64_t bytes, double broker_cpu, d
           {"client_cpu_share", share(client_cpu, seconds)}};
 }
 
+Json figures(const load::Measurement& run) {
+  Json json =
+      costs(run.seconds, run.requests, run.bytes, run.broker_cpu_seconds, run.client_cpu_seconds);
+  json["latency"] = latencies(run.latency);
+  json["rss_mib"] = mib(run.resident_bytes);
+  return json;
+}
+
 wire::Result<Json> replay(const load::Options& options) {
   auto workload = load::prepare(options);
   if (!workload.ok()) return workload.error();
@@ -79,10 +89,7 @@ wire::Result<Json> replay(const load::Options& options) {
   load::Replayer replayer(measured, *workload);
   auto run = replayer.run();
   if (!run.ok()) return run.error();
-  Json json = costs(run->seconds, run->requests, run->bytes, run->broker_cpu_seconds,
-                    run->client_cpu_seconds);
-  json["latency"] = latencies(run->latency);
-  json["rss_mib"] = mib(run->resident_bytes);
+  Json json = figures(*run);
   if (options.idle_connections > 0) {
     json["rss_kib_per_idle_connection"] =
         static_cast<double>(run->resident_bytes_idle - run->resident_bytes_before) / 1024 /
@@ -115,6 +122,11 @@ wire::Result<Json> run(const load::Options& options) {
       return end_to_end(options);
     case Mode::kCreate:
       return create(options);
+    case Mode::kShare: {
+      const auto consumed = load::run_share_consumers(options);
+      if (!consumed.ok()) return consumed.error();
+      return figures(*consumed);
+    }
     case Mode::kVerify: {
       auto verified = load::verify(options);
       if (!verified.ok()) return verified.error();
@@ -150,7 +162,8 @@ void add_options(CLI::App& app, load::Options& options, std::string& authority) 
   app.add_option("--connections", options.connections);
   app.add_option("--idle-connections", options.idle_connections, "silent ones beside them");
   app.add_option("--depth", options.depth, "requests in flight on each connection");
-  app.add_option("--groups", options.groups, "that commit");
+  app.add_option("--groups", options.groups, "that commit, or send heartbeats");
+  app.add_option("--members", options.members, "of each group that sends heartbeats");
   app.add_option("--acks", options.acks, "1 or -1");
   app.add_option("--batch-bytes", options.batch_bytes, "on the wire");
   app.add_option("--record-bytes", options.record_bytes);

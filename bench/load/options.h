@@ -15,6 +15,8 @@ enum class Mode {
   kProduce,      // batches, in closed or open loop
   kFetch,        // one partition again and again from its start
   kCommit,       // offset commits of groups without members
+  kHeartbeat,    // of the members of stable consumer groups
+  kShare,        // share consumers that accept all records
   kApiVersions,  // the cheapest request
   kMetadata,     // of the one topic
   kEndToEnd,     // produce at a rate, and a consumer that waits
@@ -36,7 +38,8 @@ struct Options {
   int connections = 1;
   int idle_connections = 0;  // opened before the measurement, and silent during it
   int depth = 5;             // requests in flight on each connection
-  int groups = 100;          // that commit
+  int groups = 100;          // that commit, or send heartbeats
+  int members = 10;          // of each consumer group
   int acks = 1;
   int64_t batch_bytes = 100'000;  // of a batch on the wire
   int64_t record_bytes = 1'000;

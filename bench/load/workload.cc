@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "bench/load/batches.h"
+#include "bench/load/groups.h"
 #include "bench/load/log_walk.h"
 #include "bench/load/replayer.h"
 #include "bench/load/requests.h"
@@ -52,24 +53,6 @@ wire::Result<Workload> produce_workload(const Options& options) {
     return bytes;
   };
   return workload;
-}
-
-wire::Status fill(const Options& options) {
-  Options produce = options;
-  produce.mode = Mode::kProduce;
-  produce.connections = 1;
-  produce.depth = 5;
-  produce.rate = 0;
-  produce.warm_up_seconds = 0;
-  constexpr double kPatienceSeconds = 300;
-  produce.seconds = kPatienceSeconds;
-  auto workload = produce_workload(produce);
-  if (!workload.ok()) return workload.error();
-  produce.requests_max = options.fill_bytes / workload->payload_bytes + 1;
-  Replayer replayer(produce, *workload);
-  auto filled = replayer.run();
-  if (!filled.ok()) return filled.error();
-  return {};
 }
 
 // A follower shows the last records after its next fetch from the leader.
@@ -170,6 +153,24 @@ wire::Result<Workload> metadata_workload(const Options& options) {
 
 }  // namespace
 
+wire::Status fill(const Options& options) {
+  Options produce = options;
+  produce.mode = Mode::kProduce;
+  produce.connections = 1;
+  produce.depth = 5;
+  produce.rate = 0;
+  produce.warm_up_seconds = 0;
+  constexpr double kPatienceSeconds = 300;
+  produce.seconds = kPatienceSeconds;
+  auto workload = produce_workload(produce);
+  if (!workload.ok()) return workload.error();
+  produce.requests_max = options.fill_bytes / workload->payload_bytes + 1;
+  Replayer replayer(produce, *workload);
+  auto filled = replayer.run();
+  if (!filled.ok()) return filled.error();
+  return {};
+}
+
 Options under_load(const Options& options) {
   Options measured = options;
   if (options.load_port != 0) measured.port = options.load_port;
@@ -185,6 +186,8 @@ wire::Result<Workload> prepare(const Options& options) {
       return fetch_workload(options);
     case Mode::kCommit:
       return commit_workload(options);
+    case Mode::kHeartbeat:
+      return heartbeat_workload(options);
     case Mode::kMetadata:
       return metadata_workload(options);
     default:

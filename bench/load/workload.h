@@ -29,7 +29,10 @@ struct Workload {
 // Prepares the broker for the mode (topic, records to be fetched, groups) and encodes its requests.
 wire::Result<Workload> prepare(const Options& options);
 
-// The same, of the broker that gets the load.
+// Produces `fill_bytes`, to the partitions in turn.
+wire::Status fill(const Options& options);
+
+// The options, for the broker that gets the load.
 Options under_load(const Options& options);
 
 }  // namespace load
