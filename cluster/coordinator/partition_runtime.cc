@@ -305,6 +305,10 @@ void PartitionRuntime::on_timeout() {
       next_due = std::min(next_due.value_or(write.deadline_ms), write.deadline_ms);
     }
   }
+  // Heartbeats only wait for earlier writes.  They must not pile up while the high watermark stands.
+  std::erase_if(pending_, [](const PendingWrite& write) {
+    return !write.done && write.records.empty() && !write.marker;
+  });
   if (next_due) arm_timeout(*next_due);
   for (auto& done : late) done(response_error(ErrorCode::kRequestTimedOut));
 }

@@ -422,6 +422,25 @@ TEST_F(PartitionRuntimeTest, EachWriteHasItsOwnTimeToBeCommitted) {
   EXPECT_EQ(rows(), "a=1 b=1 c=1 ") << "they are in the log";
 }
 
+// If the expired waits stayed, each timeout would walk over all of them.
+TEST_F(PartitionRuntimeTest, WaitsExpireWhileTheWriteBeforeThemStays) {
+  constexpr int kWaits = 20'000;
+  start();
+  partitions_.commit_at_once = false;
+  write("a", "1");
+  int expired = 0;
+  for (int i = 0; i < kWaits; ++i) {
+    runtime_->write({}, [&](ErrorCode error) {
+      if (error == ErrorCode::kCoordinatorNotAvailable) ++expired;
+    });
+    timers_.advance(options_.commit_timeout_ms);
+  }
+  EXPECT_EQ(expired, kWaits);
+  EXPECT_EQ(runtime_->written_end(), 1);
+  partitions_.commit_all();
+  EXPECT_EQ(rows(), "a=1 ");
+}
+
 TEST_F(PartitionRuntimeTest, StoreThatCannotBeWrittenIsRebuiltFromTheLog) {
   start();
   write("a", "1");
