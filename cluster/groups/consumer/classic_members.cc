@@ -154,19 +154,20 @@ void ConsumerProtocol::join(Group& joined, const wire::JoinGroupRequest& request
       update_member(group, member, std::move(metadata), records) != SubscriptionChange::kNone;
   update_epoch(group, has_new_subscription, records);
 
-  // If the target is current, a static member can replace the last consumer without a rebalance.
-  std::unique_ptr<ClassicGroup> classic = replaces_consumer ? downgraded(group, {}) : nullptr;
-  if (!classic) update_target(group, records);
-  const bool needs_rebalance = classic && group.assignment_epoch < group.epoch;
+  const bool downgrades = replaces_consumer && downgraded(group, {}) != nullptr;
+  if (!downgrades) update_target(group, records);
   const PartitionSet owned = owned_partitions(subscription, parts_.metadata.image());
-  if (!needs_rebalance) reconcile(group, member, &owned, has_new_subscription, records);
+  if (!downgrades || group.assignment_epoch >= group.epoch) {
+    reconcile(group, member, &owned, has_new_subscription, records);
+  }
   keep_alive(group, member);
   cancel_classic_deadlines(group, member.id);
 
   response.generation_id = member.current.epoch;
   response.protocol_type = kConsumerProtocolType;
   response.protocol_name = request.protocols.front().name;
-  if (classic) downgrade(group, std::move(classic), needs_rebalance, records);
+  // A classic group moves partitions only in a rebalance, so it needs one unless all have arrived.
+  if (downgrades) downgrade(group, downgraded(group, {}), !group.is_stable(), records);
   write(request.group_id, std::move(records),
         [this, group_id = request.group_id, timeout_ms = request.rebalance_timeout_ms,
          response = std::move(response), reply = std::move(reply)](ErrorCode error) mutable {

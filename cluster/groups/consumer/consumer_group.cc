@@ -24,10 +24,14 @@ bool has_name(const std::vector<std::string>& sorted, std::string_view name) {
 std::string_view ConsumerGroup::state_name() const {
   if (members_.empty()) return "Empty";
   if (epoch > assignment_epoch) return "Assigning";
+  return is_stable() ? "Stable" : "Reconciling";
+}
+
+bool ConsumerGroup::is_stable() const {
   for (const auto& [id, each] : members_) {
-    if (!each.is_reconciled_to(assignment_epoch)) return "Reconciling";
+    if (!each.is_reconciled_to(assignment_epoch)) return false;
   }
-  return "Stable";
+  return epoch <= assignment_epoch;
 }
 
 ErrorCode ConsumerGroup::validate_commit(const Committer& committer) const {

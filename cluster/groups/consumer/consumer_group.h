@@ -37,6 +37,8 @@ class ConsumerGroup final : public Group {
 
   std::string_view state_name() const override;
   bool is_empty() const override { return members_.empty(); }
+  // Each member has reached the target of the group's epoch.
+  bool is_stable() const;
   wire::ErrorCode validate_commit(const Committer& committer) const override;
   wire::ErrorCode validate_commit_of(const Committer& committer, std::string_view topic,
                                      const wire::Uuid& topic_id,

@@ -243,13 +243,14 @@ void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_prob
   }
   // A new group enters the table after the checks, so a refused member disturbs no classic group.
   std::unique_ptr<ConsumerGroup> made;
+  const bool is_upgrade = is_new && found != nullptr && !found->is_empty();
   if (is_new) {
     if (found != nullptr && found->type() != GroupType::kClassic) {
       return refuse(not_a_consumer_group(group_id), std::move(reply));
     }
     made = std::make_unique<ConsumerGroup>(group_id);
     group = made.get();
-    if (found != nullptr && !found->is_empty()) {
+    if (is_upgrade) {
       const wire::Status copied = copy_classic_group(*found, *group);
       if (!copied.ok()) return refuse(copied.error(), std::move(reply));
     }
@@ -272,7 +273,7 @@ void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_prob
   if (!checked.ok()) return refuse(checked.error(), std::move(reply));
   if (is_new) {
     parts_.groups.put(std::move(made), records);
-    if (!group->is_empty()) complete_upgrade(*group, records);
+    if (is_upgrade) complete_upgrade(*group, records);
   }
   HeartbeatResponse response = apply(*group, heartbeat, owned, records);
   respond(group_id, std::move(records), std::move(response), std::move(reply));

@@ -73,6 +73,28 @@ const char* add_classic_members(ConsumerGroup& group, const ClassicGroup& classi
   return nullptr;
 }
 
+// Whether each partition of the subscribed topics has an owner.
+bool is_fully_assigned(const ConsumerGroup& group, const metadata::MetadataImage& image) {
+  for (const std::string_view name : group.subscribed_topics()) {
+    const metadata::TopicPtr topic = image.topic(name);
+    for (size_t index = 0; topic && index < topic->partitions.size(); ++index) {
+      if (!group.is_held({topic->id, static_cast<int32_t>(index)})) return false;
+    }
+  }
+  return true;
+}
+
+// A classic record cannot say that a rebalance is due, so the next coordinator would load a stable
+// group with partitions that nobody reads. A member whose session ends at once makes it rebalance.
+void add_expiring_member(wire::GroupMetadataValue& value, std::string member_id) {
+  auto member = value.members.front();
+  member.member_id = std::move(member_id);
+  member.group_instance_id.reset();
+  member.session_timeout = 1;
+  member.assignment = {};
+  value.members.push_back(std::move(member));
+}
+
 ClassicMember to_classic_member(const Member& member) {
   const MemberMetadata& metadata = *member.metadata;
   ClassicMember classic;
@@ -111,7 +133,11 @@ wire::Status ConsumerProtocol::copy_classic_group(const Group& found, ConsumerGr
                        "Cannot upgrade classic group " + group.group_id() +
                            " to consumer group because " + problem + "."};
   }
-  group.metadata_hash = parts_.metadata.metadata_hash(group.subscribed_topics());
+  // A static consumer that replaces a member changes no subscription. Without the hash, its
+  // heartbeat raises the epoch all the same, and so makes up for a rebalance that was due.
+  if (classic.is_in(ClassicState::kStable) && is_fully_assigned(group, parts_.metadata.image())) {
+    group.metadata_hash = parts_.metadata.metadata_hash(group.subscribed_topics());
+  }
   return {};
 }
 
@@ -145,9 +171,10 @@ std::unique_ptr<ClassicGroup> ConsumerProtocol::downgraded(
   }
   classic->continue_generation(group.epoch);
   for (auto& [id, member] : classic->members()) {
+    // Not the target: the next upgrade must know who still consumes a partition.
     std::optional<wire::Bytes> assignment =
-        encode_assignment(group.member(id)->target, member.metadata(*classic->protocol_name()),
-                          parts_.metadata.image());
+        encode_assignment(group.member(id)->current.held(),
+                          member.metadata(*classic->protocol_name()), parts_.metadata.image());
     if (!assignment) {
       wire::log::warn(
           "group {} keeps the consumer protocol: member {} has a malformed subscription",
@@ -167,7 +194,11 @@ void ConsumerProtocol::downgrade(ConsumerGroup& group, std::unique_ptr<ClassicGr
     cancel_classic_deadlines(group, id);
   }
   auto& classic = static_cast<ClassicGroup&>(parts_.groups.put(std::move(replacement), records));
-  records.push_back(group_record(classic.group_id(), classic.to_record(nullptr)));
+  wire::GroupMetadataValue value = classic.to_record(nullptr);
+  if (needs_rebalance) {
+    add_expiring_member(value, "downgrade-" + wire::Uuid::random(parts_.random).to_string());
+  }
+  records.push_back(group_record(classic.group_id(), value));
   wire::log::info("group {} is downgraded to the classic protocol",
                   wire::log::printable(classic.group_id()));
   ClassicProtocol& protocol = parts_.groups.classic();

@@ -337,6 +337,49 @@ TEST_F(GroupMigration, StaticMembersChangeTheProtocolWithoutARebalance) {
   EXPECT_EQ(synced(back->member_id, 1), (Partitions{0, 1}));
 }
 
+TEST_F(GroupMigration, AStaticUpgradeMakesUpForTheRebalanceThatItInterrupts) {
+  classic_member(assignment_of({0, 1}), "instance");
+  const auto waiting = join(classic_request(""), 3);
+  EXPECT_EQ(given(consume(0, "instance")).size(), 1u);
+  const std::string id = waiting->member_id;
+  EXPECT_EQ(synced(id, join(classic_request(id))->generation_id).size(), 1u);
+}
+
+TEST_F(GroupMigration, AStaticUpgradeAssignsPartitionsThatTheLeaderHasNotSeen) {
+  classic_member(assignment_of({0, 1}), "instance");
+  set_topic("topic", kTopicId, 3);
+  EXPECT_EQ(given(consume(0, "instance")), (Partitions{0, 1, 2}));
+}
+
+TEST_F(GroupMigration, AStaticDowngradeRebalancesIfAMemberWaitsForAPartition) {
+  consume(0, "instance");
+  const int32_t generation = join(classic_request("waiting"))->generation_id;
+  EXPECT_EQ(synced("waiting", generation), Partitions{});
+  consume(-2, "instance");
+  join(classic_request("", {}, "instance"));
+  EXPECT_EQ(type_and_state(), "classic PreparingRebalance");
+  EXPECT_EQ(heartbeat("waiting", generation), ErrorCode::kRebalanceInProgress);
+}
+
+TEST_F(GroupMigration, TheRebalanceOfADowngradeSurvivesAMoveOfTheCoordinator) {
+  const std::string id = mixed_group();
+  consume(-1);
+  restart(3);
+  timers_.advance(1);
+  EXPECT_EQ(heartbeat(id, 2), ErrorCode::kRebalanceInProgress);
+  const auto joined = join(classic_request(id, {0}));
+  EXPECT_EQ(joined->generation_id, 3);
+  EXPECT_EQ(joined->members.size(), 1u);
+}
+
+TEST_F(GroupMigration, APartitionKeepsItsOwnerThroughADowngradeAndAnUpgrade) {
+  classic_member();
+  consume(0);
+  consume(-1);
+  // The classic member has not revoked anything yet.
+  EXPECT_EQ(given(consume(0)), Partitions{});
+}
+
 TEST_F(GroupMigration, ClassicMembersTakeOverIfTheGroupCannotBeDowngraded) {
   options_.consumer_downgrade_enabled = false;
   restart(3);
