@@ -120,7 +120,7 @@ def difference(case: Case, apache: Outcome, ours: Outcome) -> str:
     return ''
 
 
-def compare(all_cases, pair, folders):
+def compare(all_cases, pair, folders) -> tuple[int, int]:
     start = time.monotonic()
     theirs = run_apache(all_cases, pair[0], folders[0])
     middle = time.monotonic()
@@ -182,7 +182,7 @@ def with_member(all_cases, pair, folders):
             consumer.wait(20)
 
 
-def count(results):
+def count(results) -> tuple[int, int]:
     """(passed, failed) of lines and what is wrong with each."""
     failed = 0
     for line, wrong in results:
@@ -237,7 +237,7 @@ def against_kcat(lines, broker):
     return count(results)
 
 
-def new_broker(name, more=()):
+def new_broker(name, more=()) -> harness.Odradek:
     broker = harness.Odradek(os.path.join(HOME, name), {'odradek.durability': 'relaxed', 'odradek.cluster.id': harness.CLUSTER_ID, **dict(more)})
     broker.with_acls = broker  # the one that ACLs are tried on, if there is another one
     return broker
