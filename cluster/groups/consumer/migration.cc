@@ -31,11 +31,24 @@ const wire::Bytes& subscription_of(const ClassicGroup& group, const ClassicMembe
   return member.protocols.front().metadata;
 }
 
+// The member is stable with what it has, and with those of `partitions` that no other member holds.
+void add_free_partitions(ConsumerGroup& group, const Member& member,
+                         const PartitionSet& partitions) {
+  PartitionSet taken;
+  for (const TopicIdPartition& each : partitions) {
+    if (!group.is_held(each)) taken.insert(each);
+  }
+  group.set_target(member, member.target | taken);
+  group.set_current(member, {group.epoch,
+                             group.epoch,
+                             MemberState::kStable,
+                             OwnedPartitions::since(group.epoch, member.target),
+                             {}});
+}
+
 // Adds the members, each stable with its last assignment. Returns why that is impossible, or null.
 const char* add_classic_members(ConsumerGroup& group, const ClassicGroup& classic,
                                 const metadata::MetadataImage& image) {
-  bool has_assignments = false;
-  for (const auto& [id, old] : classic.members()) has_assignments |= !old.assignment.empty();
   for (const auto& [id, old] : classic.members()) {
     wire::ConsumerProtocolAssignment assignment;
     wire::ConsumerProtocolSubscription subscription;
@@ -55,22 +68,21 @@ const char* add_classic_members(ConsumerGroup& group, const ClassicGroup& classi
     metadata.rebalance_timeout_ms = old.rebalance_timeout_ms;
     set_classic_subscription(metadata, subscription, old.protocols, old.session_timeout_ms);
 
-    // An interrupted rebalance drops all assignments, but cooperative members go on consuming.
-    PartitionSet partitions;
-    for (const TopicIdPartition& each : has_assignments ? assigned_partitions(assignment, image)
-                                                        : owned_partitions(subscription, image)) {
-      if (!group.is_held(each)) partitions.insert(each);
-    }
     const Member& member = group.add_member(id);
     group.set_metadata(member, std::make_shared<const MemberMetadata>(std::move(metadata)));
-    group.set_current(member, {group.epoch,
-                               group.epoch,
-                               MemberState::kStable,
-                               OwnedPartitions::since(group.epoch, partitions),
-                               {}});
-    group.set_target(member, std::move(partitions));
+    add_free_partitions(group, member, assigned_partitions(assignment, image));
   }
   return nullptr;
+}
+
+// During a rebalance, cooperative members go on consuming partitions that are in no assignment.
+void add_owned_partitions(ConsumerGroup& group, const ClassicGroup& classic,
+                          const metadata::MetadataImage& image) {
+  for (const auto& [id, old] : classic.members()) {
+    wire::ConsumerProtocolSubscription subscription;
+    if (!decode_embedded(subscription_of(classic, old), subscription)) continue;
+    add_free_partitions(group, *group.member(id), owned_partitions(subscription, image));
+  }
 }
 
 // Whether each partition of the subscribed topics has an owner.
@@ -133,10 +145,12 @@ wire::Status ConsumerProtocol::copy_classic_group(const Group& found, ConsumerGr
                        "Cannot upgrade classic group " + group.group_id() +
                            " to consumer group because " + problem + "."};
   }
-  // A static consumer that replaces a member changes no subscription. Without the hash, its
-  // heartbeat raises the epoch all the same, and so makes up for a rebalance that was due.
   if (classic.is_in(ClassicState::kStable) && is_fully_assigned(group, parts_.metadata.image())) {
     group.metadata_hash = parts_.metadata.metadata_hash(group.subscribed_topics());
+  } else {
+    // A rebalance is due. Without the hash the heartbeat raises the epoch, also if a static consumer
+    // replaces a member and changes no subscription.
+    add_owned_partitions(group, classic, parts_.metadata.image());
   }
   return {};
 }

@@ -185,6 +185,15 @@ TEST_F(GroupMigration, UpgradeKeepsWhatMembersOwnAfterAnInterruptedRebalance) {
   EXPECT_EQ(synced(id, join(classic_request(id, {0, 1}))->generation_id), Partitions{0});
 }
 
+TEST_F(GroupMigration, UpgradeWaitsForAPartitionThatIsBeingRevoked) {
+  const std::string id = classic_member();
+  EXPECT_EQ(join(classic_request(id, {0, 1}))->generation_id, 2);
+  sync(id, 2, {{id, assignment_of({0})}});
+  EXPECT_EQ(given(consume(0)), Partitions{});
+  join(classic_request(id, {0}));
+  EXPECT_EQ(given(consume(3)), Partitions{1});
+}
+
 TEST_F(GroupMigration, UpgradeIsRefusedByPolicyAndSize) {
   const std::string id = classic_member();
   options_.consumer_upgrade_enabled = false;
