@@ -1,4 +1,5 @@
 // `odradek acl`: who may do what.
+#include <algorithm>
 #include <cstdio>
 
 #include <CLI/CLI.hpp>
@@ -131,7 +132,16 @@ int remove_acls(Client& client, const AclOptions& options) {
   if (deleted->empty())
     return fail(wire::Error{wire::ErrorCode::kResourceNotFound, "there is no such ACL"});
   print(*deleted, options.surface.json());
-  return kDone;
+  // What was not found may still be allowed by another ACL, such as one for all operations.
+  int exit_code = kDone;
+  for (const AclImage& acl : *acls) {
+    if (std::find(deleted->begin(), deleted->end(), acl) != deleted->end()) continue;
+    exit_code = fail(wire::Error{wire::ErrorCode::kResourceNotFound,
+                                 "there is no such ACL for " +
+                                     std::string(name_of(static_cast<Operation>(acl.operation))) +
+                                     " on " + acl.resource_name});
+  }
+  return exit_code;
 }
 
 void add_acl_options(CLI::App& command, AclOptions& options) {
@@ -146,14 +156,9 @@ void add_acl_options(CLI::App& command, AclOptions& options) {
                   "What: read, write, create, delete, alter, describe, describe-configs, "
                   "alter-configs, idempotent-write, all")
       ->required();
-  for (CLI::Option* resource :
-       {command.add_option("--topic", options.topic, "On this topic; * for every one"),
-        command.add_option("--group", options.group, "On this group"),
-        command.add_option("--transactional-id", options.transactional_id,
-                           "On this transactional id")}) {
-    resource->check(
-        [](const std::string& name) { return std::string(name.empty() ? "it is empty" : ""); });
-  }
+  command.add_option("--topic", options.topic, "On this topic; * for every one");
+  command.add_option("--group", options.group, "On this group");
+  command.add_option("--transactional-id", options.transactional_id, "On this transactional id");
   command.add_flag("--cluster", options.cluster, "On the cluster as a whole");
   command.add_flag("--prefixed", options.prefixed, "On all whose names begin so");
   command.add_flag("--deny", options.deny, "Denies it, which counts more than any permission");

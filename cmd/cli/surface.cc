@@ -153,4 +153,18 @@ int with_client(const Surface& surface, PropertyNames read,
   return client.ok() ? action(**client, *properties) : fail(client.error());
 }
 
+// An unset variable of a script would mean partition 0, all brokers, all users, or no password.
+int run_verb(const CLI::App& command, const Surface& surface,
+             const std::function<int(Client&)>& action) {
+  for (const CLI::Option* option : command.get_options()) {
+    const std::string name = option->get_name();
+    // Brokers store such groups and ACLs, so there must be a way to remove them.
+    if (name == "group" || name == "--host") continue;
+    for (const std::string& value : option->results()) {
+      if (value.empty()) return fail(wrong(name + " is empty"));
+    }
+  }
+  return with_client(surface, action);
+}
+
 }  // namespace cli

@@ -60,5 +60,8 @@ int with_client(const Surface& surface, const std::function<int(Client&)>& actio
 // The same for a command that itself reads the properties `read`.
 int with_client(const Surface& surface, PropertyNames read,
                 const std::function<int(Client&, const ClientProperties&)>& action);
+// with_client(), unless an argument of the parsed command is empty.
+int run_verb(const CLI::App& command, const Surface& surface,
+             const std::function<int(Client&)>& action);
 
 }  // namespace cli

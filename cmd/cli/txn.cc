@@ -71,6 +71,8 @@ int describe_transaction_of(Client& client, const TxnOptions& options) {
 }
 
 int abort_it(Client& client, const TxnOptions& options) {
+  // -1 is the start offset of every producer without a transaction.
+  if (options.start_offset < 0) return fail(wrong("--start-offset takes 0 or more"));
   const auto producers = describe_producers(client, options.abort.partition);
   if (!producers.ok()) return fail(producers.error());
   for (const ProducerState& producer : *producers) {

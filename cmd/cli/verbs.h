@@ -25,10 +25,11 @@ class Verbs {
     auto* command = parent_.add_subcommand(name, help);
     command->footer(std::string("\nExamples:\n") + examples);
     add_surface(*command, options_->surface);
-    command->callback([options = options_, &exit_code = exit_code_, action = std::move(action)] {
-      exit_code =
-          with_client(options->surface, [&](Client& client) { return action(client, *options); });
-    });
+    command->callback(
+        [command, options = options_, &exit_code = exit_code_, action = std::move(action)] {
+          exit_code = run_verb(*command, options->surface,
+                               [&](Client& client) { return action(client, *options); });
+        });
     return command;
   }
   Options& options() { return *options_; }

@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 
+#include "cluster/config/config_def.h"
+#include "cmd/cli/client_properties.h"
 #include "wire/api/describe_configs.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/list_config_resources.h"
@@ -97,6 +99,11 @@ wire::Status alter_configs(Client& client, ConfigResourceType type, const std::s
   resource.resource_type = static_cast<int8_t>(type);
   resource.resource_name = name;
   for (const ConfigChange& change : changes) {
+    // A broker deletes any name without a word, so a mistyped one would leave a retention in force.
+    if (type == ConfigResourceType::kTopic &&
+        change.operation == ConfigChange::Operation::kDelete &&
+        cluster::config::find_config(cluster::config::Scope::kTopic, change.name) == nullptr)
+      warn_once("Kafka has no topic config \"" + change.name + "\"");
     auto& config = resource.configs.emplace_back();
     config.name = change.name;
     config.config_operation = static_cast<int8_t>(change.operation);

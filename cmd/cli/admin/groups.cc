@@ -100,6 +100,14 @@ wire::Result<Response> ask_coordinator(Client& client, const std::string& group,
                                            version_max);
 }
 
+wire::Result<wire::OffsetFetchResponse> fetch_offsets(Client& client,
+                                                      const wire::OffsetFetchRequest& request) {
+  auto response = ask_coordinator<wire::OffsetFetchResponse>(
+      client, request.group_id, request, [](const auto& answer) { return answer.error_code; }, 7);
+  if (!response.ok() || response->error_code == wire::ErrorCode::kNone) return response;
+  return wire::Error{response->error_code, describe(response->error_code)};
+}
+
 wire::Result<GroupDescription> describe_classic(Client& client, const std::string& id) {
   wire::DescribeGroupsRequest request;
   request.groups.push_back(id);
@@ -166,12 +174,8 @@ wire::Result<CommittedOffsets> committed_offsets(Client& client, const std::stri
   wire::OffsetFetchRequest request;
   request.group_id = group;
   request.topics = std::nullopt;
-  const auto response = ask_coordinator<wire::OffsetFetchResponse>(
-      client, group, request, [](const auto& answer) { return answer.error_code; }, 7);
+  const auto response = fetch_offsets(client, request);
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code, describe(response->error_code)};
-  }
   CommittedOffsets offsets;
   for (const auto& topic : response->topics) {
     for (const auto& partition : topic.partitions) {
@@ -188,6 +192,32 @@ wire::Result<CommittedOffsets> committed_offsets(Client& client, const std::stri
     }
   }
   return offsets;
+}
+
+wire::Status check_stable_offsets(Client& client, const std::string& group,
+                                  const std::set<TopicPartition>& partitions) {
+  wire::OffsetFetchRequest request;
+  request.group_id = group;
+  request.require_stable = true;
+  // By name: a request for all leaves out the partitions whose first commit is still open.
+  auto& topics = request.topics.emplace();
+  for (const TopicPartition& partition : partitions) {
+    if (topics.empty() || topics.back().name != partition.topic)
+      topics.emplace_back().name = partition.topic;
+    topics.back().partition_indexes.push_back(partition.partition);
+  }
+  const auto response = fetch_offsets(client, request);
+  if (!response.ok()) return response.error();
+  for (const auto& topic : response->topics) {
+    for (const auto& partition : topic.partitions) {
+      if (partition.error_code != wire::ErrorCode::kUnstableOffsetCommit) continue;
+      return wire::Error{
+          partition.error_code,
+          fmt::format("an open transaction holds the offset of group \"{}\" in {}-{}", group,
+                      topic.name, partition.partition_index)};
+    }
+  }
+  return {};
 }
 
 wire::Result<std::map<TopicPartition, wire::ErrorCode>> commit_offsets(

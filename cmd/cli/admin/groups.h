@@ -65,6 +65,11 @@ struct CommittedOffset {
 using CommittedOffsets = std::map<TopicPartition, CommittedOffset>;
 // Without those that are not there.
 wire::Result<CommittedOffsets> committed_offsets(Client& client, const std::string& group);
+// The default of transaction.max.timeout.ms, and a minute for the abort.
+inline constexpr wire::DurationMs kStableOffsetsWaitMs = 960'000;
+// UNSTABLE_OFFSET_COMMIT while an open transaction holds an offset of the group for one of these.
+wire::Status check_stable_offsets(Client& client, const std::string& group,
+                                  const std::set<TopicPartition>& partitions);
 // For a group without members.
 wire::Result<std::map<TopicPartition, wire::ErrorCode>> commit_offsets(
     Client& client, const std::string& group,

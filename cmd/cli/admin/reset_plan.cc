@@ -64,7 +64,7 @@ wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPa
             "Cannot shift offset for partition {} since there is no current committed offset",
             partition.to_string()));
       }
-      return inside(*facts.committed + target.value);
+      return inside(*facts.committed + std::min(target.value, INT64_MAX - *facts.committed));
     case Kind::kOffsets: {
       const auto found = target.offsets.find(partition);
       if (found == target.offsets.end()) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cmd/cli/admin/groups.h"
+#include "cmd/cli/client_wait.h"
 
 namespace cli {
 namespace {
@@ -45,6 +46,17 @@ wire::Status GroupReader::rejoin() {
   if (auto done = commit(); !done.ok() && !needs_rejoin(done)) return done;
   owns_positions_ = false;
   if (auto joined = join(); !joined.ok()) return joined;
+  // The older offset would repeat the records of a transaction that commits a moment later.
+  for (Wait wait(kStableOffsetsWaitMs); options_.reader.isolation == Isolation::kReadCommitted;) {
+    auto stable = check_stable_offsets(client_, group_, member_.assignment());
+    if (stable.ok()) break;
+    if (stable.error().code != wire::ErrorCode::kUnstableOffsetCommit ||
+        !wait.again(stable.error().detail))
+      return stable;
+    const auto rebalances = member_.heartbeat();
+    if (!rebalances.ok()) return rebalances.error();
+    if (auto joined = *rebalances ? join() : wire::Status(); !joined.ok()) return joined;
+  }
   const auto stored = committed_offsets(client_, group_);
   if (!stored.ok()) return stored.error();
   const auto positions = resume_positions(*stored);

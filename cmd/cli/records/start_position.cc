@@ -20,15 +20,17 @@ std::optional<int64_t> number(std::string_view text) {
 // Z, +01:00, -0330; UTC if there is none.
 std::optional<int64_t> zone_minutes(const std::string& text) {
   if (text.empty() || text == "Z") return 0;
+  if (text[0] != '+' && text[0] != '-') return std::nullopt;
   int hours = 0;
   int minutes = 0;
-  if (text[0] != '+' && text[0] != '-') return std::nullopt;
+  int end = 0;
   const char* const digits = text.c_str() + 1;
-  if (std::sscanf(digits, "%2d:%2d", &hours, &minutes) != 2 &&
-      std::sscanf(digits, "%2d%2d", &hours, &minutes) != 2 &&
-      std::sscanf(digits, "%2d", &hours) != 1) {
+  if (std::sscanf(digits, "%2d:%2d%n", &hours, &minutes, &end) != 2 &&
+      std::sscanf(digits, "%2d%2d%n", &hours, &minutes, &end) != 2 &&
+      std::sscanf(digits, "%2d%n", &hours, &end) != 1) {
     return std::nullopt;
   }
+  if (digits[end] != '\0' || hours > 23 || minutes > 59) return std::nullopt;
   return (text[0] == '-' ? -1 : 1) * (int64_t{hours} * 60 + minutes);
 }
 
@@ -101,10 +103,14 @@ std::optional<wire::TimestampMs> parse_time(const std::string& text) {
     at += static_cast<size_t>(consumed);
     if (std::sscanf(text.c_str() + at, ":%2d%n", &parts.tm_sec, &consumed) == 1) {
       at += static_cast<size_t>(consumed);
-      if (std::sscanf(text.c_str() + at, ".%3d%n", &millis, &consumed) == 1) {
-        at += static_cast<size_t>(consumed);
+      // Digits behind the third are cut off: records have milliseconds.
+      if (text[at] == '.') {
+        for (int unit = 100; text[++at] >= '0' && text[at] <= '9'; unit /= 10)
+          millis += (text[at] - '0') * unit;
       }
     }
+  } else if (text[at] == '-') {
+    return std::nullopt;  // 2026-01-31-12 is a mistyped time, not a zone
   }
   const auto zone = zone_minutes(text.substr(at));
   if (!zone) return std::nullopt;

@@ -275,6 +275,7 @@ def a_partition_without_a_leader() -> None:
         cluster.stop(2)
         until('half-1 has no leader', lambda: cluster.partitions('half')[1]['leader'] == -1)
         cluster.fails('group', 'reset-offsets', 'own', '--to', 'start', saying='half-1: LEADER_NOT_AVAILABLE')
+        expect('TOTAL-LAG    0\n' in cluster.run('rpk', 'group', 'describe', 'rpk'), 'half-1 has a lag')
         cluster.run('group', 'reset-offsets', 'own', '--to', 'start', '-t', 'half:0')
         expect('half-1' in cluster.run('group', 'delete-offsets', 'own', '-t', 'half'), 'an offset stays')
         cluster.run('rpk', 'group', 'offset-delete', 'rpk', '-t', 'half')

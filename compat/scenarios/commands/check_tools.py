@@ -3,6 +3,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -11,6 +12,7 @@ import traceback
 from collections.abc import Callable, Mapping
 
 import harness
+from wire import Client, array, int16, int32, int64, string  # type: ignore[attr-defined]  # mypy takes it for the folder wire/
 
 HOME = pathlib.Path(harness.ROOT, 'build', 'compat', 'commands', 'tools')
 PROGRAM = os.path.abspath(harness.Odradek.program)
@@ -128,16 +130,93 @@ def trimming_deletes_only_what_is_named(broker: str) -> None:
         run('produce', 'kept', '-p', partition, '-b', broker, stdin='record\n' * 10)
     file = HOME / 'trim.txt'
     file.write_text('kept 1 4\n')
-    for line, complaint in (('kept -o 1622505600', 'OFFSET_OUT_OF_RANGE'), ('kept -o 5 -p 0,7', 'no partition kept-7'),
+    for line, complaint in (('kept -o 1622505600', 'OFFSET_OUT_OF_RANGE'), ('kept -o +100', 'OFFSET_OUT_OF_RANGE'),
+                            ('kept -o 5 -p 0,7', 'no partition kept-7'),
                             (f'other -f {file}', 'the file has the topic "kept"'), (f'kept other -f {file}', 'one topic')):
         assert complaint in trim(line, code=1), line
     run('topic', 'trim', 'kept', '--before', '@-1', '-b', broker, code=2)
+    run('topic', 'trim', 'kept', '--before', '@2999-01-31-12', '-b', broker, code=2)
+    run('topic', 'trim', 'kept', '--before', '@2001-01-31T12:00:00.123456Z', '-b', broker)
+    assert 'canceled' in run('rpk', 'topic', 'trim-prefix', 'kept', '-o', 'end', '--brokers', broker, code=1, stdin='n\n')
     assert begins() == [0, 0]
+    run('rpk', 'topic', 'trim-prefix', 'kept', '-o', '1', '--brokers', broker, stdin='y\n')
+    assert begins() == [1, 1]
     trim(f'kept -f {file}')
     trim('kept -o 2')
     assert begins() == [2, 4]
     trim('kept -o end -p 0')
     assert begins() == [10, 4]
+
+
+def mistakes_change_nothing(broker: str) -> None:
+    def admin(line: str, code: int = 0) -> str:
+        return run(*shlex.split(line), '--brokers' if line.startswith('rpk') else '--bootstrap-server', broker, code=code)
+
+    def state() -> list[str]:
+        return [admin(line) for line in ('topic list', 'group describe shop', 'acl list', 'user list', 'quota list', 'config get broker default')]
+
+    admin('topic create sold other shop-v2-sums-changelog -p 1')
+    run('produce', 'sold', '-b', broker, stdin='record\n' * 10)
+    for group in 'shop', 'shop-v2':
+        admin(f'group reset-offsets {group} --to 7 -t sold')
+    admin('acl add User:carl read write --topic sold')
+    eventually(lambda: admin('acl list').count('User:carl') == 2)
+    other = json.loads(admin('topic describe other -o json'))[0]['id']
+    before = state()
+    for line, code, complaint in (
+            ('config set broker "" log.retention.ms=1000', 2, 'name is empty'),
+            ('quota set --user "" --client-id loader producer_byte_rate=1', 2, '--user is empty'),
+            ('user create carl --password ""', 2, '--password is empty'),
+            ('cluster drain ""', 2, 'broker is empty'),
+            ('txn abort sold "" --start-offset 3', 2, 'partition is empty'),
+            ('txn abort sold 0 --start-offset -1', 2, '0 or more'),
+            ('topic alter sold --unset retention.m', 0, 'no topic config "retention.m"'),
+            (f'kafka-topics --delete --topic sold --topic-id={other}', 1, "can't be used"),
+            ('kafka-consumer-groups --delete --group shop --dry-run', 1, "can't be used"),
+            ('kafka-consumer-groups --delete-offsets --group shop --topic sold --dry-run', 1, "can't be used"),
+            ('kafka-consumer-groups --reset-offsets --group shop --topic sold --to-earliest --to-latest --execute', 1, "can't be used"),
+            (f'kafka-consumer-groups --reset-offsets --group shop --topic sold --shift-by {2**63 - 1} --dry-run --export', 0, 'sold,0,10'),
+            ('kafka-acls --remove --topic sold --allow-principal User:carl --operation Read', 1, 'use --force'),
+            ('kafka-streams-application-reset --application-id shop', 0, 'may belong to the application shop-v2'),
+            ('kafka-streams-application-reset --application-id shop-v2 --internal-topics ""', 1, 'is empty'),
+            ('rpk group seek shop --to-group shpo', 1, 'no offsets'),
+            ('rpk group delete', 1, 'names of groups')):
+        assert complaint in admin(line, code), line
+    assert state() == before
+    assert 'no such ACL for DELETE on sold' in admin('acl remove User:carl read delete --topic sold', code=4)
+    admin('acl remove User:carl write --topic sold')
+    admin('kafka-streams-application-reset --application-id shop --internal-topics shop-v2-sums-changelog')
+    eventually(lambda: 'changelog' not in admin('topic list') and 'User:carl' not in admin('acl list'))
+
+
+def consumers_wait_for_stable_offsets(broker: str) -> None:
+    run('topic', 'create', 'paid', '-p', '1', '-b', broker)
+    run('produce', 'paid', '-b', broker, stdin='done\nnext\n')
+    client = Client(int(broker.rpartition(':')[2]))
+    for group, line in (('till', 'consume paid -g till -o start -n 1 --isolation-level read_committed'),
+                        ('safe', 'kcat -C -t paid -o stored -X group.id=safe -X auto.offset.reset=earliest -c 1')):
+        deadline = time.monotonic() + SECONDS
+        while True:
+            client.find_coordinator(group, 1)
+            client.find_coordinator(group)
+            response = client.call(22, 0, string(group) + int32(900_000))  # InitProducerId
+            if response.int16() == 0:
+                break
+            assert time.monotonic() < deadline, 'no coordinator'
+            time.sleep(0.05)
+        run('group', 'reset-offsets', group, '--to', 'start', '-t', 'paid', '-b', broker)
+        producer = int64(response.int64()) + int16(response.int16())
+        assert client.call(25, 0, string(group) + producer + string(group)).int16() == 0  # AddOffsetsToTxn
+        offsets = array([string('paid') + array([int32(0) + int64(1) + string('')])])
+        client.call(28, 0, string(group) + string(group) + producer + offsets)  # TxnOffsetCommit
+        log = HOME / f'{group}.log'
+        consumer = harness.start_program([PROGRAM, *line.split(), '-b', broker], str(log), str(HOME), {})
+        try:
+            eventually(lambda: 'an open transaction holds' in log.read_text() or consumer.poll() is not None)  # noqa: B023
+            assert client.call(26, 0, string(group) + producer + b'\1').int16() == 0  # EndTxn
+            assert consumer.wait(SECONDS) == 0 and 'next' in log.read_text().splitlines(), log.read_text()
+        finally:
+            harness.end_program(consumer)
 
 
 def forced_end_of_a_transaction(broker: str) -> None:
@@ -272,7 +351,8 @@ def main() -> int:
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS',
         'odradek.durability': 'relaxed', 'offsets.topic.num.partitions': 1})
     node.start()
-    checks = (rpk_acls, no_old_password_remains, trimming_deletes_only_what_is_named, forced_end_of_a_transaction, rpk_cluster_config, rpk_version,
+    checks = (rpk_acls, no_old_password_remains, trimming_deletes_only_what_is_named, mistakes_change_nothing, consumers_wait_for_stable_offsets,
+              forced_end_of_a_transaction, rpk_cluster_config, rpk_version,
               streams_reset_of_a_running_application, secured_brokers_find_their_controller)
     failed = 0
     try:

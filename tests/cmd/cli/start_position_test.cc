@@ -29,7 +29,8 @@ TEST(StartPosition, HasTheWordsOfAllTools) {
 }
 
 TEST(StartPosition, RefusesTheRest) {
-  for (const char* text : {"", "middle", "4x", "@", "@yesterday", "-"}) {
+  for (const char* text : {"", "middle", "4x", "@", "@yesterday", "-", "@2026-01-31-12",
+                           "@2026-01-31T12:00-30", "@2026-01-31T12:00-01:00pm"}) {
     EXPECT_FALSE(parse_start(text)) << text;
   }
 }
@@ -37,6 +38,8 @@ TEST(StartPosition, RefusesTheRest) {
 TEST(ParseTime, ReadsDatesAndZones) {
   EXPECT_EQ(parse_time("1970-01-01T00:00:01"), 1000);
   EXPECT_EQ(parse_time("1970-01-01T00:00:01.250Z"), 1250);
+  EXPECT_EQ(parse_time("1970-01-01T00:00:01.250999Z"), 1250);
+  EXPECT_EQ(parse_time("1970-01-01T00:00:01.5"), 1500);
   EXPECT_EQ(parse_time("1970-01-01T01:30+01:00"), 30 * 60'000);
   EXPECT_EQ(parse_time("1970-01-01T00:00-0030"), 30 * 60'000);
   EXPECT_EQ(parse_time("1969-12-31T23:59:59.999Z"), 0);

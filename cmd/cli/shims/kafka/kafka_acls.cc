@@ -193,6 +193,8 @@ wire::Result<Entries> entries_of(const ToolOptions& options,
     const auto principals = principals_of(options, side.principals);
     if (!principals.ok()) return principals.error();
     std::vector<std::string> hosts = trimmed_values(options, side.hosts);
+    if (principals->empty() && !hosts.empty())
+      warn_once(fmt::format("--{} has no effect without --{}", side.hosts, side.principals));
     if (hosts.empty()) hosts = {"*"};
     for (const std::string& principal : *principals) {
       if (operations.contains(Operation::kAny))
@@ -378,7 +380,13 @@ wire::Status remove_acls(Client& client, const ToolOptions& options, const Acls&
                   "Are you sure you want to remove ACLs: \n {}\n from resource filter "
                   "`{}`? (y/n)",
                   lines_of(entries), filter);
-    if (!confirms(options, question)) continue;
+    if (entries.empty() &&
+        (options.has("operation") || options.has("producer") || options.has("consumer")))
+      warn_once("without a principal, the ACLs of all operations are removed");
+    if (!confirms(options, question)) {
+      if (std::cin.fail()) return wrong("no answer on the standard input; use --force");
+      continue;
+    }
     const AclFilter whole = filter_of(resource);
     std::vector<AclFilter> filters;
     if (entries.empty()) filters.push_back(whole);

@@ -308,6 +308,7 @@ wire::Result<std::set<TopicPartition>> reset_scope(Client& client, const ToolOpt
     return scope;
   }
   if (options.has("all-topics")) {
+    if (options.has("topic")) warn_once("--topic has no effect with --all-topics");
     const auto committed = committed_offsets(client, group);
     if (!committed.ok()) return committed.error();
     for (const auto& [partition, offset] : *committed) scope.insert(partition);
@@ -457,6 +458,15 @@ wire::Status check_options(const ToolOptions& options) {
   }
   if (options.has("dry-run") && options.has("execute")) {
     return wrong("Option [reset-offsets] only accepts one of [execute] and [dry-run]");
+  }
+  // Apache's tool deletes in a dry run, too.
+  if (auto allowed = forbid_with(options, "dry-run", {"delete", "delete-offsets"}); !allowed.ok())
+    return allowed;
+  for (const std::string_view scenario : kScenarios) {
+    for (const std::string_view other : kScenarios) {
+      if (other == scenario || !options.has("reset-offsets")) continue;
+      if (auto allowed = forbid_with(options, scenario, {other}); !allowed.ok()) return allowed;
+    }
   }
   return forbid_with(options, "group", {"all-groups"});
 }

@@ -390,6 +390,8 @@ class StreamsReset {
              has(intermediates_, topic) || !re2::RE2::FullMatch(topic, internal);
     });
     Topics named = topics_of("internal-topics");
+    if (named.empty() && options_.has("internal-topics"))
+      return java_exception("java.lang.IllegalArgumentException", "--internal-topics is empty");
     for (const std::string& topic : named) {
       if (has(inferred, topic)) continue;
       return java_exception(
@@ -398,7 +400,24 @@ class StreamsReset {
           "specified are all internal topics. Do a dry run without the --internal-topics option to "
           "see the list of all internal topics that can be deleted.");
     }
-    return named.empty() ? inferred : named;
+    if (!named.empty() || inferred.empty()) return named;
+    // The topics of the application "app-v2" begin with "app-", too (KAFKA-14922).
+    const auto groups = list_groups(client_);
+    if (!groups.ok()) return execution_exception(groups.error());
+    for (const GroupListing& other : *groups) {
+      if (other.id.size() <= group_.size()) continue;
+      std::erase_if(inferred, [&](const std::string& topic) {
+        if (!topic.starts_with(other.id + "-") ||
+            !re2::RE2::FullMatch(topic.substr(other.id.size() + 1), internal))
+          return false;
+        warn_once(
+            fmt::format("{} stays: it may belong to the application {}. To delete it, name it with "
+                        "--internal-topics",
+                        topic, other.id));
+        return true;
+      });
+    }
+    return inferred;
   }
 
   wire::Status delete_internal_topics(const Topics& topics) {

@@ -399,6 +399,7 @@ wire::Status check_topic_options(const ToolOptions& options) {
         forbid_with(options, "partitions", {"list", "describe", "delete"}),
         forbid_with(options, "replication-factor", {"list", "alter", "describe", "delete"}),
         forbid_with(options, "replica-assignment", {"list", "describe", "delete"}),
+        forbid_with(options, "topic-id", {"alter", "delete"}),
         forbid_with(options, "if-exists", {"list", "create"}),
         forbid_with(options, "if-not-exists", {"list", "alter", "describe", "delete"}),
         forbid_with(options, "exclude-internal", {"alter", "create", "delete"})}) {

@@ -140,7 +140,7 @@ wire::Result<TransactionAbort> abort_of(Client& client, const ToolOptions& optio
                  ": " + plain_detail(producers.error()));
   }
   for (const ProducerState& producer : *producers) {
-    if (producer.current_txn_start_offset != start) continue;
+    if (start < 0 || producer.current_txn_start_offset != start) continue;
     abort.producer_id = producer.producer_id;
     abort.producer_epoch = static_cast<wire::ProducerEpoch>(producer.producer_epoch);
     abort.coordinator_epoch = std::max(producer.coordinator_epoch, 0);

@@ -67,7 +67,11 @@ struct GroupRow {
   wire::Offset end = 0;
   const GroupMember* member = nullptr;
 
-  int64_t lag() const { return committed.offset < 0 ? end - start : committed.lag_to(end); }
+  // A partition without a leader has no known end.
+  int64_t lag() const {
+    if (end < 0) return 0;
+    return committed.offset < 0 ? end - start : committed.lag_to(end);
+  }
 };
 
 // What the group has committed, and what its members read.
@@ -90,6 +94,8 @@ wire::Result<std::vector<GroupRow>> rows_of(Client& client, const GroupDescripti
     row.partition = partition;
     row.start = starts->at(partition).offset;
     row.end = ends->at(partition).offset;
+    if (row.end < 0)
+      warn_once("the lag of " + partition.to_string() + " is unknown, and not counted");
     sorted.push_back(row);
   }
   return sorted;
@@ -114,7 +120,7 @@ void print_commits(const std::vector<GroupRow>& rows) {
     table.add({row.partition.topic, std::to_string(row.partition.partition),
                row.committed.offset < 0 ? "-" : std::to_string(row.committed.offset),
                std::to_string(row.start), std::to_string(row.end),
-               row.end == 0 ? "-" : std::to_string(row.lag()), has_member ? row.member->id : "",
+               row.end <= 0 ? "-" : std::to_string(row.lag()), has_member ? row.member->id : "",
                has_member ? row.member->client_id : "", has_member ? row.member->host : ""});
   }
   table.print();
@@ -248,6 +254,12 @@ int group_seek(const RpkCall& call) {
   const Commits current = offsets_alone(*committed);
   const auto wanted = wanted_commits(call, current);
   if (!wanted.ok()) return rpk_failed(wanted.error());
+  if (wanted->empty()) {
+    if (!call.options.has("to"))
+      return failed("there are no offsets to seek to, so nothing is changed");
+    // Scripts rewind a group before its first run, too.
+    warn_once("group \"" + call.names[0] + "\" has no offsets, so nothing is changed");
+  }
   const auto done = set_offsets(call.client, *group, *wanted);
   if (!done.ok()) return rpk_failed(done.error());
   int exit_code = 0;
@@ -266,6 +278,7 @@ int group_seek(const RpkCall& call) {
 }
 
 int group_delete(const RpkCall& call) {
+  if (call.names.empty()) return failed("group delete takes the names of groups");
   Table table({"GROUP", "STATUS"});
   int exit_code = 0;
   for (const std::string& name : call.names) {

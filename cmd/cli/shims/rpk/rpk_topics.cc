@@ -3,6 +3,7 @@
 #include <cstdio>
 
 #include <nlohmann/json.hpp>
+#include <poll.h>
 #include <unistd.h>
 
 #include "cmd/cli/admin/configs.h"
@@ -424,17 +425,25 @@ wire::Result<std::map<TopicPartition, wire::Offset>> new_starts(const RpkCall& c
   std::erase_if(*partitions, [&](const TopicPartition& partition) {
     return !only->empty() && !only->contains(partition.partition);
   });
-  if (range->from.kind != OffsetBound::Kind::kOffset)
+  if (range->from.kind == OffsetBound::Kind::kEnd || range->from.kind == OffsetBound::Kind::kTime)
     return offsets_of(call.client, *partitions, range->from, Isolation::kReadUncommitted);
   // The broker refuses an offset beyond the end.  offsets_of() would make it the end, which deletes all records.
+  // As with rpk, +5 is the offset 5 here.
   for (const TopicPartition& partition : *partitions) starts[partition] = range->from.value;
   return starts;
+}
+
+// Scripts of earlier releases give no answer, and may leave their input open.
+bool has_piped_answer() {
+  constexpr int kPatienceMs = 1'000;
+  pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+  return ::poll(&input, 1, kPatienceMs) == 1 && std::ungetc(std::getchar(), stdin) != EOF;
 }
 
 int topic_trim_prefix(const RpkCall& call) {
   const auto starts = new_starts(call);
   if (!starts.ok()) return rpk_failed(starts.error());
-  if (!call.options.has("no-confirm") && ::isatty(STDIN_FILENO) == 1) {
+  if (!call.options.has("no-confirm") && (::isatty(STDIN_FILENO) == 1 || has_piped_answer())) {
     for (const auto& [partition, offset] : *starts) {
       std::printf("%s begins at %lld\n", partition.to_string().c_str(),
                   static_cast<long long>(offset));
@@ -442,7 +451,8 @@ int topic_trim_prefix(const RpkCall& call) {
     std::printf("Confirm deletion of all data before the new start offsets? (y/N) ");
     std::fflush(stdout);
     const int answer = std::getchar();
-    if (answer != 'y' && answer != 'Y') return failed("Trimming canceled.");
+    if (answer != 'y' && answer != 'Y')
+      return failed("Trimming canceled. --no-confirm reads no answer.");
   }
   const auto trimmed = delete_records(call.client, *starts);
   if (!trimmed.ok()) return rpk_failed(trimmed.error());
