@@ -175,13 +175,12 @@ TEST_F(GroupTypes, RowsUnderAClassicRecordAreRemovedAfterALoad) {
 }
 
 TEST_F(GroupTypes, ARecordThatDoesNotParseIsRefused) {
-  using Verdict = coordinator::PartitionRuntime::Verdict;
   for (coordinator::Record record : consumer_group_with_member()) {
-    EXPECT_EQ(inspect_record(record), Verdict::kTake);
+    EXPECT_EQ(inspect_record(record), coordinator::PartitionRuntime::Verdict::kTake);
     record.value = record.value->slice(0, 3);
-    EXPECT_EQ(inspect_record(record), Verdict::kRefuse);
+    EXPECT_EQ(inspect_record(record), coordinator::PartitionRuntime::Verdict::kRefuse);
     record = {record.key.slice(0, record.key.size() - 1), std::nullopt};
-    EXPECT_EQ(inspect_record(record), Verdict::kRefuse);
+    EXPECT_EQ(inspect_record(record), coordinator::PartitionRuntime::Verdict::kRefuse);
   }
 }
 
