@@ -21,6 +21,8 @@ namespace {
 
 // An offer passes so many runs of aborted or compacted records.  The fetch goes on in the next turn.
 constexpr int kSkipsMax = 64;
+// Longer than clients let a fetch wait by default.
+constexpr wire::DurationMs kFetchPauseMs = 10'000;
 
 // The error of the share coordinator as a member gets it.
 Error error_for_member(const Error& error) {
@@ -76,7 +78,8 @@ SharePartition::SharePartition(const SharePorts& ports, std::string group_id,
       key_{std::move(group_id), partition->topic_id(), partition->name().partition},
       partition_(std::move(partition)),
       config_(config),
-      leader_epoch_(partition_->leader_epoch()) {}
+      leader_epoch_(partition_->leader_epoch()),
+      fetched_at_ms_(ports.clock.monotonic_ms()) {}
 
 void SharePartition::load() {
   ports_.persister.submit(share_state::Operation::kRead, key_, {.leader_epoch = leader_epoch_},
@@ -103,6 +106,7 @@ wire::Status SharePartition::restore(const StateResult& stored) {
   if (!records) return records.error();
   records_ = std::move(*records);
   state_epoch_ = stored->state_epoch;
+  stored_start_offset_ = stored->start_offset;
   state_ = State::kActive;
   // The next leader would find a later offset, and skip the records in between.  Apache Kafka stores
   // the offset only with the first acknowledgement.
@@ -143,6 +147,28 @@ bool SharePartition::check_open() {
   }
   leader_epoch_ = partition_->leader_epoch();
   return true;
+}
+
+void SharePartition::check_stored_state() {
+  if (state_ != State::kActive || std::exchange(is_checking_, true)) return;
+  auto compare = [weak = weak_from_this()](StateResult stored) {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    self->is_checking_ = false;
+    // Without the coordinator, records are still delivered.
+    if (!stored) return;
+    // A group that is deleted and used again repeats its epochs.
+    if (stored->state_epoch != self->state_epoch_ ||
+        stored->start_offset < self->stored_start_offset_ ||
+        stored->start_offset > self->records_.start_offset()) {
+      self->close();
+    }
+  };
+  ports_.persister.submit(share_state::Operation::kSummarize, key_, {}, std::move(compare));
+}
+
+void SharePartition::note_fetch(wire::DurationMs now_ms) {
+  if (now_ms - std::exchange(fetched_at_ms_, now_ms) >= kFetchPauseMs) check_stored_state();
 }
 
 void SharePartition::set_config(const groups::GroupConfig& config) {
@@ -278,14 +304,16 @@ void SharePartition::acknowledge(Owner owner, std::span<const AcknowledgementBat
 void SharePartition::write(ShareState state, WriteId id, wire::Callback<void(wire::Status)> done) {
   state.state_epoch = state_epoch_;
   state.leader_epoch = leader_epoch_;
+  const Offset start = state.start_offset;
   ports_.persister.submit(
       share_state::Operation::kWrite, key_, std::move(state),
-      [self = shared_from_this(), id, done = std::move(done)](StateResult written) mutable {
+      [self = shared_from_this(), id, start, done = std::move(done)](StateResult written) mutable {
         const bool had_failed = std::exchange(self->has_write_failed_, !written);
         if (!written && !had_failed) {
           log_share_failure(wire::log::Level::kWarn, self->key_, *self->partition_,
                             "write its state", written.error());
         }
+        if (written) self->stored_start_offset_ = start;
         if (!written && is_fenced_by(written.error().code)) self->close();
         self->records_.complete_write(id, written.ok());
         self->after_change();

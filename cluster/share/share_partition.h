@@ -2,7 +2,7 @@
 // partition, their locks, and the writes of their state to the share coordinator.
 //
 //   loading --state read--> active --+--> closed
-//      +-----------------------------+    the read failed, a write was fenced, another broker
+//      +-----------------------------+    the read failed, the offsets were reset, another broker
 //                                         leads, or the group has no session here any more
 //
 // A closed share partition is replaced by one that reads the state again.  On the partition's shard.
@@ -56,6 +56,11 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
   void close();
   // False if it is closed.  Closes it if another broker may have led the partition.
   bool check_open();
+  // Closes it, later, if the group's offsets have been altered or deleted.  No leader is told of that,
+  // and a session may outlive its member.
+  void check_stored_state();
+  // Checks the stored state after a pause, in which the group may have been empty.
+  void note_fetch(wire::DurationMs now_ms);
   // Why it was closed while it loaded; else kNone.
   wire::ErrorCode load_error() const { return load_error_; }
 
@@ -103,6 +108,9 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
   wire::ErrorCode load_error_ = wire::ErrorCode::kNone;
   wire::Epoch leader_epoch_;
   int32_t state_epoch_ = 0;
+  wire::Offset stored_start_offset_ = wire::kNoOffset;  // the coordinator's is not lower
+  bool is_checking_ = false;
+  wire::DurationMs fetched_at_ms_;  // monotonic
   InFlightRecords records_;
   WriteId last_write_ = kNoWrite;
   bool has_write_failed_ = false;                     // the last one; limits the log

@@ -108,6 +108,8 @@ std::shared_ptr<SharePartition> ShareSessions::find_or_load(
     state = std::make_shared<SharePartition>(ports_, group.group_id, std::move(partition),
                                              group.config);
     state->load();
+  } else {
+    state->check_stored_state();
   }
   return state;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -16,6 +17,9 @@
 namespace cluster::share_state {
 
 inline constexpr std::string_view kStateTopic = "__share_group_state";
+
+// Kafka has no such limit.  Each share partition has a copy of the id, in memory and in its records.
+inline constexpr size_t kGroupIdBytesMax = 1'024;
 
 // A share partition: a topic partition as one share group consumes it.
 struct ShareKey {

@@ -112,6 +112,7 @@ ErrorCode ShareOffsetsQuery::list_initialized(const std::string& group_id, Topic
 }
 
 ErrorCode ShareOffsetsQuery::add_topics(const std::string& group_id, const Topics& topics) {
+  if (group_id.size() > cluster::share_state::kGroupIdBytesMax) return ErrorCode::kInvalidGroupId;
   for (const auto& asked : topics) {
     auto& result = response_.groups.back().topics.emplace_back();
     result.topic_name = asked.topic_name;

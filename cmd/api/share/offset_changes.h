@@ -27,7 +27,7 @@ inline cluster::groups::share::ShareProtocol* share_protocol_for(Services& servi
   error = wire::ErrorCode::kUnsupportedVersion;
   if (!groups.metadata().admits(ShareProtocol::kType)) return nullptr;
   error = wire::ErrorCode::kInvalidGroupId;
-  if (group_id.empty()) return nullptr;
+  if (group_id.empty() || group_id.size() > cluster::share_state::kGroupIdBytesMax) return nullptr;
   return groups.protocol_for<ShareProtocol>(group_id, GroupCoordinator::Access::kWrite, error);
 }
 

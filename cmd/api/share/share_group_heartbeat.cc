@@ -18,6 +18,8 @@ namespace {
 const char* why_invalid_share_heartbeat(const wire::ShareGroupHeartbeatRequest& request) {
   if (wire::java_trim(request.member_id).empty()) return "MemberId can't be empty.";
   if (wire::java_trim(request.group_id).empty()) return "GroupId can't be empty.";
+  if (request.group_id.size() > cluster::share_state::kGroupIdBytesMax)
+    return "GroupId is too long.";
   if (request.rack_id && wire::java_trim(*request.rack_id).empty()) return "RackId can't be empty.";
   if (request.member_epoch == cluster::groups::kJoinEpoch &&
       (!request.subscribed_topic_names || request.subscribed_topic_names->empty())) {

@@ -22,12 +22,13 @@ void call_share_coordinator(Services& services, cluster::share_state::Operation 
                             const std::vector<StateEntry>& entries, StateEntriesCallback done);
 
 // As in Apache Kafka, a request without a group, or with a topic without partitions, gets an empty
-// response.
+// response.  So does one whose group id is too long.
 template <typename Request, typename Response>
 void serve_share_state(Services& services, cluster::share_state::Operation operation,
                        const Request& request, wire::Reply<Response> reply) {
   namespace share_state = cluster::share_state;
-  if (request.group_id.empty()) return reply({});
+  if (request.group_id.empty() || request.group_id.size() > share_state::kGroupIdBytesMax)
+    return reply({});
   std::vector<StateEntry> entries;
   for (const auto& topic : request.topics) {
     if (topic.partitions.empty() && operation != share_state::Operation::kInitialize)

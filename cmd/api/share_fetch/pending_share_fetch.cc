@@ -97,7 +97,7 @@ bool PendingShareFetch::check_partitions(const Access& access) {
 
 void PendingShareFetch::attach(Item& item) {
   auto& state = item.entry->state;
-  if (state != nullptr && state->check_open()) return;
+  if (state != nullptr && state->check_open()) return state->note_fetch(request_.now_ms);
   if (state != nullptr) item.error = std::exchange(state, nullptr)->load_error();
   if (item.error != ErrorCode::kNone) return;
   auto partition = services_.records.replicas->find(item.id.topic_id, item.id.partition);

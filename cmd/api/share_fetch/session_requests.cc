@@ -31,7 +31,8 @@ void set_error(PartitionAcknowledgement& result, const wire::Error& error) {
 ErrorCode check_member(const Access& access, const std::optional<std::string>& group_id,
                        const std::optional<std::string>& member_id) {
   if (!access.services().records.share_sessions->admits()) return ErrorCode::kUnsupportedVersion;
-  if (!group_id) return ErrorCode::kInvalidRequest;
+  if (!group_id || group_id->size() > cluster::share_state::kGroupIdBytesMax)
+    return ErrorCode::kInvalidRequest;
   if (!access.may(Operation::kRead, ResourceType::kGroup, *group_id))
     return ErrorCode::kGroupAuthorizationFailed;
   const bool is_valid = member_id && !member_id->empty() && member_id->size() <= kMemberIdMax;

@@ -186,6 +186,12 @@ class ShareFetchFixture : public ReplicasInMemory, private cluster::share_state:
     }
     timers_.advance(0);
   }
+  void complete_summary() {
+    ASSERT_EQ(summaries_.size(), 1U);
+    std::exchange(summaries_, {}).front()(stored_);
+    timers_.advance(0);
+    settle();
+  }
   void settle() {
     while (completes_by_itself_ && !state_requests_.empty()) complete();
     timers_.advance(0);
@@ -199,6 +205,7 @@ class ShareFetchFixture : public ReplicasInMemory, private cluster::share_state:
   std::vector<ShareState> written_;
   int reads_ = 0;
   std::deque<StateRequest> state_requests_;
+  std::vector<cluster::share_state::StateCallback> summaries_;  // pending
   cluster::groups::GroupOptions options_;
   cluster::groups::ClusterMetadata metadata_{options_};
   cluster::share::ShareSessions sessions_{{clock_, timers_, *this}, 2, metadata_};
@@ -210,6 +217,8 @@ class ShareFetchFixture : public ReplicasInMemory, private cluster::share_state:
   }
   void submit(cluster::share_state::Operation operation, cluster::share_state::ShareKey,
               ShareState state, cluster::share_state::StateCallback done) override {
+    if (operation == cluster::share_state::Operation::kSummarize)
+      return summaries_.push_back(std::move(done));
     state_requests_.push_back(
         {operation == cluster::share_state::Operation::kRead, std::move(state), std::move(done)});
   }

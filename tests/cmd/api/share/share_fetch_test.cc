@@ -136,6 +136,14 @@ TEST_F(ShareFetch, SessionsHaveEpochsAndALimit) {
   EXPECT_EQ(error_of({"anna"}), ErrorCode::kUnsupportedVersion);
 }
 
+TEST_F(ShareFetch, ALongGroupIdGetsNoSession) {
+  auto request = request_of(anna_);
+  request.group_id->resize(cluster::share_state::kGroupIdBytesMax + 1, 'g');
+  send(anna_, request);
+  EXPECT_EQ(anna_.response.value().error_code, ErrorCode::kInvalidRequest);
+  EXPECT_EQ(sessions_.size(), 0U);
+}
+
 TEST_F(ShareFetch, TheLastRequestOfASessionReleasesWhatItDoesNotAcknowledge) {
   produce(4);
   fetch(anna_);
@@ -182,6 +190,37 @@ TEST_F(ShareFetch, AlteredOffsetsAreReadAfterTheLastSessionOrAFencedWrite) {
   EXPECT_EQ(ben_.acknowledged_partition().current_leader.leader_id, 1);
   completes_by_itself_ = true;
   EXPECT_EQ(fetch(ben_), "2-9x1");
+}
+
+TEST_F(ShareFetch, ANewMemberFindsOffsetsThatWereAlteredBesideAnOldSession) {
+  produce(10);
+  fetch(anna_);
+  acknowledge(anna_, 0, 9, kAccept);
+  stored_.state_epoch = 4;
+  EXPECT_EQ(fetch(ben_), "pending");
+  complete_summary();
+  EXPECT_EQ(acquired(ben_), "0-9x1");
+}
+
+TEST_F(ShareFetch, AfterAPauseItFindsThatTheGroupWasDeletedAndUsedAgain) {
+  set_config("share.auto.offset.reset", "earliest");
+  produce(10);
+  fetch(anna_);
+  acknowledge(anna_, 0, 4, kAccept);
+  fetch(anna_, 10, {{5, 9, {kRelease}}});
+  EXPECT_TRUE(summaries_.empty());
+  timers_.advance(10'000);
+  stored_.start_offset = written_.back().start_offset;
+  fetch(anna_);
+  complete_summary();
+  EXPECT_EQ(reads_, 1);
+
+  timers_.advance(500);  // the fetch ends
+  timers_.advance(10'000);
+  stored_.start_offset = -1;
+  fetch(anna_);
+  complete_summary();
+  EXPECT_EQ(acquired(anna_), "0-9x1");
 }
 
 TEST_F(ShareFetch, AFailedLoadIsReportedAtTheTimeoutAndRepeated) {

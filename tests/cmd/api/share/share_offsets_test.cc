@@ -167,5 +167,27 @@ TEST_F(ShareOffsetsTest, NeedRightsToTheTopicTheGroupAndTheCluster) {
       eventually([this] { return write_state() == ErrorCode::kClusterAuthorizationFailed; }));
 }
 
+TEST_F(ShareOffsetsTest, RefusesALongGroupId) {
+  const std::string id(1'025, 'g');
+  wire::ShareGroupHeartbeatRequest heartbeat;
+  heartbeat.group_id = id;
+  heartbeat.member_id = "member";
+  heartbeat.subscribed_topic_names = std::vector<std::string>{"jobs"};
+  EXPECT_EQ(call<wire::ShareGroupHeartbeatResponse>(heartbeat).error_code,
+            ErrorCode::kInvalidRequest);
+  const wire::AlterShareGroupOffsetsRequest reset{id, {{"jobs", {{0, 0}}}}};
+  EXPECT_EQ(call<wire::AlterShareGroupOffsetsResponse>(reset).error_code,
+            ErrorCode::kInvalidGroupId);
+  wire::DescribeShareGroupOffsetsRequest query;
+  query.groups.push_back({id, std::nullopt});
+  query.groups[0].topics.emplace().push_back({"jobs", {0}});
+  EXPECT_EQ(call<wire::DescribeShareGroupOffsetsResponse>(query).groups.at(0).error_code,
+            ErrorCode::kInvalidGroupId);
+  wire::WriteShareGroupStateRequest write;
+  write.group_id = id;
+  write.topics.push_back({topic_id_, {{0, 1, 0, 3, 1, {}}}});
+  EXPECT_TRUE(call<wire::WriteShareGroupStateResponse>(write).results.empty());
+}
+
 }  // namespace
 }  // namespace api
