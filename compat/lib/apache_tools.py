@@ -1,13 +1,14 @@
 """Apache's own programs, against a broker of a story: tools that do one thing, and programs that stay."""
 import os
 import subprocess
+from collections.abc import Mapping
 
 import harness
 
 JVM = [*harness.QUICK_JVM, '-Xmx384m', '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn']
 
 
-def jars(name, *coordinates):
+def jars(name: str, *coordinates: str) -> str:
     """The folder of these jars and what they need, fetched once."""
     done = subprocess.run([os.path.join(harness.ROOT, 'compat', 'lib', 'jars.sh'), name, *coordinates], check=True,
                           stdout=subprocess.PIPE, text=True, timeout=900)
@@ -35,7 +36,7 @@ def create_topic(libs, bootstrap, topic, partitions, *configs):
          '--partitions', partitions, '--replication-factor', 1, *pairs)
 
 
-def write_properties(path, properties):
+def write_properties(path: str, properties: Mapping[str, object]) -> str:
     with open(path, 'w') as file:
         file.writelines('%s=%s\n' % pair for pair in properties.items())
     return path

@@ -35,7 +35,7 @@ class StoryError(Exception):
     """The story did not go as it must."""
 
 
-def expect(condition, text, *values):
+def expect(condition: object, text: str, *values: object) -> None:
     if not condition:
         raise StoryError(text % values if values else text)
 
@@ -229,11 +229,15 @@ class Consumer:
     """A running consumer program and the file of what it lives through."""
 
     def __init__(self, name, story):
-        self.name, self.path = name, os.path.join(story.home, name + '.record')
-        self.stop_file = os.path.join(story.home, name + '.stop')
+        files = os.path.join(story.home, name)
+        self.follow(name, story.home, story.program(name, 'consume', story.broker.bootstrap, TOPIC, GROUP, files + '.record', files + '.stop'))
+
+    def follow(self, name: str, home: str, process: 'subprocess.Popen[bytes]') -> None:
+        self.name, self.path = name, os.path.join(home, name + '.record')
+        self.stop_file = os.path.join(home, name + '.stop')
         self.position, self.events = 0, []
         self.records = []
-        self.process = story.program(name, 'consume', story.broker.bootstrap, TOPIC, GROUP, self.path, self.stop_file)
+        self.process = process
 
     def update(self):
         try:

@@ -17,7 +17,7 @@ import time
 
 
 def client_configs():
-    """More configs for the client, such as its login: a JSON object in TWEETS_CLIENT_CONFIGS.  Only confluent-kafka reads them."""
+    """More configs for the client, such as its login: a JSON object in TWEETS_CLIENT_CONFIGS.  Only confluent-kafka and franz-go's share consumer read them."""
     return json.loads(os.environ.get('TWEETS_CLIENT_CONFIGS', '{}'))
 
 

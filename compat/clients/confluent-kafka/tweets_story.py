@@ -35,10 +35,21 @@ def produce(bootstrap, topic, codec, numbered, acked):
 
 
 def consume(bootstrap, topic, group, record):
+    is_classic = tweets.client_configs().get('group.protocol', 'classic') == 'classic'
     consumer = Consumer({
         'bootstrap.servers': bootstrap, 'group.id': group, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False,
-        'session.timeout.ms': 30000, 'heartbeat.interval.ms': 500, 'reconnect.backoff.max.ms': 1000, **tweets.client_configs()})
-    consumer.subscribe([topic], on_assign=lambda _, assigned: record.assigned(p.partition for p in assigned))
+        **({'session.timeout.ms': 30000, 'heartbeat.interval.ms': 500} if is_classic else {}), 'reconnect.backoff.max.ms': 1000, **tweets.client_configs()})
+    held = set()
+
+    def on_assign(_, partitions):
+        held.update(each.partition for each in partitions)
+        record.assigned(held)
+
+    def on_revoke(_, partitions):
+        held.difference_update(each.partition for each in partitions)
+        if not is_classic:  # a classic member gets a whole new assignment next
+            record.assigned(held)
+    consumer.subscribe([topic], on_assign=on_assign, on_revoke=on_revoke)
 
     while not record.stopping():
         messages = consumer.consume(200, timeout=0.2)

@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -71,6 +72,13 @@ func produce(bootstrap, topic, codec string, walk func(func(tweets.Tweet) error)
 }
 
 func consume(bootstrap, topic, group string, record *tweets.Record) error {
+	configs, err := clientConfigs()
+	if err != nil {
+		return err
+	}
+	if configs["group.protocol"] == "share" {
+		return consumeShared(configs, strings.Split(bootstrap, ","), topic, group, record)
+	}
 	held := map[int32]bool{}
 	change := func(partitions []int32, holds bool) {
 		for _, partition := range partitions {
