@@ -12,6 +12,8 @@ ADMIN_HOST, CLIENT_HOST = '127.0.0.1', '127.0.0.2'
 PROPERTIES = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
               # Until the first ACLs are there.
               'allow.everyone.if.no.acl.found': 'true'}
+# The share of the operations that an episode may do on all its names. A member of a group needs several at once.
+GRANTED, GRANTED_TO_MEMBERS = 0.6, 0.8
 TOPIC, GROUP, CLUSTER, TRANSACTION = 2, 3, 4, 5
 ALL, DENY, ALLOW, LITERAL, PREFIXED = 2, 2, 3, 3, 4
 OPERATIONS = {TOPIC: (3, 4, 5, 6, 7, 8, 10, 11), GROUP: (3, 6, 8, 10, 11), CLUSTER: (5, 7, 8, 9, 10, 11, 12), TRANSACTION: (4, 8)}
@@ -27,12 +29,12 @@ def for_admin():
     return [entry(kind, 'kafka-cluster' if kind == CLUSTER else '*', ALL, host=ADMIN_HOST) for kind in (TOPIC, GROUP, CLUSTER, TRANSACTION)]
 
 
-def drawn(scope):
+def drawn(scope, granted):
     """Some operations on all that the episode names, fewer or more on single ones, and now and then a denial."""
     dice = random.Random(scope)
     entries = [entry(CLUSTER, 'kafka-cluster', operation) for operation in OPERATIONS[CLUSTER] if dice.random() < 0.5]
     for kind, names in NAMES.items():
-        entries += [entry(kind, scope, operation, pattern=PREFIXED) for operation in OPERATIONS[kind] if dice.random() < 0.6]
+        entries += [entry(kind, scope, operation, pattern=PREFIXED) for operation in OPERATIONS[kind] if dice.random() < granted]
         for name in names:
             permission = DENY if dice.random() < 0.3 else ALLOW
             if dice.random() < 0.5:

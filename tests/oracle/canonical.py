@@ -15,12 +15,14 @@ class Canonical:
         self.side = side
 
     def answer(self, step, value):
-        self.damaged, self.api = bool(step.damage), step.api.name
+        self.damaged, self.api, self.counted = bool(step.damage), step.api.name, step.counted
         return self.value(value, '') if isinstance(value, (dict, list)) else value
 
     def value(self, value, name):
         if isinstance(value, dict):
             return {key: self.value(item, key) for key, item in value.items()}
+        if isinstance(value, list) and self.counted and name == 'partitions':
+            return '<%d partitions>' % len(value)
         if isinstance(value, list):
             return [self.value(item, name) for item in value]
         if isinstance(value, bytes):
@@ -132,7 +134,9 @@ def sort_key(value):
 
 
 def is_set(key, value):
-    """Numbers of partitions, alone; an order of replicas says something."""
+    """Names of topics, and numbers of partitions; an order of replicas says something."""
+    if key in ('subscribed_topic_names', 'source_topics'):
+        return True
     return key == 'partitions' and isinstance(value, list) and all(isinstance(item, int) for item in value)
 
 

@@ -8,6 +8,7 @@ import functools
 import os
 
 import schema
+from steps import From
 
 # APIs that clients may call and that are left out until Odradek serves them.
 NOT_YET = {}
@@ -137,6 +138,20 @@ def of_loggers(step, difference):
         apache.get('resource_type') == 8 and ours.get('resource_type') == 8
 
 
+TASK_LISTS = ('active_tasks', 'standby_tasks', 'warmup_tasks')
+
+
+def is_sent_again(step, difference):
+    """The tasks of a member that reports others than those of an earlier response."""
+    reported = [step.value.get(name) for name in TASK_LISTS]
+    return difference.name() in TASK_LISTS and difference.apache is None and None not in reported and not all(isinstance(tasks, From) for tasks in reported)
+
+
+def has_only_unknown_topics(step, difference):
+    apache, ours = difference.answers
+    return difference.name() == 'responses' and apache['responses'] == [] and all(topic['error_code'] == 3 for topic in ours['responses'])
+
+
 EXCEPTIONS = [
     Rule('error messages', 'all', 'whether there is a message is compared, its words are not', message_text),
     Rule('broker clock', 'all', 'timestamps that a broker takes from its own clock', broker_times),
@@ -167,6 +182,10 @@ EXCEPTIONS = [
     Rule('early EndTxn', ('EndTxn',), 'the Java client may send EndTxn before the records of the transaction; in the 20 ms after the previous transaction, Odradek returns '
          'CONCURRENT_TRANSACTIONS, so that the client repeats it; Apache Kafka does so while it writes the transaction markers, which takes longer',
          lambda step, difference: difference.name() == 'error_code' and (difference.apache, difference.ours) == (INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS)),
+    Rule('lost assignments', ('StreamsGroupHeartbeat',), 'if a member reports other tasks than it was assigned, as after a lost response, Odradek sends its assignment '
+         'again; Apache Kafka does not', is_sent_again),
+    Rule('share groups without offsets', ('DeleteShareGroupOffsets',), 'for a group that never had a partition Apache Kafka returns no topic; Odradek returns '
+         'UNKNOWN_TOPIC_OR_PARTITION for each, as both do for other groups', has_only_unknown_topics),
     Rule('configs of 3.9.2', ('DescribeConfigs',), 'version 0 is compared with 3.9.2: configs that were added, removed or changed between 3.9.2 and 4.3.1, and those of groups, '
          'which 3.9.2 does not return', of_release),
     Rule('Odradek\'s configs', ('DescribeConfigs',), '`odradek.*`, which Apache Kafka does not know',
@@ -188,6 +207,8 @@ EXCEPTIONS = [
 TREATED = [
     ('order', 'all', 'Apache Kafka returns many lists in the order of a hash map: they are sorted, and the entries of a topic grouped, before they are compared'),
     ('generated values', 'all', 'ids of producers, topics, members, sessions and the cluster, ports and directories: each is replaced by the request that created it'),
+    ('choice of partitions', 'consumer, share and streams groups', 'the assignors uniform, simple and sticky balance as in Apache Kafka, but may choose other partitions: '
+     'where they have a choice, the numbers of partitions are compared'),
     ('CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS', 'transactions', 'if only one of the brokers returns it, the request is repeated for half a second, as clients do'),
 ]
 

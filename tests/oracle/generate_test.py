@@ -5,6 +5,7 @@ import codec
 import schema
 import steps
 import generate_pipelines
+import generate_protocols
 from generate import Generator, WEIGHTS
 from world import Producer, TOPICS
 
@@ -66,6 +67,19 @@ class GenerateTest(unittest.TestCase):
                     self.assertNotIn((topic['num_partitions'], topic['replication_factor']), ((3, 1), (1, 1), (-1, -1)) if not topic.get('assignments') else ())
                     created += all(place['broker_ids'] == [1, 2, 3] for place in topic.get('assignments') or [{'broker_ids': ()}])
         self.assertGreater(min(created, elsewhere), 50)
+
+    def test_episodes_of_groups_draw_each_of_their_apis_also_when_all_is_denied(self):
+        served = {name: api.versions for name, api in schema.APIS.items()}
+        denied = {'error_code': 30, 'topics': [{'error_code': 29, 'partitions': []}]}
+        names = set()
+        for seed in range(len(generate_protocols.STORIES)):
+            generator = generate_protocols.ProtocolGenerator(seed, served, has_acls=True)
+            for _ in range(300):
+                step = generator.next()
+                codec.request_frame(step.api, step.version, step.number, step.client_id, steps.resolve(step.value, Nobody))
+                generator.observe(step, denied, {}, Nobody.scope, step.hasty)
+                names.add(step.api.name)
+        self.assertEqual(set(generate_protocols.APIS) - names, {'ShareFetch', 'ShareAcknowledge'})  # only members send these
 
 
 if __name__ == '__main__':

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """The same requests to Odradek and to Apache Kafka: do their answers agree, field by field?
 
-  oracle.py [--seed S] [--requests N] [--episode SEED] [--api NAME] [--lanes N] [--old] [--cluster] [--acls] [--keep-going]
-            [--no-shrink] [--apache-twice] [--write-doc | --renew-doc | --check-doc]
+  oracle.py [--seed S] [--requests N] [--episode SEED] [--api NAME] [--lanes N] [--old] [--cluster] [--acls] [--groups]
+            [--keep-going] [--no-shrink] [--apache-twice] [--write-doc | --renew-doc | --check-doc]
 
 Episodes of some hundred seeded requests, each in names of its own, over all APIs and versions that both serve; --old takes Apache
 Kafka 3.9.2 and compares the versions below 4.3's floors; --cluster takes three nodes of each (three.py); --acls lets the
-client do only what each episode grants (acls.py).  A difference that exceptions.py does not name is shrunk to a short
+client do only what each episode grants (acls.py); --groups sends the APIs of consumer, share and streams groups
+(generate_protocols.py).  A difference that exceptions.py does not name is shrunk to a short
 sequence and printed; it fails the run.  One that three replays of its episode do not show again is told, and the second of them fails
 the run.  Closing line: `N passed, N failed`, a request each.
 
@@ -23,13 +24,14 @@ sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
 import harness  # noqa: E402
 import acls  # noqa: E402
 import exceptions  # noqa: E402
+import generate_protocols  # noqa: E402
 import report  # noqa: E402
 import schema  # noqa: E402
 import three  # noqa: E402
 from generate import Generator, WEIGHTS  # noqa: E402
 from lanes import Episodes, side_by_side, Tally  # noqa: E402
 from pair import Pair  # noqa: E402
-from side import Connection  # noqa: E402
+from side import Connection, wait_until  # noqa: E402
 from shrink import scopes, shrink  # noqa: E402
 
 harness.Node.start_timeout_seconds = 400  # a busy machine starts a JVM slowly
@@ -75,12 +77,17 @@ class Run:
         first, last = self.compared.get(step.api.name, (1, 0))
         return first <= step.version <= last
 
+    def generator(self, seed):
+        if self.options.groups:
+            return generate_protocols.ProtocolGenerator(seed, self.served, self.options.cluster, self.options.acls)
+        return Generator(seed, self.served, self.pair.sides[0], self.options.api, self.compared if self.options.old else None,
+                         cluster=self.options.cluster, **{'pipelined': 0} if self.options.old else {})
+
     def episode(self, seed, length):
         """Runs it; ends at a difference, unless --keep-going."""
         scope = next(self.scopes)
         self.pair.begin(scope)
-        generator = Generator(seed, self.served, self.pair.sides[0], self.options.api, self.compared if self.options.old else None,
-                              cluster=self.options.cluster, **{'pipelined': 0} if self.options.old else {})
+        generator = self.generator(seed)
         steps = []
         count = 0
         while count < length:
@@ -170,6 +177,18 @@ def ready(side):
         time.sleep(0.05)
 
 
+def share_coordinator_ready(side):
+    """Each partition of its topic is loaded: the keys of a hundred groups reach them all."""
+    def is_loaded(group):
+        response = side.ask('ReadShareGroupStateSummary', 0, {'group_id': group, 'topics': [{'topic_id': topic_id, 'partitions': [{'partition': 0}]}]})
+        return response['results'][0]['partitions'][0]['error_code'] == 0
+    side.topics()
+    topic_id = side.topic_ids['__consumer_offsets']
+    key = {'key_type': 2, 'coordinator_keys': ['g:AAAAAAAAAAAAAAAAAAAAAQ:0']}
+    if not wait_until(lambda: side.ask('FindCoordinator', 6, key)['coordinators'][0]['error_code'] == 0 and all(is_loaded('g%d' % n) for n in range(100)), 60):
+        raise SystemExit('%s has no share coordinator' % side.name)
+
+
 def arguments():
     parser = argparse.ArgumentParser(prog='./dev oracle', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('--seed', type=int, default=1)
@@ -182,12 +201,15 @@ def arguments():
     parser.add_argument('--old', action='store_true', help='Apache 3.9.2, and the versions below the floors of 4.3.1')
     parser.add_argument('--cluster', action='store_true', help='three nodes on each side')
     parser.add_argument('--acls', action='store_true', help='with ACLs, drawn for each episode')
+    parser.add_argument('--groups', action='store_true', help='consumer, share and streams groups instead of the other APIs')
     parser.add_argument('--apache-twice', action='store_true', help='Apache Kafka on both sides: what differs then is a race of the test\'s own')
     parser.add_argument('--write-doc', action='store_true')
     parser.add_argument('--renew-doc', action='store_true')
     parser.add_argument('--check-doc', action='store_true')
     options = parser.parse_args()
-    if options.episode is not None:
+    if options.groups and (options.old or options.api):
+        parser.error('--groups goes with neither --old nor --api')
+    if options.episode is not None or options.groups:  # the limit of share sessions is the broker's
         options.lanes = 1
     return options
 
@@ -233,6 +255,8 @@ def main():
         home, properties = os.path.join(HOME, side + '-' + release), dict(PROPERTIES, **OLD_PROPERTIES if options.old else {})
         if options.acls:
             properties.update(acls.PROPERTIES)
+        if options.groups:
+            properties.update(generate_protocols.PROPERTIES)
         pair_of.append(three.Three(kind, home, properties) if options.cluster else kind(home, properties))
     begun = time.monotonic()
     try:
@@ -241,18 +265,22 @@ def main():
         pair = Pair(*pair_of)
         for side in pair.sides:
             if options.cluster:
-                three.create_internal_topics(side)
+                three.create_internal_topics(side, three.SHARE_STATE if options.groups else {})
             ready(side)
+            if options.groups:
+                share_coordinator_ready(side)
         if options.acls:
             acls.grant(pair.sides, acls.for_admin())
             Pair.has_acls, Connection.source = True, acls.CLIENT_HOST
+            Pair.granted = acls.GRANTED_TO_MEMBERS if options.groups else acls.GRANTED
             WEIGHTS['DescribeUserScramCredentials'] = acls.named_users, 0.7
             options.lanes = 1  # what the cluster grants is one episode's at a time
         apache, ours = map(table, pair.sides)
         faults = [] if options.apache_twice else list(table_faults(apache, ours, options.old))
         for fault in faults:
             print('ApiVersions: ' + fault)
-        served = {name: versions for name, versions in both(apache, ours, options.old).items() if name in WEIGHTS and name not in exceptions.NOT_YET}
+        drawn = {*WEIGHTS, *generate_protocols.APIS} if options.groups else WEIGHTS
+        served = {name: versions for name, versions in both(apache, ours, options.old).items() if name in drawn and name not in exceptions.NOT_YET}
         compared = compared_versions(served, options.old)
         episodes = Episodes(1 if options.episode is not None else -(-options.requests // EPISODE))
         begun = time.monotonic()
@@ -271,7 +299,7 @@ def conclude(options, tally, faults, apache, seconds):
     for signature, count in tally.signatures.most_common():
         print('%5d x %s %s: Apache %s, Odradek %s' % (count, *signature))
     if options.write_doc:
-        report.write(apache, tally.counts, tally.differing)
+        report.write_run(apache, tally.counts, tally.differing, options.groups)
     if tally.fleeting:
         print('%d differences were fleeting; %d may be' % (tally.fleeting, FLEETING_MAX))
     failed = tally.failed + faults + (tally.fleeting if tally.fleeting > FLEETING_MAX else 0)

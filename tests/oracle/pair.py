@@ -37,17 +37,18 @@ def accepted(result):
 
 class Pair:
     has_acls = False
+    granted = acls.GRANTED
 
     def __init__(self, apache, ours):
         self.sides = (side.Side(apache), side.Side(ours))
         self.canonicals = tuple(map(Canonical, self.sides))
-        self.topics = {}
+        self.topics, self.last = {}, None
 
     def begin(self, scope):
         for each in self.sides:
             each.begin(scope)
         if self.has_acls:
-            acls.grant(self.sides, acls.drawn(scope))
+            acls.grant(self.sides, acls.drawn(scope, self.granted))
         self.all_topics()
         self.topics, self.groups, self.stuck, self.joined, self.synced, self.shortened = {}, set(), set(), {}, set(), set()
 
@@ -75,7 +76,14 @@ class Pair:
                 self.note_member(result)
             if not (step.hasty and accepted(results[-1])):
                 self.settle_groups()
+        self.last = results[-1]
+        for wait in self.last.step.waits:
+            wait(self)
         return results
+
+    def last_response(self):
+        """Apache Kafka's; empty if it sent none."""
+        return self.last.apache if isinstance(self.last.apache, dict) else {}
 
     def asked_again(self, step, values, answers):
         """Where only one of them says "not yet" it is asked again, as clients do."""

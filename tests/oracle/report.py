@@ -9,6 +9,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))), 'compat', 'lib'))
 import exceptions
+import generate_protocols
 import schema
 import suite_results
 from generate import WEIGHTS
@@ -61,7 +62,7 @@ def api_lines(apache, counts, differing):
             notes.insert(0, 'not compared yet: ' + exceptions.NOT_YET[api.name])
         elif api.name not in ours:
             notes.insert(0, exceptions.UNSERVED.get(api.name, '**not served**'))
-        elif api.name not in WEIGHTS:
+        elif api.name not in WEIGHTS and api.name not in generate_protocols.APIS:
             notes.insert(0, 'not drawn yet')
         yield '| %s | %d | %s | %s | %s | %s | %s |' % (api.name, api.key, shown(ours.get(api.name)), shown(apache.get(api.name)),
                                                      number(counts.get(api.name)), number(differing.get(api.name)), '; '.join(notes))
@@ -141,7 +142,8 @@ def page(apache, counts, differing):
         '## APIs', '',
         'The versions are those on listeners for clients. Odradek also supports the lower versions of Apache Kafka 3.9, the last release for clients before 2.1.', '',
         '`./dev oracle` sends the same random requests, valid and invalid, to Apache Kafka 4.3.1 and to Odradek, and compares the responses field by field.',
-        '"Compared" counts the requests of one run, and "differ" those whose responses differ in another way than the exceptions below.', '']
+        '"Compared" counts the requests of one run, and "differ" those whose responses differ in another way than the exceptions below.',
+        'The APIs of consumer, share and streams groups have a run of their own, `./dev oracle --groups`, in which members also time out, are fenced and return.', '']
     lines += api_lines(apache, counts, differing)
     lines += ['', '%s requests compared, %d differ.' % ('{:,}'.format(sum(counts.values())), sum(differing.values())), '', '## Exceptions', '',
               'Differences that do not count:', '']
@@ -158,6 +160,15 @@ def page(apache, counts, differing):
 def write(apache, counts, differing):
     with open(PAGE, 'w', encoding='utf-8') as file:
         file.write(page(apache, counts, differing))
+
+
+def write_run(apache, counts, differing, of_groups):
+    """A run with --groups renews the rows of its APIs, and a run without it the others."""
+    _, all_counts, all_differing = remembered()
+    for name in apache:
+        if (name in generate_protocols.APIS) == of_groups:
+            all_counts[name], all_differing[name] = counts[name], differing[name]
+    write(apache, all_counts, all_differing)
 
 
 def renew():

@@ -9,6 +9,7 @@ import schema
 ANSWER_SECONDS = 20
 CLOSED = 'closed'
 NO_ANSWER = 'no answer'
+ADMIN = 'admin'  # the link of steps that no ACL denies
 ALL_TOPICS = ('Metadata', 12, {'topics': None, 'allow_auto_topic_creation': False})
 
 
@@ -75,7 +76,7 @@ class Side:
     def __init__(self, broker):
         self.broker, self.name, self.port = broker, broker.name, broker.port
         self.main = Connection(self.port)
-        self.elsewhere = {}  # to other nodes of a cluster
+        self.elsewhere = {}  # to other nodes of a cluster, and named links
         self.asking = Connection(self.port, '127.0.0.1')  # for the test's own questions
         self.cluster_id = None
         self.begin('')
@@ -89,9 +90,10 @@ class Side:
 
     def connection(self, step):
         """That on which requests wait for one another."""
-        if step.node == 1:
+        if step.node == 1 and not step.link:
             return self.main
-        return self.elsewhere.setdefault(step.node, Connection(self.broker.ports[step.node - 1]))
+        source = self.asking.source if step.link == ADMIN else None
+        return self.elsewhere.setdefault((step.node, step.link), Connection(self.broker.ports[step.node - 1], source))
 
     def frame(self, step, value):
         frame = codec.request_frame(step.api, step.version, step.number, step.client_id, value)
@@ -146,7 +148,7 @@ class Side:
             self.symbols.setdefault(('producer', value['producer_id']), 'producer of %d' % step.number)
         elif api == 'EndTxn' and value.get('producer_id', -1) >= 0:
             self.symbols.setdefault(('producer', value['producer_id']), 'producer of %d' % step.number)
-        elif api == 'JoinGroup' and value['member_id']:
+        elif (api == 'JoinGroup' or api == 'ConsumerGroupHeartbeat' and not step.value['member_id']) and value['member_id']:
             self.symbols.setdefault(('member', value['member_id']), 'member of %d' % step.number)
         elif api == 'Fetch' and value.get('session_id', 0) > 0 and value['error_code'] == 0:
             self.symbols.setdefault(('session', value['session_id']), 'session of %d' % step.number)

@@ -109,12 +109,15 @@ def resolve(value, side):
 
 class Step:
     """number: its place in the sequence as generated, kept when others are left out.  damage: what is done to the frame.
-    hasty: another must follow at once, before a deadline of the brokers passes.  node: which of a cluster it goes to."""
+    hasty: another must follow at once, before a deadline of the brokers passes.  node: which of a cluster it goes to.
+    link: the name of another connection than the usual one.  waits: functions of the Pair that are called after the responses.
+    counted: of assigned partitions only the number is compared."""
 
-    def __init__(self, number, api, version, value, client_id='oracle', damage=None, hasty=False, node=1):
+    def __init__(self, number, api, version, value, client_id='oracle', damage=None, hasty=False, node=1, link='', waits=(), counted=False):
         self.number, self.api, self.version, self.value = number, api, version, value
         self.client_id, self.damage, self.hasty = client_id, damage, hasty
         self.node, self.compared = node, True
+        self.link, self.waits, self.counted = link, waits, counted
 
     def __str__(self):
         text = '%4d  %s v%d  %s' % (self.number, self.api.name, self.version, shorter(repr(self.value)))

@@ -19,6 +19,7 @@ PROPERTIES = {'auto.create.topics.enable': 'false', 'auto.leader.rebalance.enabl
 INTERNAL = {'__consumer_offsets': {'cleanup.policy': 'compact', 'compression.type': 'producer', 'segment.bytes': '104857600'},
             '__transaction_state': {'cleanup.policy': 'compact', 'compression.type': 'uncompressed', 'segment.bytes': '104857600',
                                     'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false'}}
+SHARE_STATE = {'__share_group_state': {'cleanup.policy': 'delete', 'retention.ms': '-1', 'min.insync.replicas': '2'}}
 
 
 class Three(harness.Cluster):
@@ -30,10 +31,10 @@ def placed(count):
     return [{'partition_index': index, 'broker_ids': list(NODES)} for index in range(count)]
 
 
-def create_internal_topics(side):
+def create_internal_topics(side, more):
     """Before a coordinator is asked for, and would create them."""
     topics = [{'name': name, 'num_partitions': -1, 'replication_factor': -1, 'assignments': placed(3),
-               'configs': [{'name': config, 'value': value} for config, value in configs.items()]} for name, configs in INTERNAL.items()]
+               'configs': [{'name': config, 'value': value} for config, value in configs.items()]} for name, configs in {**INTERNAL, **more}.items()]
     answer = side.ask('CreateTopics', 5, {'topics': topics, 'timeout_ms': 30000})
     if any(topic['error_code'] for topic in answer['topics']):
         raise SystemExit('%s: %s' % (side.name, answer))
