@@ -143,12 +143,12 @@ TEST_F(ShareOffsetsTest, AreAlteredDescribedAndDeleted) {
 TEST_F(ShareOffsetsTest, NeedRightsToTheTopicTheGroupAndTheCluster) {
   EXPECT_EQ(join(std::string(37, 'x')), ErrorCode::kInvalidRequest);
   reserve(2, "jobs");
-  constexpr ErrorCode kTopicResource = ErrorCode::kTopicAuthorizationFailed;
+  constexpr ErrorCode kDenied = ErrorCode::kTopicAuthorizationFailed;
   ASSERT_TRUE(eventually([this] { return offsets().at(0).topics.empty(); }));
-  EXPECT_EQ(offsets().at(1).topics.at(0).partitions.at(0).error_code, kTopicResource);
-  EXPECT_EQ(join(), kTopicResource);
-  EXPECT_EQ(alter().responses.at(0).partitions.at(0).error_code, kTopicResource);
-  EXPECT_EQ(delete_offsets().responses.at(0).error_code, kTopicResource);
+  EXPECT_EQ(offsets().at(1).topics.at(0).partitions.at(0).error_code, kDenied);
+  EXPECT_EQ(join(), kDenied);
+  EXPECT_EQ(alter().responses.at(0).partitions.at(0).error_code, kDenied);
+  EXPECT_EQ(delete_offsets().responses.at(0).error_code, kDenied);
   EXPECT_EQ(describe(), ErrorCode::kNone);
 
   reserve(3, "workers");
