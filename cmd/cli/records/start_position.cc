@@ -30,7 +30,10 @@ std::optional<int64_t> zone_minutes(const std::string& text) {
       std::sscanf(digits, "%2d%n", &hours, &end) != 1) {
     return std::nullopt;
   }
-  if (digits[end] != '\0' || hours > 23 || minutes > 59) return std::nullopt;
+  // Apache's tools ignore the [Europe/Paris] of Java's ZonedDateTime, and a Z too many.
+  const std::string_view rest = digits + end;
+  if (!rest.empty() && rest != "Z" && !rest.starts_with('[')) return std::nullopt;
+  if (hours > 23 || minutes > 59) return std::nullopt;
   return (text[0] == '-' ? -1 : 1) * (int64_t{hours} * 60 + minutes);
 }
 

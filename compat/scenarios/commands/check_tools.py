@@ -141,6 +141,9 @@ def trimming_deletes_only_what_is_named(broker: str) -> None:
     assert begins() == [0, 0]
     run('rpk', 'topic', 'trim-prefix', 'kept', '-o', '1', '--brokers', broker, stdin='y\n')
     assert begins() == [1, 1]
+    loop = 'while read -r offset; do "$0" rpk topic trim-prefix kept -o "$offset" --brokers "$1" || exit; done'
+    subprocess.run(['sh', '-c', loop, PROGRAM, broker], input=b'1\n2\n', capture_output=True, timeout=SECONDS, env=ENVIRONMENT, check=True)
+    assert begins() == [2, 2]
     trim(f'kept -f {file}')
     trim('kept -o 2')
     assert begins() == [2, 4]

@@ -42,6 +42,8 @@ TEST(ParseTime, ReadsDatesAndZones) {
   EXPECT_EQ(parse_time("1970-01-01T00:00:01.5"), 1500);
   EXPECT_EQ(parse_time("1970-01-01T01:30+01:00"), 30 * 60'000);
   EXPECT_EQ(parse_time("1970-01-01T00:00-0030"), 30 * 60'000);
+  EXPECT_EQ(parse_time("1970-01-01T01:00:01+01:00[Europe/Paris]"), 1000);
+  EXPECT_EQ(parse_time("1970-01-01T00:00:01+00:00Z"), 1000);
   EXPECT_EQ(parse_time("1969-12-31T23:59:59.999Z"), 0);
   EXPECT_EQ(parse_time("soon"), std::nullopt);
   EXPECT_EQ(parse_time("1970-01-01Tnoon"), std::nullopt);

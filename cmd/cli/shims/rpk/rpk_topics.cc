@@ -2,8 +2,10 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <fcntl.h>
 #include <nlohmann/json.hpp>
 #include <poll.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/cli/admin/configs.h"
@@ -433,17 +435,39 @@ wire::Result<std::map<TopicPartition, wire::Offset>> new_starts(const RpkCall& c
   return starts;
 }
 
-// Scripts of earlier releases give no answer, and may leave their input open.
-bool has_piped_answer() {
+// The first bytes of a file, socket or pipe on the standard input, which keeps them.
+std::string peek_at_input() {
+  // Scripts of earlier releases give no answer, and may leave their input open.
   constexpr int kPatienceMs = 1'000;
   pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
-  return ::poll(&input, 1, kPatienceMs) == 1 && std::ungetc(std::getchar(), stdin) != EOF;
+  if (::poll(&input, 1, kPatienceMs) != 1) return {};
+  char bytes[8] = {};
+  ssize_t count = ::pread(STDIN_FILENO, bytes, sizeof bytes, ::lseek(STDIN_FILENO, 0, SEEK_CUR));
+  if (count < 0) count = ::recv(STDIN_FILENO, bytes, sizeof bytes, MSG_PEEK | MSG_DONTWAIT);
+  if (int copy[2] = {}; count < 0 && ::pipe(copy) == 0) {
+    if (::tee(STDIN_FILENO, copy[1], sizeof bytes, SPLICE_F_NONBLOCK) > 0)
+      count = ::read(copy[0], bytes, sizeof bytes);
+    ::close(copy[0]);
+    ::close(copy[1]);
+  }
+  return std::string(bytes, count < 0 ? 0 : static_cast<size_t>(count));
+}
+
+// Takes a line with yes or no. Other input belongs to the script, as in `while read topic`.
+bool is_piped_no() {
+  std::string line = peek_at_input();
+  if (const size_t end = line.find('\n'); end != std::string::npos) line.resize(end + 1);
+  const std::string answer = wire::to_lower(wire::trim(line));
+  const bool is_no = answer == "n" || answer == "no";
+  if (!is_no && answer != "y" && answer != "yes") return false;
+  return ::read(STDIN_FILENO, line.data(), line.size()) < 0 || is_no;
 }
 
 int topic_trim_prefix(const RpkCall& call) {
   const auto starts = new_starts(call);
   if (!starts.ok()) return rpk_failed(starts.error());
-  if (!call.options.has("no-confirm") && (::isatty(STDIN_FILENO) == 1 || has_piped_answer())) {
+  const bool asks = !call.options.has("no-confirm");
+  if (asks && ::isatty(STDIN_FILENO) == 1) {
     for (const auto& [partition, offset] : *starts) {
       std::printf("%s begins at %lld\n", partition.to_string().c_str(),
                   static_cast<long long>(offset));
@@ -451,8 +475,9 @@ int topic_trim_prefix(const RpkCall& call) {
     std::printf("Confirm deletion of all data before the new start offsets? (y/N) ");
     std::fflush(stdout);
     const int answer = std::getchar();
-    if (answer != 'y' && answer != 'Y')
-      return failed("Trimming canceled. --no-confirm reads no answer.");
+    if (answer != 'y' && answer != 'Y') return failed("Trimming canceled.");
+  } else if (asks && is_piped_no()) {
+    return failed("Trimming canceled. --no-confirm reads no answer.");
   }
   const auto trimmed = delete_records(call.client, *starts);
   if (!trimmed.ok()) return rpk_failed(trimmed.error());
