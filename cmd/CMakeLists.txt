@@ -4,8 +4,8 @@ target_link_libraries(cmd PUBLIC cluster
   PRIVATE deps_beast deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 # Ninja starts the batches in this order.  The long ones come first, so that no core waits at the end.
-add_batch(cmd cold server/node server/listeners api/table api/cluster api/configs api/quorum api/security api/share api/streams
-  api/topics)
+add_batch(cmd cold server/node server/listeners)
+add_batch(cmd cold api/table api/cluster api/configs api/quorum api/security api/share api/streams api/topics)
 add_batch(cmd hot server api/share_fetch)
 add_batch(cmd hot api)
 add_batch(cmd catching cli/shims/rpk cli/compose cli/admin cli/doctor)
