@@ -87,7 +87,10 @@ void StreamsProtocol::describe(Description::DescribedGroup& described) {
     described.group_state = group->state_name();
     described.group_epoch = group->metadata.epoch;
     described.assignment_epoch = group->target.assignment_epoch;
-    if (group->topology) describe_topology(*group, described.topology.emplace());
+    if (group->topology) {
+      described.topology = wire::StreamsGroupDescribeResponse::Topology();
+      describe_topology(*group, *described.topology);
+    }
     for (const auto& [member_id, member] : group->members) {
       described.members.emplace_back().member_id = member_id;
       describe_member(*group, member, described.members.back());

@@ -167,7 +167,8 @@ class StreamsGroupMember final : public PartitionOwner {
     if (epoch_ == 0) {
       request.rebalance_timeout_ms = kRebalanceTimeoutMs;
       request.process_id = fmt::format("process-{}", number_);
-      auto& subtopologies = request.topology.emplace().subtopologies;
+      request.topology = wire::StreamsGroupHeartbeatRequest::Topology();
+      auto& subtopologies = request.topology->subtopologies;
       for (size_t i = 0; i < topics_.size(); ++i) {
         subtopologies.emplace_back().subtopology_id = std::to_string(i);
         subtopologies.back().source_topics = {topics_[i]};
