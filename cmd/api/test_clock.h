@@ -5,6 +5,7 @@
 // time in the future.  Lives on shard 0.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <vector>
 
@@ -26,6 +27,8 @@ class TestClock final : public wire::Clock {
 
   // The same, but its monotonic time jumps with each skip: for quotas and the locks of share groups.
   const wire::Clock& timeouts() const { return timeouts_; }
+  // By how much timeouts() is ahead.  From any thread.
+  wire::DurationMs jumped_ms() const { return jumped_ms_; }
 
   // What is stamped before `at_ms` becomes `duration_ms` older.
   void skip(wire::TimestampMs at_ms, wire::DurationMs duration_ms);
@@ -60,7 +63,7 @@ class TestClock final : public wire::Clock {
   const Timeouts timeouts_;
   std::vector<Skip> skips_;  // the oldest first
   wire::DurationMs skipped_ms_ = 0;
-  wire::DurationMs jumped_ms_ = 0;
+  std::atomic<wire::DurationMs> jumped_ms_ = 0;
 };
 
 }  // namespace api

@@ -163,19 +163,24 @@ void Connection::stop_reading() {
 }
 
 void Connection::mute(wire::DurationMs duration_ms) {
-  // Only the broker's shard may read the clock of tests.
-  const api::TestClock* const test = owner_.hop_ == nullptr ? owner_.services_.test_clock : nullptr;
-  const wire::Clock& clock = test != nullptr ? test->timeouts() : owner_.shard_.clock();
-  const wire::DurationMs until_ms = clock.monotonic_ms() + duration_ms;
+  const api::TestClock* const test = owner_.services_.test_clock;
+  const wire::DurationMs jumped_ms = test != nullptr ? test->jumped_ms() : 0;
+  const wire::DurationMs until_ms = owner_.shard_.clock().monotonic_ms() + jumped_ms + duration_ms;
   if (is_muted() && until_ms <= muted_until_ms_) return;
   owner_.shard_.cancel(mute_timer_);
   muted_until_ms_ = until_ms;
+  unmute_after(duration_ms);
+}
+
+void Connection::unmute_after(wire::DurationMs duration_ms) {
+  const api::TestClock* const test = owner_.services_.test_clock;
   if (test != nullptr) duration_ms = std::min(duration_ms, kMutedLookMs);
   mute_timer_ = owner_.shard_.schedule(duration_ms, [this, test] {
     mute_timer_ = cluster::kNoTimer;
-    const wire::DurationMs left_ms =
-        test != nullptr ? muted_until_ms_ - test->timeouts().monotonic_ms() : 0;
-    if (left_ms > 0) return mute(left_ms);
+    if (test != nullptr) {
+      const wire::DurationMs now_ms = owner_.shard_.clock().monotonic_ms() + test->jumped_ms();
+      if (now_ms < muted_until_ms_) return unmute_after(muted_until_ms_ - now_ms);
+    }
     note_heard_again();
     resume();
   });

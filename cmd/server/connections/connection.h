@@ -79,6 +79,7 @@ class Connection final : public Shard::TurnEnd {
   void stop_reading();
   // The same for a while: the client is over a quota (KIP-219).
   void mute(wire::DurationMs duration_ms);
+  void unmute_after(wire::DurationMs duration_ms);
   bool answered() const { return first_ == nullptr; }
 
   const api::ConnectionInfo& info() const { return *info_; }
