@@ -54,8 +54,8 @@ wire::Status reset_brokers(const std::vector<ControlPort>& ports) {
     return {};
   }
   return wire::Error{wire::ErrorCode::kNotController,
-                     "none of the brokers is the active controller. A reset needs a quorum whose "
-                     "controllers are brokers, too"};
+                     "none of these brokers is the active controller. A reset needs a majority of "
+                     "the controllers to run, and --url, if it is given, to name all brokers"};
 }
 
 int reset_cluster(const ControlOptions& options) {

@@ -12,6 +12,7 @@
 #include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/admin/configs.h"
 #include "cmd/cli/client_properties.h"
+#include "cmd/cli/print.h"
 #include "cmd/http/client.h"
 #include "cmd/security/client_login.h"
 #include "cmd/server/connections/advertised_address.h"
@@ -27,9 +28,9 @@ constexpr size_t kControlResponseBytesMax = size_t{16} << 20;
 // A broker that hangs is not waited for: it is asked again, until the cluster has fenced it.
 constexpr wire::DurationMs kControlRequestMs = 5'000;
 
-// Sets the node id, and returns the cluster id.  No login is sent: the port may be somebody else's.
+// Sets the node id and the brokers, and returns the cluster id.  No login is sent: the port may be somebody else's.
 wire::Result<std::string> identify(ControlPort& port) {
-  const auto body = ControlPort{port.node_id, port.url, {}}.call("GET", "/api/v1/node");
+  const auto body = ControlPort{wire::kNoNode, port.url, {}}.call("GET", "/api/v1/node");
   if (!body.ok()) return body.error();
   const auto node = wire::parse_json(*body);
   if (!node.contains("node_id") || !node["node_id"].is_number_integer() ||
@@ -37,6 +38,11 @@ wire::Result<std::string> identify(ControlPort& port) {
     return wire::Error{wire::ErrorCode::kNetworkException, port.url + " is no port of Odradek"};
   }
   port.node_id = node["node_id"].get<wire::NodeId>();
+  if (node.contains("brokers")) {
+    for (const auto& id : node["brokers"]) {
+      if (id.is_number_integer()) port.brokers.push_back(id.get<wire::NodeId>());
+    }
+  }
   return node["cluster_id"].get<std::string>();
 }
 
@@ -96,6 +102,14 @@ wire::Status ask_for_ports(Client& client, const std::string& login,
   return {};
 }
 
+void warn_of_other_brokers(const std::vector<ControlPort>& ports, const char* why) {
+  for (const wire::NodeId id : ports.front().brokers) {
+    bool is_reached = false;
+    for (const ControlPort& port : ports) is_reached = is_reached || port.node_id == id;
+    if (!is_reached) print_error("WARN broker {} {}, so this command leaves it out\n", id, why);
+  }
+}
+
 }  // namespace
 
 void add_control_options(CLI::App& command, ControlOptions& options) {
@@ -119,8 +133,11 @@ wire::Result<std::string> ControlPort::call(std::string_view method, std::string
   if (!login.empty())
     request.headers.emplace_back("Authorization", "Basic " + wire::encode_base64(login));
   auto response = http::send(request, {.body_bytes_max = kControlResponseBytesMax});
-  if (!response.ok())
-    return wire::Error{response.error().code, url + ": " + response.error().detail};
+  if (!response.ok()) {
+    const std::string who =
+        node_id == wire::kNoNode ? url : fmt::format("broker {} at {}", node_id, url);
+    return wire::Error{response.error().code, who + ": " + response.error().detail};
+  }
   const int status = response->status;
   if (status / 100 == 2) return std::move(response->body);
   const auto refusal = wire::parse_json(response->body);
@@ -159,13 +176,17 @@ wire::Result<std::vector<ControlPort>> find_control_ports(const ControlOptions& 
         return wrong(fmt::format("--url names broker {} twice", ports[i].node_id));
     }
   }
-  if (!ports.empty()) return ports;
+  if (!ports.empty()) {
+    warn_of_other_brokers(ports, "is not in --url");
+    return ports;
+  }
   const auto client = Client::connect(*connect);
   if (!client.ok()) return client.error();
   // A broker that has just died is in Metadata until its session ends.
   const wire::Status found =
       (*client)->retry([&] { return ask_for_ports(**client, login, ports); });
   if (!found.ok()) return found.error();
+  warn_of_other_brokers(ports, "is down");
   return ports;
 }
 

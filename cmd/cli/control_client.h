@@ -23,6 +23,8 @@ struct ControlPort {
   wire::NodeId node_id = wire::kNoNode;
   std::string url;    // "http://127.0.0.1:9644"
   std::string login;  // "user:password"; empty: none is sent
+  // All that are registered with its cluster, also those that are down.
+  std::vector<wire::NodeId> brokers = {};
 
   // `path` may have a query.  Returns the body.  An error has the broker's message, and is
   // RESOURCE_NOT_FOUND for 404, INVALID_REQUEST for 400 and NETWORK_EXCEPTION without a response.
@@ -31,7 +33,7 @@ struct ControlPort {
 };
 
 // Those of --url, or else of all brokers that run, by node id.  Each has confirmed that it is the
-// port of that broker.
+// port of that broker.  Warns of each broker that is left out.
 wire::Result<std::vector<ControlPort>> find_control_ports(const ControlOptions& options);
 
 }  // namespace cli

@@ -9,6 +9,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/config/releases.h"
+#include "cluster/metadata/image.h"
 #include "cmd/api/api_table.h"
 #include "cmd/api/intercept/faults.h"
 #include "cmd/api/intercept/message_text.h"
@@ -310,7 +311,12 @@ void add_intercept_routes(Routes& routes, api::Services& services) {
               .on_shard = [&services](const http::ServerRequest&, Reply reply) {
                 JsonWriter json;
                 json.object().field("cluster_id", services.cluster_id);
-                reply(json.field("node_id", services.node_id).response());
+                json.field("node_id", services.node_id).array("brokers");
+                if (services.image != nullptr) {
+                  for (const auto& broker : services.image->cluster().brokers)
+                    json.value(broker.first);
+                }
+                reply(json.response());
               }});
 }
 

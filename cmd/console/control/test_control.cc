@@ -11,6 +11,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/controller/controller.h"
 #include "cluster/groups/group_coordinator.h"
+#include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
 #include "cluster/share/share_sessions.h"
 #include "cluster/transactions/transaction_coordinator.h"
@@ -60,12 +61,8 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     if (auto refusal = check(request, "/api/v1/reset", "offset", offset))
       return reply(*std::move(refusal));
     cluster::controller::Controller* const controller = services_.quorum.controller;
-    if (!offset && (controller == nullptr || !controller->is_active())) {
-      return reply(error_response(
-          409, "NOT_CONTROLLER",
-          "reset the broker that is the active controller first, and then send the offset of its "
-          "response to this one. `odradek reset` does both"));
-    }
+    if (!offset && (controller == nullptr || !controller->is_active()))
+      return reply(refuse_reset());
     wire::log::info("reset: everything is as at the start");
     begin(std::move(reply));
     if (services_.clients.faults != nullptr) services_.clients.faults->clear();
@@ -199,6 +196,21 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   }
 
   // --- The reset
+
+  http::ServerResponse refuse_reset() const {
+    const wire::NodeId leader = services_.quorum.raft->leader().leader_id;
+    if (leader != wire::kNoNode && services_.image->cluster().broker(leader) == nullptr) {
+      return error_response(
+          409, "SEPARATE_CONTROLLER",
+          fmt::format("the active controller, node {}, is not a broker, and only a broker can "
+                      "reset. For tests that reset, let every controller be a broker, too",
+                      leader));
+    }
+    return error_response(
+        409, "NOT_CONTROLLER",
+        "reset the broker that is the active controller first, and then send the offset of its "
+        "response to this one. `odradek reset` does both");
+  }
 
   wire::CreateTopicsRequest first_topics() const {
     const auto own = cluster::config::parse_first_topics(
