@@ -10,7 +10,6 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/config/config_sources.h"
@@ -50,49 +49,6 @@ void keep_defaults_on_loopback(const Properties& settings, Properties& node) {
   turn_off("odradek.http.console");
   const auto control = node.find("odradek.test.control");
   if (control == node.end() || control->second != "true") turn_off("odradek.test.faults");
-}
-
-bool is_on_disk(const std::string& path) {
-  return ::access(path.c_str(), F_OK) == 0;
-}
-
-// The file for-tests says that the data in `directory` have last run with --test.
-wire::Status claim_directory(const std::string& directory, bool is_for_tests, bool has_data) {
-  const std::string mark = directory + "/for-tests";
-  if (!is_for_tests) {
-    if (!is_on_disk(mark) || ::unlink(mark.c_str()) == 0) return {};
-    return cluster::config::invalid_config(fmt::format("{} cannot be removed", mark));
-  }
-  if (is_on_disk(mark)) return {};
-  if (has_data) {
-    return cluster::config::invalid_config(fmt::format(
-        "{} has the data of a broker that ran without --test, and a reset would delete them. Use "
-        "--memory or another directory, or create the file {} if they may go",
-        directory, mark));
-  }
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (std::FILE* const file = std::fopen(mark.c_str(), "we"); file && std::fclose(file) == 0)
-    return {};
-  return cluster::config::invalid_config(fmt::format("{} cannot be created", mark));
-}
-
-// Those that --set names in place of the one under --data.
-wire::Status claim_log_directories(const DevOptions& options, const Properties& node,
-                                   const cluster::config::BrokerConfig& config) {
-  if (config.durability() == cluster::config::Durability::kMemory) return {};
-  const auto named = node.find("log.dirs");
-  std::vector<std::string> directories;
-  if (named == node.end() || named->second != options.data + "/logs")
-    directories = config.log_dirs();
-  if (node.contains("metadata.log.dir")) directories.push_back(config.metadata_log_dir());
-  for (const std::string& directory : directories) {
-    const bool has_data = is_on_disk(directory + "/meta.properties");
-    auto claimed = claim_directory(directory, options.test, has_data);
-    // The broker reports a disk that has failed, and goes on with the others.
-    if (!claimed.ok() && has_data) return claimed;
-  }
-  return {};
 }
 
 }  // namespace
@@ -146,13 +102,6 @@ wire::Status apply_settings(const Properties& settings, Properties& properties) 
   for (const std::string& note : notes) wire::log::warn("{}", note);
   keep_defaults_on_loopback(settings, properties);
   return replaced;
-}
-
-wire::Status claim_data(const DevOptions& options) {
-  if (options.memory) return {};
-  return claim_directory(
-      options.data, options.test,
-      is_on_disk(options.data + "/logs") || is_on_disk(options.data + "/node-1"));
 }
 
 wire::Status choose_release(const DevOptions& options, Properties& properties) {
@@ -307,7 +256,6 @@ wire::Result<Properties> dev_properties(const DevOptions& options, const DevSecr
 int dev(const DevOptions& options) {
   server::ignore_closed_pipes();
   if (auto set = set_log_level(options.log_level); !set.ok()) return fail(set.error().detail);
-  if (auto claimed = claim_data(options); !claimed.ok()) return fail(claimed.error().detail);
   std::optional<DevSecrets> secrets;
   if (options.secure) {
     auto kept = dev_secrets(options);
@@ -317,11 +265,10 @@ int dev(const DevOptions& options) {
   auto properties = dev_properties(options, secrets ? &*secrets : nullptr);
   if (!properties.ok()) return fail(properties.error().detail);
   BrokerRun run{.parents = options.parents,
-                .first_topics = options.strict ? FirstTopics::kRequired : FirstTopics::kBackground};
+                .first_topics = options.strict ? FirstTopics::kRequired : FirstTopics::kBackground,
+                .is_for_tests = options.test};
   std::vector<std::string> warnings;  // the node logs them, and any error
   if (const auto config = cluster::config::BrokerConfig::load(*properties, warnings); config.ok()) {
-    if (auto claimed = claim_log_directories(options, *properties, *config); !claimed.ok())
-      return fail(claimed.error().detail);
     warn_of_unused_port(*config, options.port);
     if (secrets) {
       run.when_ready = [advice = client_advice(*secrets, secure_address(*config))] {

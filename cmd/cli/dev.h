@@ -44,8 +44,6 @@ wire::Result<cluster::config::Properties> parse_settings(const std::vector<std::
 // Puts them over the defaults, and replaces variables.
 wire::Status apply_settings(const cluster::config::Properties& settings,
                             cluster::config::Properties& properties);
-// Marks --data as being for tests, or as not.  Fails for --test with data that are not.
-wire::Status claim_data(const DevOptions& options);
 // For --as-version; fails for an unknown release.
 wire::Status choose_release(const DevOptions& options, cluster::config::Properties& properties);
 // For --secure: beside the data, or in the directory for temporary files.

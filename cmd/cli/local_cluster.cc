@@ -180,6 +180,7 @@ void LocalCluster::be_node(const Process& process, int output) {
   sigprocmask(SIG_UNBLOCK, &set, nullptr);
   const int code =
       run_broker_as({.first_topics = has_started_ ? FirstTopics::kBackground : run_.first_topics,
+                     .is_for_tests = run_.is_for_tests,
                      .when_open = [report] { report(State::kOpen); },
                      .when_ready = [report] { report(State::kServing); }},
                     has_started_ ? process.node.later_properties : process.node.properties);

@@ -21,6 +21,7 @@ enum class FirstTopics : uint8_t {
 struct BrokerRun {
   std::vector<pid_t> parents = {};  // the end of any of these processes stops the node
   FirstTopics first_topics = FirstTopics::kBackground;
+  bool is_for_tests = false;  // --test: see test_mark.h
   // The node has its ports and directories.  It may still wait for other nodes.
   std::function<void()> when_open = {};
   std::function<void()> when_ready = {};

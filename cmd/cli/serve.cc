@@ -18,6 +18,7 @@
 #include "cmd/cli/first_topics_wait.h"
 #include "cmd/cli/run_broker.h"
 #include "cmd/cli/standard_streams.h"
+#include "cmd/cli/test_mark.h"
 #include "cmd/server/net/ip_address.h"
 #include "cmd/server/node/host_machine.h"
 #include "cmd/server/node/node.h"
@@ -101,12 +102,25 @@ void end_at_once(const wire::Error& error) {
   std::_Exit(exit_code);
 }
 
-wire::Callback<void(wire::DurationMs)> log_blocked_start(const BrokerConfig& config) {
+std::set<std::string> directories_of(const BrokerConfig& config) {
   std::set<std::string> paths{config.metadata_log_dir()};
   if (config.is_broker()) {
     for (const std::string& path : config.log_dirs()) paths.insert(path);
   }
-  return [id = config.node_id(), paths = std::move(paths)](wire::DurationMs waited_ms) {
+  return paths;
+}
+
+wire::Status in_each_directory(const BrokerConfig& config,
+                               wire::Status (*action)(const std::string&)) {
+  if (config.durability() == Durability::kMemory) return {};
+  for (const std::string& directory : directories_of(config)) {
+    if (auto done = action(directory); !done.ok()) return done;
+  }
+  return {};
+}
+
+wire::Callback<void(wire::DurationMs)> log_blocked_start(const BrokerConfig& config) {
+  return [id = config.node_id(), paths = directories_of(config)](wire::DurationMs waited_ms) {
     wire::log::info(
         "node {} is waiting for its disks, {} s after its start: it opens and recovers the logs in "
         "{}. If this goes on, check whether a disk hangs",
@@ -134,6 +148,9 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   auto config = BrokerConfig::load(std::move(properties), warnings);
   for (const std::string& warning : warnings) wire::log::warn("{}", warning);
   if (!config.ok()) return fail(config.error().detail);
+  const auto claimed =
+      run.is_for_tests ? in_each_directory(*config, claim_for_tests) : wire::Status();
+  if (!claimed.ok()) return fail(claimed.error().detail);
   raise_descriptor_limit();
 
   server::Shard shard;
@@ -172,6 +189,10 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
       },
       end_at_once);
   if (!status.ok()) return fail(status.error().detail);
+  // Only now are the directories locked: until then they may be those of a test that runs.
+  const auto unmarked =
+      run.is_for_tests ? wire::Status() : in_each_directory(node.config(), remove_test_mark);
+  if (!unmarked.ok()) end_at_once(unmarked.error());
   if (run.when_open) run.when_open();
   shard.run();
   start_watchdog.reset();

@@ -22,11 +22,13 @@
 #include "cmd/cli/output.h"
 #include "cmd/cli/standard_streams.h"
 #include "cmd/cli/surface.h"
+#include "cmd/cli/test_mark.h"
 #include "cmd/server/connections/listener.h"
 #include "cmd/server/runtime/signals.h"
 #include "cmd/server/runtime/system_random.h"
 #include "storage/fs/posix_file_system.h"
 #include "storage/meta_properties.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 #include "wire/base/uuid.h"
 
@@ -183,6 +185,9 @@ wire::Status format(const DevOptions& options, int id, const std::string& cluste
   storage::PosixFileSystem files;
   server::SystemRandom random;
   const std::string directory = data_of(options, id) + "/logs";
+  if (options.test) {
+    if (auto claimed = claim_for_tests(directory); !claimed.ok()) return claimed;
+  }
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
                        std::chrono::system_clock::now().time_since_epoch())
                        .count();
@@ -323,7 +328,12 @@ int up(UpOptions options) {
     return fail(set.error().detail);
   const auto layout = lay_out(options);
   if (!layout.ok()) return fail(layout.error().detail);
-  if (auto claimed = claim_data(options.broker); !claimed.ok()) return fail(claimed.error().detail);
+  if (options.broker.test && layout->controllers > layout->brokers) {
+    wire::log::warn(
+        "a reset fails while the active controller is not a broker: for tests that "
+        "reset, give --controllers {} or less",
+        layout->brokers);
+  }
   const auto cluster_id = cluster_id_of(options.broker, layout->nodes());
   if (!cluster_id.ok()) return fail(cluster_id.error().detail);
   std::optional<DevSecrets> secrets;
@@ -339,7 +349,8 @@ int up(UpOptions options) {
     nodes.push_back(*std::move(node));
   }
   BrokerRun run{.parents = options.broker.parents,
-                .first_topics = first_topics_rule(options, nodes.front().properties)};
+                .first_topics = first_topics_rule(options, nodes.front().properties),
+                .is_for_tests = options.broker.test};
   run.when_ready = [&] {
     const auto took = std::chrono::steady_clock::now() - started;
     print_cluster(options, *layout, secrets ? &*secrets : nullptr,
