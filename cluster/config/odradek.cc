@@ -60,6 +60,9 @@ constexpr ConfigDef kOdradekRows[] = {
      "machine's: "
      "a request for another may come from a foreign web page. Health and metrics need only public "
      "names here. *: any name."},
+    {"odradek.http.remote.logins", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether odradek.http.listener takes passwords from other addresses than the machine's own. "
+     "It has no TLS: set this behind a proxy with TLS, or for a container on your own machine."},
     {"odradek.http.max.connections", Type::kInt, "32", at_least(1), Update::kReadOnly, Effect::kYes,
      "Connections to odradek.http.listener; those beyond are answered 503."},
     {"odradek.http.timeout.ms", Type::kInt, "15000", at_least(100), Update::kReadOnly, Effect::kYes,

@@ -83,6 +83,9 @@ class Authorizer {
               std::string_view name) const;
   // Whether there may be a resource of the type with which it may do that.
   bool allows_some(const Subject& subject, Operation operation, ResourceType type) const;
+  bool is_super_user(const Subject& subject) const {
+    return options_.super_users.contains(subject.principal);
+  }
 
  private:
   struct Rule : metadata::AclImage {
@@ -97,10 +100,6 @@ class Authorizer {
     std::map<std::string, Rules, std::less<>> prefixed;
   };
   struct Verdict;
-
-  bool is_super_user(const Subject& subject) const {
-    return options_.super_users.contains(subject.principal);
-  }
 
   bool must_wait(Operation operation) const {
     return freshness_ == Freshness::kUnconfirmed && operation != Operation::kClusterAction;

@@ -1,7 +1,8 @@
 // Takes the requests under /api/ to their routes, if they may go there.
 //
 // In this order: no foreign web page has sent it (own_names.h has checked Host and Origin); its route is
-// on; the person has logged in to a listener of this broker; the broker's ACLs allow what the route needs.
+// on; the person has logged in to a listener of this broker; none of their ACLs names a host; the
+// broker's ACLs allow what the route needs.
 // There are no cookies, so a browser adds no login to a request by itself.
 //
 // Lives on shard 0.  The HTTP server's limit of connections bounds the work that waits.
@@ -48,9 +49,11 @@ class Router {
 
  private:
   const Route* find(std::string_view path) const;
-  // Nothing: the request goes on to the route's handler on the shard.
+  // Nothing: the request goes on to the route's handler on the shard.  `acls` is null if none
+  // concern the person.
   std::optional<http::ServerResponse> work(const Route& route, const http::ServerRequest& request,
-                                           const OwnListener& listener, const Credentials& person);
+                                           const OwnListener& listener, const Credentials& person,
+                                           const cluster::metadata::MetadataImage* acls);
   void run(wire::Callback<void()> job);
 
   api::Services& services_;
