@@ -54,7 +54,9 @@ int http_status_of(wire::ErrorCode code) {
       code == Code::kOffsetOutOfRange) {
     return 404;
   }
-  if (code == Code::kNonEmptyGroup || code == Code::kTopicAlreadyExists) return 409;
+  if (code == Code::kNonEmptyGroup || code == Code::kTopicAlreadyExists ||
+      code == Code::kInconsistentTopicId)
+    return 409;
   if (code == Code::kMessageTooLarge) return 413;
   if (code == Code::kUnknownServerError) return 500;
   return wire::is_retriable(code) || code == Code::kBrokerNotAvailable ? 503 : 400;

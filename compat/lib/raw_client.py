@@ -7,7 +7,7 @@ def string(text):
     return struct.pack('>h', len(text)) + text.encode()
 
 
-def frame(key, version, correlation_id, body):
+def frame(key: int, version: int, correlation_id: int, body: bytes) -> bytes:
     message = struct.pack('>hhi', key, version, correlation_id) + string('raw') + body
     return struct.pack('>i', len(message)) + message
 
@@ -63,7 +63,7 @@ class RefusedError(ValueError):
 
 
 class RawClient:
-    def __init__(self, port):
+    def __init__(self, port: int) -> None:
         self.socket = socket.create_connection(('127.0.0.1', port), 30)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
@@ -81,7 +81,7 @@ class RawClient:
             pieces += piece
         return bytes(pieces)
 
-    def call(self, request):
+    def call(self, request: bytes) -> bytes:
         self.socket.sendall(request)
         return self.receive()
 
@@ -125,7 +125,7 @@ class RawClient:
             raise RefusedError('OffsetFetch', code)
         return struct.unpack_from('>q', answer, 4 + 4 + 2 + len(topic) + 4 + 4)[0]
 
-    def find_coordinator(self, group):
+    def find_coordinator(self, group: str) -> bool:
         return struct.unpack_from('>h', self.call(frame(10, 2, 1, string(group) + b'\0')), 4)[0] == 0
 
     def fetch(self, topic, offset):

@@ -175,16 +175,31 @@ wire::Result<std::vector<Outcome>> create_topics(Client& client,
   return outcomes_of(response->topics, [](const auto& result) { return result.name; });
 }
 
-wire::Result<std::vector<Outcome>> delete_topics(Client& client,
-                                                 const std::vector<std::string>& names) {
-  wire::DeleteTopicsRequest request;
+namespace {
+
+wire::Result<std::vector<Outcome>> send_deletion(Client& client,
+                                                 wire::DeleteTopicsRequest& request) {
   request.timeout_ms = kAlterTimeoutMs;
-  request.topic_names = names;
-  for (const std::string& name : names) request.topics.emplace_back().name = name;
   auto response = client.call<wire::DeleteTopicsResponse>(request);
   if (!response.ok()) return response.error();
   return outcomes_of(response->responses,
                      [](const auto& result) { return result.name.value_or(""); });
+}
+
+}  // namespace
+
+wire::Result<std::vector<Outcome>> delete_topics(Client& client,
+                                                 const std::vector<std::string>& names) {
+  wire::DeleteTopicsRequest request;
+  request.topic_names = names;
+  for (const std::string& name : names) request.topics.emplace_back().name = name;
+  return send_deletion(client, request);
+}
+
+wire::Result<std::vector<Outcome>> delete_topic_by_id(Client& client, wire::Uuid id) {
+  wire::DeleteTopicsRequest request;
+  request.topics.emplace_back().topic_id = id;
+  return send_deletion(client, request);
 }
 
 wire::Result<std::vector<Outcome>> add_partitions(Client& client,

@@ -56,6 +56,7 @@ wire::Result<std::vector<Outcome>> create_topics(Client& client,
                                                  Apply apply = Apply::kYes);
 wire::Result<std::vector<Outcome>> delete_topics(Client& client,
                                                  const std::vector<std::string>& names);
+wire::Result<std::vector<Outcome>> delete_topic_by_id(Client& client, wire::Uuid id);
 
 struct PartitionIncrease {
   std::string topic;

@@ -91,6 +91,17 @@ wire::Result<cli::TopicDescription> find_topic(cli::Client& client, const std::s
                                         meant.empty() ? "" : " Did you mean \"" + meant + "\"?")};
 }
 
+wire::Result<wire::Uuid> check_topic_id(cli::Client& client, const std::string& name,
+                                        const std::string& id) {
+  const auto topic = find_topic(client, name);
+  if (!topic.ok()) return topic.error();
+  if (topic->id.to_string() == id) return topic->id;
+  return wire::Error{wire::ErrorCode::kInconsistentTopicId,
+                     fmt::format("The topic \"{}\" was deleted and created again, or its id is not "
+                                 "{}. Nothing was deleted.",
+                                 name, id)};
+}
+
 wire::Result<Partitions> find_partitions(cli::Client& client, const std::string& topic,
                                          int64_t index) {
   const auto found = find_topic(client, topic);

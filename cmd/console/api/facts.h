@@ -35,6 +35,9 @@ void add_partitions(const cli::TopicDescription& topic, Partitions& to);
 bool has_had_records(const cli::TopicDescription& topic, const Extents& extents);
 // The error of a missing topic names a similar one.
 wire::Result<cli::TopicDescription> find_topic(cli::Client& client, const std::string& name);
+// INCONSISTENT_TOPIC_ID if the name is now that of another topic than `id`.
+wire::Result<wire::Uuid> check_topic_id(cli::Client& client, const std::string& name,
+                                        const std::string& id);
 // One of them, or all if `index` is negative.
 wire::Result<Partitions> find_partitions(cli::Client& client, const std::string& topic,
                                          int64_t index);

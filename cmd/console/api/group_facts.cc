@@ -68,18 +68,25 @@ void check_offsets(const GroupFacts& group, const cli::TopicDescription& topic,
     findings.push_back(
         {"at_end",
          fmt::format("The group's offsets are at the end of \"{}\", so it gets only "
-                     "new records. To read the {} that are there, stop its consumers "
+                     "new records.{} To read the {} that are there, stop its consumers "
                      "and reset the offsets.",
-                     topic.name, records),
+                     topic.name,
+                     group.description.is_share()
+                         ? " A new share group begins there, unless the group's "
+                           "share.auto.offset.reset says otherwise."
+                         : "",
+                     records),
          topic.name});
   }
   if (without_offset > 0) {
     findings.push_back(
         {"no_offset",
          fmt::format("The group has committed no offset for {} of the records of \"{}\". There "
-                     "{}auto.offset.reset says where it begins; the default, latest, skips what is "
-                     "already written.",
-                     without_offset, topic.name, group.description.is_share() ? "share." : ""),
+                     "{}auto.offset.reset says where it begins; the default{}.",
+                     without_offset, topic.name, group.description.is_share() ? "share." : "",
+                     group.description.type == "streams"
+                         ? " of Kafka Streams is earliest"
+                         : ", latest, skips what is already written"),
          topic.name});
   }
 }
@@ -115,6 +122,12 @@ void check_members(const cli::GroupDescription& group, std::vector<Finding>& fin
   if (group.members.empty()) {
     findings.push_back(
         {"no_members", "The group has no members: no consumer with this group.id has subscribed."});
+    return;
+  }
+  if (group.state == "NotReady") {
+    findings.push_back({"not_ready",
+                        "No member gets a task: a source topic or an internal topic is missing, or "
+                        "topics that are joined differ in their number of partitions."});
     return;
   }
   if (group.state != "Stable") {

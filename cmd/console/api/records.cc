@@ -196,7 +196,8 @@ http::ServerResponse remove_records(Call& call, History&) {
   const std::string topic = call.required("topic");
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
   const int64_t before = call.integer("before", -1, 0, INT64_MAX);
-  call.allow_only({"topic", "partition", "before"});
+  const auto id = call.find("topic_id");
+  call.allow_only({"topic", "topic_id", "partition", "before"});
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
@@ -205,6 +206,9 @@ http::ServerResponse remove_records(Call& call, History&) {
   if (!ends.ok()) return error_response(ends.error());
   Offsets asked;
   for (const auto& [name, end] : *ends) asked[name] = before < 0 ? end : std::min(before, end);
+  // DeleteRecords has no topic id, so the check comes as late as it can.
+  const auto checked = id ? check_topic_id(call.client, topic, *id) : wire::Uuid();
+  if (!checked.ok()) return error_response(checked.error());
   const auto trimmed = cli::delete_records(call.client, asked);
   if (!trimmed.ok()) return error_response(trimmed.error());
   JsonWriter json;

@@ -166,11 +166,16 @@ http::ServerResponse post_topic(Call& call, History&) {
 
 http::ServerResponse remove_topic(Call& call, History&) {
   const std::string name = call.required("name");
-  call.allow_only({"name"});
+  const auto id = call.find("topic_id");
+  call.allow_only({"name", "topic_id"});
   if (api::is_internal_topic(name))
     call.reject("the console does not delete " + name + ": all groups or transactions need it");
   if (!call.status.ok()) return error_response(call.status.error());
-  return topic_outcome(cli::delete_topics(call.client, {name}));
+  const auto checked = id ? check_topic_id(call.client, name, *id) : wire::Uuid();
+  if (!checked.ok()) return error_response(checked.error());
+  // Before 2.8, as --as-version may choose, topics have no ids.
+  return topic_outcome(*checked == wire::Uuid() ? cli::delete_topics(call.client, {name})
+                                                : cli::delete_topic_by_id(call.client, *checked));
 }
 
 }  // namespace console

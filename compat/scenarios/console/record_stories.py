@@ -124,6 +124,23 @@ def produce_and_delete(tab: Tab) -> None:
     tab.sees('No topics yet')
 
 
+def topic_is_created_again(tab: Tab) -> None:
+    """What was confirmed for the old topic does not strike the new one."""
+    tab.broker.fill('notes', ['old'])
+    tab.open('topic', name='notes')
+    for number, action in enumerate(('Delete records', 'Delete topic')):
+        tab.press(action)
+        tab.broker.command('topic', 'delete', 'notes')
+        tab.broker.fill('notes', [f'new {number}'])
+        if action == 'Delete topic':
+            tab.input('Type the name of the topic').fill('notes')
+        tab.press(action)
+        expect(tab.dialog.get_by_role('alert')).to_contain_text('created again')
+        tab.confirm('Cancel')
+        expect(tab.records).to_have_text([re.compile(f'new {number}')])
+    assert len(tab.broker.records('notes')) == 1
+
+
 def what_users_wrote_stays_text(tab: Tab) -> None:
     name = f'{MARKUP}/?#&%+ \u202egnp.exe'
     shown = name.replace('\u202e', '\\u202e')
@@ -190,5 +207,5 @@ def ten_million_records(tab: Tab) -> None:
     tab.sees(re.compile(r'Searched [2-9],\d+,\d+ of'))
 
 
-STORIES = [browse_search_and_follow, produce_and_delete, what_users_wrote_stays_text, record_of_ten_megabytes]
+STORIES = [browse_search_and_follow, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes]
 LONG_STORIES = [ten_million_records]

@@ -1,11 +1,11 @@
 // One group: why it may read nothing, its lag, its members and its offsets.
 /** @import { Page, Resource } from '../page.js' */
-/** @import { Finding, Group, Member } from '../types.js' */
+/** @import { Finding, Group, GroupPartition, Member } from '../types.js' */
 import { count, digits, sentence, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
 import { badge, empty, heading, list, loaded, muted, pagedTable, recordHref, stats, topicLink } from '../widgets.js';
-import { deleteGroup, resetOffsets } from './group_dialogs.js';
+import { deleteGroup, offsetTitle, resetOffsets } from './group_dialogs.js';
 import { stateBadge } from './groups.js';
 import { lagChart } from './lag_chart.js';
 
@@ -19,6 +19,7 @@ const FINDINGS = new Map([
     ['idle_member', { title: 'A member has no partition', isCalm: false }],
     ['no_offset', { title: 'The group has no committed offset', isCalm: false }],
     ['open_transaction', { title: 'An open transaction holds records back', isCalm: false }],
+    ['not_ready', { title: 'The topology is not ready', isCalm: false }],
     ['rebalancing', { title: 'The group is rebalancing', isCalm: false }],
     ['at_end', { title: 'The group is at the end', isCalm: true }],
     ['nothing_committed', { title: 'The lag has no committed record', isCalm: true }],
@@ -44,7 +45,7 @@ export function groupPage(page) {
                 ['Lag', count(data.lag)], ['Members', count(data.members.length)], ['Type', data.type],
                 ['Assignor', text(data.assignor || '–')], ['Coordinator', data.coordinator === null ? '–' : `node ${data.coordinator}`],
             ])}
-            ${lagChart(data.history)}
+            ${data.lag === null && !data.history.length ? nothing : lagChart(data.history)}
             <h2>Members</h2>${membersView(page, data)}
             <h2>Offsets</h2>${offsetsView(page, data)}`)}`;
 }
@@ -88,16 +89,23 @@ function membersView(page, { members }) {
 }
 
 /** @param {Page} page @param {Group} group */
-function offsetsView(page, { partitions }) {
+function offsetsView(page, { type, members, partitions }) {
     if (!partitions.length) return empty('No partitions', 'The group has no assignment and no committed offsets.');
     const most = partitions.reduce((max, { lag }) => Math.max(max, lag ?? 0), 1);
+    /** The members of a share group share a partition. @param {GroupPartition} row */
+    function readers(row) {
+        if (row.member === null) return muted('none');
+        if (type !== 'share') return text(row.client_id || row.member);
+        const sharing = members.filter(({ assignment }) => assignment.some(({ topic, partition }) => topic === row.topic && partition === row.partition));
+        return list(sharing, (member) => text(member.client_id || member.id), 3);
+    }
     return pagedTable(page, 'Offsets', partitions, (row) => `${row.topic} ${row.partition}`, [
         { title: 'Topic', cell: (row) => topicLink(row.topic) },
         { title: 'Partition', kind: 'number', cell: (row) => row.partition },
-        { title: 'Member', kind: 'minor', cell: (row) => (row.member === null ? muted('none') : text(row.client_id || row.member)) },
+        { title: type === 'share' ? 'Members' : 'Member', kind: 'minor', cell: readers },
         { title: 'Start', kind: 'number minor', cell: (row) => digits(row.start) },
         {
-            title: 'Committed',
+            title: offsetTitle(type),
             kind: 'number',
             cell: ({ topic, partition, committed, lag }) => (committed !== null && committed >= 0 && lag
                 ? html`<a href=${recordHref(topic, partition, committed)} title="Show the record at this offset">${committed}</a>`

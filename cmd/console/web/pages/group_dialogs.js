@@ -8,6 +8,9 @@ import { html, nothing } from '../lit.js';
 import { href, redraw } from '../page.js';
 import { PAGE_ROWS, field, list, notice, optionalNumber, options, table } from '../widgets.js';
 
+/** A share group commits no offsets. @param {string} type */
+export const offsetTitle = (type) => (type === 'share' ? 'Share start offset' : 'Committed');
+
 /** @param {Group} group */
 const stopMembersFirst = ({ members }) => notice('warn', html`
     Stop the group's consumers first: ${list(members, (member) => text(member.client_id))}.
@@ -15,10 +18,11 @@ const stopMembersFirst = ({ members }) => notice('warn', html`
 
 /** @param {Group} group */
 export function deleteGroup(group) {
+    const [state, config] = group.type === 'share' ? ['start offsets and acknowledgements', 'share.auto.offset.reset'] : ['committed offsets', 'auto.offset.reset'];
     openDialog({
         title: html`Delete ${text(group.id)}?`,
         body: () => html`
-            <p>This deletes the group's committed offsets. Its next consumer starts where <code>auto.offset.reset</code> says. It cannot be undone.</p>
+            <p>This deletes the group's ${state}. Its next consumer starts where <code>${config}</code> says. It cannot be undone.</p>
             ${group.members.length ? stopMembersFirst(group) : nothing}`,
         action: () => ({ label: 'Delete group', danger: true }),
         async submit() {
@@ -71,7 +75,7 @@ export function resetOffsets(live, group, topic = '') {
         title: html`Reset the offsets of ${text(group.id)}`,
         body: () => html`
             ${inputs()}
-            ${plan ? planView(plan) : html`<p class="muted">A dry run shows the new offsets first, and changes nothing.</p>`}
+            ${plan ? planView(plan, group.type) : html`<p class="muted">A dry run shows the new offsets first, and changes nothing.</p>`}
             ${live.data?.members.length ? stopMembersFirst(live.data) : nothing}`,
         action: () => (plan ? { label: 'Reset offsets', danger: true, disabled: !!live.data?.members.length || !plan.partitions.length } : { label: 'Dry run' }),
         async submit(fields) {
@@ -92,11 +96,11 @@ export function resetOffsets(live, group, topic = '') {
     });
 }
 
-/** @param {Reset} reset */
-const planView = ({ partitions }) => html`
+/** @param {Reset} reset @param {string} type */
+const planView = ({ partitions }, type) => html`
     ${table('Dry run', partitions.slice(0, PAGE_ROWS), (row) => `${row.topic} ${row.partition}`, [
         { title: 'Partition', cell: (row) => text(`${row.topic}-${row.partition}`) },
-        { title: 'Committed', kind: 'number', cell: (row) => digits(row.committed) },
+        { title: offsetTitle(type), kind: 'number', cell: (row) => digits(row.committed) },
         { title: 'New offset', kind: 'number', cell: (row) => html`<b>${digits(row.target)}</b>` },
         { title: 'New lag', kind: 'number', cell: (row) => count(row.lag) },
     ])}

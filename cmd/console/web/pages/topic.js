@@ -19,6 +19,7 @@ export function topicPage(page) {
     const configFilter = filterInput(page, 'Filter configs');
     /** Made when the topic is known to exist. @type {ReturnType<typeof recordsTab> | null} */
     let records = null;
+    let recordsOf = ''; // a topic id
 
     function changed() {
         topic.refresh();
@@ -38,6 +39,8 @@ export function topicPage(page) {
     function tabView(data) {
         if (tab === 'partitions') return partitionsView(page, data);
         if (tab === 'configs') return html`<div class="bar toolbar">${configFilter}</div>${configsView(data.configs, page.get('filter'))}`;
+        if (recordsOf !== data.id) records?.reload();
+        recordsOf = data.id;
         return (records ??= recordsTab(page)).view(data);
     }
 

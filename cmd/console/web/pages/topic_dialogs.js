@@ -31,7 +31,7 @@ export function createTopic(name = '', created) {
 }
 
 /** @param {Topic} topic */
-export function deleteTopic({ name, records }) {
+export function deleteTopic({ name, id, records }) {
     let typed = '';
     openDialog({
         title: html`Delete ${text(name)}?`,
@@ -40,7 +40,7 @@ export function deleteTopic({ name, records }) {
             ${field('Type the name of the topic', html`<input autocapitalize="off" @input=${(/** @type {Event} */ event) => { typed = valueOf(event); redraw(); }}>`)}`,
         action: () => ({ label: 'Delete topic', danger: true, disabled: typed !== name }),
         async submit() {
-            await remove('topic', { name });
+            await remove('topic', { name, topic_id: id });
             toast(html`Deleted the topic ${text(name)}.`);
             location.hash = href('topics');
         },
@@ -72,7 +72,9 @@ export function deleteRecords(topic, changed, preset) {
             ${notice('warn', `This deletes ${counted(affected(), 'record')}${partition && before ? '' : ', and any that have arrived since'}. It cannot be undone.`)}`,
         action: () => ({ label: 'Delete records', danger: true }),
         async submit() {
-            await post('records/delete', { topic: topic.name, partition: optionalNumber(partition), before: partition ? optionalNumber(before) : undefined });
+            await post('records/delete', {
+                topic: topic.name, topic_id: topic.id, partition: optionalNumber(partition), before: partition ? optionalNumber(before) : undefined,
+            });
             toast('Deleted the records.');
             changed();
         },
