@@ -25,13 +25,18 @@ function millisecondsOf (duration) {
 }
 
 // `running` returns a Map of the brokers' HTTP addresses by node, and `login` the { user, password }, if there is one.
-function controlsOf (running, login) {
+// `down` is the Set of the nodes that the test has ended or paused.
+function controlsOf (running, down, login) {
   const taps = [] // since the last reset
   const nodes = only => {
     const all = [...running().keys()]
     if (all.length === 0) throw new Error('no broker with an HTTP port runs: start() it, and leave odradek.http.listener as it is')
     if (only !== undefined && !all.includes(only)) throw new Error(`node ${only} does not run; these do: ${all.join(', ')}`)
     return only === undefined ? all : [only]
+  }
+
+  const warnOfDownNodes = (consequence, among = [...down]) => {
+    for (const node of among.filter(each => down.has(each))) process.emitWarning(`node ${node} is down, so ${consequence}`, 'OdradekWarning')
   }
 
   const call = (node, method, path, body) => new Promise((resolve, reject) => {
@@ -63,7 +68,14 @@ function controlsOf (running, login) {
 
   async function fail (api, { node, ...options } = {}) {
     const id = crypto.randomBytes(6).toString('hex')
-    for (const each of nodes(node)) await call(each, 'POST', 'faults', { id, api, ...inSnakeCase(options) })
+    const reached = nodes(node)
+    if (node === undefined) warnOfDownNodes('it does not get the fault')
+    for (const [done, each] of reached.entries()) {
+      await call(each, 'POST', 'faults', { id, api, ...inSnakeCase(options) }).catch(async error => {
+        for (const other of reached.slice(0, done)) await callIfThere(other, 'DELETE', `faults/${id}`)
+        throw error
+      })
+    }
     const counts = new Map()
     const fault = {
       // On all brokers together.  Once it is cleared, the last number seen.
@@ -81,6 +93,7 @@ function controlsOf (running, login) {
       },
       async clear () {
         const struck = await fault.struck()
+        warnOfDownNodes('it keeps the fault if it only hangs', reached)
         for (const each of running().keys()) await callIfThere(each, 'DELETE', `faults/${id}`)
         return struck
       }
@@ -89,11 +102,19 @@ function controlsOf (running, login) {
   }
 
   async function clear () {
+    warnOfDownNodes('it keeps its faults if it only hangs')
     for (const node of nodes()) await call(node, 'DELETE', 'faults')
   }
 
   async function advance (duration) {
-    for (const node of nodes()) await call(node, 'POST', 'clock', { advance_ms: millisecondsOf(duration) })
+    const reached = nodes()
+    warnOfDownNodes('its clock does not advance')
+    for (const [done, node] of reached.entries()) {
+      await call(node, 'POST', 'clock', { advance_ms: millisecondsOf(duration) }).catch(error => {
+        if (done > 0) error.message = `node ${node}: ${error.message}; only these nodes have advanced: ${reached.slice(0, done).join(', ')}`
+        throw error
+      })
+    }
   }
 
   // The active controller changes the metadata, and then the others wait for them.

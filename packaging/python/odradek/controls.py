@@ -5,6 +5,7 @@ import http.client
 import json
 import time
 import uuid
+import warnings
 from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple, Union
 
 HTTP_SECONDS = 30
@@ -28,10 +29,14 @@ def _milliseconds(duration: Duration) -> int:
 
 
 class Ports:
-    """The HTTP ports of the brokers.  `running` returns their addresses by node, and `login` the user and the password, if there are any."""
+    """The HTTP ports of the brokers.  `running` returns their addresses by node, and `login` the user and the password, if there are any.
 
-    def __init__(self, running: Callable[[], Dict[int, str]], login: Callable[[], Optional[Tuple[str, str]]]) -> None:
+    `down` returns the nodes that the test has ended or paused.
+    """
+
+    def __init__(self, running: Callable[[], Dict[int, str]], down: Callable[[], Iterable[int]], login: Callable[[], Optional[Tuple[str, str]]]) -> None:
         self._running = running
+        self._down = down
         self._login = login
 
     def nodes(self, only: Optional[int] = None) -> List[int]:
@@ -41,6 +46,12 @@ class Ports:
         if only is not None and only not in nodes:
             raise BrokerError('node %d does not run; these do: %s' % (only, nodes))
         return nodes if only is None else [only]
+
+    def warn_of_down_nodes(self, consequence: str, among: Optional[Iterable[int]] = None) -> None:
+        """The warning names the line of the test."""
+        for node in sorted(self._down()):
+            if among is None or node in among:
+                warnings.warn('node %d is down, so %s' % (node, consequence), RuntimeWarning, stacklevel=3)
 
     def call(self, node: int, method: str, path: str, body: Optional[Dict[str, Any]] = None) -> Any:
         headers = {'Content-Type': 'application/json'}
@@ -121,6 +132,7 @@ class Fault:
     def clear(self) -> int:
         """Returns how often it has struck."""
         struck = self.struck
+        self._ports.warn_of_down_nodes('it keeps the fault if it only hangs', self._struck)
         for node in self._struck:
             self._ports.call_if_there(node, 'DELETE', self._path)
         return struck
@@ -152,11 +164,18 @@ class Faults:
                 'drop_connection': drop_connection, 'after_append': after_append, 'times': times, 'skip': skip, 'topic': topic,
                 'partition': partition, 'group': group, 'transactional_id': transactional_id, 'client_id': client_id}
         nodes = self._ports.nodes(node)
-        for each in nodes:
-            self._ports.call(each, 'POST', 'faults', body)
+        if node is None:
+            self._ports.warn_of_down_nodes('it does not get the fault')
+        for done, each in enumerate(nodes):
+            try:
+                self._ports.call(each, 'POST', 'faults', body)
+            except BrokerError:
+                Fault(self._ports, fault_id, nodes[:done]).clear()
+                raise
         return Fault(self._ports, fault_id, nodes)
 
     def clear(self) -> None:
+        self._ports.warn_of_down_nodes('it keeps its faults if it only hangs')
         for node in self._ports.nodes():
             self._ports.call(node, 'DELETE', 'faults')
 
@@ -171,8 +190,15 @@ class Clock:
                 milliseconds: float = 0) -> None:
         """As if so much time had passed in which no client said anything.  What is due has happened when this returns."""
         named = datetime.timedelta(days=days, hours=hours, minutes=minutes, seconds=seconds, milliseconds=milliseconds)
-        for node in self._ports.nodes():
-            self._ports.call(node, 'POST', 'clock', {'advance_ms': _milliseconds(duration) + _milliseconds(named)})
+        nodes = self._ports.nodes()
+        self._ports.warn_of_down_nodes('its clock does not advance')
+        for done, node in enumerate(nodes):
+            try:
+                self._ports.call(node, 'POST', 'clock', {'advance_ms': _milliseconds(duration) + _milliseconds(named)})
+            except BrokerError as error:
+                if not done:
+                    raise
+                raise BrokerError('node %d: %s; only these nodes have advanced: %s' % (node, error, nodes[:done])) from None
 
 
 class Tap:

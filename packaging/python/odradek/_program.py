@@ -1,0 +1,259 @@
+"""What a broker and a cluster for tests share: the process, its log, its controls, and the configs of its clients."""
+import os
+import re
+import shutil
+import ssl
+import subprocess
+import tempfile
+import time
+import weakref
+from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Set, Tuple, Union
+
+from odradek import PROGRAM
+from odradek._scratch import Scratch, may_use_ram_disk, remove_home
+from odradek.controls import BrokerError, Clock, Faults, Ports, Tap
+
+START_SECONDS = 30
+STOP_SECONDS = 10
+LOG_LINES = 100
+HTTP = re.compile(r'^(?:HTTP:|Health and metrics on) (\S+)$', re.MULTILINE)
+STARTED = re.compile(r'(Kafka Server|Cluster) started in .*\n')
+LOGIN = re.compile(r"^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n", re.MULTILINE)
+ROUTINE = re.compile(r'(node \d+: )?\[[^]]*\] (trace|debug|info) ')
+
+Topics = Union[str, Iterable[str]]
+
+
+class Login(NamedTuple):
+    """What a client needs where `secure` is set."""
+
+    user: str
+    password: str
+    authority: str  # the file with the certificate that clients trust, as PEM
+
+
+def text_of(name: str, value: object) -> str:
+    if value is None:
+        raise ValueError('the setting %s is None: give it a value, or leave it out' % name)
+    if isinstance(value, (list, tuple)):
+        return ','.join(text_of(name, each) for each in value)
+    return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+def last_lines(text: str) -> str:
+    return ''.join(text.splitlines(keepends=True)[-LOG_LINES:])
+
+
+class Program:
+    """`odradek` with some arguments, ended with this process."""
+
+    # The programs that the current test of pytest has run, each with the size of its log before the test.  None outside of tests.
+    _of_this_test: Optional[Dict['Program', int]] = None
+    _prefers_ram_disk = False
+
+    def __init__(self, settings: Optional[Mapping[str, object]], topics: Topics, secure: bool, strict: bool, log_level: str,
+                 as_version: Optional[str]) -> None:
+        self.settings: Dict[str, object] = dict(settings or {})
+        listed = [self.settings.get('odradek.create.topics'), *([topics] if isinstance(topics, str) else topics)]
+        if any(listed):
+            self.settings['odradek.create.topics'] = text_of('topics', [each for each in listed if each])
+        self.secure = secure
+        self.strict = strict
+        self.log_level = log_level
+        self.as_version = as_version
+        self.bootstrap_servers: Optional[str] = None
+        self.http_urls: List[str] = []  # of the console and the JSON API, one for each broker
+        self.login: Optional[Login] = None  # if it is secure
+        self.http_login: Optional[Tuple[str, str]] = None  # user and password for the controls, where `settings` ask for a login
+        self._taps: List[Tap] = []  # since the last reset
+        self._down: Set[int] = set()  # nodes that have ended or hang
+        self._process: Optional[subprocess.Popen[bytes]] = None
+        self._owner: Optional[int] = None
+        self._home: Optional[str] = None  # has the data and the log, from the first start until close()
+        self._has_served = False  # since the home was made
+        self._last_log = ''  # after close()
+        self._fixture: Optional[str] = None
+
+    def _runs(self) -> bool:
+        # A forked process cannot poll the children of its parent.
+        return self._process is not None and (self._owner != os.getpid() or self._process.poll() is None)
+
+    def _data(self) -> str:
+        if self._home is None:
+            scratch = Scratch.get()
+            parent = scratch.ram_path if self._prefers_ram_disk and may_use_ram_disk() else scratch.path
+            os.makedirs(parent, mode=0o700, exist_ok=True)
+            self._home = tempfile.mkdtemp(dir=parent)
+            weakref.finalize(self, remove_home, self._home, os.getpid()).atexit = False
+        return os.path.join(self._home, 'data')
+
+    def _ports(self) -> List[str]:
+        return [address.rpartition(':')[2] for address in (self.bootstrap_servers or '').split(',')]
+
+    def _http(self) -> Ports:
+        def running() -> Dict[int, str]:
+            urls = self.http_urls if self._runs() else []
+            return {node: url.split('/')[2] for node, url in enumerate(urls, 1) if node not in self._down}
+
+        return Ports(running, lambda: self._down, lambda: self.http_login or (self.login[:2] if self.login else None))
+
+    @property
+    def faults(self) -> Faults:
+        """Makes requests fail: faults.fail('produce', error='NOT_LEADER_OR_FOLLOWER', times=3)."""
+        return Faults(self._http())
+
+    @property
+    def clock(self) -> Clock:
+        """Lets time pass: clock.advance(days=8)."""
+        return Clock(self._http())
+
+    def tap(self, api: Union[None, str, Iterable[str]] = None, *, client_id: Optional[str] = None, topic: Optional[str] = None,
+            group: Optional[str] = None) -> Tap:
+        """Records the requests that match all arguments, and their responses.  A reset closes it."""
+        tap = Tap(self._http(), api, client_id, topic, group)
+        self._taps.append(tap)
+        return tap
+
+    def _reset(self) -> None:
+        # A broker has room for 8 taps.  It does not close them itself, because `odradek tap` watches many tests.
+        while self._taps:
+            self._taps.pop().close()
+        self._http().reset()
+
+    def _begin(self, arguments: List[str], settings: Dict[str, object]) -> str:
+        """Returns what the program has printed until it serves."""
+        # However this process ends, the program does; so it does if a worker of pytest-xdist goes on without its runner.
+        command = [PROGRAM, *arguments, '--log-level', self.log_level, '--parent', str(os.getpid())]
+        if 'PYTEST_XDIST_WORKER' in os.environ and os.getppid() > 1:
+            command += ['--parent', str(os.getppid())]
+        command += ['--test'] + ['--secure'] * self.secure + ['--strict'] * self.strict
+        if self.as_version is not None:
+            command += ['--as-version', self.as_version]
+        if self._has_served and '--memory' not in arguments and 'odradek.create.topics' in settings:
+            settings.setdefault('odradek.test.reset.topics', settings.pop('odradek.create.topics'))  # the test may have deleted one
+        for name, value in settings.items():
+            command += ['--set', '%s=%s' % (name, text_of(name, value))]
+        scratch = Scratch.get()
+        # A file, because a pipe would fill up and block the broker while a debugger holds this process.
+        with open(os.path.join(os.path.dirname(self._data()), 'log'), 'ab') as log:
+            offset = log.tell()
+            # A session of its own, because Ctrl-C in a debugger or a notebook is not meant for the broker.
+            self._process = subprocess.Popen(command, stdin=scratch.holder, stdout=log, stderr=log, start_new_session=True)
+        self._owner = os.getpid()
+        scratch.running.add(self)
+        if Program._of_this_test is not None:
+            Program._of_this_test.setdefault(self, offset)
+        try:
+            said = self._wait_until_it_serves(self._process, offset)
+        except BaseException:
+            self._end(kill=True)
+            if not self._has_served:
+                self.close()
+            raise
+        login = LOGIN.search(said)
+        self.login = Login(*login.groups()) if login else None
+        self.http_urls = [re.sub(r'//(0\.0\.0\.0|\[::\]):', '//127.0.0.1:', url.rstrip('/')) for urls in HTTP.findall(said)[-1:] for url in urls.split(',')]
+        self._down.clear()
+        self._has_served = True
+        return said
+
+    def _wait_until_it_serves(self, process: 'subprocess.Popen[bytes]', offset: int) -> str:
+        deadline = time.monotonic() + START_SECONDS
+        pause = 0.001
+        while True:
+            has_ended = process.poll() is not None  # before the read, so that the last lines count
+            said = self._read_log(offset)
+            if not has_ended and STARTED.search(said) and (not self.secure or LOGIN.search(said)):
+                return said
+            if has_ended:
+                problems = ''.join(line for line in said.splitlines(keepends=True) if not ROUTINE.match(line))
+                raise BrokerError('%s did not start: %s' % (type(self).__name__, last_lines(problems) or 'exit code %d' % process.returncode))
+            if time.monotonic() > deadline:
+                raise BrokerError('%s did not start within %d s: %s' % (type(self).__name__, START_SECONDS, last_lines(said)))
+            time.sleep(pause)
+            pause = min(pause * 1.1, 0.05)
+
+    def _end(self, kill: bool = False) -> None:
+        # What was forked since may end, and leaves the program to its owner.
+        if self._process is None or self._owner != os.getpid():
+            return
+        if not kill:
+            self._process.terminate()
+            try:
+                self._process.wait(STOP_SECONDS)
+            except subprocess.TimeoutExpired:
+                kill = True
+        if kill:
+            self._process.kill()
+            self._process.wait()
+        self._process = None
+        Scratch.get().running.discard(self)
+
+    def close(self) -> None:
+        """Stops it, and removes its data.  A later start begins afresh."""
+        self._end()
+        if self._home is None or self._process is not None:
+            return
+        self._last_log = last_lines(self.log())
+        shutil.rmtree(self._home, ignore_errors=True)
+        self._home = None
+        self._has_served = False
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def _log_size(self) -> int:
+        try:
+            return os.path.getsize(os.path.join(self._home, 'log')) if self._home else 0
+        except FileNotFoundError:
+            return 0
+
+    def _read_log(self, offset: int) -> str:
+        if self._home is None:
+            return self._last_log
+        if self._log_size() == 0:
+            return ''
+        with open(os.path.join(self._home, 'log'), 'rb') as log:
+            log.seek(offset)
+            return log.read().decode(errors='replace')
+
+    def log(self) -> str:
+        """What it has written, over all restarts.  After `close`, the last lines of that."""
+        return self._read_log(0)
+
+    @property
+    def kafka_python(self) -> Dict[str, Any]:
+        """The arguments of kafka-python's clients: KafkaProducer(**broker.kafka_python)."""
+        settings: Dict[str, Any] = {'bootstrap_servers': (self.bootstrap_servers or '').split(',')}
+        if self.login:
+            settings.update(security_protocol='SASL_SSL', ssl_cafile=self.login.authority, sasl_mechanism='PLAIN',
+                            sasl_plain_username=self.login.user, sasl_plain_password=self.login.password)
+        return settings
+
+    @property
+    def aiokafka(self) -> Dict[str, Any]:
+        """The arguments of aiokafka's clients."""
+        settings = self.kafka_python
+        if self.login:
+            settings['ssl_context'] = ssl.create_default_context(cafile=settings.pop('ssl_cafile'))
+        return settings
+
+    @property
+    def librdkafka(self) -> Dict[str, Any]:
+        """The configs of confluent-kafka, and of all else that librdkafka is in."""
+        settings = {'bootstrap.servers': self.bootstrap_servers or ''}
+        if self.login:
+            settings.update({'security.protocol': 'SASL_SSL', 'ssl.ca.location': self.login.authority, 'sasl.mechanisms': 'PLAIN',
+                             'sasl.username': self.login.user, 'sasl.password': self.login.password})
+        return settings
+
+    @property
+    def java(self) -> Dict[str, str]:
+        """The properties of Java's clients, and of the file that Kafka's tools take as --command-config."""
+        settings = {'bootstrap.servers': self.bootstrap_servers or ''}
+        if self.login:
+            settings.update({
+                'security.protocol': 'SASL_SSL', 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': self.login.authority,
+                'sasl.mechanism': 'PLAIN',
+                'sasl.jaas.config': 'org.apache.kafka.common.security.plain.PlainLoginModule required username="%s" password="%s";' % self.login[:2]})
+        return settings
