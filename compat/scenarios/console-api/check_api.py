@@ -11,6 +11,7 @@ from typing import Any
 import guards
 import harness
 import raw_client
+import resets
 import scale
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
 from console import Api, Broker, odradek, until
@@ -187,7 +188,7 @@ def check_cluster(home: str) -> None:
 def main() -> int:
     home, *asked = sys.argv[1:]
     harness.claim(home)
-    checks = [check_one_broker, check_cluster, *guards.CHECKS]
+    checks = [check_one_broker, check_cluster, *guards.CHECKS, *resets.CHECKS]
     if '--scale' in asked:
         asked.remove('--scale')
         checks = scale.CHECKS

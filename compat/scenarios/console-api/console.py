@@ -30,12 +30,12 @@ def odradek(bootstrap: str, *arguments: str, environment: dict[str, str] | None 
 
 
 class Api:
-    def __init__(self, port: int, login: str | None = None) -> None:
-        self.port = port
+    def __init__(self, port: int, login: str | None = None, source: str = '127.0.0.1') -> None:
+        self.port, self.source = port, source
         self.headers = {'Authorization': 'Basic ' + base64.b64encode(login.encode()).decode()} if login else {}
 
     def send(self, method: str, target: str, body: bytes | None = None, **headers: str) -> tuple[http.client.HTTPResponse, bytes]:
-        connection = http.client.HTTPConnection('127.0.0.1', self.port, timeout=60)
+        connection = http.client.HTTPConnection('127.0.0.1', self.port, timeout=60, source_address=(self.source, 0))
         try:
             connection.request(method, target, body, {**self.headers, **{name.replace('_', '-'): value for name, value in headers.items()}})
             response = connection.getresponse()

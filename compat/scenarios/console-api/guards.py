@@ -172,6 +172,30 @@ def check_logins(home: str) -> None:
         until(lambda: dev.get('group', id='spies')['history'], 'the history, with logins')
 
 
+def check_acls_with_hosts(home: str) -> None:
+    """The brokers see the console's address, 127.0.0.1. This browser is at 127.0.0.2."""
+    with Broker(home, 'dev', '--data', 'data', '--secure', '--test', '--set', AUTHORIZER, '--set', 'super.users=User:dev') as broker:
+        as_dev = secrets_of(home)
+        dev, anna = (Api(broker.api.port, login, source='127.0.0.2') for login in ('dev:' + as_dev['ODRADEK_PASSWORD'], 'anna:secret'))
+
+        def acl(words: str) -> None:
+            odradek(broker.bootstrap, 'acl', *words.split(), environment=as_dev)
+        dev.post('topics', name='ledger')
+        odradek(broker.bootstrap, 'user', 'create', 'anna', '--password', 'secret', environment=as_dev)
+        for words in 'User:anna read --topic ledger', 'User:anna alter --cluster', 'User:berta read --topic ledger --host 127.0.0.1':
+            acl('add ' + words)
+        for words in ('User:anna read --topic ledger --deny --host 127.0.0.2', 'User:* read --topic ledger --deny --host 127.0.0.2/32',
+                      'User:anna write --topic ledger --host 127.0.0.1'):
+            until(lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 200, 'her rights from any host')
+            acl('add ' + words)
+            until(lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 403, 'the refusal', 5)
+            for refusal in anna.post('produce', 403, topic='ledger', value='x'), anna.post('reset', 403):
+                assert refusal['error'] == 'ACL_WITH_HOST', refusal
+            Api(anna.port, 'anna:wrong').get('session', 401)
+            assert dev.get('records', topic='ledger')['records'] == []
+            acl('remove ' + words)
+
+
 def check_open_listener_is_not_used(home: str) -> None:
     """Brokers often talk PLAINTEXT to each other, as a super user."""
     inner, outer, controller = harness.free_ports(3)
@@ -335,24 +359,6 @@ def check_small_batches_of_large_records(home: str) -> None:
             assert step['records'] and step['scanned'] < 200, step['scanned']
 
 
-def check_data_that_are_not_for_tests(home: str) -> None:
-    with Broker(home, 'dev', '--data', 'data'):
-        pass
-    for command in ('dev',), ('up', '2'):
-        refused = subprocess.run([harness.Odradek.program, *command, '--test', '--port', '0', '--data', os.path.join(home, 'data')],
-                                 capture_output=True, text=True, timeout=10, check=False)
-        assert refused.returncode != 0 and 'without --test' in refused.stderr, refused
-    disks = os.path.abspath(f'{home}-disks')
-    shutil.rmtree(disks, ignore_errors=True)
-    named = ('--set', f'log.dirs={disks}/a,{disks}/b')
-    for test in ['--test'], ['--test'], []:
-        with Broker(home, 'dev', '--data', 'data', *named, *test):
-            pass
-    refused = subprocess.run([harness.Odradek.program, 'dev', '--test', '--port', '0', '--data', os.path.join(home, 'other'), *named],
-                             capture_output=True, text=True, timeout=10, check=False)
-    assert refused.returncode != 0 and f'{disks}/a has the data' in refused.stderr, refused
-
-
-CHECKS = [check_serve, check_foreign_pages, check_hostile_clients, check_logins, check_open_listener_is_not_used,
+CHECKS = [check_serve, check_foreign_pages, check_hostile_clients, check_logins, check_acls_with_hosts, check_open_listener_is_not_used,
           check_hidden_transaction, check_coordinator_that_is_down, check_coordinator_that_cannot_load, check_slips, check_offsets_of_a_dry_run,
-          check_reset_forgets_lag, check_small_batches_of_large_records, check_data_that_are_not_for_tests]
+          check_reset_forgets_lag, check_small_batches_of_large_records]
