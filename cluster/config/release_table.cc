@@ -19,7 +19,7 @@ constexpr Release kReleases[] = {
      "log.message.timestamp.after.max.ms=9223372036854775807 message.max.bytes=1000012 "
      "offsets.retention.minutes=1440 replica.lag.time.max.ms=10000 "
      "transaction.abort.timed.out.transaction.cleanup.interval.ms=60000 "
-     "unclean.leader.election.enable=true"},
+     "transaction.partition.verification.enable=false unclean.leader.election.enable=true"},
     {"0.10.1",  // 0.10.1.1
      "Fetch=0-3 ListOffsets=0-1 Metadata=0-2 JoinGroup=0-1 CreateTopics=0-0 DeleteTopics=0-0",
      "", ""},
@@ -126,7 +126,7 @@ constexpr Release kReleases[] = {
      "AddPartitionsToTxn=0-4 CreateDelegationToken=0-3 RenewDelegationToken=0-2 "
      "ExpireDelegationToken=0-2 DescribeDelegationToken=0-3",
      "metadata.version=1-14-14",
-     ""},
+     "transaction.partition.verification.enable=true"},
     {"3.7",  // 3.7.2
      "Produce=0-10 Fetch=0-16 OffsetCommit=0-9 OffsetFetch=0-9 DescribeCluster=0-1 "
      "ConsumerGroupHeartbeat=0-0 GetTelemetrySubscriptions=0-0 PushTelemetry=0-0 "

@@ -159,6 +159,40 @@ TEST_F(AsVersion, MarksDefaultsInTheFirstDescribeConfigs) {
     EXPECT_EQ(entry.is_default, entry.name == "message.max.bytes");
 }
 
+TEST_F(AsVersion, RefusesConfigsOfLaterResources) {
+  const auto describe = [this](int8_t type) {
+    wire::DescribeConfigsRequest request;
+    request.resources.push_back({type, "name", std::nullopt});
+    const auto result = node_->call<wire::DescribeConfigsResponse>(request, 4)->results.at(0);
+    EXPECT_EQ(result.resource_type, type);
+    EXPECT_EQ(result.resource_name, "name");
+    return result.error_code;
+  };
+  start("3.6");
+  EXPECT_EQ(describe(16), wire::ErrorCode::kInvalidRequest);
+  start("3.9");
+  EXPECT_EQ(describe(16), wire::ErrorCode::kNone);
+  EXPECT_EQ(describe(32), wire::ErrorCode::kInvalidRequest);
+  start("4.0");
+  EXPECT_EQ(describe(32), wire::ErrorCode::kNone);
+}
+
+TEST_F(AsVersion, ShowsMinInsyncReplicasAsDynamicOnlyWithEligibleLeaderReplicas) {
+  const auto describe = [this](const char* broker) {
+    wire::DescribeConfigsRequest request;
+    request.resources.push_back({4, broker, std::vector<std::string>{"min.insync.replicas"}});
+    request.include_synonyms = true;
+    return node_->call<wire::DescribeConfigsResponse>(request, 4)->results.at(0).configs;
+  };
+  start("4.0");
+  EXPECT_EQ(config::Source{describe("1").at(0).config_source}, config::Source::kDefault);
+  EXPECT_EQ(describe("1").at(0).synonyms.size(), 1U);
+  EXPECT_TRUE(describe("").empty());
+  start("4.1");
+  EXPECT_EQ(config::Source{describe("1").at(0).config_source}, config::Source::kAllBrokers);
+  EXPECT_EQ(describe("").size(), 1U);
+}
+
 TEST_F(AsVersion, DefaultsYieldToSettingsAndAreNotStored) {
   start("2.4");
   EXPECT_EQ(of_topics("max.message.bytes").value, "1000012");

@@ -13,7 +13,10 @@ TABLE = os.path.join(ROOT, 'cluster', 'config', 'release_table.cc')
 # Defaults that have changed and that clients notice.
 NOTICED = ('delete.topic.enable', 'group.consumer.migration.policy', 'group.coordinator.rebalance.protocols', 'group.max.session.timeout.ms',
            'group.share.partition.max.record.locks', 'log.message.timestamp.after.max.ms', 'message.max.bytes', 'offsets.retention.minutes',
-           'replica.lag.time.max.ms', 'transaction.abort.timed.out.transaction.cleanup.interval.ms', 'unclean.leader.election.enable')
+           'replica.lag.time.max.ms', 'transaction.abort.timed.out.transaction.cleanup.interval.ms',
+           'transaction.partition.verification.enable', 'unclean.leader.election.enable')
+# How releases behaved before they had the property, where its first default changed that.
+BEFORE_IT_EXISTED = {'transaction.partition.verification.enable': 'false'}  # KIP-890
 # The beginnings of all others that have changed. One that is in neither list fails the run.
 IGNORED = (
     'inter.broker.protocol.version', 'log.message.format.version',  # the versions of the APIs imply them
@@ -47,13 +50,13 @@ Column = dict[str, str]
 
 
 def first_defaults(releases: dict[str, Facts]) -> Column:
-    """A release that lacks a property behaves as the first one that has it."""
+    """A release that lacks a property behaves as the first one that has it, but for BEFORE_IT_EXISTED."""
     first: Column = {}
     for version, facts in releases.items():
         for name, value in facts.defaults.items():
             if first.setdefault(name, value) != value and name not in NOTICED and not name.startswith(IGNORED):
                 sys.exit(f'{version} changes the default of {name} to {value}: add it to NOTICED or IGNORED in {__file__}')
-    return {name: first[name] for name in NOTICED}
+    return {name: BEFORE_IT_EXISTED.get(name, first[name]) for name in NOTICED}
 
 
 def columns(facts: Facts, defaults_before: Column) -> list[Column]:

@@ -13,6 +13,7 @@
 #include "cluster/config/releases.h"
 #include "cmd/api/api_dispatch.h"
 #include "cmd/api/intercept/interceptor.h"
+#include "cmd/api/intercept/release_configs.h"
 #include "cmd/api/security/login.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/describe_configs.h"
@@ -46,14 +47,16 @@ ReleasedVersions versions_in(const Release& release, std::string_view Release::*
 
 // Version 0 is served as by Kafka 3.9, which never sets is_default.  Older releases do, and 0.11 and
 // 1.0 have no other version.  So this asks in version 1, which has the source of each value.
-void describe_with_is_default(Intercepted& request, ResponseSlot& slot) {
+void describe_with_is_default(Intercepted& request, ResponseSlot& slot,
+                              const StaticMinIsr& min_isr) {
   std::string frame(request.frame.view());
   frame[3] = 1;
   frame.push_back(0);  // include_synonyms
   request.frame = wire::Bytes::adopt(std::move(frame));
   request.version = 1;
-  request.pass_on(catch_outcome(slot, [id = request.correlation_id](Outcome outcome) {
+  request.pass_on(catch_outcome(slot, [min_isr, id = request.correlation_id](Outcome outcome) {
     if (outcome.has_failed) return outcome.deliver();
+    min_isr.restore(wire::ApiKey::kDescribeConfigs, 1, id, outcome.message);
     wire::Reader reader(outcome.message.take_contiguous().slice(sizeof(id)));
     wire::DescribeConfigsResponse response;
     response.decode(reader, 1);
@@ -68,9 +71,30 @@ void describe_with_is_default(Intercepted& request, ResponseSlot& slot) {
   }));
 }
 
+void pass_on_with_static_min_isr(Intercepted& request, ResponseSlot& slot,
+                                 const StaticMinIsr& min_isr) {
+  request.pass_on(catch_outcome(slot, [min_isr, key = request.key, version = request.version,
+                                       id = request.correlation_id](Outcome outcome) {
+    if (!outcome.has_failed) min_isr.restore(key, version, id, outcome.message);
+    outcome.deliver();
+  }));
+}
+
+// The others are the login's matter.
+bool has_passed_login(const Intercepted& request) {
+  const Login* const login = request.connection.login.get();
+  return login == nullptr || login->is_done();
+}
+
 class OtherRelease final : public Interceptor {
  public:
-  explicit OtherRelease(const Release& release) : release_(release) {
+  OtherRelease(const Release& release, const cluster::config::BrokerConfig& config)
+      : release_(release) {
+    using cluster::config::Source;
+    constexpr std::string_view kName = "min.insync.replicas";
+    min_isr_.value = config.get_string(kName);
+    min_isr_.source =
+        static_cast<int8_t>(config.given().contains(kName) ? Source::kFile : Source::kDefault);
     for (const wire::ApiInfo& api : wire::all_apis())
       apis_.at(static_cast<size_t>(api.key)) = versions_in(release, &Release::apis, api.name);
   }
@@ -83,10 +107,17 @@ class OtherRelease final : public Interceptor {
     }
     const ReleasedVersions& known = versions_of(request.key);
     if (request.version < known.min || request.version > known.max) return refuse(request, slot);
-    if (request.key == wire::ApiKey::kShareGroupHeartbeat && lacks_share_groups(request))
+    if (request.key == wire::ApiKey::kShareGroupHeartbeat && has_passed_login(request) &&
+        !has_feature("share.version"))
       return refuse_share_group(request, slot);
-    if (request.key == wire::ApiKey::kDescribeConfigs && request.version == 0 && known.max < 3)
-      return describe_with_is_default(request, slot);
+    if (refuse_later_resource(request, slot)) return;
+    const bool describes = request.key == wire::ApiKey::kDescribeConfigs;
+    if (describes && request.version == 0 && known.max < 3)
+      return describe_with_is_default(request, slot, min_isr_);
+    if ((request.key == wire::ApiKey::kCreateTopics || (describes && request.version > 0)) &&
+        !has_feature("eligible.leader.replicas.version")) {
+      return pass_on_with_static_min_isr(request, slot, min_isr_);
+    }
     if (request.key != wire::ApiKey::kApiVersions) return request.pass_on(slot);
     // ApiVersions responds at once, so `this` still exists.
     request.pass_on(catch_outcome(slot, [this, version = request.version](Outcome outcome) {
@@ -121,13 +152,25 @@ class OtherRelease final : public Interceptor {
     slot.fill();
   }
 
-  // 4.1 has their APIs, but not the feature.  A client that has not logged in is the login's matter.
-  bool lacks_share_groups(const Intercepted& request) const {
-    const Login* const login = request.connection.login.get();
-    return (login == nullptr || login->is_done()) &&
-           versions_in(release_, &Release::features, "share.version").level == 0;
+  bool has_feature(std::string_view name) const {
+    return versions_in(release_, &Release::features, name).level > 0;
   }
 
+  // Configs of groups came with the consumer protocol (KIP-848), those of clients' metrics with
+  // the API that lists them (KIP-714).  Returns whether it has responded.
+  bool refuse_later_resource(const Intercepted& request, ResponseSlot& slot) const {
+    constexpr int8_t kClientMetrics = 16;
+    constexpr int8_t kGroup = 32;
+    const bool is_about_configs = request.key == wire::ApiKey::kDescribeConfigs ||
+                                  request.key == wire::ApiKey::kAlterConfigs ||
+                                  request.key == wire::ApiKey::kIncrementalAlterConfigs;
+    if (!is_about_configs || !has_passed_login(request)) return false;
+    return (!has_feature("group.version") && refuse_config_resource(request, slot, kGroup)) ||
+           (!versions_of(wire::ApiKey::kListConfigResources).exists() &&
+            refuse_config_resource(request, slot, kClientMetrics));
+  }
+
+  // 4.1 has their APIs, but not the feature.
   void refuse_share_group(const Intercepted& request, ResponseSlot& slot) const {
     wire::ShareGroupHeartbeatResponse response;
     response.error_code = wire::ErrorCode::kUnsupportedVersion;
@@ -180,6 +223,7 @@ class OtherRelease final : public Interceptor {
   }
 
   const Release& release_;
+  StaticMinIsr min_isr_;
   std::array<ReleasedVersions, 128> apis_;  // by key
 };
 
@@ -203,7 +247,7 @@ void emulate_release(Services& services) {
   const Release* const release = services.config->release();
   if (release == nullptr || !services.config->is_broker()) return;
   warn_of_offsets_retention(*services.config);
-  services.clients.other_release = std::make_shared<OtherRelease>(*release);
+  services.clients.other_release = std::make_shared<OtherRelease>(*release, *services.config);
   set_interceptor(services, Interceptor::kVersions, services.clients.other_release.get());
 }
 
