@@ -70,6 +70,8 @@ MAX_TIMESTAMP = -3
 
 def is_newest_by_clock(step, difference):
     """The offset of the newest record, whose time is that of a broker's clock."""
+    if len(difference.path) < 5:
+        return False
     apache, ours = difference.entries(4)
     times = [is_time(entry.get('timestamp')) for entry in (apache, ours)]
     # The newest of one broker may be part of an open transaction, and hidden.
@@ -215,10 +217,10 @@ TREATED = [
 ]
 
 
-def explain(step, difference):
-    """The exception that covers it, or None."""
+def explain(step, difference, but=None):
+    """The exception that covers it, or None.  but: the function of one that does not apply."""
     for rule in EXCEPTIONS:
-        if (rule.apis == 'all' or step.api.name in rule.apis) and rule.allows(step, difference):
+        if (rule.apis == 'all' or step.api.name in rule.apis) and rule.allows is not but and rule.allows(step, difference):
             return rule
     return None
 

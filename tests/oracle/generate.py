@@ -6,6 +6,7 @@ import generate_cluster
 import generate_data
 import generate_groups
 import generate_pipelines
+import release_draws
 import schema
 import three
 from steps import Scoped, Step, Together
@@ -13,7 +14,7 @@ from world import REBALANCE_MS, SLOW_GROUP, World, mutate
 
 WEIGHTS = {make.__name__: (make, weight) for module in (generate_data, generate_groups, generate_admin, generate_cluster) for make, weight in module.WEIGHTS.items()}
 PIPELINED = 0.1  # of the draws, which is a third of the requests or more
-MUTATED, DAMAGED, UNSERVED, ODD_CLIENT, HASTY, WANTED = 0.12, 0.01, 0.01, 0.01, 0.6, 0.8
+MUTATED, DAMAGED, UNSERVED, ODD_CLIENT, HASTY, WANTED = 0.12, 0.01, 0.02, 0.01, 0.6, 0.8
 UNDAMAGED = ('UpdateFeatures', 'UnregisterBroker', 'UnregisterController', 'AddRaftVoter')
 # Mutating the names there could reach what outlives the episode.
 KEPT = {'DeleteTopics': ('name', 'topic_names', 'topics', 'topic_id'), 'CreatePartitions': ('name',),
@@ -29,15 +30,16 @@ KEPT = {'DeleteTopics': ('name', 'topic_names', 'topics', 'topic_id'), 'CreatePa
 
 class Generator:
     """served: name -> (first, last) version that both brokers serve; only: an API to draw far more often; wanted: like served,
-    versions to draw more often; cluster: the requests are for three nodes."""
+    versions to draw more often; cluster: the requests are for three nodes; unknown: (name, version) that both must refuse;
+    release: the one that is emulated, if any."""
 
-    def __init__(self, seed, served, side, only=None, wanted=None, pipelined=PIPELINED, cluster=False):
+    def __init__(self, seed, served, side, only=None, wanted=None, pipelined=PIPELINED, cluster=False, unknown=(), release=None):
         self.random, self.pipelined, self.cluster = random.Random(seed), pipelined, cluster
         self.world = World(self.random, side)
-        self.served, self.wanted = served, wanted or {}
+        self.served, self.wanted, self.unknown = served, wanted or {}, unknown
         self.names = [name for name in WEIGHTS if name in served]
         self.weights = [WEIGHTS[name][1] * (12 if only and name == only else 3 if name in self.wanted else 1) for name in self.names]
-        self.number = 0
+        self.release, self.number = release, 0
         self.first = [self.first_topics]
         self.joined = None  # a group whose members wait for their assignments, and how often it is looked at before
 
@@ -50,6 +52,9 @@ class Generator:
             return self.together()
         if self.pipelined and self.random.random() < self.pipelined:
             return generate_pipelines.pipelined(self)
+        if self.unknown and self.random.random() < UNSERVED:
+            name, version = self.random.choice(self.unknown)
+            return self.step(name, version, WEIGHTS[name][0](self.world, version) if name in WEIGHTS else {})
         name = self.random.choices(self.names, self.weights)[0]
         return self.make(name)
 
@@ -70,6 +75,9 @@ class Generator:
             three.adapt(name, value, self.world.partition_counts)
         return Step(self.number, schema.APIS[name], version, value, **options)
 
+    def is_left_out(self, name, version, value):
+        return self.release is not None and release_draws.is_left_out(self.release, name, version, value)
+
     def drawn(self, name):
         """version, value"""
         first, last = self.served[name]
@@ -77,7 +85,8 @@ class Generator:
         if name in self.wanted and self.random.random() < WANTED:
             version = self.random.randint(*self.wanted[name])
         self.world.step = self.number + 1
-        return version, WEIGHTS[name][0](self.world, version)
+        value = WEIGHTS[name][0](self.world, version)
+        return self.drawn(name) if self.is_left_out(name, version, value) else (version, value)
 
     def make(self, name):
         version, value = self.drawn(name)
@@ -86,9 +95,13 @@ class Generator:
             value['rebalance_timeout_ms'], options['hasty'] = REBALANCE_MS, True
         elif self.random.random() < MUTATED:
             mutate(self.world, schema.APIS[name], value, version, KEPT.get(name, ()))
+            if self.is_left_out(name, version, value):
+                return self.make(name)
         elif name not in UNDAMAGED and self.random.random() < DAMAGED:
             options['damage'] = self.random.choice([('cut', self.random.randint(1, 40)), ('extend', self.random.randint(1, 20)),
                                                     ('patch', (self.random.randint(0, 300), self.random.choice([b'\xff\xff', b'\x7f\xff\xff\xff', b'\xff', b'\x80'])))])
+            if self.release and options['damage'][0] == 'patch':  # it could become any request that is left out
+                del options['damage']
         if self.random.random() < ODD_CLIENT:
             options['client_id'] = self.random.choice([None, '', 'x' * 300])
         if self.cluster and name not in three.ONLY_FIRST and self.random.random() < three.ELSEWHERE:
@@ -99,7 +112,8 @@ class Generator:
 
     def together(self):
         group = self.random.choice(self.world.members).group
-        return self.join_together(group) if group != SLOW_GROUP and self.random.random() < 0.7 else self.sync_together(group)
+        may_join = release_draws.may_join_together(self.release, any(member.instance for member in self.world.members_of(group)))
+        return self.join_together(group) if group != SLOW_GROUP and may_join and self.random.random() < 0.7 else self.sync_together(group)
 
     def join_together(self, group):
         """Members that are there, and a new one."""
@@ -128,7 +142,9 @@ class Generator:
         if looks:
             self.joined = group, looks - 1
             name = self.random.choice(('Heartbeat', 'OffsetCommit', 'DescribeGroups', 'TxnOffsetCommit'))
-            return self.step(name, self.served[name][1], WEIGHTS[name][0](self.world, self.served[name][1]))
+            version = self.served[name][1]
+            value = WEIGHTS[name][0](self.world, version)
+            return self.after_join() if self.is_left_out(name, version, value) else self.step(name, version, value)
         self.joined = None
         members = self.world.members_of(group)
         return self.sync_together(group) if len(members) > 1 or members and self.random.random() < 0.3 else self.make('SyncGroup')

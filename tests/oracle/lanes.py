@@ -15,6 +15,7 @@ class Tally:
 
     def __init__(self):
         self.failed, self.requests, self.fleeting = 0, 0, 0  # fleeting: differences that the same requests do not show again
+        self.diverged = 0  # episodes that an exception has ended
         for name in self.COUNTERS:
             setattr(self, name, collections.Counter())
 
@@ -22,6 +23,7 @@ class Tally:
         self.failed += other.failed
         self.requests += other.requests
         self.fleeting += other.fleeting
+        self.diverged += other.diverged
         for name in self.COUNTERS:
             getattr(self, name).update(getattr(other, name))
 

@@ -2,12 +2,13 @@
 """The same requests to Odradek and to Apache Kafka: do their answers agree, field by field?
 
   oracle.py [--seed S] [--requests N] [--episode SEED] [--api NAME] [--lanes N] [--old] [--cluster] [--acls] [--groups]
-            [--keep-going] [--no-shrink] [--apache-twice] [--write-doc | --renew-doc | --check-doc]
+            [--as-version RELEASE [--against RELEASE]] [--keep-going] [--no-shrink] [--apache-twice] [--write-doc | --renew-doc | --check-doc]
 
 Episodes of some hundred seeded requests, each in names of its own, over all APIs and versions that both serve; --old takes Apache
 Kafka 3.9.2 and compares the versions below the floors of Kafka 4; --cluster takes three nodes of each (three.py); --acls lets the
 client do only what each episode grants (acls.py); --groups sends the APIs of consumer, share and streams groups, and of
-telemetry (generate_protocols.py).  A difference that exceptions.py does not name is shrunk to a short
+telemetry (generate_protocols.py); --as-version compares the emulation of a release with the real one (release_draws.py,
+release_exceptions.py).  A difference that exceptions.py does not name is shrunk to a short
 sequence and printed; it fails the run.  One that three replays of its episode do not show again is told, and the second of them fails
 the run.  Closing line: `N passed, N failed`, a request each.
 
@@ -20,18 +21,21 @@ import sys
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
+sys.path[:0] = [os.path.join(ROOT, 'compat', 'lib'), os.path.join(ROOT, 'tests', 'releases')]
 import harness  # noqa: E402
 import acls  # noqa: E402
 import exceptions  # noqa: E402
+import facts  # noqa: E402
 import generate_protocols  # noqa: E402
+import release_draws  # noqa: E402
 import report  # noqa: E402
 import schema  # noqa: E402
 import three  # noqa: E402
 from generate import Generator, WEIGHTS  # noqa: E402
 from lanes import Episodes, side_by_side, Tally  # noqa: E402
 from pair import Pair  # noqa: E402
-from side import Connection, wait_until  # noqa: E402
+from real_release import RealRelease  # noqa: E402
+from side import Connection, Side, wait_until  # noqa: E402
 from shrink import scopes, shrink  # noqa: E402
 
 harness.Node.start_timeout_seconds = 400  # a busy machine starts a JVM slowly
@@ -43,6 +47,8 @@ FLEETING_MAX = 1  # differences that no replay shows: a deadline of some millise
 PROPERTIES = {'odradek.durability': 'relaxed', 'log.retention.ms': -1, 'offsets.topic.num.partitions': 3,
               'transaction.state.log.num.partitions': 3, 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 3600000,
               'group.min.session.timeout.ms': 6000, 'log.cleaner.backoff.ms': 3600000}
+# The test's own questions need the topic ids of 2.8.
+RELEASES = [release for release in facts.BY_MINOR if facts.numbers(release) >= (2, 8)]
 
 # What 4.4 has by default.
 OLD_PROPERTIES = {'log.message.timestamp.after.max.ms': 3600000, 'group.coordinator.new.enable': 'true'}
@@ -68,20 +74,20 @@ def both(apache, ours, old):
 class Run:
     """The episodes of a lane."""
 
-    def __init__(self, options, pair, served, compared, lane):
-        self.options, self.pair, self.served, self.compared = options, pair, served, compared
+    def __init__(self, options, pair, served, compared, unknown, lane):
+        self.options, self.pair, self.served, self.compared, self.unknown = options, pair, served, compared, unknown
         self.scopes = scopes(lane, options.lanes)
         self.tally = Tally()
 
     def is_compared(self, step):
         first, last = self.compared.get(step.api.name, (1, 0))
-        return first <= step.version <= last
+        return first <= step.version <= last or (step.api.name, step.version) in self.unknown
 
     def generator(self, seed):
         if self.options.groups:
             return generate_protocols.ProtocolGenerator(seed, self.served, self.options.cluster, self.options.acls)
         return Generator(seed, self.served, self.pair.sides[0], self.options.api, self.compared if self.options.old else None,
-                         cluster=self.options.cluster, **{'pipelined': 0} if self.options.old else {})
+                         cluster=self.options.cluster, unknown=self.unknown, release=self.options.as_version, **{'pipelined': 0} if self.options.old else {})
 
     def episode(self, seed, length):
         """Runs it; ends at a difference, unless --keep-going."""
@@ -104,7 +110,8 @@ class Run:
                 self.tally.used.update(result.used)
                 if result.reordered:
                     self.tally.reordered[result.step.api.name] += 1
-                if result.differences and self.tell(seed, steps, result):
+                self.tally.diverged += result.diverged
+                if result.differences and self.tell(seed, steps, result) or result.diverged:
                     self.pair.clean()
                     return count
             for result in results:
@@ -202,6 +209,8 @@ def arguments():
     parser.add_argument('--cluster', action='store_true', help='three nodes on each side')
     parser.add_argument('--acls', action='store_true', help='with ACLs, drawn for each episode')
     parser.add_argument('--groups', action='store_true', help='consumer, share and streams groups instead of the other APIs')
+    parser.add_argument('--as-version', choices=RELEASES, help='Odradek emulates this release, and Apache Kafka is of it')
+    parser.add_argument('--against', choices=RELEASES, help='with --as-version: Apache Kafka is of this release instead, so the run must fail')
     parser.add_argument('--apache-twice', action='store_true', help='Apache Kafka on both sides: what differs then is a race of the test\'s own')
     parser.add_argument('--write-doc', action='store_true')
     parser.add_argument('--renew-doc', action='store_true')
@@ -209,6 +218,10 @@ def arguments():
     options = parser.parse_args()
     if options.groups and (options.old or options.api):
         parser.error('--groups goes with neither --old nor --api')
+    if options.as_version and (options.old or options.groups or options.acls or options.cluster or options.apache_twice or options.write_doc):
+        parser.error('--as-version goes with none of --old, --groups, --acls, --cluster, --apache-twice and --write-doc')
+    if options.against and not options.as_version:
+        parser.error('--against needs --as-version')
     if options.acls and options.cluster:
         parser.error('--acls does not go with --cluster: the controllers of Apache Kafka elect no leader unless they are super users, as the client would be then')
     if options.episode is not None or options.groups:  # the limit of share sessions is the broker's
@@ -239,16 +252,7 @@ def compared_versions(served, old):
     return {name: (first, floors[name] - 1) for name, (first, _) in served.items() if name in floors and first < floors[name]}
 
 
-def main():
-    options = arguments()
-    if options.renew_doc:
-        report.renew()
-        return
-    if options.check_doc:
-        if report.stale():
-            sys.exit('docs/compatibility.md is not what the sources say: ./dev oracle --renew-doc')
-        return
-    harness.end_all_on_signals()
+def brokers(options):
     release = '3.9.2' if options.old else harness.RELEASE
     harness.Apache.release = release
     pair_of = []
@@ -260,11 +264,45 @@ def main():
         if options.groups:
             properties.update(generate_protocols.PROPERTIES)
         pair_of.append(three.Three(kind, home, properties) if options.cluster else kind(home, properties))
+    return pair_of
+
+
+def emulation_and_release(options):
+    harness.Odradek.prepare()
+    version = facts.BY_MINOR[options.against or options.as_version]
+    ours = harness.Odradek(os.path.join(HOME, 'odradek-as-' + options.as_version), {**PROPERTIES, 'odradek.as.version': options.as_version})
+    return [RealRelease(version, os.path.join(HOME, 'release-' + version), PROPERTIES), ours]
+
+
+def emulation_faults(apache, ours):
+    for name in sorted({*apache, *ours}):
+        if apache.get(name) != ours.get(name) and 'broker' in schema.APIS[name].listeners:
+            yield '%s is served at %s, by Apache at %s' % (name, report.shown(ours.get(name)), report.shown(apache.get(name)))
+
+
+def unknown_to(apache):
+    """(name, version) of all that Odradek serves without --as-version, and that release does not."""
+    return [(name, version) for name, (first, last) in sorted(report.served().items()) for version in range(first, last + 1)
+            if name not in exceptions.UNADVERTISED and not (name in apache and apache[name][0] <= version <= apache[name][1])]
+
+
+def main():
+    options = arguments()
+    if options.renew_doc:
+        report.renew()
+        return
+    if options.check_doc:
+        if report.stale():
+            sys.exit('docs/compatibility.md is not what the sources say: ./dev oracle --renew-doc')
+        return
+    harness.end_all_on_signals()
+    pair_of = emulation_and_release(options) if options.as_version else brokers(options)
     begun = time.monotonic()
     try:
         for broker in pair_of:
             broker.start()
-        pair = Pair(*pair_of)
+        versions = both(*(table(Side(broker)) for broker in pair_of), old=True) if options.as_version else None
+        pair = Pair(*pair_of, options.as_version, versions)
         for side in pair.sides:
             if options.cluster:
                 three.create_internal_topics(side, three.SHARE_STATE if options.groups else {})
@@ -278,17 +316,21 @@ def main():
             WEIGHTS['DescribeUserScramCredentials'] = acls.named_users, 0.7
             options.lanes = 1  # what the cluster grants is one episode's at a time
         apache, ours = map(table, pair.sides)
-        faults = [] if options.apache_twice else list(table_faults(apache, ours, options.old))
+        faults = [] if options.apache_twice else list(emulation_faults(apache, ours) if options.as_version else table_faults(apache, ours, options.old))
         for fault in faults:
             print('ApiVersions: ' + fault)
-        for versions in () if options.old else (apache, ours):
-            versions.update(dict.fromkeys(exceptions.UNADVERTISED, (0, 0)))
+        for each in () if options.old or options.as_version else (apache, ours):
+            each.update(dict.fromkeys(exceptions.UNADVERTISED, (0, 0)))
+        has_old_produce = apache['Fetch'][0] == 0
         drawn = {*WEIGHTS, *generate_protocols.APIS} if options.groups else WEIGHTS
-        served = {name: versions for name, versions in both(apache, ours, options.old).items() if name in drawn and name not in exceptions.NOT_YET}
+        if options.as_version:
+            drawn = set(drawn) - set(release_draws.APIS_LEFT_OUT)
+        served = {name: versions for name, versions in both(apache, ours, has_old_produce).items() if name in drawn and name not in exceptions.NOT_YET}
+        unknown = unknown_to(both(apache, apache, has_old_produce)) if options.as_version else ()
         compared = compared_versions(served, options.old)
         episodes = Episodes(1 if options.episode is not None else -(-options.requests // EPISODE))
         begun = time.monotonic()
-        tally = side_by_side(options.lanes, lambda lane: Run(options, Pair(*pair_of), served, compared, lane).all(episodes))
+        tally = side_by_side(options.lanes, lambda lane: Run(options, Pair(*pair_of, options.as_version, versions), served, compared, unknown, lane).all(episodes))
     finally:
         for broker in pair_of:
             broker.stop()
@@ -302,6 +344,8 @@ def conclude(options, tally, faults, apache, seconds):
     print('exceptions used: %s' % ', '.join('%s %d' % item for item in tally.used.most_common()))
     for signature, count in tally.signatures.most_common():
         print('%5d x %s %s: Apache %s, Odradek %s' % (count, *signature))
+    if tally.diverged:
+        print('%d episodes ended early, at an exception that leaves the brokers in different states' % tally.diverged)
     if options.write_doc:
         report.write_run(apache, tally.counts, tally.differing, options.groups)
     if tally.fleeting:

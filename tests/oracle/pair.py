@@ -4,6 +4,8 @@ import time
 
 import acls
 import exceptions
+import facts
+import release_exceptions
 import schema
 import side
 import steps
@@ -12,16 +14,18 @@ from side import CLOSED, wait_until
 from world import GROUPS, REBALANCE_MS
 
 PIECE_SECONDS = 0.002
+ZOOKEEPER_SECONDS = 0.1  # DescribeConfigs reads ZooKeeper, and no request tells when the logs have the new configs
 TOGETHER_SECONDS = 0.03  # between requests that are sent at once, so that they arrive in their order
 NOT_YET, NOT_YET_SECONDS = (14, 51), 0.5  # COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS
 GROUP_APIS, GROUP_SECONDS = ('JoinGroup', 'SyncGroup', 'LeaveGroup'), 5 * REBALANCE_MS / 1000
 UNSETTLED_STATES = ('PreparingRebalance', 'CompletingRebalance')
+TOPIC_CONFIG, TOPIC_ALREADY_EXISTS = 1, 36
 ALL_QUOTAS = steps.Step(0, schema.APIS['DescribeClientQuotas'], 1, {'components': [], 'strict': False})
 
 
 class Result:
     def __init__(self, step, apache, differences_, used, reordered, place_):
-        self.place = place_
+        self.place, self.diverged = place_, not used.isdisjoint(release_exceptions.DIVERGING)
         self.step, self.apache, self.differences, self.used, self.reordered = step, apache, differences_, used, reordered
 
 
@@ -39,8 +43,10 @@ class Pair:
     has_acls = False
     granted = acls.GRANTED
 
-    def __init__(self, apache, ours):
-        self.sides = (side.Side(apache), side.Side(ours))
+    def __init__(self, apache, ours, release=None, versions=None):
+        """release, versions: what Odradek emulates, and the versions that both serve then."""
+        self.release, self.versions = release, versions
+        self.sides = (side.Side(apache, versions), side.Side(ours, versions))
         self.canonicals = tuple(map(Canonical, self.sides))
         self.topics, self.last = {}, None
 
@@ -153,7 +159,7 @@ class Pair:
             reordered = left == right
             for difference in differences(left, right):
                 difference.answers, difference.shortened = (left, right), self.shortened
-                rule = exceptions.explain(step, difference)
+                rule = exceptions.explain(step, difference) if self.release is None else release_exceptions.explain(self.release, step, difference)
                 if rule:
                     used.add(rule.name)
                 else:
@@ -216,12 +222,16 @@ class Pair:
             self.settle_topics(self.expected_topics(name, step, apache), 0.6 if name == 'Metadata' else 5.0)
             if name == 'DeleteTopics':
                 self.settle_offsets()
+            if name == 'DeleteTopics' and self.release:
+                self.settle_deletions(self.expected_topics(name, step, apache))
         elif name in ('AlterConfigs', 'IncrementalAlterConfigs'):
             self.settle_configs(step)
         elif name == 'AlterClientQuotas':
             self.settle_quotas()
         elif name == 'AlterPartitionReassignments':
             self.settle_reassignments()
+        elif self.versions and 'DescribeTransactions' not in self.versions:
+            self.settle_undescribed_transaction(step, apache)
         elif name in ('EndTxn', 'InitProducerId', 'AddPartitionsToTxn', 'WriteTxnMarkers', 'TxnOffsetCommit'):
             self.settle_transactions(step)
 
@@ -257,6 +267,11 @@ class Pair:
                        for partition in topic['partitions'])
         wait_until(led)
 
+    def settle_deletions(self, names):
+        """ZooKeeper keeps the name of a deleted topic for a moment."""
+        again = {'topics': [{'name': name, 'num_partitions': 1, 'replication_factor': 1} for name in names], 'timeout_ms': 10000, 'validate_only': True}
+        wait_until(lambda: all(topic['error_code'] != TOPIC_ALREADY_EXISTS for topic in self.sides[0].ask('CreateTopics', 4, again)['topics']))
+
     def settle_offsets(self):
         """Offsets of a deleted topic are forgotten some time after."""
         def offsets(group):
@@ -274,10 +289,13 @@ class Pair:
 
         def agree():
             apache, ours = ({(result['resource_name'], config['name'], config['value'], config['config_source'])
-                             for result in answer['results'] for config in result['configs']}
+                             for result in answer['results'] for config in result['configs']
+                             if not self.release or config['config_source'] == TOPIC_CONFIG}  # releases differ in the names of the others
                             for answer in self.ask_both('DescribeConfigs', 2, *map(wanted, self.sides)))
             return apache == ours
         wait_until(agree, 1.0)
+        if self.release and facts.has_zookeeper(self.release):
+            time.sleep(ZOOKEEPER_SECONDS)
 
     def note_member(self, result):
         """Which members have a generation whose assignment they have not asked for."""
@@ -325,6 +343,13 @@ class Pair:
         wait_until(lambda: not names or not any(
             state['transaction_state'].startswith('Prepare') for answer in self.ask_both('DescribeTransactions', 0, {'transactional_ids': names})
             for state in answer['transaction_states']))
+
+    def settle_undescribed_transaction(self, step, apache):
+        """Before 3.0.  InitProducerId with the id of another producer changes nothing, and returns CONCURRENT_TRANSACTIONS until the markers are written."""
+        if isinstance(apache, dict) and (step.api.name, apache.get('error_code')) in (('EndTxn', 0), ('InitProducerId', exceptions.CONCURRENT_TRANSACTIONS)) and not step.damage:
+            stranger = {'transactional_id': steps.resolve(step.value['transactional_id'], self.sides[0]), 'transaction_timeout_ms': 60000,
+                        'producer_id': 1 << 40, 'producer_epoch': 0}
+            wait_until(lambda: all(answer['error_code'] not in NOT_YET for answer in self.ask_both('InitProducerId', 3, stranger)))
 
     def clean(self):
         """Takes away what the episode has made, as far as it costs either broker something."""

@@ -73,7 +73,9 @@ class Connection:
 
 
 class Side:
-    def __init__(self, broker):
+    def __init__(self, broker, versions=None):
+        """versions: name -> (first, last), if the broker is of an earlier release."""
+        self.versions = versions
         self.broker, self.name, self.port = broker, broker.name, broker.port
         self.main = Connection(self.port)
         self.elsewhere = {}  # to other nodes of a cluster, and named links
@@ -114,7 +116,7 @@ class Side:
         if data in (CLOSED, NO_ANSWER):
             return data
         version = step.version
-        if step.api.name == 'ApiVersions' and version > step.api.versions[1]:
+        if step.api.name == 'ApiVersions' and version > self.newest('ApiVersions'):
             version = 0  # how a broker answers versions that it does not have
         try:
             correlation_id, value = codec.decode_answer(step.api, version, data)
@@ -124,19 +126,22 @@ class Side:
             return 'answer to %d' % correlation_id
         return value
 
+    def newest(self, name):
+        return (self.versions[name] if self.versions else schema.APIS[name].versions)[1]
+
     def ask(self, name, version, value):
         """One of the test's own questions."""
         self.put(name, version, value)
         return self.told(name, version)
 
     def put(self, name, version, value):
-        self.asking.send(codec.request_frame(schema.APIS[name], version, 7, 'oracle', value))
+        self.asking.send(codec.request_frame(schema.APIS[name], min(version, self.newest(name)), 7, 'oracle', value))
 
     def told(self, name, version):
         data = self.asking.receive()
         if data in (CLOSED, NO_ANSWER):
             raise ConnectionError('%s %s: %s v%d' % (self.name, data, name, version))
-        return codec.decode_answer(schema.APIS[name], version, data)[1]
+        return codec.decode_answer(schema.APIS[name], min(version, self.newest(name)), data)[1]
 
     def learn(self, step, value):
         """Keeps an answer and names what the broker has chosen in it."""
@@ -155,7 +160,7 @@ class Side:
         elif api == 'CreateTopics' and step.version >= 7:
             for topic in value['topics']:
                 if topic['topic_id'] != '0' * 32:
-                    self.learn_topic(topic['name'], topic['topic_id'])
+                    self.learn_topic(topic['name'] + (', validated' if step.value.get('validate_only') else ''), topic['topic_id'])
 
     def learn_topic(self, name, topic_id):
         self.topic_ids[name] = topic_id

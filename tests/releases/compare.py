@@ -7,8 +7,6 @@ import argparse
 import collections
 import os
 import re
-import socket
-import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -17,6 +15,7 @@ import facts
 import harness
 import records
 import schema
+from real_release import RealRelease
 from responses import Responses
 
 PROPERTIES = {'num.partitions': 1, 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1}
@@ -31,56 +30,7 @@ NOT_EMULATED = {
     'last stable offset of read_uncommitted': (r'Fetch .*last_stable_offset: -1 / ', '3.3'),
     'padding of converted records': (r'Fetch v[0-3]: .*part: \d+ / absent', '4.0'),
     'names of configs': (r'CreateTopics .*configs\[.*: (absent / .*|.* / absent)$', '4.4'),
-    'source of min.insync.replicas': (r'CreateTopics .*min.insync.replicas\].config_source: 5 / 3', '4.1'),
 }
-
-
-class Release(harness.Node):
-    """A real broker of this version."""
-    name = 'apache'
-
-    def __init__(self, version: str) -> None:
-        super().__init__(os.path.join(facts.HOME, 'apache-' + version), PROPERTIES)
-        coordinates = [f'org.apache.kafka:{facts.artifact(version)}:{version}', 'org.slf4j:slf4j-simple:1.7.36']
-        if version.startswith('0.'):
-            coordinates.append('javax.xml.bind:jaxb-api:2.3.1')  # part of the JDK up to 8
-        self.jars = subprocess.run([os.path.join(facts.ROOT, 'compat', 'lib', 'jars.sh'), 'kafka-broker-' + version, *coordinates],
-                                   check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout.strip()
-        self.zookeeper: subprocess.Popen[bytes] | None = None
-        if facts.has_zookeeper(version):
-            self.configure({'process.roles': None, 'node.id': None, 'controller.quorum.voters': None, 'controller.listener.names': None, 'broker.id': 1,
-                            'listeners': f'PLAINTEXT://{self.bootstrap}', 'zookeeper.connect': self.start_zookeeper()})
-        else:
-            self.format_options = ()
-
-    @classmethod
-    def prepare(cls) -> None:
-        """Each object fetches its own jars."""
-
-    def java(self, *arguments: str) -> list[str]:
-        return [*harness.QUICK_JVM, '-Xmx512m', '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', '-cp', self.jars + '/*', *arguments]
-
-    def command(self) -> list[str]:
-        return self.java('kafka.Kafka', self.config)
-
-    def storage_tool(self) -> list[str]:
-        return self.java('kafka.tools.StorageTool')
-
-    def start_zookeeper(self) -> str:
-        """Returns its address."""
-        [port], config = harness.free_ports(1), os.path.join(self.home, 'zookeeper.properties')
-        with open(config, 'w') as file:
-            file.write(f'dataDir={self.home}/zookeeper\nclientPortAddress=127.0.0.1\nclientPort={port}\nadmin.enableServer=false\nforceSync=no\n')
-        self.zookeeper = harness.start_program(self.java('-Dzookeeper.jmx.log4j.disable=true', 'org.apache.zookeeper.server.ZooKeeperServerMain', config),
-                                               os.path.join(self.home, 'zookeeper.log'), self.home)
-        self.process = self.zookeeper  # connect() fails as soon as it has ended
-        self.connect(lambda _: socket.create_connection(('127.0.0.1', port), 1), 0.05).close()
-        return f'127.0.0.1:{port}'
-
-    def kill(self) -> None:
-        super().kill()
-        if self.zookeeper:
-            harness.end_program(self.zookeeper)
 
 
 def advertised(node: harness.Node) -> dict[str, tuple[int, int]]:
@@ -122,7 +72,7 @@ def excuse_for(difference: str, version: str) -> str | None:
 def compare(version: str, tally: collections.Counter[str]) -> None:
     ours = harness.Odradek(os.path.join(facts.HOME, 'odradek-' + version),
                            {**PROPERTIES, 'odradek.as.version': facts.minor_of(version), 'odradek.durability': 'relaxed'})
-    apache = Release(version)
+    apache = RealRelease(version, os.path.join(facts.HOME, 'apache-' + version), PROPERTIES)
     try:
         apache.start()
         ours.start()
@@ -148,7 +98,7 @@ def compare(version: str, tally: collections.Counter[str]) -> None:
 
 
 def main() -> int:
-    known = {facts.minor_of(version): version for version in facts.VERSIONS}
+    known = facts.BY_MINOR
     parser = argparse.ArgumentParser(prog='./dev releases compare', description=__doc__)
     parser.add_argument('releases', nargs='*', default=['1.1', '3.9'], metavar='RELEASE', help=', '.join(known))
     options = parser.parse_args()

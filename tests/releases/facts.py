@@ -30,6 +30,9 @@ def minor_of(version: str) -> str:
     return version.rpartition('.')[0]
 
 
+BY_MINOR = {minor_of(version): version for version in VERSIONS}
+
+
 def has_zookeeper(version: str) -> bool:
     """KRaft is ready for production from 3.3 on (KIP-833)."""
     return numbers(version) < (3, 3)

@@ -1,0 +1,190 @@
+"""What may differ between a real release and Odradek with --as-version, beyond exceptions.py. docs/other-releases.md has it in short.
+
+Odradek serves a request that the release knows by today's rules. Each exception names a field or a pair of error codes in which those differ.
+"""
+from collections.abc import Callable, Collection
+from typing import NamedTuple
+
+import exceptions
+import schema
+from canonical import at, Difference
+from release_draws import DELETE, is_up_to, Request, SUBTRACT
+from steps import From, Step
+from table import IGNORED
+
+Allows = Callable[[Step, Difference], bool]
+NO_ID = ('0' * 32, '<spoilt id>')  # the second: what canonical.py makes of it after a damaged Fetch
+# The test sets them, and not every release has them; or null has become a word for the same.
+OTHER_BROKER_CONFIGS = ('listeners', 'node.id', 'process.roles', 'share.coordinator.state.topic.', 'principal.builder.class', 'sasl.oauthbearer.expected.audience')
+
+
+class Rule(NamedTuple):
+    name: str
+    until: str  # the newest compared release that needs it
+    apis: Collection[str]
+    reason: str
+    allows: Allows
+    diverges: bool = False  # the brokers are in different states afterwards, so the episode ends
+
+
+def errors(difference: Difference) -> tuple[str, str]:
+    """Of the innermost entry around the difference that has an error code: the names of Apache Kafka's and of Odradek's."""
+    for depth in reversed(range(len(difference.path))):
+        apache, ours = difference.entries(depth)
+        for name in ('error_code', 'partition_error_code'):
+            if isinstance(apache, dict) and isinstance(ours, dict) and name in apache and name in ours:
+                return schema.ERRORS.get(apache[name], ''), schema.ERRORS.get(ours[name], '')
+    return '', ''
+
+
+def codes(apache: str, ours: str = '') -> Allows:
+    """An entry in which each has one of these errors, and not the same."""
+    def allows(step: Step, difference: Difference) -> bool:
+        left, right = errors(difference)
+        return left != right and left in apache.split() and right in (ours or apache).split()
+    return allows
+
+
+def values(name: str, *pairs: tuple[object, object]) -> Allows:
+    return lambda step, difference: difference.name() == name and (difference.apache, difference.ours) in pairs
+
+
+def config_of(difference: Difference) -> str:
+    """The name of the config that it lies in, if any."""
+    if len(difference.path) < 4 or difference.path[2] != 'configs':
+        return ''
+    key = difference.path[3]
+    return key if isinstance(key, str) else at(difference.answers[0], difference.path[:4])['name']
+
+
+def is_other_name(step: Step, difference: Difference) -> bool:
+    """A config that only one of them has. Odradek has it if and only if today's release does."""
+    name, resource = config_of(difference), difference.entries(2)[0]
+    if not name or len(difference.path) > 4 or 'absent' not in (difference.apache, difference.ours):
+        return False
+    return (difference.apache == 'absent') == (name in exceptions.apache_configs().get(resource.get('resource_type', 2), ()))
+
+
+def is_inner_config(step: Step, difference: Difference) -> bool:
+    """Of the broker. A default that clients notice is in none of these."""
+    name = config_of(difference)
+    if not name or difference.entries(2)[0].get('resource_type') != exceptions.BROKER_CONFIGS:
+        return False
+    is_about_value = 'synonyms' in difference.path or difference.name() in ('value', 'is_sensitive', 'documentation')
+    return difference.name() in ('read_only', 'config_type') or is_about_value and name.startswith(IGNORED + OTHER_BROKER_CONFIGS)
+
+
+def lists_unused_group(step: Step, difference: Difference) -> bool:
+    """The groups that only one of them lists are empty, as far as the version tells."""
+    if difference.path[:1] != ('groups',):
+        return False
+    apache, ours = (answer['groups'] for answer in difference.answers)
+    return all(group.get('group_state', 'Empty') == 'Empty' for group in apache + ours if (group in apache) != (group in ours))
+
+
+def has_forgotten_group(step: Step, difference: Difference) -> bool:
+    """The release has dropped it with its last offsets: its generations begin anew, and the ids that it gave out are unknown."""
+    if difference.name() == 'generation_id' and difference.apache == 1 < difference.ours:
+        return True
+    return isinstance(step.value['member_id'], From) and codes('UNKNOWN_MEMBER_ID', 'NONE INCONSISTENT_GROUP_PROTOCOL')(step, difference)
+
+
+def ignores_instance_id(step: Step, difference: Difference) -> bool:
+    apache, ours = errors(difference)
+    return ours == 'UNKNOWN_MEMBER_ID' != apache and any(Request(step.api.name, step.version, step.value).all('group_instance_id'))
+
+
+def only_deletes_configs(step: Step, difference: Difference) -> bool:
+    return codes('UNKNOWN_TOPIC_OR_PARTITION', 'NONE')(step, difference) and any(
+        all(config['config_operation'] in (DELETE, SUBTRACT) for config in resource['configs']) for resource in step.value['resources'])
+
+
+def describes_unused_group(step: Step, difference: Difference) -> bool:
+    return difference.name() in ('group_state', 'protocol_type') and {group.get('group_state') for group in difference.entries(2)} <= {'Empty', 'Dead'}
+
+
+def lists_empty_topics(step: Step, difference: Difference) -> bool:
+    if difference.name() not in ('topics', 'replica_election_results'):
+        return False
+    apache, ours = ([topic for topic in at(answer, difference.path) if topic.get('partitions') or topic.get('partition_result')] for answer in difference.answers)
+    return apache == ours
+
+
+def repeats_or_cuts_converted_records(step: Step, difference: Difference) -> bool:
+    """Without the repeated ones and the cut one, the records of the release are the first of Odradek's."""
+    if step.version >= 4 or difference.path[4:5] != ('records',):
+        return False
+    apache, ours = ([(record['offset'], record.get('key'), record.get('value')) for record in partition['records'] if 'part' not in record]
+                    for partition in difference.entries(4))
+    once = [record for index, record in enumerate(apache) if record not in apache[:index]]
+    is_cut = len(once) < len(ours) and any('part' in record for record in difference.entries(4)[0]['records'])
+    return (once != apache or is_cut) and once == ours[:len(once)]
+
+
+def has_failed_inside(step: Step, difference: Difference) -> bool:
+    apache, ours = errors(difference)
+    return apache == 'UNKNOWN_SERVER_ERROR' and ours not in ('NONE', apache)
+
+
+UNUSED = 'the group coordinator before 4.0 creates and drops groups without members and offsets at other moments'
+FIRST = 'both refuse the request, but check it in another order or name the fault otherwise'
+ALTER_CONFIGS = ('AlterConfigs', 'IncrementalAlterConfigs')
+RULES = [
+    Rule('names of configs', '3.9', ('CreateTopics', 'DescribeConfigs'), 'they are those of today', is_other_name),
+    Rule('configs inside the broker', '3.9', ('DescribeConfigs',), 'types, what is read-only, and defaults that no client notices are those of today', is_inner_config),
+    Rule('unused groups, joined', '3.9', ('JoinGroup',), UNUSED, has_forgotten_group, diverges=True),
+    Rule('unused groups, listed', '3.9', ('ListGroups',), UNUSED, lists_unused_group),
+    Rule('unused groups, described', '3.9', ('DescribeGroups',), UNUSED, describes_unused_group),
+    Rule('unused groups, deleted', '3.9', ('DeleteGroups', 'OffsetDelete'), UNUSED, codes('NONE GROUP_ID_NOT_FOUND')),
+    Rule('commits of strangers', '3.9', ('OffsetCommit', 'TxnOffsetCommit'), 'the error depends on whether an unused group exists, and GROUP_ID_NOT_FOUND is of 4.0',
+         codes('ILLEGAL_GENERATION UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION UNKNOWN_MEMBER_ID GROUP_ID_NOT_FOUND')),
+    Rule('operations on groups', '3.9', ('DescribeGroups',), 'DESCRIBE_CONFIGS and ALTER_CONFIGS are among them from 4.0 on', values('authorized_operations', (328, 3400))),
+    Rule('refused members', '3.9', ('JoinGroup',), FIRST, codes('INCONSISTENT_GROUP_PROTOCOL UNKNOWN_MEMBER_ID')),
+    Rule('refused transactional batches', '3.9', ('Produce', 'TxnOffsetCommit'), FIRST,
+         codes('TRANSACTION_ABORTABLE INVALID_TXN_STATE INVALID_PRODUCER_ID_MAPPING', 'INVALID_PRODUCER_EPOCH')),
+    Rule('epoch before an abort', '3.9', ('InitProducerId',), 'a producer whose InitProducerId has aborted its transaction may repeat it today; the release fences it',
+         lambda step, difference: 'producer_id' in step.value and codes('PRODUCER_FENCED INVALID_PRODUCER_EPOCH', 'NONE')(step, difference), diverges=True),
+    Rule('start of no transaction', '3.9', ('DescribeTransactions',), 'the release keeps the time of the last one',
+         lambda step, difference: difference.name() == 'transaction_start_time_ms' and difference.ours == -1 and difference.entries(2)[0]['transaction_state'] == 'Empty'),
+    Rule('converted records', '3.9', ('Fetch',), 'the release may send an old consumer a record twice, and cuts the records at a size that it has estimated',
+         repeats_or_cuts_converted_records),
+    Rule('sessions of two versions', '3.9', ('Fetch',), 'the release fails to send a diverging epoch in a session that goes on below version 12',
+         lambda step, difference: step.version < 12 and step.value['session_epoch'] > 0 and codes('UNSUPPORTED_VERSION', 'NONE')(step, difference), diverges=True),
+    Rule('share coordinator', '3.9', ('FindCoordinator',), '3.9 has the type of key, and no such coordinator',
+         lambda step, difference: step.value['key_type'] == 2 and codes('COORDINATOR_NOT_AVAILABLE', 'INVALID_REQUEST')(step, difference)),
+    Rule('loggers without log4j', '3.9', ('DescribeConfigs',), 'the test starts the release without log4j, so it cannot describe loggers',
+         lambda step, difference: errors(difference)[0] == 'UNKNOWN_SERVER_ERROR' and any(resource['resource_type'] == 8 for resource in step.value['resources'])),
+    Rule('failures of the release', '2.8', schema.APIS, 'it returns UNKNOWN_SERVER_ERROR for a wrong request, Odradek the error that says what is wrong', has_failed_inside),
+    Rule('presence of error messages', '2.8', schema.APIS, 'the release has an empty message for success, and none for some errors',
+         lambda step, difference: difference.name() == 'error_message'),
+    Rule('wrong instance ids', '2.8', ('SyncGroup', 'Heartbeat', 'OffsetCommit', 'TxnOffsetCommit', 'LeaveGroup'), 'the release ignores an instance id that no member has',
+         ignores_instance_id, diverges=True),
+    Rule('static members, old leader', '2.8', ('JoinGroup',), 'the release fails to tell a leader of version 4 or less about static members',
+         lambda step, difference: step.version < 5 and codes('UNSUPPORTED_VERSION', 'NONE')(step, difference), diverges=True),
+    Rule('members without client id', '2.8', ('SyncGroup',), 'the release fails to store their group', codes('UNKNOWN_SERVER_ERROR', 'NONE'), diverges=True),
+    Rule('fenced while ending', '2.8', ('AddOffsetsToTxn', 'AddPartitionsToTxn'), FIRST, codes('PRODUCER_FENCED INVALID_PRODUCER_EPOCH', 'CONCURRENT_TRANSACTIONS')),
+    Rule('colliding automatic topics', '2.8', ('Metadata',), FIRST, codes('INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION')),
+    Rule('fenced strangers', '2.8', ('TxnOffsetCommit',), FIRST, codes('INVALID_PRODUCER_EPOCH', 'ILLEGAL_GENERATION UNKNOWN_MEMBER_ID')),
+    Rule('no aborted transactions', '2.8', ('Fetch',), 'null instead of an empty list', values('aborted_transactions', (None, []))),
+    Rule('topics without partitions', '2.8', ('DescribeLogDirs', 'ElectLeaders'), 'only one of them lists topics of which it has nothing to say', lists_empty_topics),
+    Rule('ids of deleted topics', '2.8', ('DeleteTopics',), 'the release has none for a topic that is deleted by name',
+         lambda step, difference: difference.name() == 'topic_id' and difference.apache in NO_ID),
+    Rule('ids of validated topics', '2.8', ('CreateTopics',), 'the release has none for a topic that is only validated',
+         lambda step, difference: difference.name() == 'topic_id' and step.value['validate_only']),
+    Rule('refused topics', '2.8', ('CreateTopics', 'CreatePartitions'), FIRST, codes(
+        'INVALID_TOPIC_EXCEPTION TOPIC_ALREADY_EXISTS INVALID_PARTITIONS INVALID_REPLICATION_FACTOR INVALID_REPLICA_ASSIGNMENT INVALID_CONFIG INVALID_REQUEST')),
+    Rule('refused configs', '3.9', ALTER_CONFIGS, FIRST,
+         codes('UNKNOWN_TOPIC_OR_PARTITION INVALID_REQUEST INVALID_CONFIG', 'INVALID_TOPIC_EXCEPTION INVALID_REQUEST INVALID_CONFIG')),
+    Rule('configs of unknown topics', '2.8', ('IncrementalAlterConfigs',), 'the release refuses to delete them; today nothing is to be done', only_deletes_configs),
+    Rule('refused reassignments', '2.8', ('AlterPartitionReassignments',), FIRST, codes('INVALID_REPLICA_ASSIGNMENT NO_REASSIGNMENT_IN_PROGRESS', 'UNKNOWN_TOPIC_OR_PARTITION')),
+    Rule('refused credentials', '2.8', ('AlterUserScramCredentials',), FIRST, codes('UNSUPPORTED_SASL_MECHANISM UNACCEPTABLE_CREDENTIAL RESOURCE_NOT_FOUND DUPLICATE_RESOURCE')),
+    Rule('refused filters of quotas', '2.8', ('DescribeClientQuotas',), FIRST, codes('UNSUPPORTED_VERSION INVALID_REQUEST')),
+    Rule('producers of invalid topics', '2.8', ('DescribeProducers',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
+]
+DIVERGING = {rule.name for rule in RULES if rule.diverges}
+
+
+def explain(release: str, step: Step, difference: Difference) -> Rule | exceptions.Rule | None:
+    """The exception that covers it."""
+    return exceptions.explain(step, difference, but=exceptions.of_release) or next(
+        (rule for rule in RULES if step.api.name in rule.apis and is_up_to(release, rule.until) and rule.allows(step, difference)), None)
