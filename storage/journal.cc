@@ -10,6 +10,10 @@ namespace storage {
 
 namespace {
 
+// A sync of a file that has grown also writes its size and its new blocks, and takes twice as long.
+constexpr size_t kJournalGrowthBytes = 64 << 10;
+static_assert(kJournalBlockBytes % kJournalGrowthBytes == 0);
+
 bool is_in_segments(const Log& log, wire::Offset end) {
   // A truncation may have taken the records away.
   return log.synced_offset() >= std::min(end, log.log_end_offset());
@@ -78,12 +82,13 @@ bool Journal::make_room(size_t entry_bytes) {
   return write_frame() && begin_block();
 }
 
+bool Journal::is_free(const Block& block) {
+  return std::ranges::all_of(
+      block.ends, [](const auto& each) { return is_in_segments(*each.first, each.second); });
+}
+
 // A block that is used again is written in place, so its syncs need no commit of the file system.
 bool Journal::begin_block() {
-  const auto is_free = [](const Block& block) {
-    return std::ranges::all_of(
-        block.ends, [](const auto& each) { return is_in_segments(*each.first, each.second); });
-  };
   if (!blocks_.empty() && name_changes_synced_ == name_changes_ && is_free(blocks_.front())) {
     std::rotate(blocks_.begin(), blocks_.begin() + 1, blocks_.end());
     blocks_.back().ends.clear();
@@ -106,6 +111,20 @@ bool Journal::write_frame() {
   seal_journal_frame(salt_, pages.first(size));
   const size_t position = blocks_.back().index * kJournalBlockBytes + position_;
   position_ += pages.size();
+  if (!write(position, pages)) return false;
+  if (position + pages.size() <= file_size_) return true;
+  // A page at a time: the kernel keeps a larger write in one large page, and of two syncs with frames
+  // in the same page the second waits for the first.
+  const auto zeros = pages.first(kJournalPageBytes);
+  std::ranges::fill(zeros, uint8_t{0});
+  for (file_size_ = position + pages.size(); file_size_ % kJournalGrowthBytes != 0;
+       file_size_ += zeros.size()) {
+    if (!write(file_size_, zeros)) return false;
+  }
+  return true;
+}
+
+bool Journal::write(size_t position, std::span<const uint8_t> pages) {
   const auto status =
       syncs_.front().file->write(static_cast<int64_t>(position), wire::Bytes::unowned(pages));
   if (!status) directory_.fail(status.error());
@@ -153,6 +172,11 @@ void Journal::complete_sync(const SyncWork& work) {
   sync.added.clear();
   sync.work = nullptr;
   --syncs_in_progress_;
+}
+
+bool Journal::is_nearly_full() const {
+  constexpr size_t kUsedMax = kBlocksMax * 3 / 4;
+  return blocks_.size() > kUsedMax && !is_free(blocks_[blocks_.size() - kUsedMax - 1]);
 }
 
 std::vector<Log*> Journal::take_overdue_logs() {

@@ -56,6 +56,8 @@ class Journal {
   // The logs whose segments must be synced now, or the journal will be full.  Each is named once for
   // a block.
   std::vector<Log*> take_overdue_logs();
+  // The overdue logs are synced more slowly than the journal is written.
+  bool is_nearly_full() const;
 
  private:
   // Its part of the file is free when the segments of each log are synced up to that offset.
@@ -78,10 +80,12 @@ class Journal {
     uint64_t name_changes = 0;  // those that it puts on the disk
   };
 
+  static bool is_free(const Block& block);
   bool open();
   bool make_room(size_t entry_bytes);
   bool begin_block();
   bool write_frame();
+  bool write(size_t position, std::span<const uint8_t> pages);
   // REQUIRES: make_room(size).
   std::span<uint8_t> next_entry(size_t size);
   void finish_entry(const JournalEntry& entry, size_t size);
@@ -95,6 +99,7 @@ class Journal {
 
   std::vector<Block> blocks_;  // the oldest first
   size_t position_ = 0;        // of the next frame in the last block
+  size_t file_size_ = 0;
   std::vector<uint8_t> frame_;
   size_t frame_size_ = 0;
   std::vector<Added> added_;  // since the last sync began

@@ -1,12 +1,14 @@
 #include "storage/sync_queue.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <iterator>
 #include <string>
 
 #include "absl/container/flat_hash_set.h"
 #include "storage/journal.h"
+#include "storage/log_queue.h"
 
 namespace storage {
 
@@ -17,6 +19,10 @@ constexpr size_t kLogsPerJob = 8;
 // After a request for another log than the last one, so many requests use the journal.  A log that is
 // alone gains little from it.
 constexpr int kSharedRequests = 64;
+// After a sync that somebody waits for, so many idle jobs yield to the next ones.
+constexpr int kYieldingJobs = 32;
+// With more checkpoints in the queue than this, they do not yield.
+constexpr size_t kYieldingCheckpointsMax = 256;
 
 // Moves the elements for which `is_taken` holds out of `from`, in their order.
 template <typename T, typename Predicate>
@@ -42,13 +48,7 @@ class SyncQueue::Lane {
  public:
   struct Waiter {
     // Of sync() the offset decides; of sync_all() the progress of its checkpoint.
-    enum class Until : uint8_t {
-      kOffset,
-      kOffsetInSegments,  // the journal needs room
-      kCheckpointBegins,
-      kCheckpointEnds,
-      kNothing,
-    };
+    enum class Until : uint8_t { kOffset, kCheckpointBegins, kCheckpointEnds, kNothing };
 
     Log* log;
     wire::Offset offset;
@@ -64,10 +64,11 @@ class SyncQueue::Lane {
 
   bool serves(const Log& log) const { return &log.directory() == &directory_; }
   bool idle() const {
-    return jobs_.empty() && waiting_.empty() && checkpoints_.empty() && !journal_.is_syncing();
+    return jobs_.empty() && waiting_.empty() && overdue_.empty() && checkpoints_.empty() &&
+           !journal_.is_syncing();
   }
   void add(Waiter waiter);
-  void want_checkpoint(Log& log);
+  void want_checkpoint(Log& log, Urgency urgency);
   void hold(Log& log) { held_.insert(&log); }
   void release(Log& log);
   void transfer(Log& from, Log& to, Lane& lane);
@@ -97,11 +98,16 @@ class SyncQueue::Lane {
   // The journal has its records, or will take them when one of its syncs has ended.
   bool waits_for_journal(const Waiter& waiter) const;
   void start_journal_sync();
-  void start_log_syncs(Urgency urgency, size_t jobs_max);
+  void start_urgent_jobs();
+  void start_idle_jobs();
+  // Of `jobs_max`, those that are not in progress.
+  size_t free_jobs(Urgency urgency, size_t jobs_max) const;
+  // Spreads `items` over `jobs` jobs.
+  void run(std::vector<Item> items, Urgency urgency, size_t jobs);
   // What waits with `urgency` and is not being synced, until `items` are `limit`.
   void gather(Urgency urgency, size_t limit, std::vector<Item>& items);
-  void gather_checkpoints(size_t limit, std::vector<Item>& items);
-  void begin(Log& log, std::vector<Item>& items);
+  void gather(LogQueue& logs, size_t limit, std::vector<Item>& items);
+  void begin(Log& log, Urgency urgency, std::vector<Item>& items);
   void advance(const Log& log, Waiter::Until from, Waiter::Until to);
   void finish(const std::shared_ptr<Job>& job);
   void answer_waiters();
@@ -114,9 +120,13 @@ class SyncQueue::Lane {
   bool may_start_ = false;  // something has changed since start_jobs() last looked
   std::vector<Waiter> waiting_;
   size_t checkpoint_waiters_ = 0;  // of waiting_: those of sync_all()
-  absl::flat_hash_set<Log*> checkpoints_;
-  // In the order of the requests.  May name logs that have left checkpoints_ since.
-  std::vector<Log*> checkpoint_order_;
+  LogQueue overdue_;               // the journal needs the room of their records
+  LogQueue checkpoints_;
+  std::array<LogQueue*, 2> idle_queues_ = {&overdue_, &checkpoints_};  // they take turns
+  // Of checkpoints_: those that go with the log's next sync, although that takes several times as
+  // long then.  Somebody waits for them, or the log was busy at its turn.
+  absl::flat_hash_set<Log*> urgent_checkpoints_;
+  int yielding_jobs_left_ = 0;
   absl::flat_hash_set<Log*> held_;
   std::vector<std::shared_ptr<Job>> jobs_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
@@ -134,13 +144,9 @@ void SyncQueue::Lane::add(Waiter waiter) {
   start_jobs();
 }
 
-void SyncQueue::Lane::want_checkpoint(Log& log) {
-  // A busy log has its checkpoints with its syncs, and may leave its name here each time.
-  if (checkpoint_order_.size() > 2 * checkpoints_.size() + kLogsPerJob) {
-    absl::flat_hash_set<Log*> unseen = checkpoints_;
-    std::erase_if(checkpoint_order_, [&](Log* each) { return unseen.erase(each) == 0; });
-  }
-  if (checkpoints_.insert(&log).second) checkpoint_order_.push_back(&log);
+void SyncQueue::Lane::want_checkpoint(Log& log, Urgency urgency) {
+  checkpoints_.add(log);
+  if (urgency == Urgency::kNow) urgent_checkpoints_.insert(&log);
 }
 
 void SyncQueue::Lane::release(Log& log) {
@@ -160,7 +166,9 @@ void SyncQueue::Lane::transfer(Log& from, Log& to, Lane& lane) {
 }
 
 void SyncQueue::Lane::forget(Log& log) {
-  checkpoints_.erase(&log);
+  overdue_.remove(log);
+  checkpoints_.remove(log);
+  urgent_checkpoints_.erase(&log);
   held_.erase(&log);
   journal_.forget(log);
   if (last_requester_ == &log) last_requester_ = nullptr;
@@ -193,30 +201,25 @@ void SyncQueue::Lane::gather(Urgency urgency, size_t limit, std::vector<Item>& i
   for (size_t i = 0; i < waiting_.size() && items.size() < limit; ++i) {
     Log* const log = waiting_[i].log;
     if (waiting_[i].urgency == urgency && may_begin(log) && !waits_for_journal(waiting_[i]))
-      begin(*log, items);
+      begin(*log, urgency, items);
   }
 }
 
-void SyncQueue::Lane::gather_checkpoints(size_t limit, std::vector<Item>& items) {
-  std::vector<Log*> ready;
-  auto kept = checkpoint_order_.begin();
-  auto next = kept;
-  for (; next != checkpoint_order_.end() && items.size() + ready.size() < limit; ++next) {
-    if (!checkpoints_.contains(*next)) continue;
-    if (may_begin(*next)) {
-      ready.push_back(*next);
-    } else {
-      *kept++ = *next;
-    }
-  }
-  checkpoint_order_.erase(kept, next);
-  for (Log* log : ready) {
-    if (checkpoints_.contains(log)) begin(*log, items);
+void SyncQueue::Lane::gather(LogQueue& logs, size_t limit, std::vector<Item>& items) {
+  const auto is_ready = [this](Log& log) {
+    if (may_begin(&log)) return true;
+    if (checkpoints_.contains(log)) urgent_checkpoints_.insert(&log);
+    return false;
+  };
+  for (Log* log : logs.next(limit - items.size(), is_ready)) {
+    if (logs.contains(*log)) begin(*log, Urgency::kWhenIdle, items);
   }
 }
 
-void SyncQueue::Lane::begin(Log& log, std::vector<Item>& items) {
-  const bool is_checkpoint = checkpoints_.erase(&log) != 0;
+void SyncQueue::Lane::begin(Log& log, Urgency urgency, std::vector<Item>& items) {
+  overdue_.remove(log);
+  const bool may_take_long = urgent_checkpoints_.erase(&log) != 0 || urgency == Urgency::kWhenIdle;
+  const bool is_checkpoint = may_take_long && checkpoints_.remove(log);
   auto work = is_checkpoint ? log.begin_checkpoint() : log.begin_sync();
   if (is_checkpoint) {
     advance(log, Waiter::Until::kCheckpointBegins,
@@ -241,8 +244,8 @@ void SyncQueue::Lane::start_jobs() {
   const Gathering gathering(&queue_);
   may_start_ = false;
   if (journal_.may_sync()) start_journal_sync();
-  start_log_syncs(Urgency::kNow, kJobsMax);
-  start_log_syncs(Urgency::kWhenIdle, kIdleJobsMax);
+  start_urgent_jobs();
+  start_idle_jobs();
   // No job answers them if the directory has failed here, or a checkpoint had nothing to do.
   answer_waiters();
 }
@@ -266,12 +269,10 @@ void SyncQueue::Lane::start_journal_sync() {
     const bool is_due = waiter.offset > waiter.log->first_unjournaled_offset();
     if (is_due && may_journal(waiter) && !journal_.add(*waiter.log)) break;
   }
-  for (Log* log : journal_.take_overdue_logs()) {
-    waiting_.push_back({log, log->log_end_offset(), Urgency::kWhenIdle,
-                        Waiter::Until::kOffsetInSegments, [](const wire::Status&) {}});
-  }
+  for (Log* log : journal_.take_overdue_logs()) overdue_.add(*log);
   const auto work = journal_.begin_sync();
   if (work == nullptr) return;
+  yielding_jobs_left_ = kYieldingJobs;
   queue_.disk_.run([work] { work->run(); },
                    [this, work, alive = std::weak_ptr(alive_)] {
                      if (alive.expired()) return;
@@ -282,13 +283,41 @@ void SyncQueue::Lane::start_journal_sync() {
                    });
 }
 
-void SyncQueue::Lane::start_log_syncs(Urgency urgency, size_t jobs_max) {
-  const size_t jobs =
-      jobs_max - static_cast<size_t>(std::ranges::count(jobs_, urgency, &Job::urgency));
-  if (jobs == 0) return;
+size_t SyncQueue::Lane::free_jobs(Urgency urgency, size_t jobs_max) const {
+  const auto running = static_cast<size_t>(std::ranges::count(jobs_, urgency, &Job::urgency));
+  return jobs_max - std::min(running, jobs_max);
+}
+
+void SyncQueue::Lane::start_urgent_jobs() {
+  const size_t jobs = free_jobs(Urgency::kNow, kJobsMax);
   std::vector<Item> items;
-  gather(urgency, jobs * kLogsPerJob, items);
-  if (urgency == Urgency::kWhenIdle) gather_checkpoints(jobs * kLogsPerJob, items);
+  gather(Urgency::kNow, jobs * kLogsPerJob, items);
+  if (!items.empty()) yielding_jobs_left_ = kYieldingJobs;
+  run(std::move(items), Urgency::kNow, jobs);
+}
+
+// A sync waits for all that the disk has been given before.  So beside producers the logs that can
+// wait are synced one at a time, unless that is too slow.
+void SyncQueue::Lane::start_idle_jobs() {
+  const bool yields = yielding_jobs_left_ > 0 && !journal_.is_nearly_full() &&
+                      checkpoints_.size() <= kYieldingCheckpointsMax;
+  const size_t jobs = free_jobs(Urgency::kWhenIdle, yields ? 1 : kIdleJobsMax);
+  const size_t limit = yields ? jobs : jobs * kLogsPerJob;
+  std::vector<Item> items;
+  gather(Urgency::kWhenIdle, limit, items);
+  for (LogQueue* logs : idle_queues_) {
+    // A log may have nothing to do.
+    for (size_t before = 0; items.size() < limit && logs->size() != before;) {
+      before = logs->size();
+      gather(*logs, limit, items);
+    }
+  }
+  if (!items.empty()) std::swap(idle_queues_.front(), idle_queues_.back());
+  run(std::move(items), Urgency::kWhenIdle, jobs);
+}
+
+void SyncQueue::Lane::run(std::vector<Item> items, Urgency urgency, size_t jobs) {
+  if (items.empty()) return;
   const size_t per_job = (items.size() + jobs - 1) / jobs;
   for (auto next = items.begin(); next != items.end();) {
     const auto end =
@@ -319,6 +348,7 @@ void SyncQueue::Lane::finish(const std::shared_ptr<Job>& job) {
     if (log->complete_sync(item.work) && directory_.online()) journal_.end_old_chains(*log);
   }
   std::erase(jobs_, job);
+  if (job->urgency == Urgency::kWhenIdle && yielding_jobs_left_ > 0) --yielding_jobs_left_;
   answer_waiters();
   start_jobs();
 }
@@ -327,11 +357,8 @@ void SyncQueue::Lane::answer_waiters() {
   const auto is_ready = [&](const Waiter& waiter) {
     if (!directory_.online()) return true;
     if (waiter.is_for_checkpoint()) return waiter.until == Waiter::Until::kNothing;
-    const Log& log = *waiter.log;
-    const wire::Offset reached =
-        waiter.until == Waiter::Until::kOffset ? log.flushed_offset() : log.synced_offset();
     // A truncation may have taken away what was waited for.
-    return reached >= std::min(waiter.offset, log.log_end_offset());
+    return waiter.log->flushed_offset() >= std::min(waiter.offset, waiter.log->log_end_offset());
   };
   for (Waiter& waiter : take_if(waiting_, is_ready)) {
     if (waiter.is_for_checkpoint()) --checkpoint_waiters_;
@@ -370,13 +397,13 @@ void SyncQueue::sync(Log& log, wire::Callback<void(wire::Status)> done, Urgency 
 void SyncQueue::sync_all(Log& log, wire::Callback<void(wire::Status)> done) {
   if (!log.directory().online()) return done(log.directory().failure());
   Lane& lane = lane_of(log);
-  lane.want_checkpoint(log);
+  lane.want_checkpoint(log, Urgency::kNow);
   lane.add({&log, 0, Urgency::kNow, Lane::Waiter::Until::kCheckpointBegins, std::move(done)});
 }
 
 void SyncQueue::checkpoint(Log& log) {
   Lane& lane = lane_of(log);
-  lane.want_checkpoint(log);
+  lane.want_checkpoint(log, Urgency::kWhenIdle);
   lane.start_jobs();
 }
 

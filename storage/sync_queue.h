@@ -24,7 +24,7 @@ namespace storage {
 class SyncQueue {
  public:
   // Jobs of one log directory on the executor at a time, beside those of its journal: for those who
-  // wait, and for checkpoints and what else can wait.
+  // wait, and for checkpoints and what else can wait.  Beside the former, the latter have one job.
   static constexpr size_t kJobsMax = 16;
   static constexpr size_t kIdleJobsMax = 4;
 
@@ -59,8 +59,8 @@ class SyncQueue {
   // `done` runs after a checkpoint of the log that began after this call: also its names, its
   // partition.metadata and its truncations are on the disk, even if it has no records.
   void sync_all(Log& log, wire::Callback<void(wire::Status)> done);
-  // Asks for a checkpoint of the log (Log::begin_checkpoint): with its next sync, or behind all who
-  // wait.
+  // Asks for a checkpoint of the log (Log::begin_checkpoint), behind all who wait.  If the log is
+  // being synced at its turn, the checkpoint goes with its next sync.
   void checkpoint(Log& log);
   // Between these two no sync of the log begins.  Its requests stay pending.
   void hold(Log& log);

@@ -124,6 +124,17 @@ TEST_F(JournalTest, OneSyncKeepsTheAppendsToManyLogsOverAPowerCut) {
   EXPECT_EQ(log(0).log_end_offset(), 2);
 }
 
+TEST_F(JournalTest, MostSyncsFindTheFileAsLongAsItWas) {
+  commit("second");
+  const int64_t size = files_.info(kJournalPath)->size;
+  for (int i = 0; i < 10; ++i) commit("later");
+  EXPECT_EQ(files_.info(kJournalPath)->size, size);
+  for (int i = 0; i < 10; ++i) commit("last");
+  EXPECT_GT(files_.info(kJournalPath)->size, size);
+  cut_power();
+  EXPECT_EQ(log(0).log_end_offset(), 22);
+}
+
 TEST_F(JournalTest, LargeAppendsAreNotWrittenTwice) {
   commit("large", Journal::kEntryBytesMax);
   EXPECT_EQ(synced_.size(), size_t{kLogs});
@@ -146,6 +157,23 @@ TEST_F(JournalTest, ASyncWaitsForNoEarlierOneAndForNoCheckpoint) {
   node_->disk.run_last();
   EXPECT_EQ(log(0).flushed_offset(), 2);
   EXPECT_TRUE(log(0).sync_in_progress());
+}
+
+TEST_F(JournalTest, ACheckpointDoesNotWaitUntilTheJournalHasRoom) {
+  constexpr int kMany = 100;
+  for (int i = kLogs; i <= kMany; ++i) node_->create(i);
+  node_->disk.run_all();
+  const auto round = [this](int number) {
+    for (int i = 0; i < 4; ++i) request((4 * number + i) % kMany, {.value_size = 60'000});
+    for (size_t jobs = node_->disk.jobs(); jobs > 0; --jobs) node_->disk.run_one();
+  };
+  int rounds = 0;
+  while (rounds == 0 || journal_blocks() < Journal::kBlocksMax / 2 + 3) round(rounds++);
+  request(kMany, {});
+  round(rounds++);
+  node_->queue().checkpoint(log(kMany));
+  for (int i = 0; i < 3; ++i) round(rounds++);
+  EXPECT_EQ(log(kMany).recovery_point(), 1);
 }
 
 TEST_F(JournalTest, AFailedSyncFailsAllWhoWait) {
@@ -380,8 +408,11 @@ TEST_F(LogFixture, AJournalAsksForRoomInTimeAndRefusesWhenItIsFull) {
   const auto work = journal.begin_sync();
   work->run();
   journal.complete_sync(*work);
+  EXPECT_FALSE(journal.is_nearly_full());
   while (add()) ASSERT_LE(log->size_bytes(), Journal::kBlocksMax * kJournalBlockBytes);
+  EXPECT_TRUE(journal.is_nearly_full());
   sync(*log);
+  EXPECT_FALSE(journal.is_nearly_full());
   EXPECT_TRUE(add());
 }
 

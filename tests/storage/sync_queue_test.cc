@@ -86,6 +86,53 @@ TEST_F(SyncQueueTest, ABusyLogHasItsCheckpointsToo) {
   EXPECT_TRUE(queue_.idle());
 }
 
+TEST_F(SyncQueueTest, CheckpointsGoOneAtATimeUntilNobodyHasWaitedForAWhile) {
+  sync(dirty_log(0));
+  executor_.run_all();
+  for (int i = 1; i <= 200; ++i) queue_.checkpoint(dirty_log(i));
+  ASSERT_EQ(executor_.jobs(), 1U);
+  EXPECT_FALSE(logs_[2]->sync_in_progress());
+  while (executor_.jobs() == 1) executor_.run_one();
+  EXPECT_EQ(executor_.jobs(), SyncQueue::kIdleJobsMax);
+  executor_.run_all();
+  for (size_t i = 1; i < logs_.size(); ++i) EXPECT_EQ(logs_[i]->recovery_point(), 1);
+}
+
+TEST_F(SyncQueueTest, ALongQueueOfCheckpointsDoesNotYield) {
+  sync(dirty_log(0));
+  executor_.run_all();
+  for (int i = 1; i <= 300; ++i) queue_.checkpoint(dirty_log(i));
+  EXPECT_EQ(executor_.jobs(), SyncQueue::kIdleJobsMax);
+}
+
+TEST_F(SyncQueueTest, WhoWaitsDoesNotWaitForACheckpointBeforeItsTurn) {
+  sync(dirty_log(0));
+  executor_.run_all();
+  queue_.checkpoint(dirty_log(1));
+  Log& log = dirty_log(2);
+  queue_.checkpoint(log);
+  sync(log);
+  executor_.run_last();
+  EXPECT_THAT(synced_, ElementsAre(0, 2));
+  EXPECT_EQ(log.recovery_point(), 0);
+  executor_.run_all();
+  EXPECT_EQ(log.recovery_point(), 1);
+  EXPECT_TRUE(queue_.idle());
+}
+
+TEST_F(SyncQueueTest, CheckpointsWithNothingToDoHoldUpNoOther) {
+  for (int i = 0; i < 5; ++i) queue_.checkpoint(dirty_log(i));
+  executor_.run_all();
+  sync(dirty_log(5));
+  executor_.run_all();
+  queue_.checkpoint(dirty_log(6));
+  for (size_t i = 0; i < 5; ++i) queue_.checkpoint(*logs_[i]);
+  queue_.checkpoint(dirty_log(7));
+  executor_.run_all();
+  EXPECT_EQ(logs_[7]->recovery_point(), 1);
+  EXPECT_TRUE(queue_.idle());
+}
+
 TEST_F(SyncQueueTest, ForgetsALogInTheMiddleOfItsJob) {
   sync(dirty_log(0));
   bool told = false;
