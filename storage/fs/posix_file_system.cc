@@ -4,11 +4,13 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <fstream>
 #include <string>
 #include <system_error>
+#include <thread>
 #include <utility>
 
 #include <dirent.h>
@@ -20,6 +22,8 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "storage/fs/disk_share.h"
+
 namespace storage {
 
 namespace {
@@ -28,10 +32,7 @@ constexpr mode_t kFileMode = 0644;
 constexpr mode_t kDirectoryMode = 0755;
 constexpr size_t kChunksPerCall = 64;
 constexpr int64_t kReadAhead = int64_t{4} << 20;
-// A sync waits behind the reads that the disk has been given.
-constexpr int64_t kReadAheadBesideSyncs = 256 << 10;
-constexpr int kPrefetchesBesideASync = 32;
-constexpr int64_t kPrefetchChunk = 256 << 10;
+constexpr int64_t kPrefetchChunk = 128 << 10;
 constexpr int64_t kWrittenBackPerStep = int64_t{4} << 20;
 // Other logs need room, too, and without any they fail.
 constexpr int64_t kAllocatedShareOfFree = 8;
@@ -84,9 +85,9 @@ int64_t cached_pages(int fd, int64_t position, int64_t size) {
   return static_cast<int64_t>(found.cached);
 }
 
-// Under a network, FUSE or overlay file system, a file may have readers that the kernel does not
-// count.
-bool counts_every_reader(int fd) {
+// Under a network, FUSE or overlay file system, a file may have readers and pages in memory that the
+// kernel does not count.
+bool is_on_local_disk(int fd) {
   struct statfs volume;
   if (::fstatfs(fd, &volume) != 0) return false;
   const auto type = static_cast<uint32_t>(volume.f_type);
@@ -102,8 +103,8 @@ bool is_symbolic_link(const dirent& entry, const std::string& directory) {
 
 class PosixFile final : public File {
  public:
-  PosixFile(int fd, std::string path, std::shared_ptr<std::atomic<int>> short_prefetches)
-      : fd_(fd), path_(std::move(path)), short_prefetches_(std::move(short_prefetches)) {}
+  PosixFile(int fd, std::string path, std::shared_ptr<DiskShare> share)
+      : fd_(fd), path_(std::move(path)), share_(std::move(share)) {}
   ~PosixFile() override { ::close(fd_); }
   PosixFile(const PosixFile&) = delete;
   PosixFile& operator=(const PosixFile&) = delete;
@@ -121,6 +122,7 @@ class PosixFile final : public File {
           [&] { return ::pwritev(fd_, parts.data(), static_cast<int>(count), position); });
       if (written < 0) return last_failure("write", path_);
       position += written;
+      share_->note_written(written);
       auto left = static_cast<size_t>(written);
       while (!chunks.empty() && left >= chunks.front().size() - skip) {
         left -= chunks.front().size() - skip;
@@ -148,6 +150,13 @@ class PosixFile final : public File {
   }
 
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override {
+    // The kernel would begin to read all that is missing.
+    if (const auto size = static_cast<int64_t>(into.size());
+        size > kPrefetchChunk && share_->has_synced_lately()) {
+      const int64_t cached = cached_pages(fd_, position, size);
+      if (cached >= 0 && cached < pages_of(position, size) && is_on_local_disk(fd_))
+        return size_t{0};
+    }
     const iovec part = {into.data(), into.size()};
     const ssize_t got =
         retry_interrupted([&] { return ::preadv2(fd_, &part, 1, position, RWF_NOWAIT); });
@@ -164,24 +173,20 @@ class PosixFile final : public File {
   }
 
   wire::Status prefetch(int64_t position, int64_t size) const override {
-    const bool is_beside_syncs =
-        short_prefetches_->load(std::memory_order_relaxed) > 0 && (*short_prefetches_)-- > 0;
-    const int64_t ahead = is_beside_syncs ? kReadAheadBesideSyncs : kReadAhead;
-    // A hint; what it does not bring, the reads do.
-    (void)::posix_fadvise(fd_, position, size + ahead, POSIX_FADV_WILLNEED);
-    const auto scratch = std::make_unique_for_overwrite<uint8_t[]>(kPrefetchChunk);
-    for (const int64_t end = position + size; position < end;) {
-      const auto count = static_cast<size_t>(std::min<int64_t>(kPrefetchChunk, end - position));
-      const auto got = read(position, {scratch.get(), count});
-      if (!got) return got.error();
-      if (*got == 0) break;
-      position += static_cast<int64_t>(*got);
+    const DiskShare::Pace pace = share_->begin_read(size);
+    if (pace != DiskShare::Pace::kInSteps) {
+      begin_reading(position, pace == DiskShare::Pace::kReadAhead ? size + kReadAhead : size);
+      return read_chunks(position, size, pace);
     }
-    return {};
+    std::this_thread::sleep_until(share_->pause_end());
+    const DiskShare::Time began = std::chrono::steady_clock::now();
+    wire::Status status = read_chunks(position, size, pace);
+    share_->end_steps(size, began, std::chrono::steady_clock::now());
+    return status;
   }
 
   wire::Status sync() override {
-    short_prefetches_->store(kPrefetchesBesideASync, std::memory_order_relaxed);
+    share_->note_sync();
     wire::Status status = write_back_in_steps();
     // Not retried on EINTR either: a second call may report success for pages that the first one
     // lost.
@@ -227,7 +232,7 @@ class PosixFile final : public File {
 
   bool is_orphan() const override {
     struct stat info;
-    if (::fstat(fd_, &info) != 0 || info.st_nlink != 0 || !counts_every_reader(fd_)) return false;
+    if (::fstat(fd_, &info) != 0 || info.st_nlink != 0 || !is_on_local_disk(fd_)) return false;
     // Linux grants a write lease only to the sole opener of a file.  A broken lease sends a signal:
     // SIGURG is ignored by default, whereas SIGIO would end the process.
     if (::fcntl(fd_, F_SETSIG, SIGURG) != 0 || ::fcntl(fd_, F_SETLEASE, F_WRLCK) != 0) return false;
@@ -235,6 +240,24 @@ class PosixFile final : public File {
   }
 
  private:
+  // A hint; what it does not bring, the reads do.  Unlike them it reads nothing ahead.
+  void begin_reading(int64_t position, int64_t size) const {
+    (void)::posix_fadvise(fd_, position, size, POSIX_FADV_WILLNEED);
+  }
+
+  wire::Status read_chunks(int64_t position, int64_t size, DiskShare::Pace pace) const {
+    const auto scratch = std::make_unique_for_overwrite<uint8_t[]>(kPrefetchChunk);
+    for (const int64_t end = position + size; position < end;) {
+      const int64_t count = std::min(kPrefetchChunk, end - position);
+      if (pace == DiskShare::Pace::kInSteps) begin_reading(position, count);
+      const auto got = read(position, {scratch.get(), static_cast<size_t>(count)});
+      if (!got) return got.error();
+      if (*got == 0) break;
+      position += static_cast<int64_t>(*got);
+    }
+    return {};
+  }
+
   void set_modified(timespec time) {
     const std::array<timespec, 2> times = {timespec{.tv_sec = 0, .tv_nsec = UTIME_OMIT}, time};
     (void)::futimens(fd_, times.data());
@@ -266,7 +289,7 @@ class PosixFile final : public File {
 
   const int fd_;
   const std::string path_;
-  const std::shared_ptr<std::atomic<int>> short_prefetches_;
+  const std::shared_ptr<DiskShare> share_;
   std::atomic<int64_t> written_to_ = 0;  // the end of the last write
   std::atomic<int64_t> synced_to_ = 0;   // the same at the last sync
 };
@@ -295,13 +318,15 @@ class PosixLock final : public FileLock {
 
 }  // namespace
 
+PosixFileSystem::PosixFileSystem() : share_(std::make_shared<DiskShare>()) {}
+
 wire::Result<std::shared_ptr<File>> PosixFileSystem::open(const std::string& path, OpenMode mode) {
   int flags = O_CLOEXEC;
   flags |= mode == OpenMode::kRead ? O_RDONLY : O_RDWR;
   if (mode == OpenMode::kCreate) flags |= O_CREAT;
   const int fd = retry_interrupted([&] { return ::open(path.c_str(), flags, kFileMode); });
   if (fd < 0) return last_failure("open", path);
-  return std::shared_ptr<File>(std::make_shared<PosixFile>(fd, path, short_prefetches_));
+  return std::shared_ptr<File>(std::make_shared<PosixFile>(fd, path, share_));
 }
 
 bool PosixFileSystem::exists(const std::string& path) {

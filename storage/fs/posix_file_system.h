@@ -1,7 +1,6 @@
 // The file system of the machine.
 #pragma once
 
-#include <atomic>
 #include <memory>
 #include <string>
 #include <vector>
@@ -10,8 +9,12 @@
 
 namespace storage {
 
+class DiskShare;
+
 class PosixFileSystem final : public FileSystem {
  public:
+  PosixFileSystem();
+
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
@@ -25,9 +28,8 @@ class PosixFileSystem final : public FileSystem {
   std::string boot_id() override;
 
  private:
-  // So many of the next prefetches read little ahead, because a file has been synced.  Shared with the
-  // files, which may outlive this.
-  const std::shared_ptr<std::atomic<int>> short_prefetches_ = std::make_shared<std::atomic<int>>();
+  // Shared with the files, which may outlive this.
+  const std::shared_ptr<DiskShare> share_;
 };
 
 }  // namespace storage

@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -72,6 +73,34 @@ TEST_F(PosixSyncTest, WritesAllThatWasAppendedAndWhatWasWrittenOver) {
   write(0, 100);
   write(11 * kMebibyte, 100);
   expect_synced();
+}
+
+TEST_F(PosixSyncTest, APrefetchBesideSyncsBringsAllThatWasAskedFor) {
+  write(0, 3 * kMebibyte);
+  expect_synced();
+  const int fd = ::open(path().c_str(), O_RDONLY | O_CLOEXEC);
+  EXPECT_EQ(::posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED), 0);
+  ::close(fd);
+  // The first follows many writes and reads at once. The second goes in steps.
+  for (const int64_t position : {int64_t{100}, 2 * kMebibyte - 100}) {
+    std::vector<uint8_t> bytes(kMebibyte);
+    ASSERT_TRUE(file_->prefetch(position, kMebibyte).ok());
+    EXPECT_EQ(*file_->read_cached(position, bytes), bytes.size());
+    EXPECT_EQ(bytes.back(), 7);
+  }
+}
+
+// The kernel counts no pages of an overlay's files. A hole in a memory file is the same to a reader.
+TEST_F(PosixSyncTest, ReadsBesideSyncsWhereTheKernelCountsNoPages) {
+  const int fd = ::memfd_create("segment", MFD_CLOEXEC);
+  const auto file =
+      PosixFileSystem().open("/proc/self/fd/" + std::to_string(fd), OpenMode::kUpdate);
+  ::close(fd);
+  ASSERT_TRUE(file.ok()) << file.error().detail;
+  ASSERT_TRUE((*file)->truncate(kMebibyte).ok());
+  ASSERT_TRUE((*file)->sync().ok());
+  std::vector<uint8_t> bytes(kMebibyte);
+  EXPECT_EQ(*(*file)->read_cached(0, bytes), bytes.size());
 }
 
 TEST_F(PosixSyncTest, AFileHasTheTimeThatItIsGiven) {

@@ -33,6 +33,7 @@ EXCEPTIONS = {
     },
     'clocks': {
         'wire/base/log.': 'a log line carries the wall clock',
+        'storage/fs/posix_file_system.': 'it times reads of the real disk, which no simulation has',
     },
     'json': {
         'wire/json/': 'some files of Kafka are JSON, and the command line shares its parser',
