@@ -7,6 +7,7 @@ with the figures that earlier runs have left for the other contestants; these ha
 $ODRADEK and $ODRADEK_LOAD name the programs, and $ORACLE_VERSION the release of Apache Kafka.
 """
 import argparse
+import collections
 import contextlib
 import itertools
 import os
@@ -38,7 +39,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument('--other', metavar='PROGRAM', help='one more contestant: another Odradek program, with fsync')
     parser.add_argument('--client', nargs='+', choices=('librdkafka', 'java'), default=['librdkafka'], help='whose batching the load has (librdkafka)')
     parser.add_argument('--seconds', type=float, default=1.5, help='of each run (1.5)')
-    parser.add_argument('--rounds', type=int, help='of alternating runs (2; 1 with one contestant)')
+    parser.add_argument('--rounds', type=int, help='of alternating runs (3; 1 with one contestant)')
     parser.add_argument('--jit-seconds', type=float, default=20, help="of Apache Kafka's warm-up, for each node (20)")
     parser.add_argument('--json', metavar='FILE', default=os.path.join(rivals.HOME, 'durable.json'), help='the results (build/bench/durable.json)')
     parser.add_argument('--show', action='store_true', help='measures nothing, and prints the saved results')
@@ -46,7 +47,7 @@ def parse() -> argparse.Namespace:
     options = parser.parse_args()
     options.contestants = [name for name in CONTESTANTS if name in options.contestants or (name == 'other' and options.other)]
     if options.rounds is None:
-        options.rounds = min(len(options.contestants), 2)
+        options.rounds = 3 if len(options.contestants) > 1 else 1
     if min(options.seconds, options.rounds, options.jit_seconds, *options.partitions) <= 0:
         parser.error('--seconds, --rounds, --jit-seconds and --partitions take numbers above 0')
     return options
@@ -70,6 +71,7 @@ def runs_on(nodes: int, options: argparse.Namespace, disk: SlowDisk) -> Iterator
             for name, contestant in started.items() if index > 0 else ():
                 with rivals.only(name, started):
                     contestant.delete_topics()
+            disk.wait_until_calm()
             for key in (key for measure in MEASURES if measure in options.measure for key in schedule(cases, measure, list(started), options.rounds)):
                 contestant = started[key.contestant]
                 with rivals.only(key.contestant, started):
@@ -116,8 +118,8 @@ def main() -> int:
     cases = itertools.starmap(Case, itertools.product(options.client, options.nodes, options.partitions, options.disk))
     rows = [row for case in cases for measure in MEASURES if measure in options.measure for row in rows_of(results, case, measure)]
     print('\n' + durable_page.terminal_table(results, rows, began))
-    verdicts = [row.holds() for row in rows]
-    print(f'\n{verdicts.count(True)} goals hold, {verdicts.count(False)} are missed, {verdicts.count(None)} lack a figure. * is from an earlier run.')
+    verdicts = collections.Counter(row.verdict().partition(':')[0] for row in rows)
+    print('\n' + ', '.join(f'{verdict}: {count}' for verdict, count in verdicts.most_common()) + '. * is from an earlier run.')
     print('CPU of the brokers leaves out kernel threads. CPU of the machine includes them, and all other programs except the load.')
     return 0
 

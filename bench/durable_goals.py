@@ -51,11 +51,20 @@ class Row(NamedTuple):
     values: Mapping[str, float]  # by contestant
     goal: str
     limit: Optional[float]
+    late_ms: Optional[float] = None  # of a p99: that of the time for which the producer itself did not run
 
     def holds(self, contestant: str = 'fsync') -> Optional[bool]:
         if self.limit is None or contestant not in self.values:
             return None
         return self.values[contestant] >= self.limit if self.measure == 'speed' else self.values[contestant] <= self.limit
+
+    def verdict(self) -> str:
+        holds = self.holds()
+        if holds and self.measure == 'speed' and self.values['fsync'] < self.values['apache']:
+            return 'limited by the disk'
+        if holds is False and self.limit is not None and self.late_ms is not None and self.values['fsync'] - self.late_ms <= self.limit:
+            return f'limited by the machine: {self.late_ms:.1f} ms'
+        return {True: 'holds', False: 'MISSED', None: 'unknown'}[holds]
 
 
 def key_of(case: Case, measure: str, contestant: str) -> Key:
@@ -77,24 +86,26 @@ def rows_of(results: Results, case: Case, measure: str) -> Iterator[Row]:
     def values(figure: str) -> Figures:
         return {name: result.median(figure) for name, result in found.items()}
 
+    def late_ms() -> Optional[float]:
+        return ours.median('late_p99_ms') if ours and 'late_p99_ms' in ours.runs[0] else None
+
     if measure == 'latency':
         for figure, syncs in (('p50_ms', 2 if case.nodes == 1 else 3), ('p99_ms', 6)):
             goal = f'relaxed + {syncs} syncs' + (f' of {ours.median("sync_ms"):.2f} ms' if ours else '')
             limit = found['relaxed'].median(figure) + syncs * ours.median('sync_ms') if ours and 'relaxed' in found else None
-            yield Row(case, measure, figure, values(figure), goal, limit)
+            yield Row(case, measure, figure, values(figure), goal, limit, late_ms() if figure == 'p99_ms' else None)
         for figure in ('broker_cores', 'machine_cores'):
             yield Row(case, measure, figure, values(figure), 'Apache', values(figure).get('apache'))
     elif measure == 'reader' and ours:
         alone = ours.median('p99_alone_ms')
-        yield Row(case, measure, 'p99_beside_reader_ms', values('p99_ms'), f'twice the {alone:.1f} ms without', 2 * alone)
+        yield Row(case, measure, 'p99_beside_reader_ms', values('p99_ms'), f'twice the {alone:.1f} ms without', 2 * alone, late_ms())
     elif measure == 'speed':
         goal, limit = 'Apache', values('records_per_s').get('apache')
         if ours:
             # All replicas are on the one disk.
-            bandwidth = ours.median('disk_mib_per_s')
-            by_disk = DISK_BOUND_SHARE * bandwidth * (1 << 20) / RECORD_BYTES / case.nodes
-            goal = f'Apache, or {DISK_BOUND_SHARE:.0%} of the disk\'s {bandwidth:,.0f} MiB/s'
-            limit = None if limit is None else min(limit, by_disk)
+            by_disk = ours.median('disk_mib_per_s') * (1 << 20) / RECORD_BYTES / case.nodes
+            goal = f'Apache, or {DISK_BOUND_SHARE:.0%} of the disk\'s {by_disk:,.0f}'
+            limit = None if limit is None else min(limit, DISK_BOUND_SHARE * by_disk)
         yield Row(case, measure, 'records_per_s', values('records_per_s'), goal, limit)
 
 

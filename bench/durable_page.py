@@ -10,7 +10,6 @@ FIGURES = {
     'p50_ms': ('median latency (ms)', 1), 'p99_ms': ('p99 latency (ms)', 1), 'broker_cores': ('CPU of the brokers (cores)', 2),
     'machine_cores': ('CPU of the machine (cores)', 2), 'p99_beside_reader_ms': ('p99 beside a reader (ms)', 1), 'records_per_s': ('records/s', 0),
 }
-VERDICTS = {True: 'holds', False: 'MISSED', None: 'unknown'}
 README_CASE = Case('librdkafka', 1, 100, 'plain')
 # A row of the README: its title, nodes, measure and figure, and the format of a value.
 README_ROWS = (
@@ -44,7 +43,7 @@ def terminal_table(results: Results, rows: Sequence[Row], began: str) -> str:
             return ''
         return number(row.figure, row.values[name]) + ('' if results[key_of(row.case, row.measure, name)].began == began else '*')
     return markdown([*Case._fields, 'figure', *names, 'goal of fsync', ''],
-                    [[*map(str, row.case), FIGURES[row.figure][0], *(cell(row, name) for name in names), goal_text(row), VERDICTS[row.holds()]] for row in rows])
+                    [[*map(str, row.case), FIGURES[row.figure][0], *(cell(row, name) for name in names), goal_text(row), row.verdict()] for row in rows])
 
 
 def doc_tables(results: Results) -> str:
@@ -60,7 +59,7 @@ def doc_tables(results: Results) -> str:
         names = [name for name in CONTESTANTS if any(name in row.values for row in chosen)]
         lines = [[row.case.client, str(row.case.nodes), f'{row.case.partitions:,}', row.case.disk,
                   *(number(figure, row.values[name]) if name in row.values else 'not run' for name in names),
-                  goal_text(row), VERDICTS[row.holds()].lower()] for row in chosen]
+                  goal_text(row), row.verdict().lower()] for row in chosen]
         header = [*Case._fields, *('Apache' if name == 'apache' else f'`{name}`' for name in names), 'goal of `fsync`', 'result']
         if lines:
             alignment = '|---|--:|--:|---|' + '--:|' * len(names) + '---|---|'

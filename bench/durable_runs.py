@@ -22,6 +22,8 @@ TOPIC, OLD_TOPIC = 'keyed', 'old'
 OLD_BYTES = 512 * MIB
 WARM_UP_SECONDS = 1
 PATIENCE_SECONDS = 300
+REQUESTS_IN_FLIGHT = 5  # to each broker
+PROBE_FILES_MAX = 500
 # The defaults, except that a halted cluster stays whole and that a deleted topic leaves the disk at once.
 PROPERTIES = {
     **dict.fromkeys(rivals.PROPERTIES), **rivals.STANDING, 'broker.session.timeout.ms': 600000, 'replica.lag.time.max.ms': 600000,
@@ -65,15 +67,21 @@ class Contestant:
         self.delete_topics()
 
     def latency(self, case: Case, seconds: float) -> Figures:
-        probe = {'sync_ms': self.disk.sync_ms()} if self.name in SYNCING else {}
+        probe = {'sync_ms': self.disk.sync_ms(self.nodes)} if self.name in SYNCING else {}
         return {**self._produce(case, RATE, seconds), **probe}
 
     def speed(self, case: Case, seconds: float) -> Figures:
-        probe = {'disk_mib_per_s': self.disk.bandwidth_mib_per_s()} if self.name in SYNCING else {}
-        os.sync()
         figures = self._produce(case, 0, seconds)
+        probe = {'disk_mib_per_s': self._bandwidth(case, figures, seconds)} if self.name in SYNCING else {}
         self.delete_topics()
         return {**{name: value for name, value in figures.items() if not name.endswith('_ms')}, **probe}
+
+    def _bandwidth(self, case: Case, run: Figures, seconds: float) -> float:
+        """Of the disk without a broker, if it is given as much at a time as the producer of `run` had in flight for all replicas."""
+        logs = min(case.partitions * self.nodes, PROBE_FILES_MAX)
+        writers = min(REQUESTS_IN_FLIGHT * self.nodes * self.nodes, logs)
+        request_bytes = round(run['records_per_s'] / run['requests_per_s'] * RECORD_BYTES)
+        return self.disk.bandwidth_mib_per_s(writers, logs // writers, request_bytes, seconds)
 
     def reader(self, case: Case, seconds: float) -> Figures:
         """The producer alone, and then beside a consumer that reads a topic of node 1 from the disk, again and again."""
@@ -82,6 +90,7 @@ class Contestant:
         if not glob.glob(logs):
             self._load(*fetch, '--requests', 1)
             os.sync()
+            self.disk.wait_until_calm()
         alone = self._produce(case, RATE, seconds)
         # A real consumer has processors of its own, so this one yields to the brokers.
         command = ['nice', '-n', '19', *self._command(*fetch, '--seconds', PATIENCE_SECONDS, '--wait', '--evict', *glob.glob(logs))]
@@ -91,6 +100,7 @@ class Contestant:
             if consumer.stdout.readline() != 'ready\n':
                 raise load.LoadError(f'{self.name}: the reader did not start')
             rivals.drop_from_cache(os.path.dirname(logs))
+            self.disk.wait_until_calm()
             consumer.stdin.close()
             before, began = self._bytes_read(), time.monotonic()
             beside = self._produce(case, RATE, seconds)
@@ -132,7 +142,8 @@ class Contestant:
         if self.name in SYNCING and syncs == 0:
             raise load.LoadError(f'no sync of {self.program} was seen: a static program ignores LD_PRELOAD')
         return {
-            'p50_ms': run['p50_us'] / 1000, 'p99_ms': run['p99_us'] / 1000, 'records_per_s': run['records_per_s'], 'requests_per_s': run['requests_per_s'],
+            'p50_ms': run['p50_us'] / 1000, 'p99_ms': run['p99_us'] / 1000, 'late_p99_ms': run['late_p99_us'] / 1000,
+            'records_per_s': run['records_per_s'], 'requests_per_s': run['requests_per_s'],
             'broker_cores': run['broker_cpu_share'], 'machine_cores': run['machine_cpu_share'] - run['client_cpu_share'],
             'client_cores': run['client_cpu_share'], **({'syncs_in_run': syncs} if self.name in SYNCING else {}),
         }
@@ -146,7 +157,8 @@ class Contestant:
             self.cluster.check_alive()
             raise load.LoadError(f'{self.name}: {done.stderr.strip()}; see {self.cluster.home}')
         figures = json.loads(done.stdout)
-        return {**figures.pop('latency'), **figures}
+        lateness = {'late_' + name: value for name, value in figures.pop('lateness', {}).items()}
+        return {**figures.pop('latency'), **lateness, **figures}
 
     def _bytes_read(self) -> int:
         """By node 1 from the disk, and not from the page cache."""

@@ -42,15 +42,20 @@ class GoalsTest(unittest.TestCase):
         self.assertEqual(set(verdicts(results, PLAIN, 'latency').values()), {(None, None)})
 
     def test_full_speed_is_that_of_apache_unless_the_replicas_fill_the_disk(self):
-        for nodes, holds in ((1, False), (3, True)):
+        for nodes, ours, verdict in ((1, 100_000, 'MISSED'), (3, 100_000, 'limited by the disk'), (1, 200_000, 'holds')):
             case = PLAIN._replace(nodes=nodes)
-            results = results_of(case, 'speed', fsync={'records_per_s': 100_000, 'disk_mib_per_s': 300}, apache={'records_per_s': 200_000})
-            self.assertEqual(verdicts(results, case, 'speed')['records_per_s'][1], holds)
+            results = results_of(case, 'speed', fsync={'records_per_s': ours, 'disk_mib_per_s': 300}, apache={'records_per_s': 200_000})
+            self.assertEqual([row.verdict() for row in goals.rows_of(results, case, 'speed')], [verdict])
 
     def test_a_reader_may_double_the_median_p99(self):
         runs = [{'p99_ms': beside, 'p99_alone_ms': 7} for beside in (90, 14, 8)]
         results = {Key(PLAIN, 'reader', 'fsync'): Result(runs, '', '', '')}
         self.assertEqual(verdicts(results, PLAIN, 'reader'), {'p99_beside_reader_ms': (14, True)})
+
+    def test_the_machine_excuses_no_more_than_the_producer_itself_was_late(self):
+        for late_ms, verdict in ((5, 'MISSED'), (6, 'limited by the machine: 6.0 ms')):
+            results = results_of(PLAIN, 'reader', fsync={'p99_ms': 20, 'p99_alone_ms': 7, 'late_p99_ms': late_ms})
+            self.assertEqual([row.verdict() for row in goals.rows_of(results, PLAIN, 'reader')], [verdict])
 
     def test_runs_alternate_and_only_syncing_brokers_get_the_slow_disk_and_the_reader(self):
         once = [Key(PLAIN, 'speed', 'fsync'), Key(PLAIN, 'speed', 'apache'), Key(SLOW, 'speed', 'fsync')]
@@ -76,7 +81,7 @@ class PageTest(unittest.TestCase):
     def test_the_page_gets_goals_and_verdicts_but_not_the_other_program(self):
         with open(ROOT + '/docs/performance.md', encoding='utf-8') as file:
             written = page.with_tables(file.read(), page.doc_tables(self.RESULTS))
-        self.assertIn("| librdkafka | 1 | 100 | plain | 3,000 | 2,000 | ≥ 2,000: Apache, or 80% of the disk's 900 MiB/s | holds |", written)
+        self.assertIn("| librdkafka | 1 | 100 | plain | 3,000 | 2,000 | ≥ 2,000: Apache, or 80% of the disk's 943,718 | holds |", written)
         self.assertEqual(page.with_tables(written, page.doc_tables(self.RESULTS)), written)
 
     def test_rows_of_the_readme_are_appended_once_and_then_replaced(self):
@@ -116,6 +121,14 @@ class SlowDiskTest(unittest.TestCase):
                 began = time.monotonic()
                 disk.library.fsync(file.fileno())
                 self.assertGreaterEqual(time.monotonic() - began, 0.02)
+
+    def test_the_probes_meet_the_delay(self):
+        with tempfile.TemporaryDirectory() as folder:
+            disk = SlowDisk(folder)
+            disk.delay_syncs(20)
+            self.assertGreaterEqual(disk.sync_ms(nodes=3), 20)
+            # Five writers with a sync for each MiB can not do more than 250 of them in a second.
+            self.assertTrue(0 < disk.bandwidth_mib_per_s(writers=5, files=2, block_bytes=1 << 20, seconds=0.1) <= 250)
 
 
 if __name__ == '__main__':

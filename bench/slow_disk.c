@@ -115,6 +115,16 @@ DELAYED(ssize_t, pwritev64v2, (int fd, const struct iovec* parts, int count, off
 DELAYED_WRITES()
 DELAYED_WRITES(64)
 
+// For the probes of slow_disk.py, whose own clock would also count the wait for Python's lock. Returns
+// the nanoseconds, or -1.
+int64_t timed_append(int fd, const void* data, size_t size) {
+  struct timespec began, ended;
+  clock_gettime(CLOCK_MONOTONIC, &began);
+  if (write(fd, data, size) != (ssize_t)size || fdatasync(fd) != 0) return -1;
+  clock_gettime(CLOCK_MONOTONIC, &ended);
+  return (ended.tv_sec - began.tv_sec) * INT64_C(1000000000) + ended.tv_nsec - began.tv_nsec;
+}
+
 void sync(void) {
   FIND_REAL(sync);
   real();

@@ -1,15 +1,22 @@
 """A disk whose syncs take as much longer as the benchmark says, and what that disk can do without a broker."""
 import concurrent.futures
+import contextlib
 import ctypes
 import mmap
 import os
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
+from collections.abc import Sequence
 
 SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'slow_disk.c')
 MIB = 1 << 20
+SYNC_PERIOD_SECONDS = 0.001
+STALL_SECONDS = 0.02
+CALM_SECONDS = 2.6  # Linux reports free pages to the host every two seconds.
+CALM_PATIENCE_SECONDS = 30
 
 
 class SlowDisk:
@@ -19,13 +26,14 @@ class SlowDisk:
         self.folder = folder
         library, shared = os.path.join(folder, 'slow_disk.so'), os.path.join(folder, 'slow_disk.shared')
         if not os.path.exists(library) or os.path.getmtime(library) < os.path.getmtime(SOURCE):
-            subprocess.run(['cc', '-O1', '-Wall', '-shared', '-fPIC', '-o', library, SOURCE, '-ldl'], check=True)
+            subprocess.run(['cc', '-O1', '-Wall', '-shared', '-fPIC', '-Wl,-Bsymbolic', '-o', library, SOURCE, '-ldl'], check=True)
         with open(shared, 'w+b') as file:
             file.truncate(16)
             self._shared = memoryview(mmap.mmap(file.fileno(), 0)).cast('q')
         self.environment = {'LD_PRELOAD': library, 'SLOW_DISK_FILE': shared}
         os.environ['SLOW_DISK_FILE'] = shared
         self.library = ctypes.CDLL(library, use_errno=True)
+        self.library.timed_append.restype = ctypes.c_int64
 
     def delay_syncs(self, ms: float) -> None:
         self._shared[0] = int(ms * 1e6)
@@ -34,27 +42,42 @@ class SlowDisk:
     def syncs(self) -> int:
         return self._shared[1]
 
-    def sync_ms(self) -> float:
-        """The median time to append 1 KB to a file and to fdatasync it."""
-        with tempfile.TemporaryDirectory(dir=self.folder) as folder:
-            return statistics.median(self._write(os.path.join(folder, 'probe'), bytes(1000), 0.2)) * 1000
+    def sync_ms(self, nodes: int) -> float:
+        """The median time to append 1 KB to a file and to fdatasync it. Each node has a writer; they begin together, like replicas."""
+        times, _ = self._append(bytes(1000), writers=nodes, files=1, seconds=0.3, period=SYNC_PERIOD_SECONDS)
+        return statistics.median(times) * 1000
 
-    def bandwidth_mib_per_s(self) -> float:
-        """Of four writers, each of which syncs its file after every 8 MiB."""
-        writers, block = 4, os.urandom(MIB) * 8
-        began = time.monotonic()
-        with concurrent.futures.ThreadPoolExecutor(writers) as pool, tempfile.TemporaryDirectory(dir=self.folder) as folder:
-            blocks = sum(pool.map(lambda number: len(self._write(os.path.join(folder, str(number)), block, 0.7)), range(writers)))
-            return blocks * len(block) / MIB / (time.monotonic() - began)
+    def bandwidth_mib_per_s(self, writers: int, files: int, block_bytes: int, seconds: float) -> float:
+        """Each writer appends a block to one of its `files` files, syncs it, and goes on to the next."""
+        times, took = self._append(os.urandom(block_bytes), writers, files, seconds)
+        return len(times) * block_bytes / MIB / took
 
-    def _write(self, path: str, block: bytes, seconds: float) -> list[float]:
-        """Appends and syncs the block again and again. Returns the time of each round."""
-        times = []
-        end = time.monotonic() + seconds
-        with open(path, 'wb', buffering=0) as file:
-            while (began := time.monotonic()) < end:
-                file.write(block)
-                if self.library.fdatasync(file.fileno()) != 0:
-                    raise OSError(ctypes.get_errno(), 'fdatasync failed', path)
-                times.append(time.monotonic() - began)
-        return times
+    def wait_until_calm(self) -> None:
+        """Seconds after much memory has become free, a virtual machine may hand it back to its host, and its disk stalls meanwhile."""
+        calm_since = began = time.monotonic()
+        while time.monotonic() - calm_since < CALM_SECONDS:
+            times, _ = self._append(bytes(1000), writers=1, files=1, seconds=0.2, period=SYNC_PERIOD_SECONDS)
+            if max(times) > STALL_SECONDS:
+                calm_since = time.monotonic()
+            if calm_since - began > CALM_PATIENCE_SECONDS:
+                print(f'a sync still takes {max(times) * 1000:.0f} ms after {CALM_PATIENCE_SECONDS} s: the disk is busy', file=sys.stderr)
+                return
+
+    def _append(self, block: bytes, writers: int, files: int, seconds: float, period: float = 0) -> tuple[list[float], float]:
+        """Returns the time of each append with its sync, and that of all. With a period, they begin at its multiples."""
+        def append(own: Sequence[int]) -> list[float]:
+            times: list[float] = []
+            while time.monotonic() < began + seconds:
+                if period:
+                    time.sleep(period - time.monotonic() % period)
+                times.append(self.library.timed_append(own[len(times) % files], block, ctypes.c_size_t(len(block))) / 1e9)
+                if times[-1] < 0:
+                    raise OSError(ctypes.get_errno(), 'cannot append and sync', self.folder)
+            return times
+
+        with contextlib.ExitStack() as stack, concurrent.futures.ThreadPoolExecutor(writers) as pool:
+            folder = stack.enter_context(tempfile.TemporaryDirectory(dir=self.folder))
+            opened = [stack.enter_context(open(os.path.join(folder, str(number)), 'wb')).fileno() for number in range(writers * files)]
+            began = time.monotonic()
+            times = [each for own in pool.map(append, (opened[first::writers] for first in range(writers))) for each in own]
+            return times, time.monotonic() - began

@@ -201,8 +201,10 @@ wire::Status KeyedProducer::produce_until(int64_t end_ns) {
     if (options_.rate > 0) {
       // A record that finds the buffer full keeps the time at which it was due.
       for (; next_due_ns_ <= now && buffered_ < batching_.buffered_records;
-           next_due_ns_ += std::max<int64_t>(ns_of(1 / options_.rate), 1))
+           next_due_ns_ += std::max<int64_t>(ns_of(1 / options_.rate), 1)) {
+        if (next_due_ns_ >= measured_from_ns_) measured_.lateness.record(now - next_due_ns_);
         append_random(next_due_ns_);
+      }
       if (next_due_ns_ > now) wake_ns = std::min(wake_ns, next_due_ns_);
     } else {
       while (buffered_ < batching_.buffered_records) append_random(now);

@@ -17,7 +17,8 @@ struct KeyedRun {
   double broker_cpu_seconds = 0;
   double client_cpu_seconds = 0;
   double machine_cpu_seconds = 0;
-  Histogram latency;  // from the time at which a record was due; empty at full speed
+  Histogram latency;   // from the time at which a record was due; empty at full speed
+  Histogram lateness;  // the part of it until the producer itself ran and saw that
 };
 
 // Sends `options.rate` records a second to random partitions, whatever the latency is. With a rate

@@ -121,6 +121,7 @@ wire::Result<Json> keyed(const load::Options& options) {
   json["records_per_s"] = share(static_cast<double>(run->records), run->seconds);
   json["machine_cpu_share"] = share(run->machine_cpu_seconds, run->seconds);
   json["latency"] = latencies(run->latency);
+  json["lateness"] = latencies(run->lateness);
   return json;
 }
 
@@ -178,7 +179,8 @@ void add_options(CLI::App& app, load::Options& options, std::string& authority) 
   app.add_option("--replication-factor", options.replication_factor, "without --replicas");
   app.add_option("--client", options.client, "whose batching (keyed)")
       ->transform(CLI::CheckedTransformer(kClients));
-  app.add_option("--evict", options.evicted_files, "leaves the page cache after each pass (fetch)");
+  app.add_option("--evict", options.evicted_file,
+                 "the segment; what is read leaves the cache (fetch)");
   app.add_option("--partitions", options.partitions, "requests go to them in turn");
   app.add_option("--connections", options.connections);
   app.add_option("--idle-connections", options.idle_connections, "silent ones beside them");

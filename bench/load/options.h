@@ -39,8 +39,8 @@ struct Options {
   std::vector<int32_t> replicas;           // brokers of a new topic's partitions, the leader first
   int16_t replication_factor = 1;          // of a new topic without `replicas`
   Client client = Client::kLibrdkafka;     // keyed: whose batching
-  std::vector<std::string> evicted_files;  // fetch: dropped from the page cache after each pass
-  int partitions = 1;                      // requests go to them in turn
+  std::string evicted_file;  // fetch: the segment, whose pages leave the cache when they are read
+  int partitions = 1;        // requests go to them in turn
   int connections = 1;
   int idle_connections = 0;  // opened before the measurement, and silent during it
   int depth = 5;             // requests in flight on each connection

@@ -77,10 +77,10 @@ double MachineTime::seconds_since(const MachineTime& before) const {
                   process_seconds - before.process_seconds);
 }
 
-bool evict_from_page_cache(const std::string& path) {
+bool evict_from_page_cache(const std::string& path, int64_t bytes) {
   const int fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return false;
-  const bool evicted = ::posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED) == 0;
+  const bool evicted = ::posix_fadvise(fd, 0, bytes, POSIX_FADV_DONTNEED) == 0;
   ::close(fd);
   return evicted;
 }

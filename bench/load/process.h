@@ -19,8 +19,8 @@ struct MachineTime {
   // The larger of the two differences.
   double seconds_since(const MachineTime& before) const;
 };
-// Pages that are not on the disk yet stay.
-bool evict_from_page_cache(const std::string& path);
+// The first `bytes` of the file; 0: all of it. Pages that are not on the disk yet stay.
+bool evict_from_page_cache(const std::string& path, int64_t bytes);
 int64_t resident_bytes_of(const std::vector<int>& pids);
 // As many files as the system lets us open: a connection is one.
 void allow_many_files();

@@ -1,6 +1,8 @@
 #include "bench/load/workload.h"
 
 #include <algorithm>
+#include <numeric>
+#include <span>
 #include <utility>
 
 #include <unistd.h>
@@ -70,6 +72,15 @@ wire::Status wait_for_last_record(const Options& options, wire::Offset end) {
   return found;
 }
 
+// As a full page cache does, page by page: a virtual machine may stop for a long time when it hands much
+// free memory back to its host. `sizes` are those of the responses of a pass.
+bool evict_read_pages(const std::string& path, std::span<const size_t> sizes, size_t last_read) {
+  if (last_read + 1 == sizes.size()) return evict_from_page_cache(path, 0);
+  const auto earlier = sizes.first(last_read);
+  return earlier.empty() ||
+         evict_from_page_cache(path, std::accumulate(earlier.begin(), earlier.end(), int64_t{0}));
+}
+
 // Reads the log once to learn where each fetch begins and how large its answer is; the measured
 // ones must be the same.
 wire::Result<Workload> fetch_workload(const Options& options) {
@@ -102,7 +113,7 @@ wire::Result<Workload> fetch_workload(const Options& options) {
     sizes.pop_back();
   }
   workload.frames_of_a_pass = workload.frames.size();
-  workload.judge = [at = fetch_error_at(options), evicted = options.evicted_files,
+  workload.judge = [at = fetch_error_at(options), evicted = options.evicted_file,
                     sizes = std::move(sizes)](const Answer& answer) -> wire::Result<int64_t> {
     if (answer.head.size() < at + sizeof(int16_t)) return short_answer();
     if (const auto error = error_at(answer, at); error != wire::ErrorCode::kNone)
@@ -111,10 +122,8 @@ wire::Result<Workload> fetch_workload(const Options& options) {
       return wire::Error{wire::ErrorCode::kInvalidRecord,
                          "a fetch brought " + std::to_string(answer.size) + " bytes, and " +
                              std::to_string(sizes[answer.frame]) + " before the load"};
-    if (answer.frame + 1 == sizes.size() &&
-        !std::all_of(evicted.begin(), evicted.end(), evict_from_page_cache))
-      return wire::Error{wire::ErrorCode::kUnknownServerError,
-                         "a file of --evict cannot be opened"};
+    if (!evicted.empty() && !evict_read_pages(evicted, sizes, answer.frame))
+      return wire::Error{wire::ErrorCode::kUnknownServerError, "cannot open " + evicted};
     return static_cast<int64_t>(answer.size);
   };
   return workload;
