@@ -11,6 +11,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <memory>
+#include <mutex>
+#include <vector>
 
 namespace storage {
 
@@ -53,6 +56,28 @@ class DiskShare {
   std::atomic<int64_t> written_ = 0;  // since the last read began
   std::atomic<int> reads_beside_sync_ = 0;
   std::atomic<Time> pause_end_ = Time();
+};
+
+// One for each device, so that the syncs of one disk slow no reader of another.
+class DiskShares {
+ public:
+  std::shared_ptr<DiskShare> of(uint64_t device) {
+    const std::lock_guard lock(mutex_);
+    for (const Disk& disk : disks_) {
+      if (disk.device == device) return disk.share;
+    }
+    disks_.push_back({device, std::make_shared<DiskShare>()});
+    return disks_.back().share;
+  }
+
+ private:
+  struct Disk {
+    uint64_t device;
+    std::shared_ptr<DiskShare> share;
+  };
+
+  std::mutex mutex_;
+  std::vector<Disk> disks_;
 };
 
 }  // namespace storage

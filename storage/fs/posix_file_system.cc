@@ -318,7 +318,7 @@ class PosixLock final : public FileLock {
 
 }  // namespace
 
-PosixFileSystem::PosixFileSystem() : share_(std::make_shared<DiskShare>()) {}
+PosixFileSystem::PosixFileSystem() : shares_(std::make_shared<DiskShares>()) {}
 
 wire::Result<std::shared_ptr<File>> PosixFileSystem::open(const std::string& path, OpenMode mode) {
   int flags = O_CLOEXEC;
@@ -326,7 +326,10 @@ wire::Result<std::shared_ptr<File>> PosixFileSystem::open(const std::string& pat
   if (mode == OpenMode::kCreate) flags |= O_CREAT;
   const int fd = retry_interrupted([&] { return ::open(path.c_str(), flags, kFileMode); });
   if (fd < 0) return last_failure("open", path);
-  return std::shared_ptr<File>(std::make_shared<PosixFile>(fd, path, share_));
+  struct stat info;
+  // If this fails, so will the first use of the file.
+  const uint64_t device = ::fstat(fd, &info) == 0 ? info.st_dev : 0;
+  return std::shared_ptr<File>(std::make_shared<PosixFile>(fd, path, shares_->of(device)));
 }
 
 bool PosixFileSystem::exists(const std::string& path) {

@@ -9,7 +9,7 @@
 
 namespace storage {
 
-class DiskShare;
+class DiskShares;
 
 class PosixFileSystem final : public FileSystem {
  public:
@@ -28,8 +28,7 @@ class PosixFileSystem final : public FileSystem {
   std::string boot_id() override;
 
  private:
-  // Shared with the files, which may outlive this.
-  const std::shared_ptr<DiskShare> share_;
+  const std::shared_ptr<DiskShares> shares_;
 };
 
 }  // namespace storage

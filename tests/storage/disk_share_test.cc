@@ -50,4 +50,11 @@ TEST_F(DiskShareTest, ASlowDiskHasShortPausesOrNone) {
   EXPECT_LE(share_.pause_end(), at(60'000));
 }
 
+TEST(DiskShares, ASyncConcernsOnlyTheReadersOfItsDisk) {
+  DiskShares shares;
+  shares.of(1)->note_sync();
+  EXPECT_FALSE(shares.of(2)->has_synced_lately());
+  EXPECT_TRUE(shares.of(1)->has_synced_lately());
+}
+
 }  // namespace storage::testing
