@@ -6,10 +6,9 @@
 
 #include "absl/container/flat_hash_set.h"
 #include "absl/functional/function_ref.h"
+#include "storage/log.h"
 
 namespace storage {
-
-class Log;
 
 class LogQueue {
  public:
