@@ -86,7 +86,9 @@ def has_forgotten_group(step: Step, difference: Difference) -> bool:
     """The release has dropped it with its last offsets: its generations begin anew, and the ids that it gave out are unknown."""
     if difference.name() == 'generation_id' and difference.apache == 1 < difference.ours:
         return True
-    return isinstance(step.value['member_id'], From) and codes('UNKNOWN_MEMBER_ID', 'NONE INCONSISTENT_GROUP_PROTOCOL')(step, difference)
+    # Every release fails a pending member that comes back with an instance id, if it still knows it.
+    ours = 'NONE INCONSISTENT_GROUP_PROTOCOL' + (' UNKNOWN_SERVER_ERROR' if step.value.get('group_instance_id') else '')
+    return isinstance(step.value['member_id'], From) and codes('UNKNOWN_MEMBER_ID', ours)(step, difference)
 
 
 def ignores_instance_id(step: Step, difference: Difference) -> bool:
@@ -150,6 +152,8 @@ RULES = [
          repeats_or_cuts_converted_records),
     Rule('sessions of two versions', '3.9', ('Fetch',), 'the release fails to send a diverging epoch in a session that goes on below version 12',
          lambda step, difference: step.version < 12 and step.value['session_epoch'] > 0 and codes('UNSUPPORTED_VERSION', 'NONE')(step, difference), diverges=True),
+    Rule('records of a failed fetch', '3.9', ('Fetch',), 'null instead of none, if the whole request has failed',
+         lambda step, difference: values('records', (None, []))(step, difference) and errors(difference) == ('UNKNOWN_SERVER_ERROR',) * 2),
     Rule('share coordinator', '3.9', ('FindCoordinator',), '3.9 has the type of key, and no such coordinator',
          lambda step, difference: step.value['key_type'] == 2 and codes('COORDINATOR_NOT_AVAILABLE', 'INVALID_REQUEST')(step, difference)),
     Rule('loggers without log4j', '3.9', ('DescribeConfigs',), 'the test starts the release without log4j, so it cannot describe loggers',
