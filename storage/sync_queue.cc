@@ -299,8 +299,10 @@ void SyncQueue::Lane::start_urgent_jobs() {
 // A sync waits for all that the disk has been given before.  So beside producers the logs that can
 // wait are synced one at a time, unless that is too slow.
 void SyncQueue::Lane::start_idle_jobs() {
-  const bool yields = yielding_jobs_left_ > 0 && !journal_.is_nearly_full() &&
-                      checkpoints_.size() <= kYieldingCheckpointsMax;
+  // Each request comes here, and is_nearly_full() looks at all logs of a block.
+  const bool is_behind = checkpoints_.size() > kYieldingCheckpointsMax ||
+                         (!overdue_.empty() && journal_.is_nearly_full());
+  const bool yields = yielding_jobs_left_ > 0 && !is_behind;
   const size_t jobs = free_jobs(Urgency::kWhenIdle, yields ? 1 : kIdleJobsMax);
   const size_t limit = yields ? jobs : jobs * kLogsPerJob;
   std::vector<Item> items;
