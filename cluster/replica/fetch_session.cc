@@ -1,22 +1,13 @@
 #include "cluster/replica/fetch_session.h"
 
 #include <limits>
-#include <list>
 #include <tuple>
 #include <utility>
 
-#include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/session_partitions.h"
 #include "wire/base/check.h"
 
 namespace cluster::replica {
-
-struct TargetHash {
-  size_t operator()(const FetchTarget& target) const {
-    const size_t topic = target.topic.empty() ? std::hash<wire::Uuid>()(target.topic_id)
-                                              : std::hash<std::string>()(target.topic);
-    return topic * 31 + static_cast<size_t>(target.partition);
-  }
-};
 
 namespace {
 
@@ -39,7 +30,7 @@ bool has_records(const wire::FetchResponse::PartitionData& data) {
 // Kafka keeps the partitions of a request in a map: what is asked of one last counts.
 void merge_repeated(std::vector<FetchPartition>& partitions) {
   if (partitions.size() < 2) return;
-  std::unordered_map<FetchTarget, size_t, TargetHash> places;
+  std::unordered_map<FetchTarget, size_t, FetchTargetHash> places;
   size_t kept = 0;
   for (size_t i = 0; i < partitions.size(); ++i) {
     const auto [place, is_new] = places.try_emplace(partitions[i].target, kept);
@@ -89,95 +80,34 @@ wire::FetchResponse assemble(int32_t session_id, std::vector<FetchedPartition> r
   return response;
 }
 
+// Remembers what is told.  Returns whether an incremental response must mention the result.
+bool take_changes(LastResponse& last, const FetchedPartition& result, bool is_for_follower) {
+  const wire::FetchResponse::PartitionData& data = result.data;
+  const bool has_failed = data.error_code != wire::ErrorCode::kNone;
+  const bool diverges = data.diverging_epoch.epoch != wire::kNoEpoch;
+  const bool has_changed =
+      has_failed || diverges || has_records(data) || data.preferred_read_replica != wire::kNoNode ||
+      last.high_watermark != data.high_watermark || last.log_start_offset != data.log_start_offset;
+  if (last.topic.empty()) last.topic = result.name;
+  last.partition = result.partition;
+  last.log_start_offset = data.log_start_offset;
+  // Without it the next response mentions the partition again: after an error, and for a follower that
+  // cuts its log and takes no more from this response.
+  const bool must_repeat = has_failed || (diverges && is_for_follower);
+  last.high_watermark = must_repeat ? wire::kNoOffset : data.high_watermark;
+  return has_changed;
+}
+
 }  // namespace
-
-// A partition of a session, with what the client was last told of it.
-struct CachedPartition {
-  FetchPartition request;
-
-  void remember(const FetchedPartition& result) {
-    if (request.last.topic.empty()) request.last.topic = result.name;
-    request.last.partition = result.partition;
-  }
-  void forget_high_watermark() { request.last.high_watermark = wire::kNoOffset; }
-  // Whether an incremental answer must mention this result; remembers what is told.
-  bool take_changes(const wire::FetchResponse::PartitionData& data) {
-    bool changed = has_records(data) || data.preferred_read_replica != wire::kNoNode ||
-                   data.diverging_epoch.epoch != wire::kNoEpoch;
-    LastResponse& last = request.last;
-    if (last.high_watermark != data.high_watermark) {
-      changed = true;
-      last.high_watermark = data.high_watermark;
-    }
-    if (last.log_start_offset != data.log_start_offset) {
-      changed = true;
-      last.log_start_offset = data.log_start_offset;
-    }
-    if (data.error_code != wire::ErrorCode::kNone) {
-      // Forgetting the high watermark makes the next answer mention the partition again, error or
-      // not.
-      forget_high_watermark();
-      changed = true;
-    }
-    return changed;
-  }
-};
 
 class FetchSession {
  public:
-  using Order = std::list<CachedPartition>;
-
   FetchSession(int32_t session_id, bool is_privileged, bool by_topic_id, wire::DurationMs now_ms)
       : id(session_id),
         privileged(is_privileged),
         uses_topic_ids(by_topic_id),
         created_ms(now_ms),
         last_used_ms(now_ms) {}
-  ~FetchSession() { set_idle_fetch(nullptr); }
-
-  // Null: there is none.
-  void set_idle_fetch(std::shared_ptr<ParkedFetch> idle) {
-    if (idle_fetch_ != nullptr) idle_fetch_->end();
-    idle_fetch_ = std::move(idle);
-  }
-  std::shared_ptr<ParkedFetch> take_idle_fetch() { return std::exchange(idle_fetch_, nullptr); }
-  // Whether it still is one.
-  bool has_idle_fetch() const { return idle_fetch_ != nullptr && idle_fetch_->is_idle(); }
-
-  void upsert(FetchPartition request) {
-    const auto found = by_target_.find(request.target);
-    if (found != by_target_.end()) {
-      request.last = std::move(found->second->request.last);
-      found->second->request = std::move(request);
-      return;
-    }
-    FetchTarget key = request.target;
-    order_.push_back(CachedPartition{.request = std::move(request)});
-    by_target_.emplace(std::move(key), std::prev(order_.end()));
-  }
-
-  void forget(const FetchTarget& target) {
-    const auto found = by_target_.find(target);
-    if (found == by_target_.end()) return;
-    order_.erase(found->second);
-    by_target_.erase(found);
-  }
-
-  CachedPartition* find(const FetchTarget& target) {
-    const auto found = by_target_.find(target);
-    return found == by_target_.end() ? nullptr : &*found->second;
-  }
-
-  // A partition that gave data goes to the end, so that the others get their turn when an answer is
-  // full.
-  void move_to_end(const FetchTarget& target) {
-    const auto found = by_target_.find(target);
-    if (found != by_target_.end()) order_.splice(order_.end(), order_, found->second);
-  }
-
-  const Order& order() const { return order_; }
-  size_t size() const { return order_.size(); }
-  bool empty() const { return order_.empty(); }
 
   const int32_t id;
   const bool privileged;
@@ -185,11 +115,7 @@ class FetchSession {
   const wire::DurationMs created_ms;
   wire::DurationMs last_used_ms;
   int32_t epoch = next_epoch(kInitialEpoch);
-
- private:
-  std::shared_ptr<ParkedFetch> idle_fetch_;
-  Order order_;
-  std::unordered_map<FetchTarget, Order::iterator, TargetHash> by_target_;
+  SessionPartitions partitions;
 };
 
 FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t version) {
@@ -221,8 +147,10 @@ FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t
   if (session->uses_topic_ids != uses_topic_ids)
     return refuse(wire::ErrorCode::kFetchSessionTopicIdError);
 
+  // A fetch that this one overtakes waits for no more partitions.
+  session->partitions.set_parked_fetch({});
   std::vector<FetchPartition> changed = requested_partitions(request, version);
-  for (const FetchPartition& partition : changed) session->upsert(partition);
+  for (const FetchPartition& partition : changed) session->partitions.upsert(partition);
   for (const auto& topic : request.forgotten_topics_data) {
     for (const wire::PartitionIndex partition : topic.partitions) {
       FetchTarget target;
@@ -232,10 +160,10 @@ FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t
       } else {
         target.topic = topic.topic;
       }
-      session->forget(target);
+      session->partitions.forget(target);
     }
   }
-  if (session->empty()) {
+  if (session->partitions.empty()) {
     sessions_.erase(found);
     FetchContext context(Kind::kSessionless, *this);
     context.partitions_ = std::move(changed);
@@ -248,26 +176,43 @@ FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t
   FetchContext context(Kind::kIncremental, *this);
   context.session_ = session;
   context.expected_epoch_ = session->epoch;
-  const bool asks_for_the_same = changed.empty() && request.forgotten_topics_data.empty();
-  if (!asks_for_the_same) session->set_idle_fetch(nullptr);
-  if (!session->has_idle_fetch()) context.load_partitions();
+  context.load_partitions();
   return context;
 }
 
+bool FetchContext::is_current() const {
+  return session_ != nullptr && session_->epoch == expected_epoch_;
+}
+
 void FetchContext::load_partitions() {
-  if (session_ == nullptr || !partitions_.empty()) return;
-  partitions_.reserve(session_->size());
-  for (const CachedPartition& cached : session_->order()) partitions_.push_back(cached.request);
+  partitions_ = session_->partitions.active();
+  activations_ = session_->partitions.activations();
 }
 
-std::shared_ptr<ParkedFetch> FetchContext::take_idle_fetch() {
-  const bool is_left = partitions_.empty() && session_ != nullptr && session_->has_idle_fetch();
-  return is_left ? session_->take_idle_fetch() : nullptr;
+void FetchContext::note_reader(ReaderId reader) {
+  if (!is_current()) return;
+  session_->partitions.note_fetch(reader, session_->last_used_ms);
+  update_partitions();
 }
 
-void FetchContext::leave_idle_fetch(std::shared_ptr<ParkedFetch> idle) {
-  // A later request may have overtaken this one.
-  session_->epoch == expected_epoch_ ? session_->set_idle_fetch(std::move(idle)) : idle->end();
+bool FetchContext::has_more_partitions() const {
+  return is_current() && activations_ != session_->partitions.activations();
+}
+
+void FetchContext::update_partitions() {
+  if (has_more_partitions()) load_partitions();
+}
+
+void FetchContext::set_idle(const FetchTarget& target) {
+  if (is_current()) session_->partitions.set_idle(target);
+}
+
+bool FetchContext::has_idle_partitions() const {
+  return session_ != nullptr && session_->partitions.has_idle();
+}
+
+void FetchContext::watch_idle_partitions(std::weak_ptr<ParkedFetch> fetch) {
+  if (is_current()) session_->partitions.set_parked_fetch(std::move(fetch));
 }
 
 wire::FetchResponse FetchContext::respond(std::vector<FetchedPartition> results) {
@@ -288,14 +233,9 @@ wire::FetchResponse FetchContext::respond(std::vector<FetchedPartition> results)
   if (session_->epoch != expected_epoch_) return respond_without_results();
   std::vector<FetchedPartition> told;
   for (FetchedPartition& result : results) {
-    CachedPartition* cached = session_->find(result.target);
-    if (cached == nullptr) continue;
-    cached->remember(result);
-    if (!cached->take_changes(result.data)) continue;
-    // A follower that cuts its log takes no more from the response: it must be told the mark again.
-    const bool is_cut = result.data.diverging_epoch.epoch != wire::kNoEpoch;
-    if (is_cut && session_->privileged) cached->forget_high_watermark();
-    if (has_records(result.data)) session_->move_to_end(result.target);
+    LastResponse* const last = session_->partitions.last_response(result.target);
+    if (last == nullptr || !take_changes(*last, result, session_->privileged)) continue;
+    if (has_records(result.data)) session_->partitions.move_to_end(result.target);
     told.push_back(std::move(result));
   }
   return assemble(session_->id, std::move(told));
@@ -322,13 +262,9 @@ int32_t FetchSessionCache::open(const FetchContext& context,
   auto session =
       std::make_shared<FetchSession>(id, context.privileged_, context.uses_topic_ids_, now_ms);
   for (size_t i = 0; i < results.size(); ++i) {
-    session->upsert(context.partitions_[i]);
-    CachedPartition* cached = session->find(results[i].target);
-    if (cached == nullptr) continue;
-    cached->remember(results[i]);
-    static_cast<void>(cached->take_changes(results[i].data));
-    const bool is_cut = results[i].data.diverging_epoch.epoch != wire::kNoEpoch;
-    if (is_cut && session->privileged) cached->forget_high_watermark();
+    session->partitions.upsert(context.partitions_[i]);
+    if (LastResponse* const last = session->partitions.last_response(results[i].target))
+      static_cast<void>(take_changes(*last, results[i], session->privileged));
   }
   sessions_.emplace(id, std::move(session));
   return id;
@@ -340,7 +276,7 @@ bool FetchSessionCache::evict_for(bool privileged, size_t partition_count,
   auto stalest = sessions_.end();
   auto cheapest = sessions_.end();
   const auto worth = [](const FetchSession& session) {
-    return std::tuple(session.privileged, session.size(), session.id);
+    return std::tuple(session.privileged, session.partitions.size(), session.id);
   };
   for (auto at = sessions_.begin(); at != sessions_.end(); ++at) {
     const FetchSession& session = *at->second;

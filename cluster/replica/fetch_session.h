@@ -60,6 +60,14 @@ struct FetchedPartition {
   wire::FetchResponse::PartitionData data;
 };
 
+// Who fetches.
+struct ReaderId {
+  wire::NodeId replica_id = wire::kNoNode;  // negative: a consumer
+  int64_t broker_epoch = -1;
+
+  bool operator==(const ReaderId&) const = default;
+};
+
 class FetchSession;
 class FetchSessionCache;
 class ParkedFetch;
@@ -70,15 +78,21 @@ class FetchContext {
   // Not kNone: the whole request is refused with this code and nothing is read.
   wire::ErrorCode error() const { return error_; }
   // Every partition to read, in the order that is fair: partitions that gave data last time come
-  // last.
+  // last.  Idle ones are left out: see session_partitions.h.
   const std::vector<FetchPartition>& partitions() const { return partitions_; }
 
-  // What the last fetch of a session has left, which had nothing to tell, if this one asks for the same:
-  // partitions() is empty until load_partitions().  The session forgets it.
-  std::shared_ptr<ParkedFetch> take_idle_fetch();
-  // For the next fetch of the session.  REQUIRES: `idle` is_idle().
-  void leave_idle_fetch(std::shared_ptr<ParkedFetch> idle);
-  void load_partitions();
+  // Who has sent the request.  Partitions stay idle only for the follower for which they were set so.
+  void note_reader(ReaderId reader);
+  // Whether an idle partition has become active since partitions() was filled.
+  bool has_more_partitions() const;
+  // Fills partitions() anew, if has_more_partitions().
+  void update_partitions();
+  // Later fetches of the session leave the partition out, until it changes.  REQUIRES: the reader is a
+  // follower, and Partition::has_nothing_for() it.
+  void set_idle(const FetchTarget& target);
+  bool has_idle_partitions() const;
+  // `fetch` waits for the idle partitions, too.
+  void watch_idle_partitions(std::weak_ptr<ParkedFetch> fetch);
 
   // Builds the answer from one result for each of partitions(), in the same order.  A full request
   // opens its session here; an incremental one drops what has not changed, and may leave it out.
@@ -92,6 +106,10 @@ class FetchContext {
 
   FetchContext(Kind kind, FetchSessionCache& cache) : kind_(kind), cache_(&cache) {}
 
+  // Whether it is incremental, and no later request has overtaken it.
+  bool is_current() const;
+  void load_partitions();
+
   Kind kind_;
   FetchSessionCache* cache_;
   wire::ErrorCode error_ = wire::ErrorCode::kNone;
@@ -100,6 +118,7 @@ class FetchContext {
   bool privileged_ = false;                // a follower's: evicted last
   std::shared_ptr<FetchSession> session_;  // incremental only
   int32_t expected_epoch_ = 0;             // the session's epoch when this context was made
+  uint64_t activations_ = 0;               // of the session when partitions_ was filled
 };
 
 // All sessions of one shard, at most `slots_max` (max.incremental.fetch.session.cache.slots).

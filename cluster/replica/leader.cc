@@ -244,7 +244,8 @@ void Leader::write_gathered() {
 
 void Leader::after_write() {
   // Before the sync, so that the followers' disks work at the same time as this one.
-  if (partition_.parked_fetches().has_followers()) notify_followers();
+  const size_t bytes = std::exchange(bytes_for_followers_, 0);
+  if (partition_.parked_fetches().has_followers()) notify_followers(bytes);
   if (services_.sync_queue != nullptr) return request_sync();
   // The checkpoints see to a longer flush.ms.
   const bool is_urgent = log().options().flush_ms < storage::kSweepIntervalMs;
@@ -252,10 +253,10 @@ void Leader::after_write() {
   advance_high_watermark();
 }
 
-void Leader::notify_followers() {
-  const size_t bytes = std::exchange(bytes_for_followers_, 0);
-  for (const auto& fetch : partition_.parked_fetches().followers())
-    is_throttled(fetch->replica_id()) ? fetch->on_changed() : fetch->on_visible(bytes);
+void Leader::notify_followers(size_t bytes) {
+  for (const auto& fetch : partition_.parked_fetches().followers_to_notify()) {
+    if (!is_throttled(fetch->replica_id())) fetch->on_visible(bytes);
+  }
 }
 
 void Leader::request_sync() {
@@ -342,14 +343,17 @@ bool Leader::note_idle_fetch(const FetchPartition& request, const ReadLimits& li
   FollowerStates& followers = in_sync_->followers();
   const FollowerState* const state = followers.find(limits.replica_id);
   if (state == nullptr || !in_sync_->contains(limits.replica_id)) return false;
+  // A read may complete them.
+  if (!deletes_.empty()) return false;
   if (services_.tells_high_watermark && state->told_high_watermark != end) return false;
   followers.on_fetch(limits.replica_id, end, request.log_start_offset, end, limits.replica_epoch,
                      services_.clock.monotonic_ms());
-  if (!deletes_.empty()) deletes_.check();
   return true;
 }
 
 void Leader::remove_lagging_followers() {
+  // The log may have grown in this turn, and only the sessions know when the followers last fetched.
+  partition_.parked_fetches().end_idleness();
   in_sync_->shrink(log().log_end_offset());
   // The high watermark also waits for a follower outside the ISR that was caught up lately.  If
   // that one has stopped, no other event ends the wait on an idle partition.

@@ -122,7 +122,7 @@ class Leader {
                                AppendDone&& done);
   void write_at_turn_end();
   void after_write();
-  void notify_followers();
+  void notify_followers(size_t bytes);
   void request_sync();
   void on_synced(const wire::Status& status);
   void on_sync_overdue();

@@ -4,10 +4,6 @@
 // Partitions report each advance once, with the bytes it made visible, so a waiting fetch costs
 // nothing but an addition: the log is read again only when the answer is due.  Lives on one shard;
 // held by the request and by each partition it watches.
-//
-// A follower that is caught up fetches again and again, and nothing comes.  Its fetch may go on watching
-// when it has timed out, for the next one of the session to go on with: neither has to look at the
-// partitions.
 #pragma once
 
 #include <cstddef>
@@ -39,25 +35,14 @@ class ParkedFetch : public std::enable_shared_from_this<ParkedFetch> {
 
   // Starts to wait, for at most `max_wait_ms`.
   void park(std::vector<WatchedPartition> partitions, wire::DurationMs max_wait_ms);
-  // If it times out before anything happens, it goes on watching.  REQUIRES: it is the fetch of a follower
-  // that is caught up.
-  void watch_after_timeout(wire::TimestampMs now_ms) { fetched_at_ms_ = looked_at_ms_ = now_ms; }
-  // It has timed out, and nothing has happened to its partitions so far.
-  bool is_idle() const { return !wake_ && !partitions_.empty(); }
-  // The follower fetches the same once more.  False: the partitions should be looked at again, as not
-  // everything that is new is reported.  REQUIRES: is_idle().
-  bool wait_again(size_t missing_bytes, wire::DurationMs max_wait_ms, wire::TimestampMs now_ms,
-                  wire::Callback<void()> wake);
-  // Watches no more.
-  void end();
+  // One more partition.  Does nothing after the wait.
+  void watch(WatchedPartition watched);
 
   // Who fetches.  REQUIRES: it waits.
   wire::NodeId replica_id() const { return partitions_.front().replica_id; }
 
   // `bytes` more can be read from one of the partitions.
   void on_visible(size_t bytes);
-  // Something else has changed, which is to be told at the timeout.
-  void on_changed();
   // What can be read of this one may reach into a later segment: see Partition::has_later_segment().
   void on_later_segment(const Partition& partition);
   // A follower must learn of a new high watermark or log start offset at once.
@@ -67,18 +52,12 @@ class ParkedFetch : public std::enable_shared_from_this<ParkedFetch> {
 
  private:
   void wake();
-  void on_timeout();
-  // A follower was caught up when it fetched last, of which its partitions have not heard.
-  void report_last_fetch();
 
   size_t missing_bytes_;
   Timers& timers_;
   wire::Callback<void()> wake_;  // empty once woken
   TimerId timer_ = kNoTimer;
   std::vector<WatchedPartition> partitions_;
-  // Monotonic; kNoTimestamp: it ends when it times out.
-  wire::TimestampMs fetched_at_ms_ = wire::kNoTimestamp;
-  wire::TimestampMs looked_at_ms_ = wire::kNoTimestamp;
 };
 
 }  // namespace cluster::replica

@@ -18,15 +18,21 @@ void ParkedFetches::notify_consumers(const Partition& partition, size_t bytes,
   }
 }
 
-void ParkedFetches::notify_followers_of_change() {
-  for (const auto& fetch : followers()) fetch->on_changed();
+void ParkedFetches::end_idleness() {
+  while (!idle_.empty()) idle_.back()->on_change();
+}
+
+ParkedFetches::List ParkedFetches::followers_to_notify() {
+  end_idleness();
+  return followers_;
 }
 
 void ParkedFetches::wake_followers() {
-  for (const auto& fetch : followers()) fetch->on_new_offsets();
+  for (const auto& fetch : followers_to_notify()) fetch->on_new_offsets();
 }
 
 void ParkedFetches::wake_all() {
+  end_idleness();
   List all = consumers_;
   all.insert(all.end(), followers_.begin(), followers_.end());
   for (const auto& fetch : all) fetch->on_partition_lost();

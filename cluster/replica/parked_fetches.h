@@ -16,6 +16,16 @@ namespace cluster::replica {
 class ParkedFetch;
 class Partition;
 
+// A follower's fetch session, which does not look at the partition: see session_partitions.h.
+class IdleReader {
+ public:
+  // Must call ParkedFetches::remove_idle().  May add a fetch.
+  virtual void on_change() = 0;
+
+ protected:
+  ~IdleReader() = default;
+};
+
 class ParkedFetches {
  public:
   using List = std::vector<std::shared_ptr<ParkedFetch>>;
@@ -24,16 +34,19 @@ class ParkedFetches {
     (replica_id >= 0 ? followers_ : consumers_).push_back(std::move(fetch));
   }
   void remove(const ParkedFetch& fetch);
+  void add_idle(IdleReader& reader) { idle_.push_back(&reader); }
+  void remove_idle(const IdleReader& reader) { std::erase(idle_, &reader); }
 
   bool has_consumers() const { return !consumers_.empty(); }
-  bool has_followers() const { return !followers_.empty(); }
-  // A copy, which stays valid while fetches wake.
-  List followers() const { return followers_; }
+  bool has_followers() const { return !followers_.empty() || !idle_.empty(); }
+  // Those to tell of a change, which ends the idleness.  A copy, which stays valid while fetches wake.
+  List followers_to_notify();
 
   // The high watermark has made `bytes` visible, which may reach into a later segment.
   void notify_consumers(const Partition& partition, size_t bytes, bool may_pass_segment);
-  // Followers learn of a change when their fetches time out.
-  void notify_followers_of_change();
+  // Followers look at the partition again when their fetches end, and the leader learns when they
+  // last fetched.
+  void end_idleness();
   // Followers learn of a new high watermark or log start offset at once.
   void wake_followers();
   // The replica has another role.
@@ -42,6 +55,7 @@ class ParkedFetches {
  private:
   List consumers_;
   List followers_;
+  std::vector<IdleReader*> idle_;
 };
 
 }  // namespace cluster::replica

@@ -99,6 +99,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
   const bool was_leader = is_leader();
   if (was_leader) {
     leader_->write_gathered();
+    parked_.end_idleness();
   } else {
     follower_.reset();
     leader_ =
@@ -112,7 +113,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
     return status;
   }
   // Consumers that waited at the follower learn of the new epoch.
-  was_leader ? parked_.notify_followers_of_change() : parked_.wake_all();
+  was_leader ? parked_.end_idleness() : parked_.wake_all();
   queue_->drain();
   return {};
 }

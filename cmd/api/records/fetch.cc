@@ -33,6 +33,7 @@ using cluster::replica::FetchPartition;
 using cluster::replica::Isolation;
 using cluster::replica::ParkedFetch;
 using cluster::replica::Partition;
+using cluster::replica::ReaderId;
 using wire::ErrorCode;
 
 // A fetch asks the disk threads for its bytes so many times.  If they have left memory again each
@@ -88,6 +89,7 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   // Those of a session that have nothing new need no read.  Consumers that ACLs or racks are asked for are
   // served one by one.
   bool may_pass_over_idle() const;
+  bool pass_over_if_idle(const FetchPartition& asked);
   // From this replica, or the response that names a nearer one.
   wire::FetchResponse::PartitionData read(Partition& partition, const FetchPartition& asked);
   // Finds the topic's name and the partition of a target; or returns why there is none.
@@ -107,8 +109,6 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   void respond(std::vector<FetchedPartition> results);
   void count(const std::vector<FetchedPartition>& results);
   bool is_within_quota(const std::vector<FetchedPartition>& results) const;
-  // Of a follower whose last fetch had nothing to tell: waits on if there is still nothing.
-  bool waits_again();
   void on_woken();
   // Whether the fetch gets its response, and does not wait for more.
   bool is_enough(const Outcome& outcome) const;
@@ -136,9 +136,8 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   std::shared_ptr<RequestCharge> charge_;  // null: nobody has a quota
   std::optional<Access> access_;           // nothing: the cluster has no ACLs
   FetchContext session_;
-  std::vector<cluster::replica::WatchedPartition> idle_;  // which read_all() has passed over
+  std::vector<cluster::replica::WatchedPartition> idle_;  // of a consumer: not read
   wire::Reply<wire::FetchResponse> reply_;
-  std::weak_ptr<ParkedFetch> parked_;
   bool has_waited_ = false;
   bool has_waited_for_sync_ = false;
   int disk_reads_ = 0;
@@ -166,6 +165,9 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   // Followers are not held to quotas of clients.
   if (charge_ != nullptr && limits_.replica_id >= 0) std::exchange(charge_, nullptr)->exempt();
   if (services_.clients.access_control != nullptr) access_.emplace(context);
+  const bool is_follower = limits_.replica_id >= 0 && may_pass_over_idle();
+  session_.note_reader(is_follower ? ReaderId{limits_.replica_id, limits_.replica_epoch}
+                                   : ReaderId{});
   if (charge_ == nullptr) return;
   // More could never be given: the client would ask for it again and again.
   max_bytes_ = std::min(max_bytes_, charge_->fetch_bytes_max());
@@ -220,6 +222,18 @@ bool PendingFetch::may_pass_over_idle() const {
   return !access_ || (limits_.replica_id >= 0 && access_->may(Operation::kClusterAction));
 }
 
+bool PendingFetch::pass_over_if_idle(const FetchPartition& asked) {
+  auto known = asked.last.partition.lock();
+  if (known == nullptr || !known->has_nothing_for(asked, limits_)) return false;
+  // The fetches of consumers are counted for each partition, so they look at all of them.
+  if (limits_.replica_id >= 0) {
+    session_.set_idle(asked.target);
+  } else {
+    idle_.push_back({std::move(known), asked.fetch_offset, limits_.isolation, limits_.replica_id});
+  }
+  return true;
+}
+
 PendingFetch::Outcome PendingFetch::read_all() {
   Outcome outcome;
   // A negative limit stays what it is for the first partition: its read fails at it.
@@ -232,17 +246,13 @@ PendingFetch::Outcome PendingFetch::read_all() {
   limits_.cold.clear();
   limits_.has_new_offsets = false;
   idle_.clear();
-  bool any_readable = false;
+  session_.update_partitions();
+  bool any_readable = session_.has_idle_partitions();
   const bool passes_over_idle = may_pass_over_idle();
   for (const FetchPartition& asked : session_.partitions()) {
-    if (passes_over_idle) {
-      auto known = asked.last.partition.lock();
-      if (known != nullptr && known->has_nothing_for(asked, limits_)) {
-        idle_.push_back(
-            {std::move(known), asked.fetch_offset, limits_.isolation, limits_.replica_id});
-        any_readable = true;
-        continue;
-      }
+    if (passes_over_idle && pass_over_if_idle(asked)) {
+      any_readable = true;
+      continue;
     }
     if (outcome.results.empty())
       outcome.results.reserve(session_.partitions().size() - idle_.size());
@@ -276,28 +286,13 @@ PendingFetch::Outcome PendingFetch::read_all() {
     limits_.take(0);  // after an error, too
     outcome.bytes += records_size(result.data);
   }
-  if (!any_readable || limits_.has_new_offsets) outcome.is_urgent = true;
+  // A follower's read completes produce requests, and the next ones may have changed an idle partition.
+  if (!any_readable || limits_.has_new_offsets || session_.has_more_partitions())
+    outcome.is_urgent = true;
   return outcome;
 }
 
-bool PendingFetch::waits_again() {
-  const auto idle = session_.take_idle_fetch();
-  if (idle == nullptr) return false;
-  const bool may_wait = max_wait_ms_ > 0 && min_bytes_ > 0 && may_pass_over_idle() &&
-                        idle->replica_id() == limits_.replica_id;
-  if (may_wait && idle->wait_again(static_cast<size_t>(min_bytes_), max_wait_ms_,
-                                   services_.clock->monotonic_ms(),
-                                   [self = shared_from_this()] { self->on_woken(); })) {
-    parked_ = idle;
-    return true;
-  }
-  idle->end();
-  session_.load_partitions();
-  return false;
-}
-
 void PendingFetch::start() {
-  if (waits_again()) return;
   Outcome outcome = read_all();
   if (waits_for_disk(&PendingFetch::start) || waits_for_sync(outcome)) return;
   if (max_wait_ms_ <= 0 || is_enough(outcome)) return respond(std::move(outcome.results));
@@ -334,11 +329,6 @@ bool PendingFetch::waits_for_sync(const Outcome& outcome) {
 }
 
 void PendingFetch::on_woken() {
-  if (auto parked = parked_.lock(); parked != nullptr && parked->is_idle()) {
-    session_.leave_idle_fetch(std::move(parked));
-    return respond({});
-  }
-  session_.load_partitions();
   Outcome outcome = read_all();
   if (waits_for_disk(&PendingFetch::on_woken)) return;
   const wire::DurationMs left = deadline_ms_ - services_.clock->monotonic_ms();
@@ -383,10 +373,7 @@ void PendingFetch::park(size_t missing_bytes, wire::DurationMs wait_ms,
   }
   const auto parked = std::make_shared<ParkedFetch>(
       missing_bytes, *services_.timers, [self = shared_from_this()] { self->on_woken(); });
-  // Consumers are counted for each partition.
-  if (results.empty() && limits_.replica_id >= 0)
-    parked->watch_after_timeout(services_.clock->monotonic_ms());
-  parked_ = parked;
+  session_.watch_idle_partitions(parked);
   parked->park(std::move(watched), wait_ms);
 }
 
@@ -444,9 +431,7 @@ bool PendingFetch::is_within_quota(const std::vector<FetchedPartition>& results)
 
 // Fetches of partitions that this broker does not have are not counted.
 void PendingFetch::count(const std::vector<FetchedPartition>& results) {
-  if (limits_.replica_id < 0) {
-    for (const auto& idle : idle_) idle.partition->count_fetch(0, false);
-  }
+  for (const auto& idle : idle_) idle.partition->count_fetch(0, false);
   for (const FetchedPartition& result : results) {
     if (!result.partition) continue;
     if (limits_.replica_id >= 0) {
@@ -493,7 +478,7 @@ void handle_fetch(RequestContext& context, wire::FetchRequest request,
       context.services.records.fetch_sessions->begin(request, context.api_version);
   if (session.error() != ErrorCode::kNone) return reply(session.respond({}));
   if (!is_isolation_level(request.isolation_level)) {
-    session.load_partitions();
+    session.note_reader({});
     if (reads_anything(context, request, session))
       return reply(refuse_all(request, context.api_version, ErrorCode::kUnknownServerError));
   }

@@ -1,5 +1,6 @@
 // When a partition has nothing for a reader that knows it from its session.
 #include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/session_partitions.h"
 #include "tests/cluster/replica/partition_fixture.h"
 
 namespace cluster::replica {
@@ -96,83 +97,138 @@ TEST_F(IdlePartitionTest, CountsAsAFetchOfTheFollower) {
   EXPECT_EQ(partition_->high_watermark(), 2);
 }
 
-// The fetch of a follower that is caught up, and those that come after it.
-class IdleFetch : public IdlePartitionTest {
+// The fetch session of a follower that is caught up.
+class IdleSession : public IdlePartitionTest {
  protected:
+  static constexpr ReaderId kFollower{.replica_id = kOther, .broker_epoch = 7};
+
   void SetUp() override {
     IdlePartitionTest::SetUp();
-    parked_ = std::make_shared<ParkedFetch>(1, timers_, [this] { ++woken_; });
-    parked_->park({{.partition = partition_, .fetch_offset = 2, .replica_id = kOther}}, 500);
-    parked_->watch_after_timeout(clock_.monotonic_ms());
-  }
-  // It and the partition hold each other.
-  void TearDown() override { partition_->retire(); }
-
-  bool wait_again() {
-    return parked_->wait_again(1, 500, clock_.monotonic_ms(), [this] { ++woken_; });
+    asked_.last.partition = partition_;
+    session_->upsert(asked_);
+    fetch();
+    session_->set_idle(asked_.target);
+    ASSERT_TRUE(is_idle());
   }
 
-  std::shared_ptr<ParkedFetch> parked_;
+  void fetch(ReaderId reader = kFollower) { session_->note_fetch(reader, clock_.monotonic_ms()); }
+  bool is_idle() const { return session_->active().empty(); }
+  void wait_for(size_t bytes) {
+    const auto parked = std::make_shared<ParkedFetch>(bytes, timers_, [this] { ++woken_; });
+    session_->set_parked_fetch(parked);
+    parked->park({}, 500);
+  }
+  void produce() { append(1, outcome_); }
+
+  std::optional<SessionPartitions> session_{std::in_place};
+  std::optional<AppendOutcome> outcome_;
   int woken_ = 0;
 };
 
-TEST_F(IdleFetch, WatchesOnForTheNextOne) {
+TEST_F(IdleSession, LeavesThePartitionOutOfTheNextFetches) {
+  wait_for(1);
   timers_.advance(500);
+  fetch();
   EXPECT_EQ(woken_, 1);
-  ASSERT_TRUE(parked_->is_idle());
-  ASSERT_TRUE(wait_again());
-  timers_.advance(500);
-  EXPECT_EQ(woken_, 2);
-  ASSERT_TRUE(wait_again());
-  std::optional<AppendOutcome> outcome;
-  append(1, outcome);
-  EXPECT_EQ(woken_, 3);
-  EXPECT_FALSE(parked_->is_idle());
+  EXPECT_TRUE(is_idle());
+  EXPECT_EQ(session_->size(), 1U);
 }
 
-TEST_F(IdleFetch, EndsWhenSomethingHappensBetweenTwo) {
-  timers_.advance(500);
-  std::optional<AppendOutcome> outcome;
-  append(1, outcome);
-  EXPECT_FALSE(parked_->is_idle());
-  EXPECT_EQ(woken_, 1);
+TEST_F(IdleSession, HearsOfRecordsBetweenTwoFetches) {
+  produce();
+  EXPECT_FALSE(is_idle());
 }
 
-TEST_F(IdleFetch, EndsAtItsTimeoutAfterAChangeThatNeedNotWakeIt) {
-  leave_in_sync_replicas();
+TEST_F(IdleSession, WakesItsFetchWhenThereAreEnoughRecords) {
+  wait_for(2 * batch().size());
+  produce();
   EXPECT_EQ(woken_, 0);
-  timers_.advance(500);
+  produce();
   EXPECT_EQ(woken_, 1);
-  EXPECT_FALSE(parked_->is_idle());
 }
 
-TEST_F(IdleFetch, WakesWhenRecordsAreDeleted) {
+TEST_F(IdleSession, WakesItsFetchAfterAChangeThatNeedNotWakeIt) {
+  wait_for(1);
+  leave_in_sync_replicas();
+  EXPECT_FALSE(is_idle());
+  EXPECT_EQ(woken_, 0);
+  produce();
+  EXPECT_EQ(woken_, 1);
+}
+
+TEST_F(IdleSession, WakesItsFetchWhenRecordsAreDeleted) {
+  wait_for(1);
   ASSERT_TRUE(leader().delete_records_before(1).ok());
   EXPECT_EQ(woken_, 1);
 }
 
-TEST_F(IdleFetch, EndsWhenTheInSyncReplicasChange) {
-  timers_.advance(500);
-  leave_in_sync_replicas();
-  EXPECT_FALSE(parked_->is_idle());
+TEST_F(IdleSession, WakesItsFetchWhenTheLeaderChanges) {
+  wait_for(1);
+  partition_->follow(image({kSelf, kOther}, kOther, 2));
+  EXPECT_EQ(woken_, 1);
 }
 
-TEST_F(IdleFetch, LetsTheFollowerLookAgainNowAndThen) {
-  timers_.advance(500);
-  clock_.advance(5'000);
-  EXPECT_FALSE(wait_again());
+TEST_F(IdleSession, LooksAgainWhenTheRequestChanges) {
+  asked_.fetch_offset = 1;
+  session_->upsert(asked_);
+  ASSERT_FALSE(is_idle());
+  EXPECT_EQ(session_->active().front().fetch_offset, 1);
 }
 
-TEST_F(IdleFetch, CountsForTheFollowerUntilTheLastOne) {
+TEST_F(IdleSession, LooksAgainForAnotherReader) {
+  for (const ReaderId other : {ReaderId{}, ReaderId{.replica_id = kOther, .broker_epoch = 8}}) {
+    fetch();
+    session_->set_idle(asked_.target);
+    fetch(other);
+    EXPECT_FALSE(is_idle());
+  }
+}
+
+TEST_F(IdleSession, LooksAgainNowAndThen) {
+  clock_.advance(SessionPartitions::kIdleMsMax);
+  fetch();
+  EXPECT_FALSE(is_idle());
+}
+
+TEST_F(IdleSession, KeepsAFollowerInSyncThatFetches) {
   services_.replica_lag_time_max_ms = 1'000;
-  timers_.advance(500);
-  clock_.advance(1'000);
-  ASSERT_TRUE(wait_again());
-  std::optional<AppendOutcome> outcome;
-  append(1, outcome);
+  clock_.advance(2'000);
+  fetch();
+  produce();
   // It still holds the high watermark back when it is no longer in sync.
   leave_in_sync_replicas();
   EXPECT_EQ(partition_->high_watermark(), 2);
+}
+
+TEST_F(IdleSession, DoesNotCountForAFollowerThatHasStopped) {
+  services_.replica_lag_time_max_ms = 1'000;
+  clock_.advance(2'000);
+  produce();
+  leave_in_sync_replicas();
+  EXPECT_EQ(partition_->high_watermark(), 3);
+}
+
+TEST_F(IdleSession, DoesNotCountForAPartitionThatItHasForgotten) {
+  services_.replica_lag_time_max_ms = 1'000;
+  session_->forget(asked_.target);
+  EXPECT_FALSE(partition_->parked_fetches().has_followers());
+  clock_.advance(2'000);
+  fetch();
+  produce();
+  leave_in_sync_replicas();
+  EXPECT_EQ(partition_->high_watermark(), 3);
+}
+
+TEST_F(IdleSession, MayEndBeforeThePartition) {
+  session_.reset();
+  EXPECT_FALSE(partition_->parked_fetches().has_followers());
+}
+
+TEST_F(IdleSession, MayOutliveThePartition) {
+  partition_->abandon();
+  partition_.reset();
+  fetch({});
+  EXPECT_FALSE(is_idle());
 }
 
 }  // namespace
