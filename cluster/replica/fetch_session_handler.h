@@ -32,6 +32,8 @@ class FetchSessionHandler {
   enum class Kind : uint8_t { kSession, kSessionless };
   explicit FetchSessionHandler(Kind kind) : kind_(kind) {}
 
+  Kind kind() const { return kind_; }
+
   using Key = std::pair<wire::Uuid, wire::PartitionIndex>;
 
   // Asks for the partition from the next request on, or asks something else of it.

@@ -128,7 +128,7 @@ ReplicaFetcher::Followed* ReplicaFetcher::find(const Key& key) {
 }
 
 void ReplicaFetcher::fetch_soon(wire::DurationMs delay_ms) {
-  if (timer_ != kNoTimer || is_busy()) return;
+  if (timer_ != kNoTimer || !may_fetch()) return;
   timer_ = ports_.timers.schedule(delay_ms, [this] {
     timer_ = kNoTimer;
     fetch();
@@ -147,14 +147,19 @@ wire::FetchRequest ReplicaFetcher::request(const Ports& ports, const ReplicaFetc
 }
 
 void ReplicaFetcher::fetch() {
-  if (is_busy()) return;
+  if (!may_fetch()) return;
   // A request without the epoch could come in when this process has ended, and count for the next one.
   if (ports_.broker_epoch() < 0) return fetch_soon(kUnregisteredMs);
   before_request_();
   pause_throttled();
+  may_overtake_syncs_ = false;
+  if (blocking_syncs_ > 0) leave_out_blocking();
   if (session_.empty()) return;
   wire::FetchRequest request = ReplicaFetcher::request(ports_, options_);
+  // The end of the next sync must not wait behind it.
+  if (blocking_syncs_ > 0) request.max_wait_ms = 0;
   session_.next(request);
+  requested_ms_ = ports_.clock.monotonic_ms();
   in_flight_ = true;
   ++requests_;
   ports_.transport.send(broker_peer(leader_), std::move(request),
@@ -175,6 +180,7 @@ void ReplicaFetcher::pause_throttled() {
 
 void ReplicaFetcher::receive(wire::Result<PeerResponse> result) {
   in_flight_ = false;
+  round_trip_ms_ = ports_.clock.monotonic_ms() - requested_ms_;
   auto* response = result.ok() ? std::get_if<wire::FetchResponse>(&*result) : nullptr;
   if (response == nullptr) {
     session_.on_failure();
@@ -244,6 +250,7 @@ void ReplicaFetcher::resume(const Key& key, Followed& followed, Blocking blockin
   followed.sync = ++syncs_;
   if (blocking == Blocking::kYes) {
     followed.is_blocking = true;
+    followed.sync_began_ms = ports_.clock.monotonic_ms();
     ++blocking_syncs_;
     if (sync_timer_ == kNoTimer) watch_blocking_syncs();
   } else {
@@ -272,6 +279,12 @@ void ReplicaFetcher::on_synced(const Key& key, uint64_t sync, const wire::Status
   if (found == followers_.end() || found->second.sync != sync) return;
   Followed& followed = found->second;
   followed.sync = 0;
+  // Over a slower network the other syncs would end long before the response, and be reported late.  A
+  // fetcher without a session must come to rest, so that another one can absorb it.
+  if (followed.is_blocking && session_.kind() == FetchSessionHandler::Kind::kSession &&
+      ports_.clock.monotonic_ms() - followed.sync_began_ms > round_trip_ms_) {
+    may_overtake_syncs_ = true;
+  }
   stop_blocking(followed);
   if (followed.timer != kNoTimer) ports_.timers.cancel(std::exchange(followed.timer, kNoTimer));
   if (find(key) == nullptr) return;
@@ -283,6 +296,12 @@ void ReplicaFetcher::on_synced(const Key& key, uint64_t sync, const wire::Status
 
 void ReplicaFetcher::stop_blocking(Followed& followed) {
   if (std::exchange(followed.is_blocking, false) && --blocking_syncs_ == 0) fetch_soon(0);
+}
+
+void ReplicaFetcher::leave_out_blocking() {
+  for (const auto& [key, followed] : followers_) {
+    if (followed.is_blocking) session_.forget(key);
+  }
 }
 
 // One timer for many requests: nearly all syncs are done long before it fires.

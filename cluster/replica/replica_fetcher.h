@@ -5,6 +5,10 @@
 // The next request says what this broker has.  In the durability mode `fsync` that is what its disk has,
 // so an acknowledged record is on the disk of every in-sync replica.
 //
+// If the syncs of a response take longer than its fetch did, the next request goes when the first of them
+// ends.  It leaves out the partitions that are still being synced, and does not wait at the leader.  So
+// the network and the disk work at the same time.
+//
 // A partition that fails, or whose disk is slow, is left out of the requests while the others go on.  It
 // is retried with a backoff for as long as it follows this leader.  Lives on the partitions' shard.
 #pragma once
@@ -23,6 +27,7 @@
 #include "cluster/timers.h"
 #include "cluster/transport.h"
 #include "storage/sync_queue.h"
+#include "wire/base/clock.h"
 #include "wire/base/types.h"
 
 namespace cluster::replica {
@@ -39,6 +44,7 @@ struct ReplicaFetchOptions {
 class ReplicaFetcher {
  public:
   struct Ports {
+    const wire::Clock& clock;
     Timers& timers;
     Transport& transport;
     wire::NodeId node_id = wire::kNoNode;
@@ -79,10 +85,12 @@ class ReplicaFetcher {
     TimerId timer = kNoTimer;                    // of a retry, or of a warning about its disk
     uint64_t sync = 0;                           // identifies the sync that it waits for; 0: none
     bool is_blocking = false;                    // the next request waits for that sync, too
+    wire::TimestampMs sync_began_ms = 0;         // monotonic
     bool awaits_checkpoint = false;              // of its log start offset
   };
   enum class Blocking : uint8_t { kYes, kNo };
 
+  bool may_fetch() const { return !in_flight_ && (blocking_syncs_ == 0 || may_overtake_syncs_); }
   void fetch_soon(wire::DurationMs delay_ms);
   void fetch();
   void receive(wire::Result<PeerResponse> result);
@@ -96,6 +104,8 @@ class ReplicaFetcher {
   void on_synced(const Key& key, uint64_t sync, const wire::Status& status);
   void stop_blocking(Followed& followed);
   void leave_out_until_synced(const Key& key, Followed& followed);
+  // They are asked for again when their syncs end.
+  void leave_out_blocking();
   // Lets the next request go without the partitions whose syncs take long.
   void watch_blocking_syncs();
 
@@ -122,6 +132,9 @@ class ReplicaFetcher {
   wire::Callback<void()> before_request_;
   std::map<Key, Followed> followers_;
   bool in_flight_ = false;
+  wire::TimestampMs requested_ms_ = 0;  // monotonic: the last request
+  wire::DurationMs round_trip_ms_ = 0;  // of the last response
+  bool may_overtake_syncs_ = false;     // the next request need not wait for the blocking ones
   uint64_t requests_ = 0;
   RetryBackoff backoff_;  // of whole requests
   bool has_logged_failure_ = false;

@@ -166,7 +166,8 @@ void NodeBroker::connect_replicas() {
                                     .controller = controller,
                                     .broker_epoch = broker_epoch});
   fetchers_ = std::make_unique<replica::ReplicaFetchers>(
-      replica::ReplicaFetcher::Ports{.timers = timers_,
+      replica::ReplicaFetcher::Ports{.clock = clock_,
+                                     .timers = timers_,
                                      .transport = transport_,
                                      .node_id = config_.node_id(),
                                      .broker_epoch = broker_epoch,

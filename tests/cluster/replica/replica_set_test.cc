@@ -387,7 +387,8 @@ class LeaderChangeTest : public ReplicaSetTest {
                           .node_id = kThisBroker,
                           .controller = [] { return wire::kNoNode; },
                           .broker_epoch = [] { return 1; }}};
-  ReplicaFetchers fetchers_{{.timers = timers_,
+  ReplicaFetchers fetchers_{{.clock = clock_,
+                             .timers = timers_,
                              .transport = transport_,
                              .node_id = kThisBroker,
                              .broker_epoch = [] { return 1; }},
