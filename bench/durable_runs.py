@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 import load
 import rivals
-from durable_goals import RATE, RECORD_BYTES, SYNCING, Case, Figures
+from durable_goals import RATE, RECORD_BYTES, REQUESTS_IN_FLIGHT, SYNCING, Case, Figures
 from slow_disk import MIB, SlowDisk
 
 import harness  # rivals has added compat/lib to the path
@@ -22,7 +22,6 @@ TOPIC, OLD_TOPIC = 'keyed', 'old'
 OLD_BYTES = 512 * MIB
 WARM_UP_SECONDS = 1
 PATIENCE_SECONDS = 300
-REQUESTS_IN_FLIGHT = 5  # to each broker
 PROBE_FILES_MAX = 500
 # The defaults, except that a halted cluster stays whole and that a deleted topic leaves the disk at once.
 PROPERTIES = {
@@ -68,7 +67,11 @@ class Contestant:
 
     def latency(self, case: Case, seconds: float) -> Figures:
         probe = {'sync_ms': self.disk.sync_ms(self.nodes)} if self.name in SYNCING else {}
-        return {**self._produce(case, RATE, seconds), **probe}
+        figures = {**self._produce(case, RATE, seconds), **probe}
+        if self.name == 'relaxed':
+            with self.disk.bare_syncs(self.nodes, round(figures['requests_per_s'])):
+                figures['p99_beside_syncs_ms'] = self._produce(case, RATE, seconds)['p99_ms']
+        return figures
 
     def speed(self, case: Case, seconds: float) -> Figures:
         figures = self._produce(case, 0, seconds)

@@ -125,6 +125,23 @@ int64_t timed_append(int fd, const void* data, size_t size) {
   return (ended.tv_sec - began.tv_sec) * INT64_C(1000000000) + ended.tv_nsec - began.tv_nsec;
 }
 
+// The least that a node does for durable writes: `rate` times a second it overwrites a page and syncs
+// it. A sync that is late stands for all that are due. Ends when `*stop` is set. Returns 0, or -1.
+int sync_at_rate(int fd, int pages, int rate, const volatile char* stop) {
+  static const char page[4096];
+  const int64_t second = 1000000000, period = second / rate;
+  for (int64_t count = 0; !*stop; ++count) {
+    if (pwrite(fd, page, sizeof(page), count % pages * (off_t)sizeof(page)) < 0) return -1;
+    struct timespec began;
+    clock_gettime(CLOCK_MONOTONIC, &began);
+    if (fdatasync(fd) != 0) return -1;
+    const int64_t next = ((began.tv_sec * second + began.tv_nsec) / period + 1) * period;
+    const struct timespec due = {next / second, next % second};
+    clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &due, NULL);
+  }
+  return 0;
+}
+
 void sync(void) {
   FIND_REAL(sync);
   real();

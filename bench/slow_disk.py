@@ -9,11 +9,12 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'slow_disk.c')
 MIB = 1 << 20
 SYNC_PERIOD_SECONDS = 0.001
+OVERWRITTEN_PAGES = 256
 STALL_SECONDS = 0.02
 CALM_SECONDS = 2.6  # Linux reports free pages to the host every two seconds.
 CALM_PATIENCE_SECONDS = 30
@@ -51,6 +52,25 @@ class SlowDisk:
         """Each writer appends a block to one of its `files` files, syncs it, and goes on to the next."""
         times, took = self._append(os.urandom(block_bytes), writers, files, seconds)
         return len(times) * block_bytes / MIB / took
+
+    @contextlib.contextmanager
+    def bare_syncs(self, writers: int, rate: int) -> Iterator[None]:
+        """Meanwhile each writer overwrites a page of its file and syncs it, up to `rate` times a second."""
+        stop = ctypes.c_bool()
+
+        def write() -> None:
+            with tempfile.NamedTemporaryFile(dir=self.folder) as file:
+                if self.library.sync_at_rate(file.fileno(), OVERWRITTEN_PAGES, rate, ctypes.byref(stop)) != 0:
+                    raise OSError(ctypes.get_errno(), 'cannot write and sync', file.name)
+
+        with concurrent.futures.ThreadPoolExecutor(writers) as pool:
+            running = [pool.submit(write) for _ in range(writers)]
+            try:
+                yield
+            finally:
+                stop.value = True
+            for each in running:
+                each.result()
 
     def wait_until_calm(self) -> None:
         """Seconds after much memory has become free, a virtual machine may hand it back to its host, and its disk stalls meanwhile."""
