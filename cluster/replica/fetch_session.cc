@@ -187,6 +187,7 @@ bool FetchContext::is_current() const {
 void FetchContext::load_partitions() {
   partitions_ = session_->partitions.active();
   activations_ = session_->partitions.activations();
+  has_set_idle_ = false;
 }
 
 void FetchContext::note_reader(ReaderId reader) {
@@ -200,11 +201,13 @@ bool FetchContext::has_more_partitions() const {
 }
 
 void FetchContext::update_partitions() {
-  if (has_more_partitions()) load_partitions();
+  if (has_more_partitions() || (has_set_idle_ && is_current())) load_partitions();
 }
 
 void FetchContext::set_idle(const FetchTarget& target) {
-  if (is_current()) session_->partitions.set_idle(target);
+  if (!is_current()) return;
+  session_->partitions.set_idle(target);
+  has_set_idle_ = true;
 }
 
 bool FetchContext::has_idle_partitions() const {

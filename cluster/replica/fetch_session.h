@@ -85,7 +85,7 @@ class FetchContext {
   void note_reader(ReaderId reader);
   // Whether an idle partition has become active since partitions() was filled.
   bool has_more_partitions() const;
-  // Fills partitions() anew, if has_more_partitions().
+  // Fills partitions() anew, if some have become active or idle.
   void update_partitions();
   // Later fetches of the session leave the partition out, until it changes.  REQUIRES: the reader is a
   // follower, and Partition::has_nothing_for() it.
@@ -119,6 +119,7 @@ class FetchContext {
   std::shared_ptr<FetchSession> session_;  // incremental only
   int32_t expected_epoch_ = 0;             // the session's epoch when this context was made
   uint64_t activations_ = 0;               // of the session when partitions_ was filled
+  bool has_set_idle_ = false;              // one of partitions_
 };
 
 // All sessions of one shard, at most `slots_max` (max.incremental.fetch.session.cache.slots).

@@ -7,9 +7,7 @@ namespace cluster::replica {
 
 void ParkedFetch::park(std::vector<WatchedPartition> partitions, wire::DurationMs max_wait_ms) {
   partitions_ = std::move(partitions);
-  for (const auto& watched : partitions_) {
-    watched.partition->parked_fetches().add(shared_from_this(), watched.replica_id);
-  }
+  for (const WatchedPartition& watched : partitions_) add_to(watched);
   timer_ = timers_.schedule(max_wait_ms, [self = shared_from_this()] {
     self->timer_ = kNoTimer;
     self->wake();
@@ -18,8 +16,12 @@ void ParkedFetch::park(std::vector<WatchedPartition> partitions, wire::DurationM
 
 void ParkedFetch::watch(WatchedPartition watched) {
   if (!wake_) return;
-  watched.partition->parked_fetches().add(shared_from_this(), watched.replica_id);
-  partitions_.push_back(std::move(watched));
+  add_to(partitions_.emplace_back(std::move(watched)));
+}
+
+void ParkedFetch::add_to(const WatchedPartition& watched) {
+  replica_id_ = watched.replica_id;
+  watched.partition->parked_fetches().add(shared_from_this(), replica_id_);
 }
 
 void ParkedFetch::on_visible(size_t bytes) {

@@ -38,8 +38,8 @@ class ParkedFetch : public std::enable_shared_from_this<ParkedFetch> {
   // One more partition.  Does nothing after the wait.
   void watch(WatchedPartition watched);
 
-  // Who fetches.  REQUIRES: it waits.
-  wire::NodeId replica_id() const { return partitions_.front().replica_id; }
+  // Who fetches.  It stays known after the wait: the wake of one fetch may end another one.
+  wire::NodeId replica_id() const { return replica_id_; }
 
   // `bytes` more can be read from one of the partitions.
   void on_visible(size_t bytes);
@@ -51,11 +51,13 @@ class ParkedFetch : public std::enable_shared_from_this<ParkedFetch> {
   void on_partition_lost() { wake(); }
 
  private:
+  void add_to(const WatchedPartition& watched);
   void wake();
 
   size_t missing_bytes_;
   Timers& timers_;
   wire::Callback<void()> wake_;  // empty once woken
+  wire::NodeId replica_id_ = wire::kNoNode;
   TimerId timer_ = kNoTimer;
   std::vector<WatchedPartition> partitions_;
 };

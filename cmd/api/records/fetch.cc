@@ -86,9 +86,7 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   };
 
   Outcome read_all();
-  // Those of a session that have nothing new need no read.  Consumers that ACLs or racks are asked for are
-  // served one by one.
-  bool may_pass_over_idle() const;
+  // Those of a session that have nothing new need no read.
   bool pass_over_if_idle(const FetchPartition& asked);
   // From this replica, or the response that names a nearer one.
   wire::FetchResponse::PartitionData read(Partition& partition, const FetchPartition& asked);
@@ -138,6 +136,7 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   FetchContext session_;
   std::vector<cluster::replica::WatchedPartition> idle_;  // of a consumer: not read
   wire::Reply<wire::FetchResponse> reply_;
+  bool passes_over_idle_ = false;
   bool has_waited_ = false;
   bool has_waited_for_sync_ = false;
   int disk_reads_ = 0;
@@ -165,7 +164,10 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   // Followers are not held to quotas of clients.
   if (charge_ != nullptr && limits_.replica_id >= 0) std::exchange(charge_, nullptr)->exempt();
   if (services_.clients.access_control != nullptr) access_.emplace(context);
-  const bool is_follower = limits_.replica_id >= 0 && may_pass_over_idle();
+  const bool is_follower =
+      limits_.replica_id >= 0 && (!access_ || access_->may(Operation::kClusterAction));
+  // Consumers that ACLs or racks are asked for are served one by one.
+  passes_over_idle_ = is_follower || (!access_ && rack_.empty());
   session_.note_reader(is_follower ? ReaderId{limits_.replica_id, limits_.replica_epoch}
                                    : ReaderId{});
   if (charge_ == nullptr) return;
@@ -217,11 +219,6 @@ wire::FetchResponse::PartitionData PendingFetch::read(Partition& partition,
   return partition.read(asked, limits_);
 }
 
-bool PendingFetch::may_pass_over_idle() const {
-  if (!rack_.empty()) return false;
-  return !access_ || (limits_.replica_id >= 0 && access_->may(Operation::kClusterAction));
-}
-
 bool PendingFetch::pass_over_if_idle(const FetchPartition& asked) {
   auto known = asked.last.partition.lock();
   if (known == nullptr || !known->has_nothing_for(asked, limits_)) return false;
@@ -248,9 +245,8 @@ PendingFetch::Outcome PendingFetch::read_all() {
   idle_.clear();
   session_.update_partitions();
   bool any_readable = session_.has_idle_partitions();
-  const bool passes_over_idle = may_pass_over_idle();
   for (const FetchPartition& asked : session_.partitions()) {
-    if (passes_over_idle && pass_over_if_idle(asked)) {
+    if (passes_over_idle_ && pass_over_if_idle(asked)) {
       any_readable = true;
       continue;
     }

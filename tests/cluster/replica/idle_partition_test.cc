@@ -13,6 +13,7 @@ class IdlePartitionTest : public PartitionTest {
   // Two records, which the follower has, and is told so.
   void SetUp() override {
     PartitionTest::SetUp();
+    clock_.advance(1);  // a follower that was caught up at 0 never was
     ASSERT_TRUE(partition_->lead(image({kSelf, kOther}, kSelf, 1)).ok());
     std::optional<AppendOutcome> outcome;
     append(1, outcome, 2);
@@ -97,6 +98,19 @@ TEST_F(IdlePartitionTest, CountsAsAFetchOfTheFollower) {
   EXPECT_EQ(partition_->high_watermark(), 2);
 }
 
+TEST_F(IdlePartitionTest, TheWakeOfOneFetchMayEndAnother) {
+  int woken = 0;
+  for (const wire::NodeId follower : {kOther, kOther + 1}) {
+    std::make_shared<ParkedFetch>(1, timers_, [&] {
+      ++woken;
+      partition_->parked_fetches().wake_followers();
+    })->park({{.partition = partition_, .fetch_offset = 2, .replica_id = follower}}, 500);
+  }
+  std::optional<AppendOutcome> outcome;
+  append(1, outcome);
+  EXPECT_EQ(woken, 2);
+}
+
 // The fetch session of a follower that is caught up.
 class IdleSession : public IdlePartitionTest {
  protected:
@@ -124,6 +138,23 @@ class IdleSession : public IdlePartitionTest {
   std::optional<AppendOutcome> outcome_;
   int woken_ = 0;
 };
+
+TEST_F(IdlePartitionTest, AFetchDoesNotReadAgainWhatItHasSetIdle) {
+  FetchSessionCache cache(1, clock_, random_);
+  wire::FetchRequest request;
+  request.session_epoch = 0;
+  request.topics.emplace_back().partitions.emplace_back();
+  std::vector<FetchedPartition> results(1);
+  results.front().partition = partition_;
+  request.session_id = cache.begin(request, 13).respond(std::move(results)).session_id;
+  request.session_epoch = 1;
+  FetchContext context = cache.begin(request, 13);
+  context.note_reader({.replica_id = kOther});
+  context.set_idle({});
+  context.update_partitions();
+  EXPECT_TRUE(context.partitions().empty());
+  EXPECT_TRUE(context.has_idle_partitions());
+}
 
 TEST_F(IdleSession, LeavesThePartitionOutOfTheNextFetches) {
   wait_for(1);
