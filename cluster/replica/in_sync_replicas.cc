@@ -104,14 +104,20 @@ void InSyncReplicas::expand(NodeId follower, Offset required_start, Offset requi
   propose(expanded);
 }
 
+bool InSyncReplicas::lags(NodeId member, Offset leader_end) const {
+  return member != services_.node_id &&
+         !followers_.is_caught_up(member, leader_end, services_.clock.monotonic_ms(),
+                                  services_.replica_lag_time_max_ms);
+}
+
+bool InSyncReplicas::has_lagging_member(Offset leader_end) const {
+  return std::ranges::any_of(members(), [&](NodeId member) { return lags(member, leader_end); });
+}
+
 void InSyncReplicas::shrink(Offset leader_end) {
   if (!may_propose()) return;
   std::vector<NodeId> kept = members();
-  std::erase_if(kept, [&](NodeId member) {
-    return member != services_.node_id &&
-           !followers_.is_caught_up(member, leader_end, services_.clock.monotonic_ms(),
-                                    services_.replica_lag_time_max_ms);
-  });
+  std::erase_if(kept, [&](NodeId member) { return lags(member, leader_end); });
   if (kept.size() < members().size()) propose(kept);
 }
 

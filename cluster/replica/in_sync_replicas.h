@@ -66,11 +66,13 @@ class InSyncReplicas {
   void expand(wire::NodeId follower, wire::Offset required_start, wire::Offset required_end);
   // Proposes to remove followers that have lagged for replica.lag.time.max.ms.
   void shrink(wire::Offset leader_end);
+  bool has_lagging_member(wire::Offset leader_end) const;
   // Proposes to keep only the followers whose disks have more than the leader's, if there are any.
   // The controller elects one of them.
   void hand_over(absl::FunctionRef<bool(const FollowerState&)> is_ahead);
 
  private:
+  bool lags(wire::NodeId member, wire::Offset leader_end) const;
   wire::Offset end_of_followers(wire::Offset leader_end) const;
   bool is_eligible(wire::NodeId follower, int64_t broker_epoch) const;
   bool may_propose() const { return services_.in_sync_changes != nullptr && !set_.is_changing(); }

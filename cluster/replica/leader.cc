@@ -23,6 +23,8 @@ using wire::Result;
 namespace {
 
 constexpr wire::DurationMs kIdleSyncWaitMs = 1'000;
+// After a pause of this process, the fetches that have waited in its sockets come within this time.
+constexpr wire::DurationMs kLateFetchMs = 100;
 
 bool is_compressed(const wire::Bytes& batch) {
   const auto attributes = wire::load_big_endian<uint16_t>(batch.data() + wire::kBatchAttributesAt);
@@ -246,6 +248,7 @@ void Leader::after_write() {
   // Before the sync, so that the followers' disks work at the same time as this one.
   const size_t bytes = std::exchange(bytes_for_followers_, 0);
   if (partition_.parked_fetches().has_followers()) notify_followers(bytes);
+  if (!is_lag_check_due_ && in_sync_->has_lagging_member(log().log_end_offset())) check_lag_soon();
   if (services_.sync_queue != nullptr) return request_sync();
   // The checkpoints see to a longer flush.ms.
   const bool is_urgent = log().options().flush_ms < storage::kSweepIntervalMs;
@@ -257,6 +260,17 @@ void Leader::notify_followers(size_t bytes) {
   for (const auto& fetch : partition_.parked_fetches().followers_to_notify()) {
     if (!is_throttled(fetch->replica_id())) fetch->on_visible(bytes);
   }
+}
+
+// A follower that has stopped stays in the ISR of an idle partition.  A producer has few requests in
+// flight, so it would wait for the periodic check again with each few partitions.
+void Leader::check_lag_soon() {
+  is_lag_check_due_ = true;
+  services_.timers.schedule(kLateFetchMs, [this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired()) return;
+    is_lag_check_due_ = false;
+    remove_lagging_followers();
+  });
 }
 
 void Leader::request_sync() {

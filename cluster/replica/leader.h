@@ -91,7 +91,7 @@ class Leader {
   }
   // Whether the follower gets no records for now: see ReplicationQuota.
   bool is_throttled(wire::NodeId follower) const;
-  // Called twice in replica.lag.time.max.ms.
+  // Called at least twice in replica.lag.time.max.ms.
   void remove_lagging_followers();
   // The most advanced in-sync follower near the consumer that has the offset (KIP-392); kNoNode if
   // the consumer should read here.
@@ -123,6 +123,7 @@ class Leader {
   void write_at_turn_end();
   void after_write();
   void notify_followers(size_t bytes);
+  void check_lag_soon();
   void request_sync();
   void on_synced(const wire::Status& status);
   void on_sync_overdue();
@@ -141,6 +142,7 @@ class Leader {
   std::unique_ptr<InSyncReplicas> in_sync_;  // of epoch_
   size_t bytes_for_followers_ = 0;           // appended since they were last notified
   bool is_write_due_ = false;                // GatheredAppends has this partition
+  bool is_lag_check_due_ = false;
   bool was_log_replaced_ = false;
   SyncWatchdog sync_;
   PendingDeletes deletes_;

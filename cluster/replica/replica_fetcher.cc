@@ -22,9 +22,8 @@ constexpr wire::DurationMs kUnregisteredMs = 10;
 constexpr int kRoutineFailuresMax = 10;
 // One cause often fails all partitions of a leader.
 constexpr size_t kLoggedPartitionsMax = 10;
-// A sync blocks the requests for other partitions for one to two times this long.
-constexpr wire::DurationMs kBlockingSyncMs = 500;
-constexpr wire::DurationMs kSyncWarningMs = 10'000;
+// Of a fetch while a checkpoint is written: a DeleteRecords waits for the next request.
+constexpr int32_t kCheckpointWaitMs = 20;
 
 FetchSessionHandler::Key key_of(const Partition& partition) {
   return {partition.topic_id(), partition.name().partition};
@@ -158,6 +157,7 @@ void ReplicaFetcher::fetch() {
   wire::FetchRequest request = ReplicaFetcher::request(ports_, options_);
   // The end of the next sync must not wait behind it.
   if (blocking_syncs_ > 0) request.max_wait_ms = 0;
+  if (checkpoints_ > 0) request.max_wait_ms = std::min(request.max_wait_ms, kCheckpointWaitMs);
   session_.next(request);
   requested_ms_ = ports_.clock.monotonic_ms();
   in_flight_ = true;
@@ -240,94 +240,6 @@ void ReplicaFetcher::receive(const Key& key, Followed& followed,
     ports_.quota->record(received_bytes);
   forget_failure(followed);
   resume(key, followed);
-}
-
-void ReplicaFetcher::resume(const Key& key, Followed& followed, Blocking blocking) {
-  Follower& follower = *followed.partition->as_follower();
-  if (follower.needs_checkpoint() && !followed.awaits_checkpoint) checkpoint(key, followed);
-  if (followed.sync != 0) return;
-  if (!follower.needs_sync()) return session_.put(follower.request(options_.partition_max_bytes));
-  followed.sync = ++syncs_;
-  if (blocking == Blocking::kYes) {
-    followed.is_blocking = true;
-    followed.sync_began_ms = ports_.clock.monotonic_ms();
-    ++blocking_syncs_;
-    if (sync_timer_ == kNoTimer) watch_blocking_syncs();
-  } else {
-    leave_out_until_synced(key, followed);
-  }
-  follower.sync(
-      [this, key, sync = syncs_, alive = std::weak_ptr(alive_)](const wire::Status& status) {
-        if (!alive.expired()) on_synced(key, sync, status);
-      });
-}
-
-void ReplicaFetcher::checkpoint(const Key& key, Followed& followed) {
-  followed.awaits_checkpoint = true;
-  followed.partition->as_follower()->checkpoint(
-      [this, key, alive = std::weak_ptr(alive_)](const wire::Status& status) {
-        // After an error the directory takes the partition offline.
-        Followed* const waiting = alive.expired() || !status.ok() ? nullptr : find(key);
-        if (waiting == nullptr) return;
-        waiting->awaits_checkpoint = false;
-        if (session_.asks_for(key)) resume(key, *waiting);
-      });
-}
-
-void ReplicaFetcher::on_synced(const Key& key, uint64_t sync, const wire::Status& status) {
-  const auto found = followers_.find(key);
-  if (found == followers_.end() || found->second.sync != sync) return;
-  Followed& followed = found->second;
-  followed.sync = 0;
-  // Over a slower network the other syncs would end long before the response, and be reported late.  A
-  // fetcher without a session must come to rest, so that another one can absorb it.
-  if (followed.is_blocking && session_.kind() == FetchSessionHandler::Kind::kSession &&
-      ports_.clock.monotonic_ms() - followed.sync_began_ms > round_trip_ms_) {
-    may_overtake_syncs_ = true;
-  }
-  stop_blocking(followed);
-  if (followed.timer != kNoTimer) ports_.timers.cancel(std::exchange(followed.timer, kNoTimer));
-  if (find(key) == nullptr) return;
-  // The directory has logged its failure, and takes the partition offline.
-  if (!status.ok()) return on_failed(key, followed, status.error(), true);
-  resume(key, followed);
-  fetch_soon(0);
-}
-
-void ReplicaFetcher::stop_blocking(Followed& followed) {
-  if (std::exchange(followed.is_blocking, false) && --blocking_syncs_ == 0) fetch_soon(0);
-}
-
-void ReplicaFetcher::leave_out_blocking() {
-  for (const auto& [key, followed] : followers_) {
-    if (followed.is_blocking) session_.forget(key);
-  }
-}
-
-// One timer for many requests: nearly all syncs are done long before it fires.
-void ReplicaFetcher::watch_blocking_syncs() {
-  sync_timer_ = ports_.timers.schedule(kBlockingSyncMs, [this, requests = requests_] {
-    sync_timer_ = kNoTimer;
-    if (blocking_syncs_ == 0) return;
-    if (requests != requests_) return watch_blocking_syncs();
-    for (auto& [key, followed] : followers_) {
-      if (followed.is_blocking) leave_out_until_synced(key, followed);
-    }
-  });
-}
-
-void ReplicaFetcher::leave_out_until_synced(const Key& key, Followed& followed) {
-  session_.forget(key);
-  stop_blocking(followed);
-  ports_.timers.cancel(followed.timer);
-  followed.timer = ports_.timers.schedule(kSyncWarningMs, [this, key] {
-    Followed* const waiting = find(key);
-    if (waiting == nullptr) return;
-    waiting->timer = kNoTimer;
-    log_failure(*waiting, {ErrorCode::kRequestTimedOut,
-                           fmt::format("a sync of {} has not finished within {} ms",
-                                       waiting->partition->log()->path(), kSyncWarningMs)});
-  });
 }
 
 void ReplicaFetcher::on_failed(const Key& key, Followed& followed, const Error& why,

@@ -85,8 +85,10 @@ class ReplicaFetcher {
     TimerId timer = kNoTimer;                    // of a retry, or of a warning about its disk
     uint64_t sync = 0;                           // identifies the sync that it waits for; 0: none
     bool is_blocking = false;                    // the next request waits for that sync, too
-    wire::TimestampMs sync_began_ms = 0;         // monotonic
-    bool awaits_checkpoint = false;              // of its log start offset
+    bool is_overdue = false;                     // that sync has blocked for too long
+    const storage::LogDirectory* awaited_disk = nullptr;  // it is left out because that one hangs
+    wire::TimestampMs sync_began_ms = 0;                  // monotonic
+    bool awaits_checkpoint = false;                       // of its log start offset
   };
   enum class Blocking : uint8_t { kYes, kNo };
 
@@ -96,6 +98,8 @@ class ReplicaFetcher {
   void receive(wire::Result<PeerResponse> result);
   void on_request_failed(const wire::Error& why);
   void receive(const Key& key, Followed& followed, wire::FetchResponse::PartitionData data);
+
+  // --- The disk (replica_fetcher_disk.cc).
 
   // Puts the partition into the next request, once its disk has its whole log.
   void resume(const Key& key, Followed& followed, Blocking blocking = Blocking::kYes);
@@ -108,6 +112,12 @@ class ReplicaFetcher {
   void leave_out_blocking();
   // Lets the next request go without the partitions whose syncs take long.
   void watch_blocking_syncs();
+  // Leaves out the other partitions of each log directory that has several overdue syncs.
+  void leave_out_hanging_disks();
+  void leave_out_disk_of(const Partition& hanging);
+  void resume_disk(const storage::LogDirectory* disk);
+
+  // --- Failures.
 
   // Backs off.  `is_routine`: expected around a leader change, so logged only if it lasts.
   void on_failed(const Key& key, Followed& followed, const wire::Error& why, bool is_routine);
@@ -142,6 +152,7 @@ class ReplicaFetcher {
   TimerId timer_ = kNoTimer;
   uint64_t syncs_ = 0;
   size_t blocking_syncs_ = 0;
+  size_t checkpoints_ = 0;  // in progress
   TimerId sync_timer_ = kNoTimer;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -8,12 +8,12 @@ class FetchBesideSync : public ::testing::Test, public Transport {
  protected:
   using Offsets = std::map<wire::PartitionIndex, wire::Offset>;
 
-  FetchBesideSync() {
+  explicit FetchBesideSync(wire::PartitionIndex partitions = 2) {
     metadata::PartitionImage image;
     image.replicas = image.isr = {1, 2};
     image.leader = 1;
     image.leader_epoch = 0;
-    for (const wire::PartitionIndex index : {1, 2}) {
+    for (wire::PartitionIndex index = 1; index <= partitions; ++index) {
       const storage::TopicPartition name{"tweets", index};
       const auto options = std::make_shared<const storage::LogOptions>();
       storage::Log& log = *follower_.directories->create(name, kTopic, options).value();
@@ -114,6 +114,53 @@ TEST_F(FetchBesideSync, WaitsForAllSyncsIfTheNetworkIsSlowerThanTheDisk) {
   end_a_sync_after(5);
   ASSERT_TRUE(is_fetching());
   EXPECT_EQ(asked(), (Offsets{{1, 1}, {2, 1}}));
+}
+
+class FetchBesideHangingSync : public FetchBesideSync {
+ protected:
+  FetchBesideHangingSync() : FetchBesideSync(3) {}
+};
+
+TEST_F(FetchBesideHangingSync, TwoLeaveOutAllPartitionsOfTheirDiskUntilItIsBack) {
+  respond_after(1, {1});
+  timers_.advance(1'000);
+  EXPECT_EQ(asked(), (Offsets{{2, 0}, {3, 0}}));
+  respond_after(1, {2});
+  timers_.advance(60'000);
+  EXPECT_FALSE(is_fetching());
+  follower_.disk.run_all();
+  timers_.advance(0);
+  ASSERT_TRUE(is_fetching());
+  EXPECT_EQ(asked(), (Offsets{{1, 1}, {2, 1}, {3, 0}}));
+}
+
+TEST_F(FetchBesideHangingSync, TheOthersComeBackIfTheHangingOnesHaveLeft) {
+  respond_after(1, {1, 2});
+  timers_.advance(1'000);
+  follower_.fetchers.unfollow(*partitions_.at(0));
+  follower_.fetchers.unfollow(*partitions_.at(1));
+  follower_.disk.run_all();
+  timers_.advance(0);
+  ASSERT_TRUE(is_fetching());
+  EXPECT_EQ(asked(), (Offsets{{3, 0}}));
+}
+
+TEST_F(FetchBesideSync, ReportsANewLogStartOffsetSoonAfterItsCheckpoint) {
+  respond_after(1, {1});
+  end_a_sync_after(0);
+  wire::FetchResponse response;
+  auto& topic = response.responses.emplace_back();
+  topic.topic_id = kTopic;
+  auto& data = topic.partitions.emplace_back();
+  data.partition_index = 1;
+  data.high_watermark = data.log_start_offset = 1;
+  std::exchange(respond_, nullptr)(PeerResponse(std::move(response)));
+  timers_.advance(0);
+  EXPECT_LT(request_.max_wait_ms, 100);
+  follower_.disk.run_all();
+  respond_after(1, {});
+  EXPECT_EQ(request_.topics.at(0).partitions.at(0).log_start_offset, 1);
+  EXPECT_EQ(request_.max_wait_ms, 500);
 }
 
 }  // namespace

@@ -71,6 +71,24 @@ TEST_F(ReplicationTest, GoesOnWithoutAFollowerThatLags) {
   EXPECT_EQ(broker(2).end(), 1);
 }
 
+TEST_F(ReplicationTest, DoesNotWaitAgainForAFollowerThatStoppedWhileThePartitionWasIdle) {
+  append(1);
+  cut_ = {2};
+  clock_.advance(31'000);
+  EXPECT_FALSE(append(1).has_value());
+  settle(100);
+  EXPECT_EQ(proposals_, (std::vector<std::vector<wire::NodeId>>{{1}}));
+  EXPECT_TRUE(outcomes_.back()->has_value());
+}
+
+TEST_F(ReplicationTest, KeepsAFollowerThatFetchesRightAfterAPauseOfTheLeader) {
+  append(1);
+  clock_.advance(31'000);
+  EXPECT_TRUE(append(1).has_value());
+  settle(200);
+  EXPECT_TRUE(proposals_.empty());
+}
+
 TEST_F(ReplicationTest, DoesNotWaitForAFollowerWhoseDirectoryHasFailed) {
   append(1);
   cut_ = {2};

@@ -1,0 +1,157 @@
+// ReplicaFetcher: how partitions wait for their disk.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/core.h>
+
+#include "cluster/replica/follower.h"
+#include "cluster/replica/replica_fetcher.h"
+
+namespace cluster::replica {
+namespace {
+
+// A sync blocks the requests for other partitions for one to two times this long.
+constexpr wire::DurationMs kBlockingSyncMs = 500;
+constexpr wire::DurationMs kSyncWarningMs = 10'000;
+
+const storage::LogDirectory* disk_of(const Partition& partition) {
+  return partition.log() != nullptr ? &partition.log()->directory() : nullptr;
+}
+
+}  // namespace
+
+void ReplicaFetcher::resume(const Key& key, Followed& followed, Blocking blocking) {
+  Follower& follower = *followed.partition->as_follower();
+  if (follower.needs_checkpoint() && !followed.awaits_checkpoint) checkpoint(key, followed);
+  if (followed.sync != 0) return;
+  if (!follower.needs_sync()) return session_.put(follower.request(options_.partition_max_bytes));
+  followed.sync = ++syncs_;
+  if (blocking == Blocking::kYes) {
+    followed.is_blocking = true;
+    followed.sync_began_ms = ports_.clock.monotonic_ms();
+    ++blocking_syncs_;
+    if (sync_timer_ == kNoTimer) watch_blocking_syncs();
+  } else {
+    leave_out_until_synced(key, followed);
+  }
+  follower.sync(
+      [this, key, sync = syncs_, alive = std::weak_ptr(alive_)](const wire::Status& status) {
+        if (!alive.expired()) on_synced(key, sync, status);
+      });
+}
+
+void ReplicaFetcher::checkpoint(const Key& key, Followed& followed) {
+  followed.awaits_checkpoint = true;
+  ++checkpoints_;
+  followed.partition->as_follower()->checkpoint(
+      [this, key, alive = std::weak_ptr(alive_)](const wire::Status& status) {
+        if (alive.expired()) return;
+        --checkpoints_;
+        // After an error the directory takes the partition offline.
+        Followed* const waiting = status.ok() ? find(key) : nullptr;
+        if (waiting == nullptr) return;
+        waiting->awaits_checkpoint = false;
+        if (session_.asks_for(key)) resume(key, *waiting);
+      });
+}
+
+void ReplicaFetcher::on_synced(const Key& key, uint64_t sync, const wire::Status& status) {
+  const auto found = followers_.find(key);
+  if (found == followers_.end() || found->second.sync != sync) return;
+  Followed& followed = found->second;
+  followed.sync = 0;
+  followed.is_overdue = false;
+  // Over a slower network the other syncs would end long before the response, and be reported late.  A
+  // fetcher without a session must come to rest, so that another one can absorb it.
+  if (followed.is_blocking && session_.kind() == FetchSessionHandler::Kind::kSession &&
+      ports_.clock.monotonic_ms() - followed.sync_began_ms > round_trip_ms_) {
+    may_overtake_syncs_ = true;
+  }
+  stop_blocking(followed);
+  if (followed.timer != kNoTimer) ports_.timers.cancel(std::exchange(followed.timer, kNoTimer));
+  if (find(key) == nullptr) return;
+  // The directory has logged its failure, and takes the partition offline.
+  if (!status.ok()) return on_failed(key, followed, status.error(), true);
+  resume(key, followed);
+  fetch_soon(0);
+}
+
+void ReplicaFetcher::stop_blocking(Followed& followed) {
+  if (std::exchange(followed.is_blocking, false) && --blocking_syncs_ == 0) fetch_soon(0);
+}
+
+void ReplicaFetcher::leave_out_blocking() {
+  for (const auto& [key, followed] : followers_) {
+    if (followed.is_blocking) session_.forget(key);
+  }
+}
+
+// One timer for many requests: nearly all syncs are done long before it fires.
+void ReplicaFetcher::watch_blocking_syncs() {
+  sync_timer_ = ports_.timers.schedule(kBlockingSyncMs, [this, requests = requests_] {
+    sync_timer_ = kNoTimer;
+    if (blocking_syncs_ == 0) return;
+    if (requests != requests_) return watch_blocking_syncs();
+    for (auto& [key, followed] : followers_) {
+      if (!followed.is_blocking) continue;
+      followed.is_overdue = true;
+      leave_out_until_synced(key, followed);
+    }
+    leave_out_hanging_disks();
+  });
+}
+
+// The leader takes a fetch of an idle partition as a sign of life.  It would find out that the disk hangs
+// one partition after the other, and each time wait for replica.lag.time.max.ms.
+void ReplicaFetcher::leave_out_hanging_disks() {
+  std::vector<const storage::LogDirectory*> disks;  // once for each overdue sync
+  for (const auto& [key, followed] : followers_) {
+    if (!followed.is_overdue || followed.partition->as_follower() == nullptr) continue;
+    disks.push_back(disk_of(*followed.partition));
+    // One alone may be the fault of its file.
+    if (std::ranges::count(disks, disks.back()) == 2) leave_out_disk_of(*followed.partition);
+  }
+}
+
+void ReplicaFetcher::leave_out_disk_of(const Partition& hanging) {
+  const storage::LogDirectory* const disk = disk_of(hanging);
+  for (auto& [key, followed] : followers_) {
+    if (disk_of(*followed.partition) != disk || !session_.asks_for(key)) continue;
+    followed.awaited_disk = disk;
+    session_.forget(key);
+  }
+  // A wait of its own, because the partition may leave this fetcher meanwhile.
+  hanging.as_follower()->sync([this, disk, alive = std::weak_ptr(alive_)](const wire::Status&) {
+    if (!alive.expired()) resume_disk(disk);
+  });
+}
+
+void ReplicaFetcher::resume_disk(const storage::LogDirectory* disk) {
+  std::vector<Key> waiting;
+  for (auto& [key, followed] : followers_) {
+    if (followed.awaited_disk != disk) continue;
+    followed.awaited_disk = nullptr;
+    waiting.push_back(key);
+  }
+  for (const Key& key : waiting) {
+    if (Followed* const followed = find(key)) resume(key, *followed, Blocking::kNo);
+  }
+  fetch_soon(0);
+}
+
+void ReplicaFetcher::leave_out_until_synced(const Key& key, Followed& followed) {
+  session_.forget(key);
+  stop_blocking(followed);
+  ports_.timers.cancel(followed.timer);
+  followed.timer = ports_.timers.schedule(kSyncWarningMs, [this, key] {
+    Followed* const waiting = find(key);
+    if (waiting == nullptr) return;
+    waiting->timer = kNoTimer;
+    log_failure(*waiting, {wire::ErrorCode::kRequestTimedOut,
+                           fmt::format("a sync of {} has not finished within {} ms",
+                                       waiting->partition->log()->path(), kSyncWarningMs)});
+  });
+}
+
+}  // namespace cluster::replica
