@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/controller/controller.h"
+#include "cluster/replica/replica_set.h"
 #include "cmd/api/api_table.h"
 #include "cmd/server/peers/peer_codec.h"
 #include "sim/cluster/planted_faults.h"
@@ -131,6 +132,26 @@ SimNode* SimPeers::machine_of(Peer peer) {
   return nullptr;
 }
 
+// A power cut seldom comes in the moment that would show it.
+void SimPeers::check_fetch(const wire::FetchRequest& fetch) {
+  if (fetch.session_epoch > 0 && fetch.max_wait_ms == 0) ++fetches_beside_syncs_;
+  if (!world_.settings.syncs || world_.settings.fault != PlantedFault::kNone) return;
+  for (const auto& topic : fetch.topics) {
+    for (const auto& asked : topic.partitions) {
+      const auto partition =
+          node_.services().records.replicas->find(topic.topic_id, asked.partition);
+      if (partition == nullptr || partition->state() != cluster::replica::ReplicaState::kFollower)
+        continue;
+      const storage::Log& log = *partition->log();
+      if (asked.fetch_offset <= log.flushed_offset() || asked.fetch_offset > log.log_end_offset())
+        continue;
+      world_.history.fail("broker {} fetches {} from {}, but its disk has it only up to {}",
+                          node_.id(), partition->name().to_string(), asked.fetch_offset,
+                          log.flushed_offset());
+    }
+  }
+}
+
 void SimPeers::send(Peer peer, cluster::PeerRequest request, Done done) {
   if (is_closed_ || !node_.is_up()) return;
   wire::DurationMs longer_ms = 0;
@@ -138,6 +159,8 @@ void SimPeers::send(Peer peer, cluster::PeerRequest request, Done done) {
     world_.exposed = node_.address();
     longer_ms = world_.delay_proposal(node_, *proposal);
   }
+  const auto* const fetch = std::get_if<wire::FetchRequest>(&request);
+  if (fetch != nullptr && peer.role == PeerRole::kBroker) check_fetch(*fetch);
   tamper(world_.settings.fault, request);
   const auto respond_soon = [&](wire::Result<cluster::PeerResponse> result) {
     node_.loop().schedule(1, [done = std::move(done), result = std::move(result)]() mutable {

@@ -95,10 +95,14 @@ class SimPeers final : public server::PlainNetwork {
   void close_incoming(Process sender);
   void give_up(cluster::Peer peer);
 
+  // A follower must not report records that its disk does not have.
+  void check_fetch(const wire::FetchRequest& fetch);
+
   SimWorld& world_;
   SimNode& node_;
   const server::PeerTimeouts timeouts_;
   bool is_closed_ = false;
+  uint64_t& fetches_beside_syncs_ = world_.coverage.situation("a follower fetches beside a sync");
 
   ListenerId for_clients_ = kNoListener;
   ListenerId for_controllers_ = kNoListener;
