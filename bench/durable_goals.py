@@ -11,8 +11,6 @@ CONTESTANTS = ('fsync', 'other', 'relaxed', 'apache')
 SYNCING = ('fsync', 'other')  # The rest do not wait for syncs, so they run on the plain disk only.
 RECORD_BYTES = 1000
 RATE = 2000
-REQUESTS_IN_FLIGHT = 5  # to each broker
-IN_FLIGHT_BOUND_SHARE = 0.9  # If one sync for each request takes this share of them, any delay builds a queue.
 DISK_BOUND_SHARE = 0.8  # From this share of the measured bandwidth on, the disk counts as the limit.
 
 Figures = dict[str, float]
@@ -53,7 +51,7 @@ class Row(NamedTuple):
     values: Mapping[str, float]  # by contestant
     goal: str
     limit: Optional[float]
-    outer_limit: Optional[str] = None  # a measurement that shows a limit outside the broker
+    slowed_by: float = 0  # of a p99: what bare syncs on the same disk add to that of `relaxed`, which waits for none
 
     def holds(self, contestant: str = 'fsync') -> Optional[bool]:
         if self.limit is None or contestant not in self.values:
@@ -64,8 +62,8 @@ class Row(NamedTuple):
         holds = self.holds()
         if holds and self.measure == 'speed' and self.values['fsync'] < self.values['apache']:
             return 'limited by the disk'
-        if holds is False and self.outer_limit:
-            return self.outer_limit
+        if holds is False and self.limit is not None and self.slowed_by > 0 and self.values['fsync'] <= self.limit + self.slowed_by:
+            return f'limited by the machine: bare syncs add {self.slowed_by:.1f} ms to relaxed'
         return {True: 'holds', False: 'MISSED', None: 'unknown'}[holds]
 
 
@@ -79,21 +77,6 @@ def schedule(cases: Sequence[Case], measure: str, contestants: Sequence[str], ro
     return [key for number in range(rounds) for key in (keys[::-1] if number % 2 else keys)]
 
 
-def limit_of_disk(results: Results, case: Case) -> Optional[str]:
-    """Whether the syncs alone keep nearly all requests in flight that the producer may have."""
-    ours, relaxed = (results.get(key_of(case, 'latency', name)) for name in ('fsync', 'relaxed'))
-    if not ours or not relaxed:
-        return None
-    in_flight, most = relaxed.median('requests_per_s') * ours.median('sync_ms') / 1000, REQUESTS_IN_FLIGHT * case.nodes
-    return f'limited by the disk: syncs alone keep {in_flight:.1f} of {most} requests in flight' if in_flight >= IN_FLIGHT_BOUND_SHARE * most else None
-
-
-def limit_of_machine(relaxed: Result, limit: float) -> Optional[str]:
-    """Whether a broker that waits for no sync misses the p99 goal, too, when the disk gets the syncs."""
-    p99_ms = relaxed.median('p99_beside_syncs_ms') if 'p99_beside_syncs_ms' in relaxed.runs[0] else 0
-    return f'limited by the machine: relaxed beside bare syncs has {p99_ms:.1f}' if p99_ms > limit else None
-
-
 def rows_of(results: Results, case: Case, measure: str) -> Iterator[Row]:
     found = {name: results[key] for name in CONTESTANTS if (key := key_of(case, measure, name)) in results}
     if not found:
@@ -103,17 +86,22 @@ def rows_of(results: Results, case: Case, measure: str) -> Iterator[Row]:
     def values(figure: str) -> Figures:
         return {name: result.median(figure) for name, result in found.items()}
 
+    def slowed_by_ms() -> float:
+        relaxed = found.get('relaxed')
+        if case.disk != 'plain' or not relaxed or 'p99_beside_syncs_ms' not in relaxed.runs[0]:
+            return 0
+        return relaxed.median('p99_beside_syncs_ms') - relaxed.median('p99_ms')
+
     if measure == 'latency':
         for figure, syncs in (('p50_ms', 2 if case.nodes == 1 else 3), ('p99_ms', 6)):
             goal = f'relaxed + {syncs} syncs' + (f' of {ours.median("sync_ms"):.2f} ms' if ours else '')
             limit = found['relaxed'].median(figure) + syncs * ours.median('sync_ms') if ours and 'relaxed' in found else None
-            by_machine = limit_of_machine(found['relaxed'], limit) if limit and figure == 'p99_ms' and case.disk == 'plain' else None
-            yield Row(case, measure, figure, values(figure), goal, limit, limit_of_disk(results, case) or by_machine)
+            yield Row(case, measure, figure, values(figure), goal, limit, slowed_by_ms() if figure == 'p99_ms' else 0)
         for figure in ('broker_cores', 'machine_cores'):
             yield Row(case, measure, figure, values(figure), 'Apache', values(figure).get('apache'))
     elif measure == 'reader' and ours:
         alone = ours.median('p99_alone_ms')
-        yield Row(case, measure, 'p99_beside_reader_ms', values('p99_ms'), f'twice the {alone:.1f} ms without', 2 * alone, limit_of_disk(results, case))
+        yield Row(case, measure, 'p99_beside_reader_ms', values('p99_ms'), f'twice the {alone:.1f} ms without', 2 * alone)
     elif measure == 'speed':
         goal, limit = 'Apache', values('records_per_s').get('apache')
         if ours:

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 import load
 import rivals
-from durable_goals import RATE, RECORD_BYTES, REQUESTS_IN_FLIGHT, SYNCING, Case, Figures
+from durable_goals import RATE, RECORD_BYTES, SYNCING, Case, Figures
 from slow_disk import MIB, SlowDisk
 
 import harness  # rivals has added compat/lib to the path
@@ -22,6 +22,7 @@ TOPIC, OLD_TOPIC = 'keyed', 'old'
 OLD_BYTES = 512 * MIB
 WARM_UP_SECONDS = 1
 PATIENCE_SECONDS = 300
+REQUESTS_IN_FLIGHT = 5  # to each broker
 PROBE_FILES_MAX = 500
 # The defaults, except that a halted cluster stays whole and that a deleted topic leaves the disk at once.
 PROPERTIES = {

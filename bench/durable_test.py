@@ -14,7 +14,7 @@ from slow_disk import SlowDisk
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PLAIN, SLOW = Case('librdkafka', 1, 100, 'plain'), Case('librdkafka', 1, 100, 'slow')
-LATENCY = {'p50_ms': 5, 'p99_ms': 6, 'broker_cores': 0.2, 'machine_cores': 0.3, 'requests_per_s': 2000}
+LATENCY = {'p50_ms': 5, 'p99_ms': 6, 'broker_cores': 0.2, 'machine_cores': 0.3}
 
 
 def results_of(case, measure, **figures):
@@ -52,16 +52,10 @@ class GoalsTest(unittest.TestCase):
         results = {Key(PLAIN, 'reader', 'fsync'): Result(runs, '', '', '')}
         self.assertEqual(verdicts(results, PLAIN, 'reader'), {'p99_beside_reader_ms': (14, True)})
 
-    def test_the_machine_is_the_limit_only_if_relaxed_beside_bare_syncs_misses_the_goal(self):
-        for beside_ms, verdict in ((12, 'MISSED'), (13, 'limited by the machine: relaxed beside bare syncs has 13.0')):
+    def test_the_machine_excuses_no_more_than_bare_syncs_add_to_the_p99_of_relaxed(self):
+        for beside_ms, verdict in ((7, 'MISSED'), (8, 'limited by the machine: bare syncs add 2.0 ms to relaxed')):
             results = results_of(PLAIN, 'latency', fsync={**LATENCY, 'p99_ms': 14, 'sync_ms': 1}, relaxed={**LATENCY, 'p99_beside_syncs_ms': beside_ms})
             self.assertEqual([row.verdict() for row in goals.rows_of(results, PLAIN, 'latency') if row.figure == 'p99_ms'], [verdict])
-
-    def test_the_disk_is_the_limit_only_if_its_syncs_keep_nearly_all_requests_in_flight(self):
-        for sync_ms, verdict in ((2.2, 'MISSED'), (2.3, 'limited by the disk: syncs alone keep 4.6 of 5 requests in flight')):
-            results = {**results_of(SLOW, 'latency', fsync={'sync_ms': sync_ms}, relaxed=LATENCY),
-                       **results_of(SLOW, 'reader', fsync={'p99_ms': 20, 'p99_alone_ms': 7})}
-            self.assertEqual([row.verdict() for row in goals.rows_of(results, SLOW, 'reader')], [verdict])
 
     def test_runs_alternate_and_only_syncing_brokers_get_the_slow_disk_and_the_reader(self):
         once = [Key(PLAIN, 'speed', 'fsync'), Key(PLAIN, 'speed', 'apache'), Key(SLOW, 'speed', 'fsync')]
