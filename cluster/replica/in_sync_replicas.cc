@@ -110,8 +110,12 @@ bool InSyncReplicas::lags(NodeId member, Offset leader_end) const {
                                   services_.replica_lag_time_max_ms);
 }
 
-bool InSyncReplicas::has_lagging_member(Offset leader_end) const {
-  return std::ranges::any_of(members(), [&](NodeId member) { return lags(member, leader_end); });
+bool InSyncReplicas::has_stopped_member(Offset leader_end) const {
+  return std::ranges::any_of(members(), [&](NodeId member) {
+    const FollowerState* const state = lags(member, leader_end) ? followers_.find(member) : nullptr;
+    return state != nullptr && services_.clock.monotonic_ms() - state->last_fetch_ms >
+                                   services_.replica_lag_time_max_ms;
+  });
 }
 
 void InSyncReplicas::shrink(Offset leader_end) {

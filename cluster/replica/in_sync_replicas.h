@@ -66,7 +66,8 @@ class InSyncReplicas {
   void expand(wire::NodeId follower, wire::Offset required_start, wire::Offset required_end);
   // Proposes to remove followers that have lagged for replica.lag.time.max.ms.
   void shrink(wire::Offset leader_end);
-  bool has_lagging_member(wire::Offset leader_end) const;
+  // Whether a member lags, and has not even fetched for that long.
+  bool has_stopped_member(wire::Offset leader_end) const;
   // Proposes to keep only the followers whose disks have more than the leader's, if there are any.
   // The controller elects one of them.
   void hand_over(absl::FunctionRef<bool(const FollowerState&)> is_ahead);

@@ -248,7 +248,7 @@ void Leader::after_write() {
   // Before the sync, so that the followers' disks work at the same time as this one.
   const size_t bytes = std::exchange(bytes_for_followers_, 0);
   if (partition_.parked_fetches().has_followers()) notify_followers(bytes);
-  if (!is_lag_check_due_ && in_sync_->has_lagging_member(log().log_end_offset())) check_lag_soon();
+  if (!is_lag_check_due_ && in_sync_->has_stopped_member(log().log_end_offset())) check_lag_soon();
   if (services_.sync_queue != nullptr) return request_sync();
   // The checkpoints see to a longer flush.ms.
   const bool is_urgent = log().options().flush_ms < storage::kSweepIntervalMs;
@@ -269,7 +269,7 @@ void Leader::check_lag_soon() {
   services_.timers.schedule(kLateFetchMs, [this, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
     is_lag_check_due_ = false;
-    remove_lagging_followers();
+    if (in_sync_->has_stopped_member(log().log_end_offset())) remove_lagging_followers();
   });
 }
 

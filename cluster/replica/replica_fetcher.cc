@@ -22,8 +22,8 @@ constexpr wire::DurationMs kUnregisteredMs = 10;
 constexpr int kRoutineFailuresMax = 10;
 // One cause often fails all partitions of a leader.
 constexpr size_t kLoggedPartitionsMax = 10;
-// Of a fetch while a checkpoint is written: a DeleteRecords waits for the next request.
-constexpr int32_t kCheckpointWaitMs = 20;
+// Of a fetch while the disk writes a checkpoint, or is overdue: the next request tells of its end.
+constexpr int32_t kShortWaitMs = 20;
 
 FetchSessionHandler::Key key_of(const Partition& partition) {
   return {partition.topic_id(), partition.name().partition};
@@ -73,6 +73,7 @@ ReplicaFetcher::ReplicaFetcher(const Ports& ports, const ReplicaFetchOptions& op
 ReplicaFetcher::~ReplicaFetcher() {
   ports_.timers.cancel(timer_);
   ports_.timers.cancel(sync_timer_);
+  ports_.timers.cancel(disks_timer_);
   for (auto& [key, followed] : followers_) ports_.timers.cancel(followed.timer);
 }
 
@@ -157,7 +158,8 @@ void ReplicaFetcher::fetch() {
   wire::FetchRequest request = ReplicaFetcher::request(ports_, options_);
   // The end of the next sync must not wait behind it.
   if (blocking_syncs_ > 0) request.max_wait_ms = 0;
-  if (checkpoints_ > 0) request.max_wait_ms = std::min(request.max_wait_ms, kCheckpointWaitMs);
+  if (checkpoints_ > 0 || disks_timer_ != kNoTimer)
+    request.max_wait_ms = std::min(request.max_wait_ms, kShortWaitMs);
   session_.next(request);
   requested_ms_ = ports_.clock.monotonic_ms();
   in_flight_ = true;

@@ -86,9 +86,9 @@ class ReplicaFetcher {
     uint64_t sync = 0;                           // identifies the sync that it waits for; 0: none
     bool is_blocking = false;                    // the next request waits for that sync, too
     bool is_overdue = false;                     // that sync has blocked for too long
-    const storage::LogDirectory* awaited_disk = nullptr;  // it is left out because that one hangs
-    wire::TimestampMs sync_began_ms = 0;                  // monotonic
-    bool awaits_checkpoint = false;                       // of its log start offset
+    bool awaits_disk = false;                    // left out for the overdue syncs of others
+    wire::TimestampMs sync_began_ms = 0;         // monotonic
+    bool awaits_checkpoint = false;              // of its log start offset
   };
   enum class Blocking : uint8_t { kYes, kNo };
 
@@ -112,10 +112,9 @@ class ReplicaFetcher {
   void leave_out_blocking();
   // Lets the next request go without the partitions whose syncs take long.
   void watch_blocking_syncs();
-  // Leaves out the other partitions of each log directory that has several overdue syncs.
-  void leave_out_hanging_disks();
-  void leave_out_disk_of(const Partition& hanging);
-  void resume_disk(const storage::LogDirectory* disk);
+  // Leaves out all partitions of each log directory that has several overdue syncs, and resumes the
+  // others.  Repeats itself while a sync is overdue.
+  void check_disks();
 
   // --- Failures.
 
@@ -154,6 +153,7 @@ class ReplicaFetcher {
   size_t blocking_syncs_ = 0;
   size_t checkpoints_ = 0;  // in progress
   TimerId sync_timer_ = kNoTimer;
+  TimerId disks_timer_ = kNoTimer;  // of check_disks()
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

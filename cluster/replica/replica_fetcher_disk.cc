@@ -14,9 +14,15 @@ namespace {
 // A sync blocks the requests for other partitions for one to two times this long.
 constexpr wire::DurationMs kBlockingSyncMs = 500;
 constexpr wire::DurationMs kSyncWarningMs = 10'000;
+constexpr wire::DurationMs kDiskCheckMs = 100;
 
 const storage::LogDirectory* disk_of(const Partition& partition) {
   return partition.log() != nullptr ? &partition.log()->directory() : nullptr;
+}
+
+bool contains(const std::vector<const storage::LogDirectory*>& disks,
+              const storage::LogDirectory* disk) {
+  return std::ranges::find(disks, disk) != disks.end();
 }
 
 }  // namespace
@@ -98,46 +104,40 @@ void ReplicaFetcher::watch_blocking_syncs() {
       followed.is_overdue = true;
       leave_out_until_synced(key, followed);
     }
-    leave_out_hanging_disks();
+    check_disks();
   });
 }
 
 // The leader takes a fetch of an idle partition as a sign of life.  It would find out that the disk hangs
 // one partition after the other, and each time wait for replica.lag.time.max.ms.
-void ReplicaFetcher::leave_out_hanging_disks() {
-  std::vector<const storage::LogDirectory*> disks;  // once for each overdue sync
+void ReplicaFetcher::check_disks() {
+  ports_.timers.cancel(std::exchange(disks_timer_, kNoTimer));
+  std::vector<const storage::LogDirectory*> overdue;
+  std::vector<const storage::LogDirectory*> hanging;  // one sync alone may be the fault of its file
   for (const auto& [key, followed] : followers_) {
-    if (!followed.is_overdue || followed.partition->as_follower() == nullptr) continue;
-    disks.push_back(disk_of(*followed.partition));
-    // One alone may be the fault of its file.
-    if (std::ranges::count(disks, disks.back()) == 2) leave_out_disk_of(*followed.partition);
+    if (!followed.is_overdue) continue;
+    const storage::LogDirectory* const disk = disk_of(*followed.partition);
+    if (!contains(hanging, disk)) (contains(overdue, disk) ? hanging : overdue).push_back(disk);
   }
-}
-
-void ReplicaFetcher::leave_out_disk_of(const Partition& hanging) {
-  const storage::LogDirectory* const disk = disk_of(hanging);
+  if (!overdue.empty()) {
+    disks_timer_ = ports_.timers.schedule(kDiskCheckMs, [this] {
+      disks_timer_ = kNoTimer;
+      check_disks();
+    });
+  }
+  std::vector<Key> resumed;
   for (auto& [key, followed] : followers_) {
-    if (disk_of(*followed.partition) != disk || !session_.asks_for(key)) continue;
-    followed.awaited_disk = disk;
-    session_.forget(key);
+    if (!contains(hanging, disk_of(*followed.partition))) {
+      if (std::exchange(followed.awaits_disk, false)) resumed.push_back(key);
+    } else if (session_.asks_for(key)) {
+      followed.awaits_disk = true;
+      session_.forget(key);
+    }
   }
-  // A wait of its own, because the partition may leave this fetcher meanwhile.
-  hanging.as_follower()->sync([this, disk, alive = std::weak_ptr(alive_)](const wire::Status&) {
-    if (!alive.expired()) resume_disk(disk);
-  });
-}
-
-void ReplicaFetcher::resume_disk(const storage::LogDirectory* disk) {
-  std::vector<Key> waiting;
-  for (auto& [key, followed] : followers_) {
-    if (followed.awaited_disk != disk) continue;
-    followed.awaited_disk = nullptr;
-    waiting.push_back(key);
-  }
-  for (const Key& key : waiting) {
+  for (const Key& key : resumed) {
     if (Followed* const followed = find(key)) resume(key, *followed, Blocking::kNo);
   }
-  fetch_soon(0);
+  if (!resumed.empty()) fetch_soon(0);
 }
 
 void ReplicaFetcher::leave_out_until_synced(const Key& key, Followed& followed) {

@@ -125,13 +125,16 @@ TEST_F(FetchBesideHangingSync, TwoLeaveOutAllPartitionsOfTheirDiskUntilItIsBack)
   respond_after(1, {1});
   timers_.advance(1'000);
   EXPECT_EQ(asked(), (Offsets{{2, 0}, {3, 0}}));
+  EXPECT_LT(request_.max_wait_ms, 100);
   respond_after(1, {2});
   timers_.advance(60'000);
   EXPECT_FALSE(is_fetching());
   follower_.disk.run_all();
   timers_.advance(0);
+  respond_after(100, {});
   ASSERT_TRUE(is_fetching());
   EXPECT_EQ(asked(), (Offsets{{1, 1}, {2, 1}, {3, 0}}));
+  EXPECT_EQ(request_.max_wait_ms, 500);
 }
 
 TEST_F(FetchBesideHangingSync, TheOthersComeBackIfTheHangingOnesHaveLeft) {
@@ -139,8 +142,7 @@ TEST_F(FetchBesideHangingSync, TheOthersComeBackIfTheHangingOnesHaveLeft) {
   timers_.advance(1'000);
   follower_.fetchers.unfollow(*partitions_.at(0));
   follower_.fetchers.unfollow(*partitions_.at(1));
-  follower_.disk.run_all();
-  timers_.advance(0);
+  timers_.advance(100);
   ASSERT_TRUE(is_fetching());
   EXPECT_EQ(asked(), (Offsets{{3, 0}}));
 }

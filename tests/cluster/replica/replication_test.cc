@@ -81,6 +81,21 @@ TEST_F(ReplicationTest, DoesNotWaitAgainForAFollowerThatStoppedWhileThePartition
   EXPECT_TRUE(outcomes_.back()->has_value());
 }
 
+TEST_F(ReplicationTest, LeavesAFollowerThatLagsButFetchesToThePeriodicCheck) {
+  append(1);
+  cut_ = {2};
+  append(1);
+  append(1);
+  clock_.advance(31'000);
+  ReadLimits limits{.max_bytes = 1 << 20, .replica_id = 2};
+  FetchPartition behind;
+  behind.fetch_offset = 1;
+  ASSERT_EQ(broker(1).partition->read(behind, limits).error_code, ErrorCode::kNone);
+  append(1);
+  settle(200);
+  EXPECT_TRUE(proposals_.empty());
+}
+
 TEST_F(ReplicationTest, KeepsAFollowerThatFetchesRightAfterAPauseOfTheLeader) {
   append(1);
   clock_.advance(31'000);
