@@ -113,7 +113,7 @@ wire::Status LogDirectories::Loading::find_logs(State& state) {
   loaded.compacted = read_or_empty(files, join_path(path, kCleanerOffsetFile));
   names_.clear();
   for (const DirectoryEntry& entry : *entries) {
-    if (!entry.is_directory || entry.name == kRemoteIndexCache) continue;
+    if (!entry.is_directory || is_ignored_directory(entry.name)) continue;
     if (auto status = find_log(state, entry.name); !status) return status;
   }
   // The last process has removed these logs, and ended before it wrote the checkpoints.

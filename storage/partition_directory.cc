@@ -32,6 +32,10 @@ std::optional<PartitionDirectory> parse_partition_directory(std::string_view nam
   return result;
 }
 
+bool is_ignored_directory(std::string_view name) {
+  return name == "remote-log-index-cache" || name == "lost+found";
+}
+
 bool is_misplaced_state(std::string_view name) {
   return name == ".odradek" || name == "..odradek";
 }

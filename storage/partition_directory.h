@@ -31,9 +31,9 @@ std::optional<PartitionDirectory> parse_partition_directory(std::string_view nam
 
 inline constexpr std::string_view kMetadataLogDirectory = "__cluster_metadata-0";
 
-// The cache of tiered storage is the only folder that Apache Kafka accepts beside logs; lost+found, where
-// a file system is mounted, is not.
-inline constexpr std::string_view kRemoteIndexCache = "remote-log-index-cache";
+// Whether a folder beside the logs is never opened: the cache of Apache Kafka's tiered storage, and
+// lost+found, which only root may read at the top of an ext4 volume.  Apache Kafka refuses the latter.
+bool is_ignored_directory(std::string_view name);
 // Version 1 left the coordinators' database (a copy of what the logs hold) in the log directory, and
 // refused to start, where log.dirs was "." or ended with a slash.
 bool is_misplaced_state(std::string_view name);

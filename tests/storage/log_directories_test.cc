@@ -141,10 +141,22 @@ TEST_F(LogDirectoriesTest, TwoBrokersCannotShareADirectory) {
 TEST_F(LogDirectoriesTest, UnknownDirectoriesStopTheStartByName) {
   auto directories = start();
   directories.reset();
-  ASSERT_TRUE(files_.make_directory("/a/lost+found").ok());
+  ASSERT_TRUE(files_.make_directory("/a/letters").ok());
   auto opened = open_directories();
   ASSERT_TRUE(opened.ok());
-  EXPECT_THAT(load(**opened).error().detail, HasSubstr("/a/lost+found"));
+  EXPECT_THAT(load(**opened).error().detail, HasSubstr("/a/letters"));
+}
+
+TEST_F(LogDirectoriesTest, LostAndFoundIsLeftAlone) {
+  auto directories = start();
+  directories.reset();
+  ASSERT_TRUE(make_durable_directory(files_, "/a/lost+found/tweets-0").ok());
+  auto opened = open_directories();
+  ASSERT_TRUE(opened.ok());
+  ASSERT_TRUE(load(**opened).ok());
+  tick(**opened);
+  EXPECT_EQ((*opened)->log_count(), 0u);
+  EXPECT_TRUE(files_.exists("/a/lost+found/tweets-0"));
 }
 
 TEST_F(LogDirectoriesTest, StateThatVersion1HasMisplacedIsRemoved) {

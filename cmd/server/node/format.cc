@@ -60,7 +60,7 @@ wire::Result<Contents> read_contents(storage::FileSystem& files, const std::stri
   const auto entries = files.list(directory);
   if (!entries.ok()) return entries.error();
   for (const storage::DirectoryEntry& entry : *entries) {
-    if (!entry.is_directory || entry.name == storage::kRemoteIndexCache ||
+    if (!entry.is_directory || storage::is_ignored_directory(entry.name) ||
         storage::is_misplaced_state(entry.name)) {
       continue;
     }

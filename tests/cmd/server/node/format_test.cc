@@ -97,9 +97,16 @@ TEST_F(Format, LogsWithoutTheMetadataLogAreRefused) {
 }
 
 TEST_F(Format, WhatIsNoLogIsRefusedAndLeftAlone) {
-  ASSERT_TRUE(storage::make_durable_directory(files_, "/a/lost+found").ok());
-  EXPECT_THAT(read().error().detail, HasSubstr("/a/lost+found"));
+  ASSERT_TRUE(storage::make_durable_directory(files_, "/a/letters").ok());
+  EXPECT_THAT(read().error().detail, HasSubstr("/a/letters"));
   EXPECT_EQ(files_.list("/a")->size(), 1u);
+}
+
+TEST_F(Format, ANewVolumeWithLostAndFoundIsEmpty) {
+  ASSERT_TRUE(storage::make_durable_directory(files_, "/a/lost+found/tweets-0").ok());
+  const auto founded = read();
+  ASSERT_TRUE(founded.ok()) << founded.error().detail;
+  EXPECT_EQ(read()->cluster_id, founded->cluster_id);
 }
 
 // A volume of its own, or the folder above log.dirs.
