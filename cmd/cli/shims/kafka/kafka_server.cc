@@ -157,7 +157,11 @@ int kafka_server_start(const Words& words) {
   Words serve;
   for (size_t at = 0; at < rest.size(); ++at) {
     const std::string& word = rest[at];
-    if (word == "--override" && at + 1 < rest.size()) {
+    const std::string option = word.substr(0, word.find('='));
+    const bool is_override = option == "--override" || option == "-override";
+    if (is_override && option != word) {
+      serve.insert(serve.end(), {"--set", word.substr(option.size() + 1)});
+    } else if (is_override && at + 1 < rest.size()) {
       serve.insert(serve.end(), {"--set", rest[++at]});
     } else if (word == "--version") {
       std::printf("%s\n", std::string(kToolsVersion).c_str());
