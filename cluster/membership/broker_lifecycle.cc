@@ -309,6 +309,7 @@ void BrokerLifecycle::on_heartbeat(const wire::Result<PeerResponse>& result) {
     for (const wire::Uuid& directory : offline_in_heartbeat_) {
       if (const auto reported = unreported_.extract(directory)) timers_.cancel(reported.mapped());
     }
+    if (accepted_) accepted_(*response);
     return advance(*response);
   }
   // The controller knows another registration, or none: tell it again who this is.

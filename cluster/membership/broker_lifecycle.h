@@ -61,6 +61,10 @@ class BrokerLifecycle final : public metadata::ImageListener {
   // Called when one of the timeouts of the options is over, or another process has taken this broker's id:
   // the process should end.  Call before start().
   void on_failure(wire::Callback<void(wire::Error)> failed) { failed_ = std::move(failed); }
+  // Called with each response to a heartbeat that has no error.
+  void on_heartbeat_accepted(wire::Callback<void(const wire::BrokerHeartbeatResponse&)> accepted) {
+    accepted_ = std::move(accepted);
+  }
   // Registers, as soon as there is a controller.  Logs what it waits for until the broker is running.
   void start();
   // The listeners are open and the logs recovered: may be unfenced.  `running` is called once it
@@ -129,6 +133,7 @@ class BrokerLifecycle final : public metadata::ImageListener {
   std::string last_error_;  // of the last request, if it has failed
   std::vector<wire::Uuid> cordoned_;
   wire::Callback<void(wire::Error)> failed_;
+  wire::Callback<void(const wire::BrokerHeartbeatResponse&)> accepted_;
   wire::Callback<void()> running_;
   wire::Callback<void()> stopped_;
   TimerId timer_ = kNoTimer;

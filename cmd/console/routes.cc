@@ -11,9 +11,13 @@
 namespace console {
 namespace {
 
-constexpr const char* kPaths = "/healthz\n/readyz\n/metrics";
+constexpr const char* kPaths = "/healthz\n/readyz\n/readyz/in-sync\n/metrics";
 
 }  // namespace
+
+bool is_monitoring_path(std::string_view path) {
+  return path == "/healthz" || path == "/readyz" || path == "/readyz/in-sync" || path == "/metrics";
+}
 
 Routes::Routes(api::Services& services, MetricsOptions metrics, WhyNotReady why_not_ready)
     : metrics_(services, std::move(metrics)),
@@ -36,8 +40,9 @@ void Routes::serve(const http::ServerRequest& request, wire::Reply<http::ServerR
   if (request.path.starts_with("/api/")) return router_->serve(request, std::move(reply));
   if (request.method != "GET") return reply(http::plain_response(405, "this can only be read"));
   if (request.path == "/healthz") return reply(http::plain_response(200, "ok"));
-  if (request.path == "/readyz") {
-    std::string why_not = why_not_ready_();
+  if (request.path == "/readyz" || request.path == "/readyz/in-sync") {
+    std::string why_not =
+        why_not_ready_(request.path == "/readyz" ? Readiness::kServing : Readiness::kInSync);
     if (why_not.empty()) return reply(http::plain_response(200, "ok"));
     return reply(http::plain_response(503, std::move(why_not)));
   }

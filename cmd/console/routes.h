@@ -2,6 +2,7 @@
 //
 //   /healthz   200 while the loop turns: for who restarts what hangs
 //   /readyz    200 while clients are served, else 503 and why not: for who sends traffic
+//   /readyz/in-sync   the same, and the broker's replicas are in sync: for rolling restarts
 //   /metrics   for Prometheus (metrics_page.h)
 //   /api/v1/   JSON: the console's facts and the controls of tests (route.h)
 //   the rest   the console's pages, with odradek.http.console (web_files.h)
@@ -9,9 +10,11 @@
 // Lives on shard 0.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "cmd/api/services.h"
 #include "cmd/console/metrics_page.h"
@@ -24,10 +27,15 @@ namespace console {
 class Host;
 class Router;
 
+enum class Readiness : uint8_t { kServing, kInSync };
+
+// Whether it is the path of a probe or of the metrics, which need no login.
+bool is_monitoring_path(std::string_view path);
+
 class Routes {
  public:
-  // Empty: clients are served.
-  using WhyNotReady = std::function<std::string()>;
+  // Empty: the node is ready.
+  using WhyNotReady = std::function<std::string(Readiness)>;
 
   // REQUIRES: services outlives this.
   Routes(api::Services& services, MetricsOptions metrics, WhyNotReady why_not_ready);

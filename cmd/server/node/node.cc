@@ -21,6 +21,7 @@
 #include "cmd/server/node/node_broker.h"
 #include "cmd/server/node/node_quorum.h"
 #include "cmd/server/node/node_storage.h"
+#include "cmd/server/node/readiness.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -183,8 +184,9 @@ wire::Status Node::open_http() {
     if (broker_ != nullptr) broker_->add_facts(facts);
     return facts;
   };
-  routes_ = std::make_unique<console::Routes>(services_, std::move(metrics),
-                                              [this] { return why_not_ready(); });
+  routes_ = std::make_unique<console::Routes>(
+      services_, std::move(metrics),
+      [this](console::Readiness wanted) { return why_not_ready(wanted); });
   console::add_intercept_routes(*routes_, services_);
   console::add_test_control(*routes_, services_);
   return network_->open_http(*routes_);
@@ -321,16 +323,20 @@ void Node::on_metadata_fault(const wire::Error& why) {
                               config_.metadata_log_dir(), why.detail)});
 }
 
-std::string Node::why_not_ready() const {
+std::string Node::why_not_ready(console::Readiness wanted) const {
   if (state_ > State::kServing) return "stopping";
-  if (broker_ == nullptr)
-    return quorum_->raft().leader().leader_id == wire::kNoNode ? "no active controller" : "";
+  const QuorumContact quorum = quorum_->contact();
+  if (broker_ == nullptr) return why_not_in_quorum(quorum, machine_.clock().monotonic_ms());
   if (const auto closed = network_->security().closed_listener())
     return "listener " + *closed + " accepts no clients";
-  if (state_ == State::kReadingMetadata) return "reading metadata";
-  if (state_ != State::kServing) return "loading logs";
-  const auto* self = services_.image->broker(config_.node_id());
-  return self == nullptr || self->fenced ? "fenced by the controller" : "";
+  if (state_ == State::kReadingMetadata)
+    return quorum.leader == wire::kNoNode ? "no active controller" : "reading metadata";
+  if (state_ != State::kServing) return "waiting to be unfenced, and for its first topics";
+  std::string why_not = broker_->why_not_active();
+  if (!why_not.empty() || wanted == console::Readiness::kServing) return why_not;
+  // The image has this process's registration, before which the controller took the last process
+  // out of every ISR.  So no ISR in it is from before the restart.
+  return why_not_in_sync(services_.image->topics(), config_.node_id());
 }
 
 // --- Stop ----------------------------------------------------------------------------------------

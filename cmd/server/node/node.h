@@ -44,6 +44,10 @@
 #include "cmd/server/peers/peer_addresses.h"
 #include "storage/log_directory.h"
 
+namespace console {
+enum class Readiness : uint8_t;
+}
+
 namespace server {
 
 class NodeBroker;
@@ -118,7 +122,7 @@ class Node final : private cluster::metadata::ImageListener {
   void warn_of_ignored_configs();
   void on_metadata_fault(const wire::Error& why);
   void fail(wire::Error error);
-  std::string why_not_ready() const;
+  std::string why_not_ready(console::Readiness wanted) const;
   // Calls `step` on a turn of its own, unless the state has changed by then.  The parts call back in the
   // middle of their work, for example while an image is published.
   void next_turn(void (Node::*step)());

@@ -74,12 +74,19 @@ NodeBroker::NodeBroker(Ports ports)
           windows(config_, "replication.quota.window.num", "replication.quota.window.size.seconds"),
           windows(config_, "alter.log.dirs.replication.quota.window.num",
                   "alter.log.dirs.replication.quota.window.size.seconds"))),
+      session_({.session_timeout_ms = config_.get_int("broker.session.timeout.ms"),
+                .heartbeat_interval_ms = config_.get_int("broker.heartbeat.interval.ms")}),
       lifecycle_(lifecycle_options(ports_), ports_.quorum.raft(), ports_.quorum.loader(),
                  transport_, timers_),
       producer_ids_(std::make_unique<api::ProducerIds>(
           transport_, config_.node_id(), [this] { return ports_.quorum.active_controller(); },
           [this] { return lifecycle_.epoch(); })) {
   lifecycle_.on_failure([this](wire::Error error) { ports_.on_failure(std::move(error)); });
+  lifecycle_.on_heartbeat_accepted([this](const wire::BrokerHeartbeatResponse& response) {
+    session_.on_heartbeat({.at_ms = ports_.machine.clock().monotonic_ms(),
+                           .is_fenced = response.is_fenced,
+                           .is_local = ports_.quorum.contact().is_leader});
+  });
 }
 
 NodeBroker::~NodeBroker() {
@@ -95,6 +102,12 @@ NodeBroker::~NodeBroker() {
 bool NodeBroker::is_registered() const {
   const auto* const self = services_.image->broker(config_.node_id());
   return self != nullptr && self->incarnation_id == ports_.incarnation_id;
+}
+
+std::string NodeBroker::why_not_active() const {
+  if (!is_registered()) return "not registered with the controller";
+  if (services_.image->broker(config_.node_id())->fenced) return "fenced by the controller";
+  return session_.why_not_active(ports_.quorum.contact(), ports_.machine.clock().monotonic_ms());
 }
 
 int32_t NodeBroker::fetcher_count() const {

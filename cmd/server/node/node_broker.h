@@ -7,6 +7,7 @@
 
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/membership/broker_lifecycle.h"
@@ -17,6 +18,7 @@
 #include "cmd/server/node/node_quorum.h"
 #include "cmd/server/node/node_storage.h"
 #include "cmd/server/node/node_threads.h"
+#include "cmd/server/node/readiness.h"
 
 namespace api {
 class ProducerIds;
@@ -61,6 +63,8 @@ class NodeBroker {
   cluster::BrokerLifecycle& lifecycle() { return lifecycle_; }
   // Whether the current image has the registration of this process.
   bool is_registered() const;
+  // Empty unless the broker is fenced, or must assume that it is.
+  std::string why_not_active() const;
   // Applies cordoned directories, throttles and the number of fetchers of the current image.
   void apply_dynamic_configs();
 
@@ -99,6 +103,7 @@ class NodeBroker {
 
   // In the order of the start; destroyed in reverse.
   std::unique_ptr<cluster::replica::ReplicationQuotas> quotas_;
+  OwnSession session_;
   cluster::BrokerLifecycle lifecycle_;
   std::unique_ptr<api::ProducerIds> producer_ids_;
   std::unique_ptr<cluster::replica::DirectoryAssignments> assignments_;

@@ -60,6 +60,17 @@ wire::NodeId NodeQuorum::active_controller() const {
   return controller_->active_controller();
 }
 
+QuorumContact NodeQuorum::contact() const {
+  const cluster::raft::State& state = raft_->core().state();
+  const wire::NodeId leader = raft_->leader().leader_id;
+  return {.leader = leader,
+          .is_leader = leader == config_.node_id(),
+          .has_caught_up = raft_->has_caught_up(),
+          .last_fetch_ms =
+              state.last_followed ? std::optional(state.last_followed->last_fetch) : std::nullopt,
+          .fetch_timeout_ms = state.config.fetch_timeout_ms};
+}
+
 // Who votes until the log or its snapshot says so, and whom to ask (KIP-853).
 void NodeQuorum::name_voters(cluster::raft::Config& quorum) {
   std::vector<cluster::raft::Voter> voters;

@@ -17,6 +17,7 @@
 #include "cmd/server/node/machine.h"
 #include "cmd/server/node/network.h"
 #include "cmd/server/node/node_storage.h"
+#include "cmd/server/node/readiness.h"
 
 namespace cluster {
 class ControllerRegistration;
@@ -69,6 +70,7 @@ class NodeQuorum {
   cluster::metadata::ImageLoader& loader() { return *loader_; }
   // kNoNode if none is known.
   wire::NodeId active_controller() const;
+  QuorumContact contact() const;
   // What the metadata of a new cluster begins with.
   const std::vector<cluster::metadata::MetadataRecord>& bootstrap_records() const {
     return bootstrap_records_;

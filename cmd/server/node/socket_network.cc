@@ -46,7 +46,7 @@ std::optional<http::ServerResponse> refuse_unknown_name(
     const http::ServerRequest& request) {
   const std::string& path = request.path;
   const bool is_api = path.starts_with("/api/");
-  const bool is_page = has_console && path != "/healthz" && path != "/readyz" && path != "/metrics";
+  const bool is_page = has_console && !console::is_monitoring_path(path);
   // A browser always sends Host.
   if ((!is_api && !is_page) || request.host.empty() || names.contains("*")) return std::nullopt;
   const auto url = http::parse_url("http://" + request.host);

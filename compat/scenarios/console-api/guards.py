@@ -71,7 +71,7 @@ def check_foreign_pages(home: str) -> None:
             for target in '/', '/api/v1/topics', '/api/v1/faults':
                 response, said = api.send('GET', target, Host=name)
                 assert response.status == 403 and b'odradek.http.hosts' in said, (name, target)
-            for target in '/healthz', '/readyz', '/metrics':
+            for target in '/healthz', '/readyz', '/readyz/in-sync', '/metrics':
                 assert api.send('GET', target, Host=name)[0].status == 200, (name, target)
         for name in 'LocalHost:1', '[::1]:9644', '192.0.2.1', 'kafka_1:9644', socket.gethostname():
             assert api.send('GET', '/api/v1/topics', Host=name)[0].status == 200, name
