@@ -16,9 +16,11 @@
 #include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/text_file.h"
+#include "cmd/http/client.h"
 #include "cmd/security/broker_jaas.h"
 #include "cmd/security/listener_security.h"
 #include "cmd/server/net/ip_address.h"
+#include "wire/base/text.h"
 
 namespace cli {
 namespace {
@@ -27,10 +29,15 @@ using cluster::config::BrokerConfig;
 using cluster::config::Endpoint;
 using cluster::config::SecurityProtocol;
 
+constexpr wire::DurationMs kProbeTimeoutMs = 5'000;
+
+// At which this machine reaches a listener that is bound to `host`.
+std::string own_host(const std::string& host) {
+  return host.empty() || host == "0.0.0.0" || host == "::" ? "localhost" : host;
+}
+
 std::string address_of(const Endpoint& endpoint) {
-  const bool is_everywhere =
-      endpoint.host.empty() || endpoint.host == "0.0.0.0" || endpoint.host == "::";
-  return server::host_and_port(is_everywhere ? "localhost" : endpoint.host, endpoint.port);
+  return server::host_and_port(own_host(endpoint.host), endpoint.port);
 }
 
 wire::Result<std::string> read_named(const std::string& path) {
@@ -108,13 +115,40 @@ bool is_controller_only(const BrokerConfig& config) {
   });
 }
 
-int check_health(const std::string& path) {
+struct HealthFlags {
+  std::string config;
+  bool ready = false;
+  bool in_sync = false;
+};
+
+int ask_probe(const BrokerConfig& config, const std::string& path) {
+  const std::string listener = config.get_string("odradek.http.listener");
+  const auto where = cluster::config::parse_host_and_port(listener);
+  if (!where || where->port == 0) {
+    return fail(fmt::format(
+        "odradek.http.listener is \"{}\", but --ready and --in-sync need a fixed HTTP port: set it "
+        "to 127.0.0.1:9644, for example",
+        listener));
+  }
+  http::Request request;
+  request.url = {
+      .host = own_host(where->host), .port = std::to_string(where->port), .target = path};
+  const auto response = http::send(request, {.timeout_ms = kProbeTimeoutMs});
+  if (!response.ok())
+    return fail(fmt::format("{}{}: {}", request.url.authority(), path, response.error().detail));
+  if (response->status == 200) return kDone;
+  return fail(fmt::format("not ready: {}", wire::trim(response->body)));
+}
+
+int check_health(const HealthFlags& flags) {
   // As `serve` reads it: with the environment, config providers and the defaults of a lone node.
-  const auto sources = gather({.files = {path}, .settings = {}});
+  const auto sources = gather({.files = {flags.config}, .settings = {}});
   if (!sources.ok()) return fail(sources.error());
   std::vector<std::string> warnings;
   const auto config = BrokerConfig::load(sources->properties(), warnings);
   if (!config.ok()) return fail(config.error());
+  if (flags.ready || flags.in_sync)
+    return ask_probe(*config, flags.in_sync ? "/readyz/in-sync" : "/readyz");
   const bool is_controller = is_controller_only(*config);
   auto broker = best_listener(*config, is_controller);
   if (!broker.ok()) return fail(broker.error());
@@ -150,9 +184,13 @@ Needs no login, so that it works for every listener. Exit code 0: it does.
 Examples:
   odradek healthcheck -c server.properties
 )");
-  auto path = std::make_shared<std::string>();
-  command->add_option("-c,--config", *path, "The broker's properties")->required();
-  command->callback([path, &exit_code] { exit_code = check_health(*path); });
+  auto flags = std::make_shared<HealthFlags>();
+  command->add_option("-c,--config", flags->config, "The broker's properties")->required();
+  command->add_flag("--ready", flags->ready,
+                    "Ask /readyz at odradek.http.listener: fail if it is fenced or cut off");
+  command->add_flag("--in-sync", flags->in_sync,
+                    "Ask /readyz/in-sync: also fail until its replicas are in sync");
+  command->callback([flags, &exit_code] { exit_code = check_health(*flags); });
 }
 
 }  // namespace cli

@@ -15,6 +15,7 @@ import time
 
 import client_telemetry
 import harness
+import probes
 
 ODRADEK = harness.Odradek.program
 DASHBOARD = os.path.join(harness.ROOT, 'docs', 'grafana-dashboard.json')
@@ -186,6 +187,7 @@ def main():
         code, printed = run(promtool, 'check', 'metrics', text=page)
         cluster = Cluster(home)
         checks['cluster'] = lambda: check_cluster(cluster)
+        checks['probes'] = lambda: probes.check_probes(home)
         checks['promtool'] = lambda: expect(code == 0 and not printed.strip(), 'promtool: %s' % printed)
         telemetry = client_telemetry.Broker('127.0.0.1:%d' % kafka_port, lambda: port.get('/metrics')[1], promtool)
         checks['telemetry'] = lambda: client_telemetry.check_librdkafka(telemetry)
