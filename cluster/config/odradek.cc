@@ -30,6 +30,11 @@ constexpr ConfigDef kOdradekRows[] = {
      "How long after the start of the last broker the topics of offsets and transactions wait for "
      "as many brokers as they are to have replicas. Then they are created with a replica on each "
      "broker that there is. -1: for ever, as with Apache Kafka."},
+    {"odradek.internal.topics.grow", Type::kBoolean, "false", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Whether the internal topics whose replication factor is not set do without three brokers. A "
+     "broker creates them with a replica on each broker that there is. The controller adds "
+     "replicas when more brokers join, up to three."},
     {"odradek.fast.fencing.enable", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
      "Whether a controller fences a broker at once when its port is refused and the connection of "
      "its heartbeats is closed. If false, only after broker.session.timeout.ms."},
@@ -43,11 +48,12 @@ constexpr ConfigDef kOdradekRows[] = {
      "it "
      "where advertised.listeners is auto. If not set, they are told its loopback address, which is "
      "right for clients on that machine."},
-    {"odradek.advertised.rescue", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
-     "Correct a listener that cannot be right: a client elsewhere that would be told of loopback, "
-     "or one outside of a container's own name, is told an address that it can reach instead, and "
-     "a "
-     "listener on loopback inside a container listens on every address. Never with TLS."},
+    {"odradek.advertised.rescue", Type::kString, "false", one_of_any_case("false, auto, true"),
+     Update::kReadOnly, Effect::kYes,
+     "Correct a listener that cannot be right. auto: a client that cannot reach the advertised "
+     "loopback address or container name is told an address that it can reach, unless the listener "
+     "has TLS. A listener on loopback in a container listens on every address, but not in a pod, "
+     "in the host's network, or on a node with TLS, logins or ACLs. true: there, too."},
     {"odradek.http.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "HOST:PORT of /healthz, /readyz and /metrics (Prometheus) over HTTP; port 0: any free one. If "
      "empty, there is none. These paths ask for no login: give it an address that only the "
@@ -92,6 +98,9 @@ constexpr ConfigDef kOdradekRows[] = {
      "A file of logins in the form of JAAS, with a context KafkaServer: what "
      "-Djava.security.auth.login.config in KAFKA_OPTS names. Properties like "
      "listener.name.NAME.plain.sasl.jaas.config count first."},
+    {"odradek.ssl.key.location", Type::kString, kNull, any(), Update::kReadOnly, Effect::kYes,
+     "A PEM file with the private key, for a ssl.keystore.location that is a PEM file with only "
+     "the certificates. Both are read again when they change."},
     {"odradek.scram.users", Type::kPassword, "", any(), Update::kReadOnly, Effect::kYes,
      "Users that a new cluster begins with, one a line, as --add-scram of kafka-storage has them: "
      "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and odradek user change "

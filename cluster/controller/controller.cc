@@ -372,6 +372,7 @@ void Controller::activate(wire::Epoch epoch) {
   if (options_.auto_leader_rebalance)
     schedule_leader_rebalance(options_.leader_imbalance_check_interval_ms);
   schedule_token_expiry();
+  if (!options_.growing_topics.empty()) schedule_topic_growth();
 }
 
 void Controller::resign() {
@@ -381,6 +382,7 @@ void Controller::resign() {
   timers_.cancel(std::exchange(unclean_election_timer_, kNoTimer));
   timers_.cancel(std::exchange(rebalance_timer_, kNoTimer));
   timers_.cancel(std::exchange(token_timer_, kNoTimer));
+  timers_.cancel(std::exchange(growth_timer_, kNoTimer));
   auto waiting = std::exchange(pending_, {});
   for (Pending& pending : waiting) pending.finish(false);
 }
@@ -446,6 +448,14 @@ void Controller::schedule_leader_rebalance(wire::DurationMs delay_ms) {
     const auto records = rebalance_leaders(fresh_state());
     if (!append(records, /*atomic=*/false)) return;
     schedule_leader_rebalance(next_run_ms(records, options_.leader_imbalance_check_interval_ms));
+  });
+}
+
+void Controller::schedule_topic_growth() {
+  constexpr wire::DurationMs kIntervalMs = 1'000;
+  growth_timer_ = timers_.schedule(kIntervalMs, [this] {
+    growth_timer_ = kNoTimer;
+    if (append(grow_topics(fresh_state()), /*atomic=*/false)) schedule_topic_growth();
   });
 }
 

@@ -196,6 +196,7 @@ class Controller final : public metadata::MetadataLogListener {
   void schedule_unclean_elections(wire::DurationMs delay_ms);
   void schedule_leader_rebalance(wire::DurationMs delay_ms);
   void schedule_token_expiry();
+  void schedule_topic_growth();
 
   const ControllerOptions options_;
   metadata::MetadataLog& log_;
@@ -217,6 +218,7 @@ class Controller final : public metadata::MetadataLogListener {
   wire::DurationMs session_check_ms_ = 0;  // when session_timer_ fires
   TimerId unclean_election_timer_ = kNoTimer;
   TimerId rebalance_timer_ = kNoTimer;
+  TimerId growth_timer_ = kNoTimer;
   DelegationTokenOptions tokens_;
   TimerId token_timer_ = kNoTimer;
 };

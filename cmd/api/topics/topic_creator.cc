@@ -46,30 +46,46 @@ TopicCreator::Topic default_topic(const BrokerConfig& config, const std::string&
   return topic;
 }
 
-TopicCreator::Topic offsets_topic(const BrokerConfig& config) {
+// A value that is set, or else the default up to `cap`.
+int32_t capped(const BrokerConfig& config, const std::string& name, int32_t cap) {
+  const int32_t value = config.get_int(name);
+  return config.given().contains(name) ? value : std::min(value, cap);
+}
+
+// Up to which the default replication factors of internal topics count.
+int32_t replicas_cap(const BrokerConfig& config, const MetadataImage& image) {
+  if (!config.get_bool("odradek.internal.topics.grow")) return std::numeric_limits<int32_t>::max();
+  const auto& brokers = image.cluster().brokers;
+  const auto active = std::count_if(brokers.begin(), brokers.end(), [](const auto& entry) {
+    return entry.second->active() && entry.second->has_uncordoned_dirs();
+  });
+  return std::max(static_cast<int32_t>(active), 1);
+}
+
+TopicCreator::Topic offsets_topic(const BrokerConfig& config, int32_t cap) {
   TopicCreator::Topic topic;
   topic.name = kOffsetsTopic;
   topic.num_partitions = config.get_int("offsets.topic.num.partitions");
   topic.replication_factor =
-      static_cast<int16_t>(config.get_int("offsets.topic.replication.factor"));
+      static_cast<int16_t>(capped(config, "offsets.topic.replication.factor", cap));
   add_config(topic, "cleanup.policy", "compact");
   add_config(topic, "compression.type", "producer");
   add_config(topic, "segment.bytes", std::to_string(config.get_int("offsets.topic.segment.bytes")));
   return topic;
 }
 
-TopicCreator::Topic transaction_topic(const BrokerConfig& config) {
+TopicCreator::Topic transaction_topic(const BrokerConfig& config, int32_t cap) {
   TopicCreator::Topic topic;
   topic.name = kTransactionTopic;
   topic.num_partitions = config.get_int("transaction.state.log.num.partitions");
   topic.replication_factor =
-      static_cast<int16_t>(config.get_int("transaction.state.log.replication.factor"));
+      static_cast<int16_t>(capped(config, "transaction.state.log.replication.factor", cap));
   add_config(topic, "cleanup.policy", "compact");
   add_config(topic, "compression.type", "uncompressed");
   add_config(topic, "segment.bytes",
              std::to_string(config.get_int("transaction.state.log.segment.bytes")));
   add_config(topic, "min.insync.replicas",
-             std::to_string(config.get_int("transaction.state.log.min.isr")));
+             std::to_string(capped(config, "transaction.state.log.min.isr", cap)));
   add_config(topic, "unclean.leader.election.enable", "false");
   return topic;
 }
@@ -77,15 +93,11 @@ TopicCreator::Topic transaction_topic(const BrokerConfig& config) {
 // Small clusters set the replication factor of `__consumer_offsets`, but were set up before share
 // groups.  So the default is capped at that topic's.
 TopicCreator::Topic share_state_topic(const BrokerConfig& config, const MetadataImage& image) {
-  const auto capped = [&config](const std::string& name, int32_t cap) {
-    const int32_t value = config.get_int(name);
-    return config.given().contains(name) ? value : std::min(value, cap);
-  };
   const auto offsets = image.topic(kOffsetsTopic);
   const int32_t replicas =
-      capped("share.coordinator.state.topic.replication.factor",
+      capped(config, "share.coordinator.state.topic.replication.factor",
              offsets == nullptr || offsets->partitions.empty()
-                 ? config.get_int("offsets.topic.replication.factor")
+                 ? capped(config, "offsets.topic.replication.factor", replicas_cap(config, image))
                  : static_cast<int32_t>(offsets->partitions[0]->replicas.size()));
   TopicCreator::Topic topic;
   topic.name = cluster::share_state::kStateTopic;
@@ -96,7 +108,7 @@ TopicCreator::Topic share_state_topic(const BrokerConfig& config, const Metadata
   add_config(topic, "segment.bytes",
              std::to_string(config.get_int("share.coordinator.state.topic.segment.bytes")));
   add_config(topic, "min.insync.replicas",
-             std::to_string(capped("share.coordinator.state.topic.min.isr", replicas)));
+             std::to_string(capped(config, "share.coordinator.state.topic.min.isr", replicas)));
   add_config(topic, "retention.ms", "-1");
   return topic;
 }
@@ -183,8 +195,9 @@ TopicCreator::Topic TopicCreator::first_topic(const cluster::config::FirstTopic&
 
 TopicCreator::Topic TopicCreator::configured_topic(const std::string& name) const {
   const BrokerConfig& config = *services_.config;
-  if (name == kOffsetsTopic) return offsets_topic(config);
-  if (name == kTransactionTopic) return transaction_topic(config);
+  if (name == kOffsetsTopic) return offsets_topic(config, replicas_cap(config, *services_.image));
+  if (name == kTransactionTopic)
+    return transaction_topic(config, replicas_cap(config, *services_.image));
   if (name == cluster::share_state::kStateTopic) return share_state_topic(config, *services_.image);
   for (cluster::config::FirstTopic first : config.first_topics()) {
     if (first.name != name) continue;

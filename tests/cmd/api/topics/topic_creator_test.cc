@@ -372,6 +372,17 @@ TEST_F(TopicCreation, AClientGetsAWaitingFirstTopicWithItsPartitions) {
   EXPECT_EQ(shape_of("orders"), "6x1");
 }
 
+TEST_F(TopicCreation, GrowingInternalTopicsBeginWithTheBrokersThatThereAre) {
+  start(2, {{"odradek.internal.topics.grow", "true"},
+            {"offsets.topic.num.partitions", "2"},
+            {"transaction.state.log.replication.factor", "3"}});
+  ask_for("__consumer_offsets");
+  ask_for("__transaction_state");
+  settle();
+  EXPECT_EQ(shape_of("__consumer_offsets"), "2x2");
+  EXPECT_EQ(shape_of("__transaction_state"), shape_of("missing"));
+}
+
 TEST_F(TopicCreation, InternalTopicsOnFewerBrokersWaitForAController) {
   start(1, {{"odradek.internal.topics.wait.ms", "0"}, {"offsets.topic.num.partitions", "2"}});
   active_ = wire::kNoNode;
