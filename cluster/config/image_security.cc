@@ -110,14 +110,30 @@ class Reading {
     read_client_auth_of_listeners();
     read_mounted_jaas_file();
     if (is_any_set(kLoginVariables)) read_logins();
-    if (failure_) return *failure_;
-    for (auto& [property, value] : overrides_) properties_[property] = std::move(value);
-    return std::move(properties_);
+    read_bootstrap_users();
+    return finish();
+  }
+
+  // `file` is the whole configuration, so it has the logins and stores.
+  wire::Result<Properties> read_beside(const Properties& file) {
+    if (std::string path = jaas_file_path(java_system_properties(environment_)); !path.empty())
+      properties_["odradek.jaas.file"] = std::move(path);
+    if (const auto path = find_mounted("kafka_jaas.conf")) properties_["odradek.jaas.file"] = *path;
+    read_extra_flags();
+    told_.insert(file.begin(), file.end());
+    read_bootstrap_users();
+    return finish();
   }
 
   const std::vector<IgnoredVariable>& ignored() const { return ignored_; }
 
  private:
+  wire::Result<Properties> finish() {
+    if (failure_) return *failure_;
+    for (auto& [property, value] : overrides_) properties_[property] = std::move(value);
+    return std::move(properties_);
+  }
+
   template <typename Variables>
   bool is_any_set(const Variables& variables) const {
     return std::any_of(environment_.begin(), environment_.end(),
@@ -159,8 +175,11 @@ class Reading {
 
   // Nothing if none of bitnami's folders has the file.
   std::optional<std::string> find_mounted(const std::string& name) const {
-    for (const std::string_view folder : kConfigFolders) {
-      std::string path = std::string(folder) + name;
+    std::vector<std::string> folders(kConfigFolders.begin(), kConfigFolders.end());
+    if (const auto moved = environment_.find("KAFKA_MOUNTED_CONF_DIR"); moved != environment_.end())
+      folders.insert(folders.begin() + 1, moved->second + "/");
+    for (const std::string& folder : folders) {
+      std::string path = folder + name;
       // A store that is no text is there all the same.
       const auto read = read_file_(path);
       if (read.ok() || !read.error().detail.starts_with("cannot read")) return path;
@@ -302,15 +321,27 @@ class Reading {
     if (is_pem) {
       // If a file has a listener with TLS, that listener says that it has no key.
       if (listeners().empty() && !find_mounted("certs/kafka.keystore.key")) return;
-      properties_["ssl.keystore.key"] = content_of(certificate_path("kafka.keystore.key"));
-      properties_["ssl.keystore.certificate.chain"] =
-          content_of(certificate_path("kafka.keystore.pem"));
-      return;
+      return read_pem_store();
     }
     properties_["ssl.keystore.location"] = certificate_path("kafka.keystore.jks");
     if (password.empty()) return;
     properties_["ssl.keystore.password"] = password;
     properties_["ssl.truststore.password"] = password;
+  }
+
+  // By their paths, so that the node sees renewed files.
+  void read_pem_store() {
+    const std::string key_path = certificate_path("kafka.keystore.key");
+    const std::string chain_path = certificate_path("kafka.keystore.pem");
+    std::string key = content_of(key_path);
+    std::string chain = content_of(chain_path);
+    if (told_.contains("ssl.keystore.key") || told_.contains("ssl.keystore.certificate.chain")) {
+      properties_["ssl.keystore.key"] = std::move(key);
+      properties_["ssl.keystore.certificate.chain"] = std::move(chain);
+      return;
+    }
+    properties_["ssl.keystore.location"] = chain_path;
+    properties_["odradek.ssl.key.location"] = key_path;
   }
 
   // The value, or that of an earlier name.
@@ -414,6 +445,23 @@ class Reading {
     }
   }
 
+  // Bitnami's chart asks for them.  A controller creates the users of listeners that it does not have.
+  void read_bootstrap_users() {
+    const std::string wanted = wire::to_lower(value_of("KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
+    if (wanted != "true" && wanted != "yes" && wanted != "1") return;
+    const auto add = [this](const std::string& mechanism, const User& user) {
+      const std::string name = wire::to_upper(wire::trim(mechanism));
+      if (name.starts_with("SCRAM-")) add_scram_user(name, user);
+    };
+    for (const std::string& mechanism : split_list(told("sasl.enabled.mechanisms", ""))) {
+      for (const User& user : clients()) add(mechanism, user);
+    }
+    add(told("sasl.mechanism.inter.broker.protocol", ""),
+        node_login("KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", kUsualClient));
+    add(told("sasl.mechanism.controller.protocol", ""),
+        node_login("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", kUsualController));
+  }
+
   // In upper case, as Kafka compares them.
   std::vector<std::string> listeners() const {
     std::vector<std::string> all = split_list(told("listeners", told("advertised.listeners", "")));
@@ -468,6 +516,12 @@ wire::Result<Properties> read_image_security(const Environment& environment,
   if (ignored != nullptr)
     ignored->insert(ignored->end(), reading.ignored().begin(), reading.ignored().end());
   return properties;
+}
+
+wire::Result<Properties> read_security_beside_file(const Environment& environment,
+                                                   const ReadFile& read_file,
+                                                   const Properties& file) {
+  return Reading(environment, read_file, {}).read_beside(file);
 }
 
 }  // namespace cluster::config

@@ -27,6 +27,12 @@ wire::Result<Properties> read_image_security(const Environment& environment,
                                              const ReadFile& read_file, const Properties& told,
                                              std::vector<IgnoredVariable>* ignored = nullptr);
 
+// Those that Bitnami's image applies beside a mounted server.properties, which has the properties `file`:
+// the JAAS file, the first SCRAM users and KAFKA_EXTRA_FLAGS.
+wire::Result<Properties> read_security_beside_file(const Environment& environment,
+                                                   const ReadFile& read_file,
+                                                   const Properties& file);
+
 // As the value of an option in JAAS.
 std::string quote_jaas(std::string_view text);
 

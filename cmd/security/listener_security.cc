@@ -113,6 +113,7 @@ wire::Result<TlsSettings> read_tls(const ListenerProperties& properties,
   if (!checked.ok()) return checked.error();
   TlsSettings settings =
       read_tls_settings([&](const std::string& name) { return properties.find(name); });
+  settings.key_location = properties.find("odradek.ssl.key.location").value_or("");
   if (!choose_form(settings.trust_store, properties, "ssl.truststore.location",
                    "ssl.truststore.certificates")) {
     return invalid_config(

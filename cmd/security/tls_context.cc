@@ -242,8 +242,16 @@ wire::Status TlsContext::set_rules(const TlsSettings& settings) {
 
 wire::Status TlsContext::set_keys(const TlsSettings& settings, const ReadFile& read_file) {
   const std::string name = key_store_name(settings.key_store);
-  const auto bytes = content_of(settings.key_store, name, read_file);
+  auto bytes = content_of(settings.key_store, name, read_file);
   if (!bytes.ok()) return bytes.error();
+  // A listener or a dynamic config may name another store, which has its own key.
+  if (!settings.key_location.empty() && settings.key_store.pem.empty() &&
+      bytes->find("-----BEGIN") != std::string::npos &&
+      bytes->find("PRIVATE KEY-----") == std::string::npos) {
+    const auto key = read_file(settings.key_location);
+    if (!key.ok()) return store_error("odradek.ssl.key.location", key.error().detail);
+    *bytes += "\n" + *key;
+  }
   auto store =
       read_key_store(*bytes, {.store = settings.key_store.password, .key = settings.key_password});
   if (!store.ok()) return store_error(name, store.error().detail);

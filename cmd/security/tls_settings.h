@@ -21,6 +21,7 @@ enum class ClientAuth : uint8_t { kNone, kRequested, kRequired, kInvalid };
 
 struct TlsSettings {
   StoreSettings key_store;
+  std::string key_location;  // of the key, if key_store is a file of PEM certificates
   std::optional<std::string> key_password;
   StoreSettings trust_store;
   std::vector<std::string> protocols = {"TLSv1.2", "TLSv1.3"};

@@ -105,7 +105,9 @@ TEST(ImageSecurity, StoresOfBitnamisImage) {
   EXPECT_EQ(jks.at("ssl.client.auth"), "required");
   const Properties pem =
       properties_of({{"KAFKA_TLS_TYPE", "PEM"}, {"KAFKA_TLS_CLIENT_AUTH", "none"}});
-  EXPECT_EQ(pem.at("ssl.keystore.key"), "in /opt/bitnami/kafka/config/certs/kafka.keystore.key");
+  EXPECT_EQ(pem.at("ssl.keystore.location"), "/opt/bitnami/kafka/config/certs/kafka.keystore.pem");
+  EXPECT_EQ(pem.at("odradek.ssl.key.location"),
+            "/opt/bitnami/kafka/config/certs/kafka.keystore.key");
   EXPECT_EQ(pem.at("ssl.client.auth"), "none");
 }
 

@@ -107,26 +107,26 @@ std::string RedpandaSecurity::protocol_of(const std::string& listener) const {
   return has_tls ? "SSL" : "PLAINTEXT";
 }
 
-// Redpanda has key and certificate in a file each, Kafka's PEM store both in one.
+// By their paths, so that the node sees renewed files.
 wire::Status RedpandaSecurity::add_tls(cluster::config::Properties& properties,
                                        const std::string& listener, const Tls& tls,
                                        const cluster::config::ReadFile& read_file) const {
-  const std::string prefix = fmt::format("listener.name.{}.ssl.", wire::to_lower(listener));
+  const std::string prefix = fmt::format("listener.name.{}.", wire::to_lower(listener));
   for (const auto& [key, path, property] :
-       {std::tuple("cert_file", tls.certificate, "keystore.certificate.chain"),
-        std::tuple("key_file", tls.key, "keystore.key"),
-        std::tuple("truststore_file", tls.trusted, "truststore.certificates")}) {
+       {std::tuple("cert_file", tls.certificate, "ssl.keystore.location"),
+        std::tuple("key_file", tls.key, "odradek.ssl.key.location"),
+        std::tuple("truststore_file", tls.trusted, "ssl.truststore.location")}) {
     if (path.empty()) {
       if (std::string_view(key) == "truststore_file" && !tls.requires_certificate) continue;
       return security_refusal(fmt::format("kafka_api_tls of listener {} has no {}", listener, key));
     }
-    auto text = read_file(path);
+    const auto text = read_file(path);
     if (!text.ok())
       return security_refusal(
           fmt::format("kafka_api_tls: {} {}: {}", key, path, text.error().detail));
-    properties.insert_or_assign(prefix + property, *std::move(text));
+    properties.insert_or_assign(prefix + property, path);
   }
-  properties.insert_or_assign(prefix + "client.auth",
+  properties.insert_or_assign(prefix + "ssl.client.auth",
                               tls.requires_certificate ? "required" : "none");
   return {};
 }

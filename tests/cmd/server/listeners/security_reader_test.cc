@@ -125,6 +125,21 @@ TEST_F(SecurityReading, ReadsTheRulesOfTokensInEveryForm) {
   }
 }
 
+TEST_F(SecurityReading, ReadsARenewedKeyFromAFileOfItsOwn) {
+  const auto issue = [this](const std::string& host) {
+    const security::NewAuthority made = security::make_authority(host).value();
+    return Properties{{"ssl.keystore.location", write("node.pem", made.broker_chain)},
+                      {"odradek.ssl.key.location", write("node.key", made.broker_key)}};
+  };
+  ASSERT_EQ(start(node("SSL"), issue("old")), "");
+  const auto before = client().security;
+  issue("renewed.example.com");
+  update({}, SecurityReader::Stage::kServing);
+  EXPECT_NE(client().security, before);
+  // A store with a key of its own does not need it.
+  EXPECT_EQ(start(tls(), {{"odradek.ssl.key.location", "missing"}}), "");
+}
+
 TEST_F(SecurityReading, AdmitsAnyAudienceOnlyIfTold) {
   ASSERT_EQ(start(oauth(), {{kKeysUrl, keys_url()}}), "");
   EXPECT_FALSE(tokens().admits_any_audience);

@@ -67,11 +67,9 @@ TEST(RedpandaSecurity, ListenersHaveTheirOwnMethodsAndCertificates) {
   const Properties properties = security_properties_of({}, files_of(kTwoListeners));
   EXPECT_EQ(properties.at("listener.security.protocol.map"),
             "INTERNAL:PLAINTEXT,EXTERNAL:SASL_SSL,CONTROLLER:PLAINTEXT");
-  EXPECT_EQ(properties.at("listener.name.external.ssl.keystore.key"), "in /certs/node.key");
-  EXPECT_EQ(properties.at("listener.name.external.ssl.keystore.certificate.chain"),
-            "in /certs/node.crt");
-  EXPECT_EQ(properties.at("listener.name.external.ssl.truststore.certificates"),
-            "in /certs/ca.crt");
+  EXPECT_EQ(properties.at("listener.name.external.odradek.ssl.key.location"), "/certs/node.key");
+  EXPECT_EQ(properties.at("listener.name.external.ssl.keystore.location"), "/certs/node.crt");
+  EXPECT_EQ(properties.at("listener.name.external.ssl.truststore.location"), "/certs/ca.crt");
   EXPECT_EQ(properties.at("listener.name.external.ssl.client.auth"), "required");
   // A login at one listener gives nobody ACLs.
   EXPECT_THAT(properties, Not(Contains(Key("authorizer.class.name"))));
