@@ -136,7 +136,7 @@ Properties lone_broker_defaults(const DevOptions& options) {
       {"listeners",
        "PLAINTEXT://127.0.0.1:" + std::to_string(options.port) + ",CONTROLLER://127.0.0.1:0"},
       {"controller.quorum.bootstrap.servers", "127.0.0.1:0"},  // none: it is alone
-      {"odradek.advertised.rescue", "true"},
+      {"odradek.advertised.rescue", "auto"},
       {"odradek.raise.group.features", "true"},
       {"offsets.topic.replication.factor", "1"},
       {"transaction.state.log.replication.factor", "1"},
@@ -318,7 +318,7 @@ void add_dev(CLI::App& app, int& exit_code) {
       "dev", "Run a broker for a laptop or a test: loopback, no setup, no waiting");
   command->footer(R"(
 Differs from `serve` in: listeners on 127.0.0.1 (the controller's on any free port), log.dirs and
-odradek.state.dir under --data, odradek.durability=relaxed, odradek.advertised.rescue=true,
+odradek.state.dir under --data, odradek.durability=relaxed, odradek.advertised.rescue=auto,
 odradek.http.listener=127.0.0.1:9644 (any free port if that is in use, or if --port is not 9092),
 odradek.http.console=true (the web console on that port, if that is on loopback),
 group.initial.rebalance.delay.ms=100, one replica of internal topics. Each can be set back with

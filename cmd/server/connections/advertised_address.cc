@@ -62,9 +62,19 @@ bool is_own_name(const std::string& host, const NetworkFacts& facts) {
                      [&](const std::string& name) { return wire::equals_ignore_case(name, host); });
 }
 
+// kubectl port-forward connects from localhost to localhost, and its client needs the same port.  A sidecar
+// has the advertised port itself, or comes from another address (Istio's is 127.0.0.6), or is the only way
+// to a listener on loopback.
+bool may_be_port_forward(const AdvertisedListener& listener, const SocketAddress& local,
+                         const IpAddress& peer) {
+  return peer == local.ip && (listener.port == 0 || listener.port == local.port) &&
+         !listener.is_on_loopback;
+}
+
 // What an explicit entry says, unless it cannot be right for this peer.
 AdvertisedAddress rescued(const AdvertisedListener& listener, const SocketAddress& local,
-                          PeerPlace peer, const NetworkFacts& facts) {
+                          const IpAddress& peer_ip, const NetworkFacts& facts) {
+  const PeerPlace peer = place_of(peer_ip, facts);
   if (is_loopback_host(listener.host)) {
     // A peer in our own network namespace would have come by loopback, or by our own address.
     if (peer == PeerPlace::kNeighbour) return dialled(AdvertisedReason::kNoLoopback, local);
@@ -75,7 +85,8 @@ AdvertisedAddress rescued(const AdvertisedListener& listener, const SocketAddres
   if (facts.place == Place::kMachine || !is_own_name(listener.host, facts)) return as_registered();
   if (peer == PeerPlace::kGateway) return published(AdvertisedReason::kNoOwnName, listener, local);
   // Beside us the name would do, but kubectl port-forward comes this way, too.
-  if (peer == PeerPlace::kLoopback) return dialled(AdvertisedReason::kNoOwnName, local);
+  if (peer == PeerPlace::kLoopback && may_be_port_forward(listener, local, peer_ip))
+    return dialled(AdvertisedReason::kNoOwnName, local);
   return as_registered();
 }
 
@@ -111,7 +122,7 @@ AdvertisedAddress advertised_address(const AdvertisedListener& listener, const S
   if (listener.automatic) {
     return listener.is_tls ? as_registered() : automatic(listener, local, place, facts.place);
   }
-  AdvertisedAddress address = rescued(listener, local, place, facts);
+  AdvertisedAddress address = rescued(listener, local, peer, facts);
   if (!listener.rescue || listener.is_tls) {
     address.host.clear();
     address.port = 0;

@@ -57,7 +57,8 @@ struct AdvertisedListener {
   uint16_t port = 0;      // of an explicit entry, or where `auto` is published; 0: the one bound
   // A certificate names hosts: such a listener's addresses are never replaced by numeric ones.
   bool is_tls = false;
-  bool rescue = false;  // odradek.advertised.rescue
+  bool rescue = false;          // odradek.advertised.rescue
+  bool is_on_loopback = false;  // by `listeners`
   // odradek.advertised.host: what clients outside call the machine whose ports are published.
   std::string outside_host = {};
 };

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "wire/base/log.h"
+#include "wire/base/text.h"
 
 namespace server {
 namespace {
@@ -48,7 +49,7 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
     : node_id_(config.node_id()),
       clock_(clock),
       read_facts_(read_facts),
-      rescue_(config.get_bool("odradek.advertised.rescue")) {
+      rescue_(!wire::equals_ignore_case(config.get_string("odradek.advertised.rescue"), "false")) {
   read_network();
   for (const auto& endpoint : config.advertised_listeners()) {
     Entry& entry = entries_.emplace_back();

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/server/listeners/widening.h"
 #include "cmd/server/net/ip_address.h"
 #include "wire/base/log.h"
 
@@ -36,9 +37,14 @@ void Listeners::remove_unwanted() {
   std::erase_if(listeners_, [this](const auto& listener) {
     const ListenerOptions& options = listener->options();
     const SecuredListener* const wanted = security_.snapshot().find(options.name);
-    if (wanted != nullptr && wanted->endpoint.port == options.port) return false;
+    const bool is_kept = wanted != nullptr && wanted->endpoint.port == options.port;
+    // A secured listener was added beside one that had been widened.  add() opens that again.
+    const bool is_too_wide = is_kept && options.host.empty() && is_hidden(wanted->endpoint) &&
+                             !why_on_loopback().empty();
+    if (is_kept && !is_too_wide) return false;
     if (clients_ != nullptr) clients_->close_those_of(options.name);
-    wire::log::info("listener {} was removed from listeners, and is closed", options.name);
+    if (!is_kept)
+      wire::log::info("listener {} was removed from listeners, and is closed", options.name);
     return true;
   });
 }
@@ -138,6 +144,21 @@ void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
       endpoint.listener, is_reached ? "whoever reaches its port" : "every user of this machine");
 }
 
+bool Listeners::is_hidden(const cluster::config::Endpoint& endpoint) const {
+  return !config_.is_controller_listener(endpoint.listener) &&
+         addresses_.facts().place != Place::kMachine && is_loopback_host(endpoint.host);
+}
+
+std::string_view Listeners::why_on_loopback() const {
+  const auto& all = security_.snapshot().listeners;
+  const bool has_secured_listener = std::any_of(all.begin(), all.end(), [](const auto& each) {
+    return each.endpoint.protocol != SecurityProtocol::kPlaintext;
+  });
+  return why_not_widened(config_, {.place = addresses_.facts().place,
+                                   .has_secured_listener = has_secured_listener,
+                                   .is_in_host_network = is_in_host_network()});
+}
+
 ListenerOptions Listeners::options_of(const SecuredListener& secured) const {
   const cluster::config::Endpoint& endpoint = secured.endpoint;
   ListenerOptions options;
@@ -149,22 +170,20 @@ ListenerOptions Listeners::options_of(const SecuredListener& secured) const {
   options.security = secured.security;
   options.backlog = std::max(config_.get_int("socket.listen.backlog.size"), kBacklogMin);
   options.congestion_control = config_.get_string("odradek.tcp.congestion.control");
-  const bool is_hidden = options.kind == api::ListenerKind::kBroker &&
-                         addresses_.facts().place != Place::kMachine &&
-                         is_loopback_host(endpoint.host);
-  // Ports that are published come in by the container's own address.
-  if (is_hidden && addresses_.rescues()) {
-    wire::log::warn(
-        "listener {} is on {}, where nobody outside this container reaches it: it listens on every "
-        "address instead (set listeners={}://:{}; odradek.advertised.rescue=false: to the letter)",
-        endpoint.listener, endpoint.host, endpoint.listener, endpoint.port);
-    options.host.clear();
-  } else if (is_hidden) {
+  if (!is_hidden(endpoint)) return options;
+  if (const std::string_view why = why_on_loopback(); !why.empty()) {
     wire::log::info(
-        "listener {} is on {}, where nobody outside this container reaches it: set "
-        "listeners={}://:{}, or odradek.advertised.rescue=true",
-        endpoint.listener, endpoint.host, endpoint.listener, endpoint.port);
+        "listener {0} is on {1}, where nobody outside this container reaches it. It stays there, "
+        "because {3}. To open it, set listeners={0}://:{2}, or odradek.advertised.rescue=true",
+        endpoint.listener, endpoint.host, endpoint.port, why);
+    return options;
   }
+  // Ports that are published come in by the container's own address.
+  wire::log::warn(
+      "listener {} is on {}, where nobody outside this container reaches it: it listens on every "
+      "address instead (set listeners={}://:{}; odradek.advertised.rescue=false: to the letter)",
+      endpoint.listener, endpoint.host, endpoint.listener, endpoint.port);
+  options.host.clear();
   return options;
 }
 

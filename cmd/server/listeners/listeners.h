@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/config/broker_config.h"
@@ -46,6 +47,10 @@ class Listeners {
 
  private:
   ListenerOptions options_of(const SecuredListener& secured) const;
+  // Whether it is on the loopback of a container.
+  bool is_hidden(const cluster::config::Endpoint& endpoint) const;
+  // Empty if such a listener listens on every address instead.
+  std::string_view why_on_loopback() const;
   void warn_if_open(const cluster::config::Endpoint& endpoint) const;
   void remove_unwanted();
   wire::Status add(const SecuredListener& secured);

@@ -181,6 +181,16 @@ TEST(ExplicitAddress, OwnNameIsNotToldOutside) {
             kAsRegistered);
 }
 
+TEST(ExplicitAddress, IsToldToClientsBehindASidecar) {
+  NetworkFacts pod = container();
+  pod.place = Place::kPod;
+  EXPECT_EQ(told(explicitly("kafka", 19092), "127.0.0.1", "127.0.0.1", pod), kAsRegistered);
+  EXPECT_EQ(told(explicitly("kafka", 9092), "172.18.0.2", "127.0.0.6", pod), kAsRegistered);
+  AdvertisedListener behind = explicitly("kafka", 9092);
+  behind.is_on_loopback = true;
+  EXPECT_EQ(told(behind, "127.0.0.1", "127.0.0.1", pod), kAsRegistered);
+}
+
 TEST(ExplicitAddress, IsOnlyDoubtedWithoutRescueOrWithTls) {
   AdvertisedListener strict = explicitly("localhost", 9092);
   strict.rescue = false;
