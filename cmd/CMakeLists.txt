@@ -13,6 +13,7 @@ add_batch(cmd hot api)
 add_batch(cmd catching cli/shims/rpk cli/compose cli/admin cli/doctor)
 add_batch(cmd cold cli/shims/kafka cli/shims/kcat)
 add_batch(cmd warm cli/records security)
+add_batch(cmd cold cli/container)
 add_batch(cmd catching cli)  # the only batch with CLI11
 add_batch(cmd catching console)
 add_batch(cmd catching .)

@@ -52,4 +52,4 @@ HEALTHCHECK --interval=5s --timeout=6s --start-period=10s CMD ["/usr/lib/odradek
 USER appuser
 # Fixtures write files where they begin.
 WORKDIR /opt/kafka
-CMD ["/etc/kafka/docker/run"]
+CMD ["/usr/lib/odradek/run"]

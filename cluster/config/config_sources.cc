@@ -14,6 +14,16 @@ void ConfigSources::set(std::string property, std::string value, std::string ori
   properties_.insert_or_assign(std::move(property), std::move(value));
 }
 
+void ConfigSources::erase(const std::string& property) {
+  origins_.erase(property);
+  properties_.erase(property);
+}
+
+std::string ConfigSources::value(std::string_view property) const {
+  const auto found = properties_.find(property);
+  return found == properties_.end() ? std::string() : found->second;
+}
+
 wire::Status ConfigSources::add_file(const std::string& path, std::string_view text) {
   auto lines = parse_property_lines(text);
   if (!lines.ok()) return wire::Error{lines.error().code, path + ": " + lines.error().detail};

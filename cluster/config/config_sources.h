@@ -20,19 +20,22 @@ class ConfigSources {
   void add_environment(const EnvironmentReading& reading);
   // "key=value" of --set.
   wire::Status add_assignment(std::string_view text);
+  void set(std::string property, std::string value, std::string origin);
+  void erase(const std::string& property);
   // After all of them: config_providers.h.
   wire::Status replace_variables(const ProviderInputs& inputs);
   // Then: derived_listeners.h and earlier_releases.h.
   void bring_up_to_date();
 
   const Properties& properties() const { return properties_; }
+  // Empty if it is not set.
+  std::string value(std::string_view property) const;
   // "server.properties:12", "KAFKA_LOG_DIRS", "--set"; empty if it was not set.
   std::string_view origin(std::string_view property) const;
   // What the user should read once, a line each.
   const std::vector<std::string>& notes() const { return notes_; }
 
  private:
-  void set(std::string property, std::string value, std::string origin);
   // Adds `why` to the origin of what is not as it was `before`.
   void note_changes(const Properties& before, std::string_view why);
 

@@ -48,6 +48,19 @@ constexpr std::array kNoProperties = {
     // Bitnami's.
     NoProperty{"KAFKA_ENABLE_KRAFT", kOfScripts},
     NoProperty{"KAFKA_SKIP_KRAFT_STORAGE_INIT", kOfScripts},
+    NoProperty{"KAFKA_INITIAL_CONTROLLERS*", kOfScripts},
+    NoProperty{"KAFKA_KRAFT_VERSION", kOfScripts},
+    NoProperty{"KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS", kOfScripts},
+    NoProperty{"KAFKA_NODE_ID_COMMAND", kOfScripts},
+    NoProperty{"KAFKA_BROKER_ID_COMMAND", kOfScripts},
+    NoProperty{"KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND", kOfScripts},
+    NoProperty{"KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS_COMMAND", kOfScripts},
+    NoProperty{"KAFKA_BASE_DIR", kOfScripts},
+    NoProperty{"KAFKA_VOLUME_DIR", kOfScripts},
+    NoProperty{"KAFKA_DATA_DIR", kOfScripts},
+    NoProperty{"KAFKA_CONF_DIR", kOfScripts},
+    NoProperty{"KAFKA_CONF_FILE", kOfScripts},
+    NoProperty{"KAFKA_MOUNTED_CONF_DIR", kOfScripts},
     NoProperty{"KAFKA_CLIENT_LISTENER_NAME", kOfScripts},
     NoProperty{"KAFKA_CLIENT_SASL_MECHANISM", kOfScripts},
     // confluent-local starts it beside the broker.
@@ -114,20 +127,6 @@ std::string bitnami_property(std::string_view name) {
   return property;
 }
 
-// What Kubernetes sets in every container for a service whose name begins with kafka: KAFKA_PORT,
-// KAFKA_SERVICE_HOST, KAFKA_PORT_9092_TCP_ADDR, and of a service kafka-ui KAFKA_UI_PORT and so on.
-bool is_of_kubernetes(std::string_view variable, std::string_view value) {
-  const auto holds = [&](std::string_view part) {
-    return variable.find(part) != std::string_view::npos;
-  };
-  if (value.starts_with("tcp://") || value.starts_with("udp://")) return true;
-  if (holds("_SERVICE_HOST") || holds("_SERVICE_PORT")) return true;
-  const size_t port = variable.find("_PORT_");
-  if (port == std::string_view::npos || (!holds("_TCP") && !holds("_UDP"))) return false;
-  const std::string_view number = variable.substr(port + std::string_view("_PORT_").size());
-  return !number.empty() && std::isdigit(static_cast<unsigned char>(number.front())) != 0;
-}
-
 // Images set these to nothing, which means not set; elsewhere nothing is a value.
 bool means_unset(std::string_view variable, std::string_view value) {
   return value.empty() &&
@@ -158,6 +157,18 @@ Named name_of(std::string_view variable) {
 }
 
 }  // namespace
+
+bool is_of_kubernetes(std::string_view variable, std::string_view value) {
+  const auto holds = [&](std::string_view part) {
+    return variable.find(part) != std::string_view::npos;
+  };
+  if (value.starts_with("tcp://") || value.starts_with("udp://")) return true;
+  if (holds("_SERVICE_HOST") || holds("_SERVICE_PORT")) return true;
+  const size_t port = variable.find("_PORT_");
+  if (port == std::string_view::npos || (!holds("_TCP") && !holds("_UDP"))) return false;
+  const std::string_view number = variable.substr(port + std::string_view("_PORT_").size());
+  return !number.empty() && std::isdigit(static_cast<unsigned char>(number.front())) != 0;
+}
 
 std::string property_of_variable(std::string_view variable) {
   if (variable.starts_with(kBitnamiPrefix)) {

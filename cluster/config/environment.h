@@ -52,6 +52,10 @@ using ReadFile = std::function<wire::Result<std::string>(const std::string& path
 wire::Result<EnvironmentReading> read_environment(const Environment& environment,
                                                   const ReadFile& read_file);
 
+// Whether Kubernetes has set it for a service: KAFKA_PORT=tcp://..., KAFKA_SERVICE_HOST,
+// KAFKA_PORT_9092_TCP_ADDR, and of a service kafka-ui KAFKA_UI_PORT and so on.
+bool is_of_kubernetes(std::string_view variable, std::string_view value);
+
 // The property that a variable's name stands for; empty if its prefix is none of ours.
 std::string property_of_variable(std::string_view variable);
 

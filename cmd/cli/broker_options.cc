@@ -4,6 +4,9 @@
 #include <fmt/core.h>
 
 #include "cluster/config/image_security.h"
+#include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/this_container.h"
+#include "cmd/cli/container/written_file.h"
 #include "cmd/cli/text_file.h"
 #include "wire/base/log.h"
 
@@ -37,8 +40,23 @@ cluster::config::ProviderInputs provider_inputs(const cluster::config::Environme
 
 namespace {
 
+// Commands start from the image's own server.properties, which was written before anything was mounted.
+wire::Status move_to_volume(const std::string& stock_file,
+                            cluster::config::ConfigSources& sources) {
+  if (!sources.origin("log.dir").starts_with(stock_file + ":") ||
+      sources.value("log.dir") != container::kOwnDataDirectory ||
+      !sources.value("log.dirs").empty()) {
+    return {};
+  }
+  auto directory = container::choose_broker_directory(container::this_container(), {});
+  if (!directory.ok()) return directory.error();
+  sources.set("log.dir", std::move(directory->path), "the image, because " + directory->reason);
+  return {};
+}
+
 wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& options) {
   cluster::config::ConfigSources sources;
+  std::string stock_file;
   for (const std::string& path : options.files) {
     const auto bytes = read_bytes(path);
     if (!bytes.ok()) {
@@ -47,6 +65,7 @@ wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& o
                                      path, bytes.error().detail)};
     }
     if (auto added = sources.add_file(path, *bytes); !added.ok()) return added.error();
+    if (container::is_stock_text(*bytes) && container::is_in_image()) stock_file = path;
   }
   if (options.environment) {
     const auto reading = cluster::config::read_environment(process_environment(), read_value);
@@ -60,6 +79,9 @@ wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& o
   }
   for (const std::string& setting : options.settings) {
     if (auto added = sources.add_assignment(setting); !added.ok()) return added.error();
+  }
+  if (!stock_file.empty()) {
+    if (auto moved = move_to_volume(stock_file, sources); !moved.ok()) return moved.error();
   }
   return sources;
 }

@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cmd/cli/container_commands.h"
 #include "cmd/cli/interrupt.h"
 #include "cmd/cli/list_options.h"
 #include "cmd/cli/own_broker.h"
@@ -63,6 +64,7 @@ constexpr std::array kCommands = {
     Command{"reset", add_reset},
     Command{"perf", add_perf},
     Command{"compose", add_compose},
+    Command{"container", add_container},
     Command{"doctor", add_doctor},
     Command{"healthcheck", add_healthcheck},
     Command{"log", add_log},

@@ -14,6 +14,8 @@
 #include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/config_admin.h"
+#include "cmd/cli/container/this_container.h"
+#include "cmd/cli/container_commands.h"
 #include "cmd/cli/properties_text.h"
 #include "cmd/cli/text_file.h"
 
@@ -125,7 +127,14 @@ struct ExplainOptions {
 };
 
 int explain(const ExplainOptions& options) {
-  const auto sources = gather(options.told);
+  const bool is_planned =
+      options.told.files.empty() && options.told.environment && container::is_in_image();
+  std::vector<std::string> plan;
+  const auto sources =
+      is_planned ? gather_by_plan(options.told.settings, plan) : gather(options.told);
+  if (options.property.empty()) {
+    for (const std::string& line : plan) std::printf("# %s\n", line.c_str());
+  }
   if (!sources.ok()) return fail(sources.error().detail);
   std::vector<std::string> warnings;
   const auto config = BrokerConfig::load(sources->properties(), warnings);
@@ -192,6 +201,9 @@ Examples:
   auto* explaining = command->add_subcommand(
       "explain", "Effective values and where each comes from; of one property, what it means too");
   explaining->footer(R"(
+In the container image, without -c, it begins with the plan of the start: which file and data
+directory are used, how the node gets its cluster, and why.
+
 Examples:
   odradek config explain -c server.properties
   odradek config explain log.retention.ms -c server.properties --set log.retention.ms=60000

@@ -22,6 +22,7 @@ struct BrokerRun {
   std::vector<pid_t> parents = {};  // the end of any of these processes stops the node
   FirstTopics first_topics = FirstTopics::kBackground;
   bool is_for_tests = false;  // --test: see test_mark.h
+  bool is_service = false;    // its data are meant to last: see container::check_start()
   // The node has its ports and directories.  It may still wait for other nodes.
   std::function<void()> when_open = {};
   std::function<void()> when_ready = {};

@@ -15,6 +15,7 @@
 #include "cluster/config/config_sources.h"
 #include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
+#include "cmd/cli/container/this_container.h"
 #include "cmd/cli/first_topics_wait.h"
 #include "cmd/cli/run_broker.h"
 #include "cmd/cli/standard_streams.h"
@@ -148,6 +149,10 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   auto config = BrokerConfig::load(std::move(properties), warnings);
   for (const std::string& warning : warnings) wire::log::warn("{}", warning);
   if (!config.ok()) return fail(config.error().detail);
+  if (const auto checked = run.is_service ? container::check_start(*config) : wire::Status();
+      !checked.ok()) {
+    return fail(checked.error().detail);
+  }
   const auto claimed =
       run.is_for_tests ? in_each_directory(*config, claim_for_tests) : wire::Status();
   if (!claimed.ok()) return fail(claimed.error().detail);
@@ -203,7 +208,7 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
 }
 
 int run_broker(Properties properties, const std::function<void()>& when_ready) {
-  return run_broker_as({.when_ready = when_ready}, std::move(properties));
+  return run_broker_as({.is_service = true, .when_ready = when_ready}, std::move(properties));
 }
 
 namespace {

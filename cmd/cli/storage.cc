@@ -1,6 +1,8 @@
 // `odradek storage`: what must happen to log directories before a cluster of several nodes first starts.
 //
 // The flags are those of Apache's kafka-storage.  A single node needs none of it: `serve` formats an empty directory itself.
+#include "cmd/cli/storage.h"
+
 #include <algorithm>
 #include <charconv>
 #include <chrono>
@@ -17,7 +19,8 @@
 #include "cluster/security/first_users.h"
 #include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
-#include "cmd/server/node/initial_voters.h"
+#include "cmd/cli/container/formatting.h"
+#include "cmd/cli/container/this_container.h"
 #include "cmd/server/runtime/system_random.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/text.h"
@@ -28,8 +31,8 @@ namespace {
 using cluster::config::BrokerConfig;
 
 // As `serve` would have it, environment included.
-wire::Result<BrokerConfig> read_config(const std::string& path) {
-  const auto sources = gather({.files = {path}, .settings = {}});
+wire::Result<BrokerConfig> read_config(const BrokerOptions& options) {
+  const auto sources = gather(options);
   if (!sources.ok()) return sources.error();
   std::vector<std::string> warnings;
   return BrokerConfig::load(sources->properties(), warnings);
@@ -105,18 +108,14 @@ wire::Status read_quorum(const FormatFlags& flags, const BrokerConfig& config,
                   "controller.quorum.bootstrap.servers");
   }
   const bool is_told = names_controllers || flags.no_initial_controllers;
-  if (!is_told && config.is_controller() && server::names_other_controllers(config)) {
-    return refuse(
-        "controller.quorum.voters is not set, so this controller must be told who votes: by "
-        "--standalone, --initial-controllers or --no-initial-controllers");
-  }
   if (!is_told && config.is_controller()) {
-    if (const auto doubtful = server::doubtful_bootstrap_server(config)) {
-      std::fprintf(stderr,
-                   "warning: the bootstrap server %s is taken to be this node, which founds a "
-                   "quorum of its own. If it is another node, format empty directories with "
-                   "--no-initial-controllers; if not, --standalone ends this warning\n",
-                   doubtful->c_str());
+    const std::string doubt = container::why_not_alone(container::this_container(), config);
+    if (!doubt.empty()) {
+      return refuse(
+          "controller.quorum.voters is not set, so this controller must be told who votes: by "
+          "--standalone, --initial-controllers or --no-initial-controllers. It cannot know that it "
+          "is alone: " +
+          doubt);
     }
   }
   // A controller that knows of no other founds its own quorum.
@@ -133,32 +132,35 @@ wire::Status read_quorum(const FormatFlags& flags, const BrokerConfig& config,
   return {};
 }
 
-int format(const FormatFlags& flags) {
-  const auto config = read_config(flags.config);
-  if (!config.ok()) return fail(config.error().detail);
+wire::Status format_by(const FormatFlags& flags, const BrokerConfig& config) {
   cluster::FormatOptions options;
-  options.node_id = config->node_id();
+  options.node_id = config.node_id();
   options.cluster_id = flags.cluster_id;
-  options.directories = all_directories(*config);
-  options.metadata_directory = config->metadata_log_dir();
+  options.directories = all_directories(config);
+  options.metadata_directory = config.metadata_log_dir();
   options.ignore_formatted = flags.ignore_formatted;
-  if (auto read = read_features(flags, options); !read.ok()) return fail(read.error().detail);
-  if (auto read = read_quorum(flags, *config, options); !read.ok()) {
-    return fail(read.error().detail);
-  }
+  if (auto read = read_features(flags, options); !read.ok()) return read;
+  if (auto read = read_quorum(flags, config, options); !read.ok()) return read;
   storage::PosixFileSystem files;
   server::SystemRandom random;
   for (const std::string& text : flags.users) {
     auto user = cluster::security::parse_first_user(text, random);
-    if (!user.ok()) return fail(user.error().detail);
+    if (!user.ok()) return user.error();
     options.first_users.push_back(*std::move(user));
   }
   const auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
       std::chrono::system_clock::now().time_since_epoch());
   const auto lines = cluster::format_directories(files, options, random, now.count());
-  if (!lines.ok()) return fail(lines.error().detail);
+  if (!lines.ok()) return lines.error();
   for (const std::string& line : *lines) std::printf("%s\n", line.c_str());
-  return 0;
+  return {};
+}
+
+int format(const FormatFlags& flags) {
+  const auto config = read_config({.files = {flags.config}, .settings = {}});
+  if (!config.ok()) return fail(config.error().detail);
+  const auto formatted = format_by(flags, *config);
+  return formatted.ok() ? 0 : fail(formatted.error().detail);
 }
 
 void print_list(const char* one, const char* many, const std::vector<std::string>& items) {
@@ -169,7 +171,7 @@ void print_list(const char* one, const char* many, const std::vector<std::string
 }
 
 int info(const std::string& path) {
-  const auto config = read_config(path);
+  const auto config = read_config({.files = {path}, .settings = {}});
   if (!config.ok()) return fail(config.error().detail);
   storage::PosixFileSystem files;
   std::vector<std::string> found;
@@ -205,6 +207,21 @@ int info(const std::string& path) {
 }
 
 }  // namespace
+
+wire::Status format_in_container(const std::string& path) {
+  using Kind = container::Formatting::Kind;
+  const auto config = read_config({.files = {path}, .settings = {}, .environment = false});
+  if (!config.ok()) return config.error();
+  const auto plan = container::plan_formatting(container::this_container(), *config);
+  if (!plan.ok()) return plan.error();
+  if (plan->kind == Kind::kNone) return {};
+  FormatFlags flags;
+  flags.cluster_id = plan->cluster_id;
+  flags.ignore_formatted = true;
+  flags.initial_controllers = plan->initial_controllers;
+  flags.no_initial_controllers = plan->kind == Kind::kJoin;
+  return format_by(flags, *config);
+}
 
 void add_storage(CLI::App& app, int& exit_code) {
   CLI::App* storage = app.add_subcommand("storage", "Format log directories, and look at them");

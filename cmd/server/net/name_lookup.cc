@@ -8,9 +8,8 @@
 #include <netdb.h>
 
 namespace server {
-namespace {
 
-NameLookup::Result look_up(std::string host) {
+NameLookup::Result look_up_name(std::string host) {
   NameLookup::Result result{.host = std::move(host), .addresses = {}, .failure = {}};
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
@@ -27,8 +26,6 @@ NameLookup::Result look_up(std::string host) {
   return result;
 }
 
-}  // namespace
-
 // Between the thread and the shard: whichever goes first, the other notices.
 struct NameLookup::Mailbox {
   std::mutex mutex;
@@ -43,7 +40,7 @@ NameLookup::NameLookup(Shard& shard, std::vector<std::string> hosts,
   mailbox_->done = std::move(done);
   std::thread([mailbox = mailbox_, hosts = std::move(hosts)]() mutable {
     std::vector<Result> results;
-    for (std::string& host : hosts) results.push_back(look_up(std::move(host)));
+    for (std::string& host : hosts) results.push_back(look_up_name(std::move(host)));
     const std::lock_guard lock(mailbox->mutex);
     if (mailbox->shard == nullptr) return;
     mailbox->shard->post([mailbox, results = std::move(results)]() mutable {

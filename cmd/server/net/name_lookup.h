@@ -36,4 +36,7 @@ class NameLookup {
   const std::shared_ptr<Mailbox> mailbox_;
 };
 
+// One name, on the calling thread.  Blocks.
+NameLookup::Result look_up_name(std::string host);
+
 }  // namespace server

@@ -290,18 +290,17 @@ def streams_reset_of_a_running_application(broker: str) -> None:
     eventually(lambda: 'app-counts-changelog' not in run('topic', 'list', '-b', broker))
 
 
-def start_container(name: str, function: str, variables: Mapping[str, str]) -> 'subprocess.Popen[bytes]':
+def start_container(name: str, variables: Mapping[str, str]) -> 'subprocess.Popen[bytes]':
     """The image's scripts, with a folder of their own as the root, on loopback."""
     root = HOME / name
-    root.mkdir(exist_ok=True)
-    for folder in ('usr/lib/odradek', 'etc/odradek'):
-        (root / folder).mkdir(parents=True, exist_ok=True)
-        for file in pathlib.Path(harness.ROOT, 'docker', 'root', folder).iterdir():
-            text = re.sub(r'(?<![\w}])(/usr/lib/odradek|/etc/odradek|/var/lib/kafka)', str(root) + r'\1', file.read_text())
-            (root / folder / file.name).write_text(text.replace('://:', '://127.0.0.1:'))
-    script = (f'. usr/lib/odradek/image.sh; image_patience_seconds={SECONDS}; image_address() {{ echo 127.0.0.1; }}; mountpoint() {{ false; }}; '
-              f'{function} server.properties; image_launch server.properties')
-    pairs = [f'{variable}={value}' for variable, value in {**ENVIRONMENT, **variables}.items()]
+    scripts = root / 'usr/lib/odradek'
+    scripts.mkdir(parents=True, exist_ok=True)
+    for file in pathlib.Path(harness.ROOT, 'docker/root/usr/lib/odradek').iterdir():
+        (scripts / file.name).write_text(file.read_text().replace('/usr/lib/odradek', str(scripts)))
+    script = (f'. usr/lib/odradek/image.sh; image_patience_seconds={SECONDS}; image_address() {{ echo 127.0.0.1; }}; '
+              'image_configure server.properties; sed -i "s|://:|://127.0.0.1:|" server.properties; image_launch server.properties')
+    data = {'ZOOKEEPER_DATA_DIR' if name == 'zookeeper' else 'KAFKA_LOG_DIRS': str(root / 'data')}
+    pairs = [f'{variable}={value}' for variable, value in {**ENVIRONMENT, **data, **variables}.items()]
     return harness.start_program(['env', '-i', '-C', str(root), *pairs, 'sh', '-euc', script], str(root / 'log'), str(root), {})
 
 
@@ -316,11 +315,11 @@ def secured_brokers_find_their_controller(_: str) -> None:
         'KAFKA_INTER_BROKER_USER': 'broker', 'KAFKA_INTER_BROKER_PASSWORD': 'broker-secret', 'KAFKA_CLIENT_USERS': 'anna', 'KAFKA_CLIENT_PASSWORDS': password,
         'KAFKA_CFG_AUTHORIZER_CLASS_NAME': 'kafka.security.authorizer.AclAuthorizer', 'KAFKA_CFG_SUPER_USERS': 'User:broker',
     }
-    nodes = [start_container('zookeeper', 'image_configure_zookeeper', {'ZOOKEEPER_CLIENT_PORT': str(zookeeper), 'KAFKA_NUM_PARTITIONS': '4'})]
+    nodes = [start_container('zookeeper', {'ZOOKEEPER_CLIENT_PORT': str(zookeeper), 'KAFKA_NUM_PARTITIONS': '4'})]
     try:
         for number, port in enumerate(ports, 1):
             listeners = f'SASL_PLAINTEXT://127.0.0.1:{port}'
-            nodes.append(start_container(f'kafka{number}', 'image_configure', {
+            nodes.append(start_container(f'kafka{number}', {
                 **common, 'KAFKA_CFG_BROKER_ID': str(number), 'KAFKA_CFG_LISTENERS': listeners, 'KAFKA_CFG_ADVERTISED_LISTENERS': listeners}))
 
         def rpk(user: str, secret: str, line: str, code: int = 0) -> str:

@@ -4,6 +4,7 @@
   images.py [FILE...]      names of compose/, without .yml; without names all with one broker, and some with three
   images.py --three        all with three brokers
   images.py manual         the manual's blocks with `docker` (manual.py); a run without names has them, too
+  images.py deployments    volumes, mounted files and users (deployments.py); likewise
 
 A failure prints the containers' log.  The closing line is `N passed, N failed`.
 """
@@ -18,6 +19,7 @@ import time
 
 import certificates
 import clusters
+import deployments
 import manual
 import restarts
 
@@ -65,6 +67,7 @@ FILES = {
 }
 CONVERTED = '-converted'
 MANUAL = 'manual'  # it builds and runs the image `odradek`, whatever $ODRADEK_IMAGE says
+DEPLOYMENTS = 'deployments'
 # Of those with three brokers, what CI runs.
 THREE_FOR_CI = ('apache-three', 'wurstmeister-three')
 # How clients of the secured files log in, in the network and on the host: protocol, mechanism, user; the password is USER-secret.
@@ -269,15 +272,17 @@ def main():
     shutil.rmtree(FOLDER, ignore_errors=True)
     shutil.copytree(os.path.join(HERE, 'compose'), FOLDER)
     certificates.make(SECRETS)
-    names = sys.argv[1:] or [*FILES, *THREE_FOR_CI, *([] if 'ODRADEK_IMAGE' in os.environ else [MANUAL])]
+    names = sys.argv[1:] or [*FILES, *THREE_FOR_CI, DEPLOYMENTS, *([] if 'ODRADEK_IMAGE' in os.environ else [MANUAL])]
     if names == ['--three']:
         names = list(clusters.FILES)
-    unknown = [name for name in names if name not in (*FILES, *clusters.FILES, MANUAL)]
+    unknown = [name for name in names if name not in (*FILES, *clusters.FILES, DEPLOYMENTS, MANUAL)]
     if unknown:
         sys.exit('no such file: %s; there are %s' % (' '.join(unknown), ' '.join([*FILES, *clusters.FILES])))
     failed = run_side_by_side([Project(name) for name in names if name in FILES])
     # One after the other: podman's name server often answers nobody while containers of other networks come and go.
     failed += sum(not passes(Project(name)) for name in names if name in clusters.FILES)
+    if DEPLOYMENTS in names:
+        failed += not deployments.passes(IMAGE, os.path.join(WORK, DEPLOYMENTS))
     if MANUAL in names:
         failed += not manual.passes(ODRADEK, os.path.join(WORK, MANUAL))
     print('%d passed, %d failed' % (len(names) - failed, failed))

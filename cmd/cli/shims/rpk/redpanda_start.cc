@@ -15,12 +15,14 @@
 #include "cluster/config/config_sources.h"
 #include "cmd/cli/broker_options.h"
 #include "cmd/cli/cli.h"
+#include "cmd/cli/container/this_container.h"
 #include "cmd/cli/output.h"
 #include "cmd/cli/properties_text.h"
 #include "cmd/cli/run_broker.h"
 #include "cmd/cli/shims/rpk/redpanda_properties.h"
 #include "cmd/cli/shims/rpk/redpanda_security.h"
 #include "cmd/cli/shims/stand_in_ports.h"
+#include "cmd/cli/storage.h"
 #include "cmd/cli/text_file.h"
 #include "cmd/server/net/ip_address.h"
 #include "cmd/server/runtime/signals.h"
@@ -146,6 +148,7 @@ struct Told {
   std::vector<std::string> notes;
   std::string seeds;
   std::string own_rpc_address;
+  std::string data_directory;
 };
 
 void set_property(Told& told, std::string_view name, const YAML::Node& value) {
@@ -171,6 +174,23 @@ void read_http_port(Told& told, const std::string& which, const YAML::Node& list
   }
 }
 
+// "host:port" of {address, port}, which a seed server may have below `host`.
+std::string rpc_address_of(const YAML::Node& node) {
+  if (!node.IsDefined() || !node.IsMap()) return text_of(node);
+  if (const YAML::Node host = node["host"]; host.IsDefined()) return rpc_address_of(host);
+  return text_of(node["address"]) + ":" + text_of(node["port"]);
+}
+
+std::string seeds_of(const YAML::Node& list) {
+  std::vector<std::string> seeds;
+  for (const YAML::Node& seed : elements(list)) seeds.push_back(rpc_address_of(seed));
+  std::erase_if(seeds, [](const std::string& seed) {
+    return seed.starts_with("127.") || seed.starts_with("localhost:") ||
+           seed.starts_with("0.0.0.0:");
+  });
+  return wire::join(seeds, ",");
+}
+
 // REQUIRES: called where YAML::Exception is caught.
 wire::Status read_node_file(Told& told, const std::string& text) {
   const YAML::Node root = YAML::Load(text);
@@ -189,6 +209,9 @@ wire::Status read_node_file(Told& told, const std::string& text) {
     told.bound = *std::move(bound);
     told.advertised = *std::move(advertised);
     read_http_port(told, "admin", node["admin"]);
+    told.data_directory = text_of(node["data_directory"]);
+    told.seeds = seeds_of(node["seed_servers"]);
+    told.own_rpc_address = rpc_address_of(node["advertised_rpc_api"]);
   }
   if (const YAML::Node registry = root["schema_registry"]; registry.IsDefined() && registry.IsMap())
     read_http_port(told, "schema registry", registry["schema_registry_api"]);
@@ -243,6 +266,12 @@ wire::Status set_by_flag(Told& told, const std::string& assignment) {
   // To pass over these could open a listener that was to be closed.
   if (name.starts_with("kafka_api"))
     return refusal(fmt::format("--set {}: set it in redpanda.yaml", name));
+  if (name == "data_directory") {
+    told.data_directory = assignment.substr(equals + 1);
+    return {};
+  }
+  if (name.starts_with("seed_servers") && assignment.substr(equals + 1) != "[]")
+    return refusal(fmt::format("--set {}: set it in redpanda.yaml, or use --seeds", name));
   if (find_redpanda_property(name) == nullptr && !RedpandaSecurity::is_property(name)) {
     told.notes.push_back(fmt::format("--set {} is not for this broker", assignment));
     return {};
@@ -260,6 +289,7 @@ constexpr std::string_view kOfRedpanda[] = {"abort-on-seastar-bad-alloc",
                                             "advertise-pandaproxy-addr",
                                             "check",
                                             "config",
+                                            "container",
                                             "cpuset",
                                             "default-log-level",
                                             "hugepages",
@@ -360,8 +390,9 @@ wire::Status apply_environment(Told& told, const Environment& environment) {
     if (auto set = set_bound(told, text); !set.ok()) return set;
   if (const std::string text = find("REDPANDA_ADVERTISE_KAFKA_ADDRESS"); !text.empty())
     if (auto set = set_addresses(told.advertised, text); !set.ok()) return set;
-  told.seeds = find("REDPANDA_SEEDS");
-  told.own_rpc_address = find("REDPANDA_ADVERTISE_RPC_ADDRESS");
+  if (std::string text = find("REDPANDA_SEEDS"); !text.empty()) told.seeds = std::move(text);
+  if (std::string text = find("REDPANDA_ADVERTISE_RPC_ADDRESS"); !text.empty())
+    told.own_rpc_address = std::move(text);
   const std::string first_user = find("RP_BOOTSTRAP_USER");
   return first_user.empty() ? wire::Status() : told.security.set_first_user(first_user);
 }
@@ -370,6 +401,7 @@ Result<RedpandaStart> plan_of(Told told, const ReadFile& read_file) {
   RedpandaStart start;
   start.properties = std::move(told.properties);
   start.notes = std::move(told.notes);
+  start.data_directory = std::move(told.data_directory);
   for (const auto& [which, port] : told.http) start.http_ports.push_back(port);
   if (told.bound.empty()) {
     // Who says only where clients are sent listens on the same ports of all addresses.
@@ -427,10 +459,11 @@ Result<RedpandaFiles> read_redpanda_files(const std::string& path) {
   return files;
 }
 
-// The two words that are ours, and Redpanda's.
+// The words that are ours, and Redpanda's.
 struct OwnFlags {
   std::string yaml = "/etc/redpanda/redpanda.yaml";
   std::string properties;
+  std::string container;
 };
 
 OwnFlags take_own_flags(const Words& words) {
@@ -440,8 +473,38 @@ OwnFlags take_own_flags(const Words& words) {
     const auto [flag, value] = take_flag(all, at);
     if (flag == "--config") flags.yaml = value;
     if (flag == "--properties") flags.properties = value;
+    if (flag == "--container") flags.container = value;
   }
   return flags;
+}
+
+Result<cluster::config::ConfigSources> gather_in_container(const RedpandaStart& start,
+                                                           const std::string& file) {
+  const container::Container facts = container::this_container();
+  const auto plan = container::plan_start(facts, {.file = file,
+                                                  .findings = {},
+                                                  .settings = start.properties,
+                                                  .data_directory = start.data_directory,
+                                                  .may_replace_zookeeper = false});
+  if (!plan.ok()) return plan.error();
+  container::log_plan(*plan);
+  const auto written = container::write_config(*plan, file);
+  if (!written.ok()) return written.error();
+  if (auto formatted = format_in_container(*written); !formatted.ok()) return formatted.error();
+  return gather({.files = {*written}, .settings = {}, .environment = false});
+}
+
+Result<cluster::config::ConfigSources> gather_over_file(const RedpandaStart& start,
+                                                        const std::string& path) {
+  BrokerOptions told;
+  if (!path.empty()) told.files.push_back(path);
+  for (const auto& [key, value] : start.properties) told.settings.push_back(key + "=" + value);
+  auto sources = gather(told);
+  if (!sources.ok() || path.empty()) return sources;
+  std::ofstream file(path);
+  file << format_properties(sources->properties());
+  if (!file.flush()) return refusal("cannot write " + path);
+  return sources;
 }
 
 }  // namespace
@@ -470,17 +533,10 @@ int redpanda_start(const Words& words) {
   if (!plan.ok()) return fail(plan.error().detail);
   for (const std::string& note : plan->notes) wire::log::warn("redpanda start: {}", note);
 
-  BrokerOptions told;
-  if (!own.properties.empty()) told.files.push_back(own.properties);
-  for (const auto& [key, value] : plan->properties) told.settings.push_back(key + "=" + value);
-  const auto sources = gather(told);
+  const auto sources = own.container.empty() ? gather_over_file(*plan, own.properties)
+                                             : gather_in_container(*plan, own.container);
   if (!sources.ok()) return fail(sources.error().detail);
   for (const std::string& note : sources->notes()) wire::log::info("{}", note);
-  if (!own.properties.empty()) {
-    std::ofstream file(own.properties);
-    file << format_properties(sources->properties());
-    if (!file.flush()) return fail("cannot write " + own.properties);
-  }
   const auto listeners = plan->properties.find("listeners");
   const std::string address =
       listeners == plan->properties.end() ? "0.0.0.0:9092" : listeners->second;

@@ -33,6 +33,8 @@ struct RedpandaStart {
   std::vector<std::string> notes;
   // Where Redpanda has its admin API, schema registry and HTTP proxy.
   std::vector<uint16_t> http_ports;
+  // data_directory of redpanda.yaml; empty if it is not set.
+  std::string data_directory;
 };
 
 // The words behind `start`; compose files give several as one.  INVALID_CONFIG in a sentence.
@@ -42,6 +44,7 @@ wire::Result<RedpandaStart> plan_redpanda_start(const Words& words, const Redpan
 // Starts the broker, with these words of ours beside Redpanda's own:
 //   --config FILE        redpanda.yaml, if not /etc/redpanda/redpanda.yaml
 //   --properties FILE    Kafka's properties, below all of Redpanda's; rewritten with what became of them
+//   --container FILE     the image's plan (cli/container/plan.h) in their place, written to FILE
 int redpanda_start(const Words& words);
 
 }  // namespace cli::shims

@@ -1,4 +1,5 @@
-# Several ZooKeepers that know each other: their containers become the controllers of one quorum.  Sourced by zookeeper.sh, by plain sh too.
+# shellcheck shell=sh
+# The containers of several ZooKeepers that know each other agree on the id of their cluster.  Sourced by zookeeper.sh, by plain sh too.
 #
 # ZooKeeper's variables name the voters.  The id of the cluster is random, as ZooKeeper's was: brokers refuse controllers that have lost
 # their data, instead of setting their own records aside.  The first controller makes the id, the others ask for it.
@@ -7,24 +8,6 @@
 image_ensemble_mark=Ensemble
 # So long a controller without data waits for each that is to make the id before it.
 image_turn_seconds=8
-
-# The ZooKeepers of this container's variables, NUMBER:HOST:PORT, where PORT is for other ZooKeepers.  Confluent's and Bitnami's images number
-# them by their places, unless ::NUMBER is behind them; the official one has server.NUMBER=HOST:PORT:PORT;CLIENT_PORT.  Observers do not vote.
-image_ensemble() {
-  image_list=$(echo "${ZOOKEEPER_SERVERS:-${ZOO_SERVERS:-}}" | tr -s '\n\t ,' ' ')
-  case $image_list in
-    *server.[0-9]*=*)
-      echo "$image_list" | tr ' ' '\n' | grep -v ':observer' | sed -n 's/^server\.\([0-9]*\)=\([^:]*:[0-9]*\):[0-9].*/\1:\2/p' ;;
-    *)
-      echo "$image_list" | tr -s '; ' '\n' | grep -n . |
-        sed -n -e 's/^[0-9]*:\([^:]*:[0-9]*\):[0-9]*::\([0-9]*\)$/\2:\1/p;t' -e 's/^\([0-9]*:[^:]*:[0-9]*\):[0-9].*/\1/p' ;;
-  esac
-}
-
-# Where clients of the ZooKeeper with this number connect, if the official image's list says so.
-image_client_port() {
-  echo "${ZOO_SERVERS:-}" | tr -s '\n\t ,' '\n' | sed -n "s/^server\.$1=.*;\(.*:\)\{0,1\}\([0-9]*\)$/\2/p"
-}
 
 # image_ask_controller HOST:PORT TOOL WORD...: what one of Kafka's tools prints if it is sent to this controller.  It tries once.
 image_ask_controller() {
@@ -49,7 +32,8 @@ image_has_metadata() {
 # Whether somebody at HOST:PORT answers as a ZooKeeper that is well: a controller, or one that waits in image_agree_on_cluster.
 image_is_well() { echo ruok | timeout 1 nc "${1%:*}" "${1##*:}" 2>/dev/null | grep -q imok; }
 
-# image_agree_on_cluster MEMBERS NUMBER: sets image_cluster to the id that another of the controllers has.  If there is none, the first makes
+# image_agree_on_cluster MEMBERS NUMBER: MEMBERS has a line NUMBER:HOST:PORT for each.
+# Sets image_cluster to the id that another of the controllers has.  If there is none, the first makes
 # one, but not before most of them are there without data: one that has lost its volume waits for the others'.
 image_agree_on_cluster() {
   image_begin=$(date +%s)
@@ -74,65 +58,40 @@ image_agree_on_cluster() {
   if [ -z "$image_cluster" ]; then image_cluster=$image_ensemble_mark$(odradek storage random-uuid | cut -c 9-); fi
 }
 
-# image_agree_in_public FILE PORT MEMBERS NUMBER: the same while both ports are open, for health checks and for the others.
+# image_agree_in_public CLIENT_PORT PORT MEMBERS NUMBER: the same while both ports are open, for health checks and for the others.
 image_agree_in_public() {
-  echo "clientPort=$2" >"$1.quorum"
-  odradek zookeeper-server-start "$1" >/dev/null &
-  image_waiting=$!
-  odradek zookeeper-server-start "$1.quorum" >/dev/null &
-  image_waiting="$image_waiting $!"
+  image_waiting=
+  for image_port in "$1" "$2"; do
+    echo "clientPort=$image_port" | odradek zookeeper-server-start /dev/stdin >/dev/null &
+    image_waiting="$image_waiting $!"
+  done
   image_agree_on_cluster "$3" "$4"
-  # They may have ended by themselves, and report that they were killed.
-  kill $image_waiting || :
-  wait $image_waiting || :
-  rm "$1.quorum"
+  for image_process in $image_waiting; do
+    # It may have ended by itself, and reports that it was killed.
+    kill "$image_process" || :
+    wait "$image_process" || :
+  done
 }
 
-# image_voters MEMBERS NUMBER: for controller.quorum.voters.  Lists often have 0.0.0.0 for the container itself.
-image_voters() {
-  for image_member in $1; do
-    image_host=${image_member#*:}
-    image_host=${image_host%:*}
-    if [ "$image_host" = 0.0.0.0 ] && [ "${image_member%%:*}" = "$2" ]; then
-      image_host=$(image_network_names | head -n 1)
-      image_host=${image_host:-$(image_address)}
-    fi
-    echo "$((image_controller + ${image_member%%:*}))@$image_host:${image_member##*:}"
-  done | paste -s -d ,
-}
-
-# image_configure_member FILE DIRECTORY CLIENT_PORT NUMBER MEMBERS: writes the configuration of one controller of several.
-image_configure_member() {
-  image_own=$(echo "$5" | grep "^$4:" || :)  # nothing: an observer
-  image_cluster=$(sed -n 's/^cluster\.id=//p' "$2/meta.properties" 2>/dev/null || :)
-  image_elsewhere=$2/the-first-zookeeper-is-the-controller
-  if [ -n "$image_own" ] && [ ! -e "$image_elsewhere" ] && ! image_has_metadata "$2"; then
-    image_formatted=$image_cluster
-    echo "clientPort=$3" >"$1"
-    image_agree_in_public "$1" "${image_own##*:}" "$5" "$4"
-    if [ "$image_cluster" != "$image_formatted" ]; then
-      rm -rf "$2/meta.properties" "$2/bootstrap.checkpoint" "$2/__cluster_metadata-0"
-    fi
-    case $image_cluster in
-      "$image_ensemble_mark"*) ;;
-      *) mkdir -p "$2" && touch "$image_elsewhere" ;;
-    esac
-  fi
-  if [ -z "$image_own" ] || [ -e "$image_elsewhere" ]; then
-    echo "this container is there for a ZooKeeper, and has nothing to do: others are the controllers" >&2
-    echo "clientPort=$3" >"$1"
+# image_find_ensemble_cluster "NUMBER CLIENT_PORT MEMBERS DIRECTORY": sets image_cluster for this controller.
+image_find_ensemble_cluster() {
+  read -r image_number image_client_port image_members image_directory <<SEARCH
+$1
+SEARCH
+  image_members=$(echo "$image_members" | tr , '\n')
+  image_cluster=$(sed -n 's/^cluster\.id=//p' "$image_directory/meta.properties" 2>/dev/null || :)  # nothing: not formatted
+  if image_has_metadata "$image_directory"; then
+    [ -n "$image_cluster" ] || echo "$image_directory has a metadata log, but no meta.properties with a cluster.id: restore that file" >&2
+    [ -n "$image_cluster" ]
     return
   fi
-  cat >"$1" <<CONTROLLER
-process.roles=controller
-node.id=$((image_controller + $4))
-controller.listener.names=QUORUM,ZOOKEEPER
-listener.security.protocol.map=QUORUM:PLAINTEXT,ZOOKEEPER:PLAINTEXT
-listeners=QUORUM://:${image_own##*:},ZOOKEEPER://:$3
-controller.quorum.voters=$(image_voters "$5" "$4")
-log.dir=$2
-odradek.cluster.id=$image_cluster
-$(image_controller_properties)
-CONTROLLER
-  echo "this container is there for a ZooKeeper: it is one of the controllers of the brokers that name it in KAFKA_ZOOKEEPER_CONNECT" >&2
+  image_formatted=$image_cluster
+  image_agree_in_public "$image_client_port" "$(echo "$image_members" | sed -n "s/^$image_number:.*://p")" "$image_members" "$image_number"
+  if [ "$image_cluster" != "$image_formatted" ]; then
+    rm -rf "$image_directory/meta.properties" "$image_directory/bootstrap.checkpoint" "$image_directory/__cluster_metadata-0"
+  fi
+  case $image_cluster in
+    "$image_ensemble_mark"*) ;;
+    *) mkdir -p "$image_directory" && touch "$image_directory/the-first-zookeeper-is-the-controller" ;;
+  esac
 }

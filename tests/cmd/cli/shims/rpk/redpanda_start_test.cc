@@ -61,6 +61,19 @@ std::string refusal_of(const Words& words, const RedpandaFiles& files = {},
   return plan.ok() ? "" : plan.error().detail;
 }
 
+TEST(RedpandaStart, FoundsNoClusterBesideTheSeedsOfItsFile) {
+  RedpandaFiles files;
+  files.node = R"(redpanda:
+  data_directory: /srv/redpanda
+  advertised_rpc_api: {address: one, port: 33145}
+  seed_servers:
+    - host: {address: one, port: 33145}
+)";
+  EXPECT_EQ(plan_redpanda_start({}, files, {})->data_directory, "/srv/redpanda");
+  files.node += "    - host: {address: two, port: 33145}\n";
+  EXPECT_THAT(refusal_of({}, files), HasSubstr("two:33145"));
+}
+
 TEST(RedpandaStart, WithoutAWordChangesNothing) {
   const auto plan = plan_redpanda_start({}, {}, {});
   ASSERT_TRUE(plan.ok());

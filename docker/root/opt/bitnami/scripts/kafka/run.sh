@@ -1,4 +1,4 @@
 #!/usr/bin/env bash
 set -o errexit -o nounset
 . /usr/lib/odradek/image.sh
-image_launch /opt/bitnami/kafka/config/server.properties
+image_launch /opt/bitnami/kafka/config/server.properties "$@"

@@ -1,0 +1,273 @@
+#include "cmd/cli/container/plan.h"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+#include "cluster/config/config_def.h"
+#include "cmd/cli/container/config_file.h"
+#include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/formatting.h"
+#include "cmd/cli/container/variables.h"
+#include "cmd/cli/container/written_file.h"
+#include "cmd/cli/container/zookeeper.h"
+#include "wire/base/text.h"
+
+namespace cli::container {
+namespace {
+
+using cluster::config::ConfigSources;
+using cluster::config::Properties;
+using cluster::config::split_list;
+
+constexpr const char* kImageOrigin = "the image";
+constexpr const char* kBootstrapServers = "controller.quorum.bootstrap.servers";
+constexpr const char* kVoters = "controller.quorum.voters";
+
+// Those that `config` does not set yet.
+wire::Status add_defaults(const Container& container, const char* path, ConfigSources& config) {
+  if (!container.exists(path)) return {};
+  const auto text = container.read_file(path);
+  if (!text.ok()) return text.error();
+  ConfigSources defaults;
+  if (auto added = defaults.add_file(path, *text); !added.ok()) return added;
+  for (const auto& [name, value] : defaults.properties()) {
+    if (!config.properties().contains(name))
+      config.set(name, value, std::string(defaults.origin(name)));
+  }
+  return {};
+}
+
+wire::Status add_users_file(const Container& container, const ConfigFile& file, Plan& plan) {
+  if (auto added = plan.config.add_file(file.path, file.text); !added.ok()) return added;
+  plan.decisions.push_back({"configuration", file.path + (file.variables == Variables::kOverride
+                                                              ? ", and the variables override it"
+                                                              : " alone, as in Bitnami's image")});
+  if (!is_stock_text(file.text)) return {};
+  // Only the edits are the user's.  The other lines would keep the node alone.
+  const auto stock = stock_properties(container);
+  if (!stock.ok()) return stock.error();
+  for (const auto& [name, value] : *stock) {
+    if (plan.config.value(name) == value) plan.config.erase(name);
+  }
+  return {};
+}
+
+// The values in force, with those of config providers.
+wire::Result<Properties> effective_properties(const Container& container,
+                                              const ConfigSources& config) {
+  using cluster::config::PathKind;
+  const auto kind_of = [&container](const std::string& path) {
+    const Entry entry = container.entry_at(path);
+    if (entry == Entry::kDirectory) return PathKind::kDirectory;
+    return entry == Entry::kFile ? PathKind::kFile : PathKind::kMissing;
+  };
+  ConfigSources copy = config;
+  auto replaced = copy.replace_variables({container.environment, container.read_file, kind_of});
+  if (!replaced.ok()) return replaced.error();
+  return copy.properties();
+}
+
+// Where an earlier image, which did not read the user's file, has data; empty if it has none.
+std::string earlier_data(const Container& container) {
+  std::string directories = earlier_broker_directory(container);
+  for (const char* name :
+       {"KAFKA_LOG_DIR", "KAFKA_CFG_LOG_DIR", "KAFKA_LOG_DIRS", "KAFKA_CFG_LOG_DIRS"}) {
+    if (!container.variable(name).empty()) directories = container.variable(name);
+  }
+  const bool has_data = container.has_data(directories.substr(0, directories.find(',')));
+  return has_data ? directories : std::string();
+}
+
+void use_directory(const DataDirectory& directory, const std::string& property, Plan& plan) {
+  plan.config.set(property, directory.path, kImageOrigin);
+  plan.decisions.push_back({"data directory", directory.path + ", because " + directory.reason});
+  plan.warnings.insert(plan.warnings.end(), directory.warnings.begin(), directory.warnings.end());
+}
+
+// Returns the first log directory.
+wire::Result<std::string> plan_data(const Container& container, const Request& request,
+                                    const std::optional<ConfigFile>& file, Plan& plan) {
+  auto values = effective_properties(container, plan.config);
+  if (!values.ok()) return values.error();
+  const std::string property = wire::trim((*values)["log.dirs"]).empty() ? "log.dir" : "log.dirs";
+  if (property == "log.dir") plan.config.erase("log.dirs");
+  const std::vector<std::string> told = split_list((*values)[property]);
+  const auto chosen = choose_broker_directory(container, request.data_directory);
+  if (told.empty()) {
+    if (!chosen.ok()) return chosen.error();
+    use_directory(*chosen, property, plan);
+    return chosen->path;
+  }
+  const std::string origin(plan.config.origin(property));
+  const bool is_of_file = file && origin.starts_with(file->path + ":");
+  const auto replace = [&](const std::string& path, const std::string& reason) {
+    const std::string warning = fmt::format(
+        "{}={} ({}) has no effect: the data directory is {}, because {}. KAFKA_LOG_DIRS chooses it",
+        property, wire::join(told, ","), origin, path, reason);
+    use_directory({path, reason, {warning}}, property, plan);
+    return path.substr(0, path.find(','));
+  };
+  if (std::none_of(told.begin(), told.end(),
+                   [&](auto& path) { return container.has_data(path); })) {
+    const std::string earlier =
+        is_of_file && !file->was_read_earlier ? earlier_data(container) : "";
+    if (!earlier.empty()) return replace(earlier, "it has the data");
+    // The replaced images override these with their own log.dirs, where the volume is.
+    const bool is_overridden = is_of_file ? !file->sets_log_dirs : property == "log.dir";
+    if (is_overridden && !is_on_volume(container, told.front()) && chosen.ok() &&
+        is_on_volume(container, chosen->path)) {
+      return replace(chosen->path, chosen->reason);
+    }
+  }
+  plan.decisions.push_back({"data directory", wire::join(told, ",") + ", by " + origin});
+  return told.front();
+}
+
+// Bitnami's image needs no bootstrap servers for a controller.
+void default_bootstrap_servers(const Container& container, const std::string& initial_controllers,
+                               ConfigSources& config) {
+  if (config.value("process.roles").empty() || !config.value(kVoters).empty() ||
+      !config.value(kBootstrapServers).empty()) {
+    return;
+  }
+  std::vector<std::string> servers = split_list(initial_controllers);
+  for (std::string& server : servers) {
+    server.erase(0, server.find('@') + 1);
+    server.resize(std::min(server.rfind(':'), server.size()));
+  }
+  if (!servers.empty()) {
+    config.set(kBootstrapServers, wire::join(servers, ","), "KAFKA_INITIAL_CONTROLLERS");
+  } else if (container.has_bitnami_variables() &&
+             config.value("process.roles").find("controller") != std::string::npos) {
+    config.set(kBootstrapServers, "localhost:9093", "the default of Bitnami's image");
+  }
+}
+
+wire::Status plan_quorum(const Container& container, Plan& plan) {
+  ConfigSources& config = plan.config;
+  const auto initial = container.variable_or_file("KAFKA_INITIAL_CONTROLLERS");
+  if (!initial.ok()) return initial.error();
+  if (!initial->empty() &&
+      (!config.value(kVoters).empty() || config.value("process.roles").empty())) {
+    plan.warnings.emplace_back(
+        "KAFKA_INITIAL_CONTROLLERS has no effect: it needs process.roles, and no "
+        "controller.quorum.voters");
+  }
+  default_bootstrap_servers(container, *initial, config);
+  config.bring_up_to_date();
+  if (config.value("node.id").empty() && config.value("broker.id").empty())
+    config.set("node.id", "1", kImageOrigin);
+
+  const std::string roles = config.value("process.roles");
+  if (roles.find("broker") == std::string::npos || roles.find("controller") == std::string::npos)
+    return {};
+  const size_t nodes = !config.value(kVoters).empty()
+                           ? split_list(config.value(kVoters)).size()
+                           : std::max(split_list(config.value(kBootstrapServers)).size(),
+                                      split_list(*initial).size());
+  constexpr size_t kDefaultReplicas = 3;
+  // More brokers may come or not: no configuration tells.
+  if (nodes < kDefaultReplicas && config.value("odradek.internal.topics.grow").empty()) {
+    config.set("odradek.internal.topics.grow", "true", kImageOrigin);
+    plan.decisions.push_back({"internal topics",
+                              "a replica on each broker, up to three, unless their replication "
+                              "factor is set: the configuration shows fewer than three brokers"});
+  }
+  return nodes == 1 ? add_defaults(container, kLoneDefaults, config) : wire::Status();
+}
+
+// What `launch` will do.  Commands may change the file or format the directories before that, so nothing
+// is refused here.
+void foresee_launch(const Container& container, Plan& plan) {
+  auto values = effective_properties(container, plan.config);
+  std::vector<std::string> warnings;
+  const auto config = values.ok()
+                          ? cluster::config::BrokerConfig::load(*std::move(values), warnings)
+                          : values.error();
+  const auto formatting = config.ok() ? plan_formatting(container, *config) : config.error();
+  if (!formatting.ok()) {
+    // An error of the configuration may quote a secret, and the start prints it anyway.
+    if (config.ok()) plan.decisions.push_back({"the start stops", formatting.error().detail});
+    return;
+  }
+  plan.decisions.push_back({"cluster", formatting->reason});
+  const std::string loss = describe_missing_volume(container, data_directories(*config));
+  if (!loss.empty()) plan.decisions.push_back({"volume", loss});
+}
+
+wire::Status plan_broker(const Container& container, const Request& request,
+                         const std::optional<ConfigFile>& file, Plan& plan) {
+  if (!file) plan.decisions.push_back({"configuration", "the variables; no file is mounted"});
+  if (auto added = file ? add_users_file(container, *file, plan) : wire::Status(); !added.ok())
+    return added;
+  if (auto applied = apply_variables(container, file, plan); !applied.ok()) return applied;
+  for (const auto& [name, value] : request.settings) plan.config.set(name, value, "the command");
+  if (auto added = add_defaults(container, kImageDefaults, plan.config); !added.ok()) return added;
+  find_bitnami_copies(container, plan.config);
+  const auto directory = plan_data(container, request, file, plan);
+  if (!directory.ok()) return directory.error();
+  // The scripts set this id where the user has set none.
+  if (plan.config.value("odradek.cluster.id") == kCommonClusterId && container.has_data(*directory))
+    plan.config.erase("odradek.cluster.id");
+  if (request.may_replace_zookeeper) {
+    if (auto joined = plan_join(container, request.findings, *directory, plan); !joined.ok())
+      return joined;
+  }
+  return plan.search.empty() ? plan_quorum(container, plan) : wire::Status();
+}
+
+bool may_write(const Container& container, const std::string& path) {
+  if (container.entry_at(path) != Entry::kMissing) {
+    const auto text = container.read_file(path);
+    if (!text.ok() || is_users_file(container, path, *text)) return false;
+  }
+  return container.why_unwritable(path).empty();
+}
+
+}  // namespace
+
+wire::Result<Plan> plan_start(const Container& container, const Request& request) {
+  Plan plan;
+  plan.may_write_file = may_write(container, request.file);
+  const Findings& findings = request.findings;
+  Role role = request.may_replace_zookeeper ? role_by_variables(container) : Role::kBroker;
+  std::optional<ConfigFile> file;
+  if (role != Role::kZookeeper) {
+    auto found = find_config_file(container, plan.warnings);
+    if (!found.ok()) return found.error();
+    file = *std::move(found);
+    if (file) role = Role::kBroker;
+  }
+  if (role != Role::kBroker && !findings.address) {
+    plan.search = "names";
+    return plan;
+  }
+  const bool has_name =
+      is_zookeeper_name(container.host_name) ||
+      std::any_of(findings.names.begin(), findings.names.end(), is_zookeeper_name);
+  wire::Status planned;
+  if (role == Role::kZookeeper || (role == Role::kByName && has_name)) {
+    plan.decisions.push_back({"role", role == Role::kZookeeper
+                                          ? "a controller, because the variables are ZooKeeper's"
+                                          : "a controller, because the name is ZooKeeper's"});
+    planned = plan_controller(container, findings, plan);
+  } else {
+    planned = plan_broker(container, request, file, plan);
+  }
+  if (!planned.ok()) return planned.error();
+  if (plan.search.empty()) foresee_launch(container, plan);
+  return plan;
+}
+
+wire::Result<Properties> stock_properties(const Container& container) {
+  ConfigSources config;
+  for (const char* path : {kImageDefaults, kLoneDefaults}) {
+    if (auto added = add_defaults(container, path, config); !added.ok()) return added.error();
+  }
+  config.set("log.dir", kOwnDataDirectory, kImageOrigin);
+  config.bring_up_to_date();
+  return config.properties();
+}
+
+}  // namespace cli::container

@@ -1,0 +1,189 @@
+#include "cmd/cli/container/this_container.h"
+
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "cluster/config/config_text.h"
+#include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/formatting.h"
+#include "cmd/cli/container/written_file.h"
+#include "cmd/cli/text_file.h"
+#include "cmd/server/connections/network_facts.h"
+#include "cmd/server/net/name_lookup.h"
+#include "cmd/server/node/initial_voters.h"
+#include "cmd/server/runtime/process_environment.h"
+#include "cmd/server/runtime/system_random.h"
+#include "wire/base/log.h"
+
+namespace cli::container {
+namespace {
+
+using cluster::config::invalid_config;
+
+Entry entry_at(const std::string& path) {
+  struct stat info {};
+  if (::stat(path.c_str(), &info) != 0)
+    return errno == EACCES ? Entry::kForbidden : Entry::kMissing;
+  return S_ISDIR(info.st_mode) ? Entry::kDirectory : Entry::kFile;
+}
+
+std::string real_path(const std::string& path) {
+  std::error_code error;
+  std::filesystem::path real = std::filesystem::absolute(path, error);
+  if (!error) real = std::filesystem::weakly_canonical(real, error);
+  if (error) return path;
+  return real.has_filename() ? real : real.parent_path();
+}
+
+// A directory that the user may not write is the most frequent reason for a container that ends at once.
+std::string why_unwritable(const std::string& path) {
+  std::filesystem::path existing = real_path(path);
+  struct stat info {};
+  while (::stat(existing.c_str(), &info) != 0 && existing.has_relative_path())
+    existing = existing.parent_path();
+  if (::access(existing.c_str(), S_ISDIR(info.st_mode) ? W_OK | X_OK : W_OK) == 0) return {};
+  if (errno == EROFS) {
+    return fmt::format("{} cannot be written: {} is read-only. Mount a writable volume there", path,
+                       existing.string());
+  }
+  return fmt::format(
+      "{} cannot be written by uid {}, gid {}: {} belongs to {}:{}, mode {:o}. Give it to them "
+      "(chown, or fsGroup in a pod), or start the container with --user {}.",
+      path, ::geteuid(), ::getegid(), existing.string(), info.st_uid, info.st_gid,
+      info.st_mode & ALLPERMS, info.st_uid);
+}
+
+// The name server of a container engine learns of a new container a moment after its start.
+Resolution resolve_host(const std::string& host) {
+  constexpr auto kPatience = std::chrono::seconds(3);
+  constexpr auto kPause = std::chrono::milliseconds(200);
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  std::vector<server::IpAddress> addresses = server::look_up_name(host).addresses;
+  while (addresses.empty() && std::chrono::steady_clock::now() < deadline) {
+    std::this_thread::sleep_for(kPause);
+    addresses = server::look_up_name(host).addresses;
+  }
+  const server::NetworkFacts facts = server::read_network_facts();
+  Resolution resolution;
+  for (const server::IpAddress& address : addresses)
+    (address.is_loopback() || facts.has(address) ? resolution.has_own : resolution.has_foreign) =
+        true;
+  return resolution;
+}
+
+// Where a read-only root is writable.  Containers may share these folders, but not a mount namespace.
+// Liveness probes look for "kafka" in the broker's command line.
+std::array<std::string, 2> private_paths(const std::string& usual) {
+  struct stat info {};
+  const auto id = ::stat("/proc/self/ns/mnt", &info) == 0 ? info.st_ino : 0;
+  const std::string name =
+      fmt::format("kafka-{}-{}", id, std::filesystem::path(usual).filename().string());
+  return {"/dev/shm/" + name, "/tmp/" + name};
+}
+
+wire::Status write_text(const std::string& path, std::string_view text, int flags, mode_t mode) {
+  const int file = ::open(path.c_str(), O_WRONLY | O_CLOEXEC | flags, mode);
+  bool is_written = file >= 0;
+  while (is_written && !text.empty()) {
+    const ssize_t size = ::write(file, text.data(), text.size());
+    is_written = size > 0;
+    if (is_written) text.remove_prefix(static_cast<size_t>(size));
+  }
+  if (file >= 0 && ::close(file) != 0) is_written = false;
+  if (is_written) return {};
+  return invalid_config(fmt::format("cannot write {}: {}", path, std::strerror(errno)));
+}
+
+}  // namespace
+
+bool is_in_image() {
+  return entry_at(kImageDefaults) == Entry::kFile;
+}
+
+Container this_container() {
+  Container container;
+  container.environment = server::process_environment();
+  if (const auto mounts = read_bytes("/proc/self/mountinfo"); mounts.ok())
+    container.mounts = parse_mounts(*mounts);
+  container.host_name = server::machine_name();
+  container.is_pod = server::read_network_facts().place == server::Place::kPod;
+  server::SystemRandom random;
+  container.random_cluster_id = wire::Uuid::random(random).to_string();
+  container.read_file = read_value;
+  container.entry_at = entry_at;
+  container.real_path = real_path;
+  container.why_unwritable = why_unwritable;
+  container.resolve = resolve_host;
+  return container;
+}
+
+wire::Result<std::string> write_config(const Plan& plan, const std::string& usual) {
+  constexpr mode_t kOwnerOnly = S_IRUSR | S_IWUSR;
+  const std::string text = written_text(plan.config.properties(), plan.decisions);
+  for (const std::string& path : private_paths(usual)) ::unlink(path.c_str());
+  if (plan.may_write_file) {
+    const bool is_marked = entry_at(marker_of(usual)) == Entry::kFile ||
+                           write_text(marker_of(usual), {}, O_CREAT, DEFFILEMODE).ok();
+    if (is_marked && write_text(usual, text, O_CREAT | O_TRUNC, DEFFILEMODE).ok()) return usual;
+  }
+  wire::Status written;
+  for (const std::string& path : private_paths(usual)) {
+    written = write_text(path, text, O_CREAT | O_EXCL, kOwnerOnly);
+    if (written.ok()) return path;
+  }
+  return invalid_config(written.error().detail + ". Mount a writable volume at /tmp");
+}
+
+std::string written_config(const std::string& usual) {
+  for (const std::string& path : private_paths(usual)) {
+    struct stat info {};
+    // Root runs the health check of a container with any user.
+    if (::lstat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) &&
+        (info.st_uid == ::geteuid() || ::geteuid() == 0)) {
+      return path;
+    }
+  }
+  return usual;
+}
+
+void log_plan(const Plan& plan) {
+  for (const std::string& note : plan.config.notes()) wire::log::info("{}", note);
+  for (const Decision& decision : plan.decisions) {
+    if (decision.subject == "configuration") wire::log::info("configuration: {}", decision.text);
+  }
+  for (const std::string& warning : plan.warnings) wire::log::warn("{}", warning);
+}
+
+wire::Status check_start(const cluster::config::BrokerConfig& config) {
+  const Container container = this_container();
+  const std::vector<std::string> directories = data_directories(config);
+  const bool founds_quorum =
+      !server::names_other_controllers(config) && config.quorum_voters().empty() &&
+      std::none_of(directories.begin(), directories.end(),
+                   [&](const std::string& path) { return container.has_data(path); });
+  if (const std::string doubt = founds_quorum ? why_not_alone(container, config) : "";
+      !doubt.empty()) {
+    return invalid_config(fmt::format(
+        "{} is not formatted, and this controller cannot know that it is alone: {}. Run `odradek "
+        "storage format` with --standalone, --initial-controllers or --no-initial-controllers, or "
+        "set controller.quorum.voters",
+        config.metadata_log_dir(), doubt));
+  }
+  if (config.durability() != cluster::config::Durability::kMemory &&
+      (is_in_image() || server::read_network_facts().place != server::Place::kMachine)) {
+    const std::string loss = describe_missing_volume(container, directories);
+    if (!loss.empty()) wire::log::warn("{}", loss);
+  }
+  return {};
+}
+
+}  // namespace cli::container

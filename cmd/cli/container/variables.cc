@@ -1,0 +1,123 @@
+#include "cmd/cli/container/variables.h"
+
+#include <fmt/core.h>
+
+#include "cluster/config/config_def.h"
+#include "cluster/config/config_text.h"
+#include "cluster/config/image_security.h"
+#include "wire/base/text.h"
+
+namespace cli::container {
+namespace {
+
+using cluster::config::ConfigSources;
+using cluster::config::EnvironmentReading;
+using cluster::config::EnvironmentSetting;
+
+// Two names of one property: a variable for either replaces both of a file.
+void erase_synonyms(const EnvironmentReading& reading, ConfigSources& config) {
+  for (const EnvironmentSetting& setting : reading.settings) {
+    if (setting.property == "node.id") config.erase("broker.id");
+    if (setting.property == "broker.id") config.erase("node.id");
+  }
+}
+
+// As Apache's image does: variables that only advertise listeners also replace those of the file.
+void listen_as_advertised(const EnvironmentReading& reading, ConfigSources& config) {
+  const EnvironmentSetting* advertised = nullptr;
+  for (const EnvironmentSetting& setting : reading.settings) {
+    if (setting.property == "listeners") return;
+    if (setting.property == "advertised.listeners") advertised = &setting;
+  }
+  if (advertised == nullptr || advertised->value.find("auto") != std::string::npos) return;
+  std::vector<std::string> listeners = cluster::config::split_list(advertised->value);
+  for (std::string& listener : listeners) {
+    const size_t host = listener.find("://");
+    if (host != std::string::npos && listener.rfind(':') > host)
+      listener.replace(host, listener.rfind(':') - host, "://0.0.0.0");
+  }
+  config.set("listeners", wire::join(listeners, ","), advertised->variable);
+}
+
+bool restricts_clients(const EnvironmentSetting& setting, const ConfigSources& config) {
+  const auto secures = [](std::string_view text) {
+    const std::string upper = wire::to_upper(text);
+    return upper.find("SASL_") != std::string::npos || upper.find("SSL") != std::string::npos;
+  };
+  if (setting.property == "authorizer.class.name")
+    return !setting.value.empty() && config.value(setting.property).empty();
+  return (setting.property == "listeners" ||
+          setting.property == "listener.security.protocol.map") &&
+         secures(setting.value);
+}
+
+// As Bitnami's image does: the file is the whole configuration.  Variables for the format and the JVM
+// still count, and so do those of this broker's own properties.
+wire::Status apply_beside_file(const Container& container, const ConfigFile& file, Plan& plan) {
+  ConfigSources& config = plan.config;
+  cluster::config::Environment others = container.environment;
+  std::erase_if(others, [](const auto& entry) {
+    return cluster::config::is_of_image_security(entry.first, entry.second);
+  });
+  const auto reading = cluster::config::read_environment(others, container.read_file);
+  if (!reading.ok()) return reading.error();
+  std::vector<std::string> ignored;
+  for (const EnvironmentSetting& setting : reading->settings) {
+    const bool is_variable = others.contains(setting.variable);
+    if (!is_variable || setting.value == config.value(setting.property)) continue;
+    if (setting.property.starts_with("odradek.")) {
+      config.set(setting.property, setting.value, setting.variable);
+    } else if (file.variables == Variables::kIgnoredByNewReleases &&
+               restricts_clients(setting, config)) {
+      return cluster::config::invalid_config(fmt::format(
+          "{} is the whole configuration, so {} would have no effect: set {} in the file, and "
+          "remove the variable",
+          file.path, setting.variable, setting.property));
+    } else {
+      ignored.push_back(setting.variable);
+    }
+  }
+  if (!ignored.empty()) {
+    plan.warnings.push_back(fmt::format("{} is the whole configuration. These have no effect: {}",
+                                        file.path, wire::join(ignored, ", ")));
+  }
+  const auto security = cluster::config::read_security_beside_file(
+      container.environment, container.read_file, config.properties());
+  if (!security.ok()) return security.error();
+  for (const auto& [property, value] : *security)
+    config.set(property, value, "the image's variables");
+  return {};
+}
+
+}  // namespace
+
+wire::Status apply_variables(const Container& container, const std::optional<ConfigFile>& file,
+                             Plan& plan) {
+  if (file && file->variables != Variables::kOverride)
+    return apply_beside_file(container, *file, plan);
+  const auto reading =
+      cluster::config::read_environment(container.environment, container.read_file);
+  if (!reading.ok()) return reading.error();
+  erase_synonyms(*reading, plan.config);
+  plan.config.add_environment(*reading);
+  if (file && file->was_read_earlier) listen_as_advertised(*reading, plan.config);
+  for (const auto& [variable, reason] : reading->ignored) {
+    if (cluster::config::is_of_image_security(variable, {}))
+      plan.warnings.push_back(fmt::format("{} has no effect: {}", variable, reason));
+  }
+  return {};
+}
+
+void find_bitnami_copies(const Container& container, ConfigSources& config) {
+  constexpr std::string_view kCopies = "/opt/bitnami/kafka/config/";
+  const cluster::config::Properties properties = config.properties();
+  for (const auto& [property, value] : properties) {
+    const std::string path(wire::trim(value));
+    if (!path.starts_with(kCopies) || container.exists(path)) continue;
+    const std::string mounted = bitnami_mounted_folder(container) + path.substr(kCopies.size() - 1);
+    if (container.exists(mounted))
+      config.set(property, mounted, fmt::format("{}, as mounted", config.origin(property)));
+  }
+}
+
+}  // namespace cli::container

@@ -1,0 +1,31 @@
+// The configuration files that the image writes, and how they are told from those of users.
+//
+//   # Written by Odradek's image, checksum 1a2b3c4d.      of all that follows this line
+//   # data directory: ...                                 the decisions of the plan
+//   listeners=...
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/config/properties.h"
+#include "cmd/cli/container/container.h"
+#include "cmd/cli/container/plan.h"
+
+namespace cli::container {
+
+std::string written_text(const cluster::config::Properties& properties,
+                         const std::vector<Decision>& decisions);
+// Of the files that the image has from the beginning.
+std::string stock_text(const cluster::config::Properties& properties);
+bool is_stock_text(std::string_view text);
+
+// An empty file beside one that a start has written.  A copy of that file elsewhere lacks it.
+std::string marker_of(const std::string& path);
+
+// Whether the file at `path`, which has this text, is a user's: it is read, and never overwritten.
+bool is_users_file(const Container& container, const std::string& path, std::string_view text);
+
+}  // namespace cli::container

@@ -1,0 +1,87 @@
+"""Containers as operators run them: with volumes, mounted files, a read-only root and any user."""
+import os
+import pathlib
+import shutil
+import subprocess
+import time
+from collections.abc import Callable
+
+NAME = 'deployment'
+READY_SECONDS = 40
+LOGINS = '''listeners=CLIENT://:9092,LOCAL://127.0.0.1:9094
+listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,LOCAL:PLAINTEXT
+inter.broker.listener.name=LOCAL
+sasl.enabled.mechanisms=PLAIN
+listener.name.client.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_anna="placeholder";
+'''
+ANNA = ('-X', 'security.protocol=SASL_PLAINTEXT', '-X', 'sasl.mechanism=PLAIN', '-X', 'sasl.username=anna', '-X', 'sasl.password=secret')
+
+
+def podman(*words: str, stdin: str = '') -> 'subprocess.CompletedProcess[str]':
+    return subprocess.run(['podman', *words], input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False)
+
+
+def inside(*command: str, stdin: str = '') -> str:
+    done = podman('exec', '-i', NAME, *command, stdin=stdin)
+    assert done.returncode == 0, f'{command}: {done.stdout}'
+    return done.stdout
+
+
+def replace_container(image: str, *options: str) -> str:
+    """Returns the log of its start."""
+    podman('rm', '-f', '-v', '-t', '10', NAME)
+    started = podman('run', '-d', '--name', NAME, '--network', 'none', *options, image)
+    assert started.returncode == 0, started.stdout
+    give_up = time.monotonic() + READY_SECONDS
+    while 'Kafka Server started' not in (log := podman('logs', NAME).stdout):
+        assert time.monotonic() < give_up, f'not ready after {READY_SECONDS} s: {log}'
+        time.sleep(0.1)
+    return log
+
+
+def volume_with_any_user_and_a_read_only_root(image: str, _: pathlib.Path) -> None:
+    options = ('--read-only', '--read-only-tmpfs=false', '--user', '1234:1234', '-v', NAME + ':/tmp/kafka-logs', '-e', 'KAFKA_NODE_ID=1')
+    assert 'are on' not in replace_container(image, *options)
+    inside('odradek', 'produce', 'kept', stdin='one\n')
+    replace_container(image, *options)
+    assert inside('odradek', 'consume', 'kept', '-o', 'start', '-e').startswith('one\n')
+    assert '# data directory: /tmp/kafka-logs, because it has the data' in inside('odradek', 'config', 'explain')
+    inside('/usr/lib/odradek/healthcheck')
+
+
+def mounted_file_with_logins(image: str, folder: pathlib.Path) -> None:
+    """As Bitnami's chart has it: an init container completes the file."""
+    file = folder / 'server.properties'
+    file.write_text(LOGINS)
+    file.chmod(0o666)
+    mount = ('-v', f'{file}:/opt/bitnami/kafka/config/server.properties')
+    script = '. /opt/bitnami/scripts/libkafka.sh; kafka_server_conf_set node.id 7; replace_in_file "$1" placeholder secret'
+    edited = podman('run', '--rm', '--network', 'none', *mount, image, 'bash', '-ec', script, 'init', '/opt/bitnami/kafka/config/server.properties')
+    completed = LOGINS.replace('placeholder', 'secret') + 'node.id=7\n'
+    assert file.read_text() == completed, edited.stdout
+    log = replace_container(image, *mount)
+    assert log.count('are on an anonymous volume') == 1, log
+    inside('odradek', 'topic', 'list', *ANNA)
+    assert podman('exec', NAME, 'odradek', 'topic', 'list').returncode != 0
+    assert '127.0.0.1:9094' in inside('netstat', '-ltn')
+    assert file.read_text() == completed
+
+
+CHECKS: tuple[Callable[[str, pathlib.Path], None], ...] = (volume_with_any_user_and_a_read_only_root, mounted_file_with_logins)
+
+
+def passes(image: str, folder: str) -> bool:
+    shutil.rmtree(folder, ignore_errors=True)
+    os.makedirs(folder)
+    start = time.monotonic()
+    try:
+        for check in CHECKS:
+            check(image, pathlib.Path(folder))
+    except AssertionError as failure:
+        print(f'{"deployments":34} FAILED  {check.__name__}: {failure}\n{podman("logs", NAME).stdout}', flush=True)
+        return False
+    finally:
+        podman('rm', '-f', '-v', '-t', '10', NAME)
+        podman('volume', 'rm', '-f', NAME)
+    print(f'{"deployments":34} passed  {time.monotonic() - start:5.1f} s', flush=True)
+    return True

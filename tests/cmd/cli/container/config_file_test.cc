@@ -1,0 +1,144 @@
+#include <gmock/gmock.h>
+
+#include "cmd/cli/container/written_file.h"
+#include "tests/cmd/cli/container/fake_container.h"
+
+namespace cli::container {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+
+constexpr const char* kBitnamiFile = "/opt/bitnami/kafka/config/server.properties";
+constexpr const char* kWithLogins =
+    "listeners=SASL_PLAINTEXT://:9092\nsasl.enabled.mechanisms=SCRAM-SHA-256\nnum.partitions=2\n";
+
+TEST(ContainerConfigFile, IsReadAndKeptAtEveryPathOfTheReplacedImages) {
+  for (const char* path :
+       {kBitnamiFile, "/bitnami/kafka/config/server.properties",
+        "/opt/bitnami/kafka/conf/server.properties", "/mnt/shared/config/server.properties",
+        "/opt/kafka/config/server.properties", "/opt/kafka/config/kraft/server.properties",
+        "/etc/kafka/docker/server.properties", "/etc/kafka/kafka.properties",
+        "/etc/kafka/server.properties", "/etc/kafka/kraft/server.properties"}) {
+    FakeContainer container;
+    container.files[path] = kWithLogins;
+    container.request.file = path;
+    EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT://:9092")) << path;
+    EXPECT_FALSE(container.plan()->may_write_file) << path;
+  }
+}
+
+TEST(ContainerConfigFile, VariablesOverrideApachesAndNotBitnamis) {
+  FakeContainer apache;
+  apache.files["/mnt/shared/config/server.properties"] = "num.partitions=2\nbroker.id=0\n";
+  apache.environment = {{"KAFKA_NUM_PARTITIONS", "3"},
+                        {"KAFKA_NODE_ID", "4"},
+                        {"KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka:19092"}};
+  EXPECT_EQ(apache.planned("num.partitions"), "3");
+  EXPECT_EQ(apache.planned("broker.id"), "");
+  EXPECT_THAT(apache.planned("listeners"), HasSubstr("PLAINTEXT://0.0.0.0:19092"));
+
+  FakeContainer bitnami;
+  bitnami.files[kBitnamiFile] = kWithLogins;
+  bitnami.environment = {{"KAFKA_CFG_NUM_PARTITIONS", "3"}};
+  EXPECT_EQ(bitnami.planned("num.partitions"), "2");
+  EXPECT_THAT(bitnami.warnings(), Contains(HasSubstr("no effect: KAFKA_CFG_NUM_PARTITIONS")));
+}
+
+TEST(ContainerConfigFile, BitnamisKeepsTheVariablesOfTheFormatAndTheJvm) {
+  FakeContainer container;
+  container.files[kBitnamiFile] = kWithLogins;
+  container.files["/secrets/passwords"] = "secret\n";
+  container.environment = {{"KAFKA_KRAFT_CLUSTER_ID", "mine"},
+                           {"KAFKA_OPTS", "-Djava.security.auth.login.config=/jaas.conf"},
+                           {"KAFKA_EXTRA_FLAGS", "--override num.partitions=5"},
+                           {"KAFKA_CLIENT_USERS", "anna"},
+                           {"KAFKA_CLIENT_PASSWORDS_FILE", "/secrets/passwords"}};
+  EXPECT_EQ(container.planned("odradek.cluster.id"), "mine");
+  EXPECT_EQ(container.planned("odradek.jaas.file"), "/jaas.conf");
+  EXPECT_EQ(container.planned("num.partitions"), "5");
+  EXPECT_EQ(container.planned("odradek.scram.users"), "");
+  container.environment["KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"] = "true";
+  EXPECT_EQ(container.planned("odradek.scram.users"),
+            "SCRAM-SHA-256=[name=\"anna\",password=\"secret\"]\n");
+}
+
+TEST(ContainerConfigFile, LoginsOfVariablesAreNotDroppedForAFileThatOldImagesWouldEdit) {
+  FakeContainer container;
+  container.files[kBitnamiFile] = "num.partitions=2\n";
+  container.environment = {{"KAFKA_CFG_LISTENERS", "SASL_PLAINTEXT://:9092"}};
+  EXPECT_THAT(container.refusal(), HasSubstr("KAFKA_CFG_LISTENERS would have no effect"));
+}
+
+TEST(ContainerConfigFile, FindsFilesThatBitnamisImageWouldCopy) {
+  FakeContainer container;
+  container.environment = {{"KAFKA_MOUNTED_CONF_DIR", "/config/"}};
+  container.files["/config/server.properties"] =
+      "ssl.keystore.location=/opt/bitnami/kafka/config/certs/own.jks\n";
+  container.files["/config/certs/own.jks"] = "";
+  container.files["/config/kafka_jaas.conf"] = "";
+  EXPECT_EQ(container.planned("ssl.keystore.location"), "/config/certs/own.jks");
+  EXPECT_THAT(container.planned("odradek.jaas.file"), testing::EndsWith("/kafka_jaas.conf"));
+}
+
+TEST(ContainerConfigFile, OneThatCannotBeReadStopsTheStart) {
+  FakeContainer container;
+  container.forbidden = {kBitnamiFile};
+  EXPECT_THAT(container.refusal(), HasSubstr("let the container's user read it"));
+  container.forbidden.clear();
+  container.directories = {kBitnamiFile};
+  EXPECT_THAT(container.refusal(), HasSubstr("is a directory"));
+}
+
+TEST(ContainerConfigFile, TwoForDifferentImagesStopTheStart) {
+  FakeContainer container;
+  container.files[kBitnamiFile] = kWithLogins;
+  container.files["/bitnami/kafka/config/server.properties"] = "num.partitions=9\n";
+  EXPECT_THAT(container.warnings(),
+              Contains(HasSubstr("/bitnami/kafka/config/server.properties is not")));
+  container.files["/mnt/shared/config/server.properties"] = "num.partitions=8\n";
+  EXPECT_THAT(container.refusal(), HasSubstr("two configurations"));
+}
+
+TEST(ContainerConfigFile, WhatTheImageHasWrittenIsWrittenAgain) {
+  FakeContainer container;
+  for (const std::string& text :
+       {written_text({{"num.partitions", "2"}}, {{"a", "b\nnum.partitions=3"}}),
+        stock_text({{"num.partitions", "2"}}),
+        std::string("log.dir=/a\nnum.partitions=2\nodradek.advertised.rescue=true\nnode.id=1\n")}) {
+    container.files[kDefaultFile] = text;
+    EXPECT_EQ(container.planned("num.partitions"), "") << text;
+    EXPECT_TRUE(container.plan()->may_write_file) << text;
+  }
+  container.mount(kDefaultFile);
+  EXPECT_EQ(container.planned("num.partitions"), "2");
+  EXPECT_FALSE(container.plan()->may_write_file);
+}
+
+TEST(ContainerConfigFile, AnEditedOneIsTheUsersUnlessACommandEditsItAtEachStart) {
+  FakeContainer container;
+  container.files[kDefaultFile] = written_text({}, {}) + "num.partitions=2\n";
+  EXPECT_EQ(container.planned("num.partitions"), "2");
+  container.files[marker_of(kDefaultFile)] = "";
+  EXPECT_EQ(container.planned("num.partitions"), "");
+  container.mount("/opt/kafka/config");
+  EXPECT_EQ(container.planned("num.partitions"), "2");
+}
+
+TEST(ContainerConfigFile, OfTheImagesOwnOnlyTheEditsCount) {
+  FakeContainer container;
+  container.files[kDefaultFile] =
+      stock_text(stock_properties(container).value()) + "num.partitions=2\n";
+  container.environment = {{"KAFKA_PROCESS_ROLES", "broker"}};
+  EXPECT_EQ(container.planned("num.partitions"), "2");
+  EXPECT_EQ(container.planned("offsets.topic.replication.factor"), "");
+}
+
+TEST(ContainerConfigFile, IsNotWrittenToAReadOnlyRoot) {
+  FakeContainer container;
+  container.read_only = {"/"};
+  EXPECT_FALSE(container.plan()->may_write_file);
+}
+
+}  // namespace
+}  // namespace cli::container
