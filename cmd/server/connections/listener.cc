@@ -105,6 +105,8 @@ void set_options(int socket, const Address& address) {
   const int on = 1;
   const int off = 0;
   setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+  // Accepted sockets inherit it.  As in Apache Kafka, the system's tcp_keepalive_* settings give the times.
+  setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
   if (address.storage.ss_family == AF_INET6)
     setsockopt(socket, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
 }

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cmd/server/runtime/shard.h"
+#include "tests/cmd/server/net/socket_client.h"
 
 namespace server {
 namespace {
@@ -30,8 +31,16 @@ std::string cubic_if_allowed() {
   return name;
 }
 
+std::string keep_alive_of(int socket) {
+  int is_on = 0;
+  socklen_t size = sizeof(is_on);
+  EXPECT_EQ(getsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &is_on, &size), 0);
+  return is_on != 0 ? "on" : "off";
+}
+
 // Connects from this machine, and says what the accepted socket uses.
-std::string accepted_with(ListenerOptions options) {
+std::string accepted_with(ListenerOptions options,
+                          std::string (*option_of)(int) = congestion_control_of) {
   Shard shard;
   auto listener = Listener::open(shard, std::move(options));
   EXPECT_TRUE(listener.ok());
@@ -39,7 +48,7 @@ std::string accepted_with(ListenerOptions options) {
   std::string found;
   EXPECT_TRUE((*listener)
                   ->accept_to([&](int socket) {
-                    found = congestion_control_of(socket);
+                    found = option_of(socket);
                     ::close(socket);
                     shard.stop();
                   })
@@ -59,6 +68,26 @@ TEST(ListenerTest, AClientOnThisMachineGetsCubicWhereverTheListenerIsBound) {
   const std::string expected = cubic_if_allowed();
   EXPECT_EQ(accepted_with({.host = "127.0.0.1"}), expected);
   EXPECT_EQ(accepted_with({}), expected);
+}
+
+TEST(ListenerTest, AcceptedSocketsHaveKeepAlive) {
+  EXPECT_EQ(accepted_with({.host = "127.0.0.1"}, keep_alive_of), "on");
+}
+
+// As the HTTP server accepts its clients.
+TEST(ListenerTest, SocketsThatAnotherLoopAcceptsHaveKeepAlive) {
+  Shard shard;
+  const auto listener = Listener::open(shard, {.host = "127.0.0.1"});
+  ASSERT_TRUE(listener.ok());
+  const auto listening = (*listener)->listen_elsewhere();
+  ASSERT_TRUE(listening.ok());
+  const SocketClient client(shard, (*listener)->port());
+  pollfd readable{.fd = *listening, .events = POLLIN, .revents = 0};
+  ASSERT_EQ(::poll(&readable, 1, 10'000), 1);
+  const int accepted = ::accept(*listening, nullptr, nullptr);
+  EXPECT_EQ(keep_alive_of(accepted), "on");
+  ::close(accepted);
+  ::close(*listening);
 }
 
 TEST(ListenerTest, CongestionControlCanBeSaid) {
