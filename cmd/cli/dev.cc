@@ -23,6 +23,7 @@
 #include "cmd/cli/secure_dev.h"
 #include "cmd/server/connections/advertised_address.h"
 #include "cmd/server/connections/listener.h"
+#include "cmd/server/connections/network_facts.h"
 #include "cmd/server/net/ip_address.h"
 #include "cmd/server/runtime/signals.h"
 #include "wire/base/log.h"
@@ -158,6 +159,21 @@ bool names_listener_in(std::string_view list, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
 }
 
+// The certificate of --secure has the host name.  A node would advertise its canonical name.
+std::string advertised_for_certificate(std::string_view listeners) {
+  std::vector<std::string> advertised;
+  for (const std::string_view entry : wire::split_words(listeners, ", \t\n")) {
+    std::string& text = advertised.emplace_back(entry);
+    const bool is_secure = wire::to_upper(text).starts_with("SASL_SSL:");
+    const std::string host = is_secure ? server::machine_name() : "auto";
+    for (const std::string_view any : {"://:", "://0.0.0.0:", "://[::]:"}) {
+      const size_t at = text.find(any);
+      if (at != std::string::npos) text.replace(at, any.size(), "://" + host + ":");
+    }
+  }
+  return wire::join(advertised, ",");
+}
+
 // Whoever sets listeners thinks of clients.  This adds what the node needs for itself.
 wire::Status complete_dev_listeners(const Properties& settings, bool is_secure, Properties& node) {
   std::string& listeners = node["listeners"];
@@ -169,6 +185,7 @@ wire::Status complete_dev_listeners(const Properties& settings, bool is_secure, 
     listeners.erase(listeners.find(','));  // the controller's may have another name
   } else if (!settings.contains("advertised.listeners")) {
     node.erase("advertised.listeners");
+    if (is_secure) node["advertised.listeners"] = advertised_for_certificate(listeners);
   }
   for (const std::string& name : listener_names_in(controllers)) {
     if (!names_listener_in(listeners, name)) listeners += "," + name + "://127.0.0.1:0";

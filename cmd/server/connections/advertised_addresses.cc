@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/server/net/canonical_name.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
@@ -23,6 +24,25 @@ bool is_tls(SecurityProtocol protocol) {
   return protocol == SecurityProtocol::kSsl || protocol == SecurityProtocol::kSaslSsl;
 }
 
+// `odradek dev` and a node without process.roles have a bootstrap server with port 0, which stands for none.
+bool has_no_peers(const BrokerConfig& config) {
+  const auto servers = config.get_list("controller.quorum.bootstrap.servers");
+  return config.quorum_voters().empty() && servers.size() == 1 && servers.front().ends_with(":0");
+}
+
+// Clients without TLS are told an IP address, so for them alone no name is needed.
+bool needs_own_name(const BrokerConfig& config) {
+  const bool is_alone = has_no_peers(config);
+  const auto& brokers = config.advertised_listeners();
+  const auto& controllers = config.advertised_controller_listeners();
+  return std::any_of(brokers.begin(), brokers.end(),
+                     [&](const auto& endpoint) {
+                       return endpoint.host.empty() && (!is_alone || is_tls(endpoint.protocol));
+                     }) ||
+         (!is_alone && std::any_of(controllers.begin(), controllers.end(),
+                                   [](const auto& endpoint) { return endpoint.host.empty(); }));
+}
+
 // Why what is advertised is of no use to a client, and what to set.
 std::string fault_of(const AdvertisedAddress& address, const std::string& listener,
                      std::string_view dialled) {
@@ -37,19 +57,32 @@ std::string fault_of(const AdvertisedAddress& address, const std::string& listen
 
 }  // namespace
 
-cluster::metadata::Endpoint to_registered(const cluster::config::Endpoint& endpoint) {
+cluster::metadata::Endpoint to_registered(const cluster::config::Endpoint& endpoint,
+                                          const std::string& own_name) {
   return {.name = endpoint.listener,
-          .host = endpoint.host.empty() ? machine_name() : endpoint.host,
+          .host = endpoint.host.empty() ? own_name : endpoint.host,
           .port = endpoint.port,
           .security_protocol = static_cast<cluster::metadata::SecurityProtocol>(endpoint.protocol)};
 }
 
+std::string canonical_machine_name() {
+  const std::string host_name = machine_name();
+  std::string name = canonical_name(host_name);
+  if (name != host_name) {
+    wire::log::info("listeners without a host are advertised as {}, the canonical name of host {}",
+                    name, host_name);
+  }
+  return name;
+}
+
 AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire::Clock& clock,
-                                         ReadFacts read_facts)
+                                         ReadFacts read_facts, FindName find_name)
     : node_id_(config.node_id()),
       clock_(clock),
       read_facts_(read_facts),
-      rescue_(!wire::equals_ignore_case(config.get_string("odradek.advertised.rescue"), "false")) {
+      rescue_(!wire::equals_ignore_case(config.get_string("odradek.advertised.rescue"), "false")),
+      own_name_(needs_own_name(config) ? find_name() : machine_name()),
+      resolved_names_{own_name_} {
   read_network();
   for (const auto& endpoint : config.advertised_listeners()) {
     Entry& entry = entries_.emplace_back();
@@ -59,7 +92,7 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
                   .is_tls = is_tls(endpoint.protocol),
                   .rescue = rescue_,
                   .outside_host = config.find("odradek.advertised.host").value_or("")};
-    entry.registered = to_registered(endpoint);
+    entry.registered = to_registered(endpoint, own_name_);
     if (endpoint.automatic) entry.registered.port = 0;
     entry.as_registered = std::make_shared<const api::AdvertisedView>(
         api::AdvertisedView{.listener = endpoint.listener, .own = std::nullopt});

@@ -19,16 +19,23 @@
 
 namespace server {
 
-// An advertised endpoint as other nodes are told of it: without a host it is at this machine's name.
-cluster::metadata::Endpoint to_registered(const cluster::config::Endpoint& endpoint);
+// An advertised endpoint as other nodes are told of it: without a host it is at `own_name`.
+cluster::metadata::Endpoint to_registered(const cluster::config::Endpoint& endpoint,
+                                          const std::string& own_name);
+
+// The canonical name of this machine.  Blocks on the resolver, for a limited time.
+std::string canonical_machine_name();
 
 class AdvertisedAddresses {
  public:
   using ReadFacts = NetworkFacts (*)();
+  using FindName = std::string (*)();
 
+  // Calls `find_name` only if another node or a client will be told this machine's name.
   // REQUIRES: the clock outlives this.
   AdvertisedAddresses(const cluster::config::BrokerConfig& config, const wire::Clock& clock,
-                      ReadFacts read_facts = &read_network_facts);
+                      ReadFacts read_facts = &read_network_facts,
+                      FindName find_name = &canonical_machine_name);
 
   // The port that a listener got.  Before anything is asked about it.
   void bound(const std::string& listener, uint16_t port);
@@ -49,6 +56,8 @@ class AdvertisedAddresses {
   // Names that were found to mean this node.  Connections that are open keep what they were told.
   void add_own_names(const std::vector<std::string>& names);
 
+  // The host of the endpoints that have none in the configuration.
+  const std::string& own_name() const { return own_name_; }
   const NetworkFacts& facts() const { return facts_; }
   // odradek.advertised.rescue
   bool rescues() const { return rescue_; }
@@ -70,6 +79,7 @@ class AdvertisedAddresses {
   const wire::Clock& clock_;
   const ReadFacts read_facts_;
   const bool rescue_;
+  const std::string own_name_;
   NetworkFacts facts_;
   wire::DurationMs read_ms_ = 0;  // when facts_ were read
   std::vector<std::string> resolved_names_;

@@ -20,7 +20,7 @@ std::vector<IpAddress> parse_gateways_v6(std::string_view routes);
 // Whether the root is a disk of its own, by the text of /proc/self/mountinfo: no container has that.
 bool has_own_disk(std::string_view mounts);
 
-// What this machine is called; "localhost" if it has no name.
+// The host name, which is often short (net/canonical_name.h has the full one); "localhost" if there is none.
 std::string machine_name();
 
 }  // namespace server

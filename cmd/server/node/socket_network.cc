@@ -76,6 +76,8 @@ SocketNetwork::SocketNetwork(Shard& shard, wire::Random& random, Ports ports)
                   .channel = peer_channel_options(config_),
                   .security = [this](cluster::PeerRole role) { return security_.towards(role); }}),
       listeners_(shard, config_, security_) {
+  // The listeners may have waited for this machine's canonical name.
+  shard.update_clock();
   transport_.on_lost(std::move(ports_.on_peer_lost));
   ports_.services.config_check = &security_;
   ports_.services.clients.logins_of = [this](const std::string& name) {
@@ -104,7 +106,7 @@ std::vector<cluster::metadata::Endpoint> SocketNetwork::endpoints(ListenerKind k
   if (kind == ListenerKind::kBroker) return listeners_.addresses().registered();
   std::vector<cluster::metadata::Endpoint> all;
   for (const auto& endpoint : config_.advertised_controller_listeners()) {
-    auto& registered = all.emplace_back(to_registered(endpoint));
+    auto& registered = all.emplace_back(to_registered(endpoint, listeners_.addresses().own_name()));
     if (registered.port == 0) registered.port = listeners_.find(endpoint.listener)->port();
   }
   return all;
@@ -186,6 +188,7 @@ wire::Status SocketNetwork::open_http(console::Routes& routes) {
   if (has_console) options.limits.body_bytes_max = kConsoleBodyBytesMax;
   auto known = http_names(config_);
   known.insert(wire::to_lower(where->host));
+  known.insert(wire::to_lower(listeners_.addresses().own_name()));
   routes.open(std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_));
   http_ = std::make_unique<HttpServer>(
       shard_, std::move(options),

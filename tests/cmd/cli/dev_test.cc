@@ -11,6 +11,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cmd/cli/dev_checks.h"
+#include "cmd/server/connections/network_facts.h"
 
 namespace cli {
 namespace {
@@ -75,7 +76,9 @@ TEST(DevProperties, OpenNoListenerInTheClearBesideASecureOneUnlessTold) {
       "listener.security.protocol.map=SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT");
   EXPECT_THAT(dev_value("listener.security.protocol.map", options),
               HasSubstr("CONTROLLER:SASL_SSL"));
-  EXPECT_EQ(dev_value("advertised.listeners", options), "null");
+  // The name in its certificate, whatever the canonical one is.
+  EXPECT_EQ(dev_value("advertised.listeners", options),
+            "SASL_SSL://" + server::machine_name() + ":1234,PLAINTEXT://auto:1235");
 }
 
 TEST(DevProperties, YieldToTheOtherNameOfAProperty) {

@@ -16,11 +16,19 @@ IpAddress address_of(std::string_view text) {
 
 // What the system says now.
 NetworkFacts facts_now;
+int name_lookups = 0;
+
+std::string find_full_name() {
+  ++name_lookups;
+  return "kafka-1.shop.svc";
+}
 
 class AdvertisedAddressesTest : public testing::Test {
  protected:
   AdvertisedAddressesTest() {
+    name_lookups = 0;
     facts_now = {};
+    facts_now.own_names = {"kafka-1"};
     facts_now.place = Place::kContainer;
     facts_now.interfaces = {{address_of("172.18.0.2"), 16}};
     facts_now.gateways = {address_of("172.18.0.1")};
@@ -33,11 +41,12 @@ class AdvertisedAddressesTest : public testing::Test {
                              {"controller.listener.names", "CONTROLLER"},
                              {"listener.security.protocol.map",
                               "PLAINTEXT:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT"}};
-    properties.insert(given.begin(), given.end());
+    for (const auto& [name, value] : given) properties[name] = value;
     std::vector<std::string> warnings;
     auto config = BrokerConfig::load(properties, warnings);
     EXPECT_TRUE(config.ok()) << config.error().detail;
-    addresses_.emplace(*config, clock_, [] { return facts_now; });
+    addresses_.emplace(
+        *config, clock_, [] { return facts_now; }, &find_full_name);
     for (const auto& listener : config->listeners()) {
       addresses_->bound(listener.listener, listener.port == 0 ? 40000 : listener.port);
     }
@@ -69,7 +78,33 @@ TEST_F(AdvertisedAddressesTest, AreAutomaticWhereNothingIsSaid) {
   EXPECT_EQ(told("127.0.0.1", "127.0.0.1", "OUTSIDE"), "as registered");
   EXPECT_EQ(told("127.0.0.1", "127.0.0.1", "CONTROLLER"), "as registered");
   // Other brokers are told the machine's name, and the port that was got.
-  EXPECT_EQ(registered(), "PLAINTEXT://" + machine_name() + ":9092 OUTSIDE://127.0.0.1:40000 ");
+  EXPECT_EQ(registered(), "PLAINTEXT://kafka-1.shop.svc:9092 OUTSIDE://127.0.0.1:40000 ");
+}
+
+TEST_F(AdvertisedAddressesTest, TheShortAndTheCanonicalNameAreOwnNames) {
+  const auto& addresses = with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"}});
+  EXPECT_THAT(addresses.facts().own_names, testing::ElementsAre("kafka-1", "kafka-1.shop.svc"));
+}
+
+TEST_F(AdvertisedAddressesTest, AVoterWithoutAHostHasTheCanonicalName) {
+  const auto& addresses = with({{"listeners", "PLAINTEXT://kafka:9092,CONTROLLER://:9093"},
+                                {"controller.quorum.voters", ""},
+                                {"controller.quorum.bootstrap.servers", "kafka:9093"}});
+  EXPECT_EQ(addresses.own_name(), "kafka-1.shop.svc");
+}
+
+TEST_F(AdvertisedAddressesTest, ANodeThatNeedsNoNameAsksNoResolver) {
+  with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
+        {"advertised.listeners", "PLAINTEXT://kafka:9092"}});
+  Properties dev = {{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
+                    {"controller.quorum.voters", ""},
+                    {"controller.quorum.bootstrap.servers", "127.0.0.1:0"}};
+  with(dev);
+  EXPECT_EQ(name_lookups, 0);
+  // Clients check a name against the certificate.
+  dev["listener.security.protocol.map"] = "PLAINTEXT:SSL,CONTROLLER:PLAINTEXT";
+  with(dev);
+  EXPECT_EQ(name_lookups, 1);
 }
 
 TEST_F(AdvertisedAddressesTest, ExplicitOnesWin) {
@@ -77,8 +112,7 @@ TEST_F(AdvertisedAddressesTest, ExplicitOnesWin) {
         {"advertised.listeners", "auto,OUTSIDE://broker.example.com:19094"}});
   EXPECT_EQ(told("172.18.0.2", "172.18.0.1", "OUTSIDE"), "as registered");
   EXPECT_EQ(told("172.18.0.2", "172.18.0.1"), "127.0.0.1:9092");
-  EXPECT_EQ(registered(),
-            "OUTSIDE://broker.example.com:19094 PLAINTEXT://" + machine_name() + ":9092 ");
+  EXPECT_EQ(registered(), "OUTSIDE://broker.example.com:19094 PLAINTEXT://kafka-1.shop.svc:9092 ");
 }
 
 TEST_F(AdvertisedAddressesTest, PublishedPortAndOutsideHostAreOfTheConfiguration) {
@@ -87,7 +121,7 @@ TEST_F(AdvertisedAddressesTest, PublishedPortAndOutsideHostAreOfTheConfiguration
         {"odradek.advertised.host", "docker"}});
   EXPECT_EQ(told("172.18.0.2", "172.18.0.1"), "docker:29092");
   EXPECT_EQ(told("172.18.0.2", "172.18.0.7"), "172.18.0.2:9092");
-  EXPECT_EQ(registered(), "PLAINTEXT://" + machine_name() + ":9092 ");
+  EXPECT_EQ(registered(), "PLAINTEXT://kafka-1.shop.svc:9092 ");
 }
 
 TEST_F(AdvertisedAddressesTest, NetworkAttachedLaterIsNoticed) {
