@@ -24,7 +24,7 @@ namespace {
 
 constexpr int16_t kDeadLetterShareVersion = 2;
 constexpr std::string_view kDeadLetterTopicConfig = "errors.deadletterqueue.topic.name";
-// Each holds a batch in memory, and a connection that transactions use, too.
+// Each holds a batch in memory, and a connection.
 constexpr int kLetterAttemptsMax = 2;
 constexpr int32_t kLetterTimeoutMs = 5'000;
 constexpr int64_t kLetterReadBytes = 1 << 20;

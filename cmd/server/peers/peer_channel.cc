@@ -39,6 +39,7 @@ PeerChannel::~PeerChannel() {
   ports_.shard.cancel(retry_timer_);
   ports_.shard.cancel(idle_timer_);
   for (Lane& lane : lanes_) {
+    ports_.shard.cancel(lane.throttle_timer);
     for (const auto& call : lane.waiting) ports_.shard.cancel(call->timer);
     for (const Link& link : lane.links) {
       if (link.call != nullptr) ports_.shard.cancel(link.call->timer);
@@ -47,7 +48,20 @@ PeerChannel::~PeerChannel() {
 }
 
 PeerChannel::Lane& PeerChannel::lane_of(const PeerRequest& request) {
-  return lanes_[std::holds_alternative<wire::FetchRequest>(request) ? 1 : 0];
+  switch (api_of(request).key) {
+    case wire::ApiKey::kFetch:
+      return lanes_[kFetchLane];
+    // A broker that registers has no heartbeat under way, and sends the first one next.
+    case wire::ApiKey::kBrokerRegistration:
+    case wire::ApiKey::kBrokerHeartbeat:
+      return lanes_[kHeartbeatLane];
+    case wire::ApiKey::kProduce:
+      return lanes_[kProduceLane];
+    case wire::ApiKey::kEnvelope:
+      return lanes_[kEnvelopeLane];
+    default:
+      return lanes_[kSharedLane];
+  }
 }
 
 void PeerChannel::send(PeerRequest request, wire::DurationMs timeout_ms, Done done) {
@@ -58,6 +72,10 @@ void PeerChannel::send(PeerRequest request, wire::DurationMs timeout_ms, Done do
                        (bytes > 0 && waiting_bytes_ > 0 &&
                         waiting_bytes_ + bytes > ports_.options.waiting_bytes_max);
   if (is_full) return finish(std::move(call), lost("too many requests wait for it"));
+  if (lane.throttle_timer != cluster::kNoTimer) {
+    timeout_ms += std::max<wire::DurationMs>(
+        0, lane.throttled_until_ms - ports_.shard.clock().monotonic_ms());
+  }
   const Call& waiting = *call;
   call->timer = ports_.shard.schedule(
       timeout_ms, [this, &waiting, timeout_ms] { expire(waiting, timeout_ms); });
@@ -68,6 +86,7 @@ void PeerChannel::send(PeerRequest request, wire::DurationMs timeout_ms, Done do
 
 void PeerChannel::advance(Lane& lane) {
   follow_address();
+  if (lane.throttle_timer != cluster::kNoTimer) return;
   std::erase_if(lane.links, [](const Link& link) {
     return link.call == nullptr && link.connection->ready() && link.connection->is_worn();
   });
@@ -84,28 +103,45 @@ void PeerChannel::advance(Lane& lane) {
     waiting_bytes_ -= payload_bytes(call->request);
     begin(*idle, std::move(call));
   }
-  if (&lane == &lanes_[1] && lane.links.size() > 1) {
+  if (&lane == &lanes_[kFetchLane] && lane.links.size() > 1) {
     const wire::DurationMs used_since_ms = ports_.shard.clock().monotonic_ms() - kSpareFetchLinkMs;
     std::erase_if(lane.links, [&](const Link& link) {
       return link.call == nullptr && link.connection->ready() && link.idle_since_ms < used_since_ms;
     });
   }
+  if (!lane.waiting.empty()) open_links(lane);
+}
+
+void PeerChannel::open_links(Lane& lane) {
+  const size_t links_max = &lane == &lanes_[kFetchLane] ? kFetchLinksMax : kLinksMax;
   const auto opening =
       static_cast<size_t>(std::count_if(lane.links.begin(), lane.links.end(), [](const Link& link) {
-        return !link.connection->ready();
+        return !link.connection->ready() && !link.is_overdue;
       }));
   for (size_t count = opening; count < lane.waiting.size(); ++count) {
-    if (lane.links.size() >= lane.links_max || !may_connect()) return;
+    if (lane.links.size() >= links_max || !may_connect()) return;
     lane.links.push_back(
         {.connection = std::make_unique<PeerConnection>(
              ports_.shard, ports_.buffers, ports_.options.connection, *this, target_for(lane)),
-         .call = nullptr});
+         .call = nullptr,
+         .idle_since_ms = ports_.shard.clock().monotonic_ms()});
   }
 }
 
+void PeerChannel::throttle(Lane& lane, wire::DurationMs delay_ms) {
+  const wire::DurationMs until_ms = ports_.shard.clock().monotonic_ms() + delay_ms;
+  if (delay_ms <= 0 || until_ms <= lane.throttled_until_ms) return;
+  lane.throttled_until_ms = until_ms;
+  ports_.shard.cancel(lane.throttle_timer);
+  lane.throttle_timer = ports_.shard.schedule(delay_ms, [this, &lane] {
+    lane.throttle_timer = cluster::kNoTimer;
+    advance(lane);
+  });
+}
+
 PeerConnection::Target PeerChannel::target_for(const Lane& lane) const {
-  const bool replicates = peer_.role == cluster::PeerRole::kBroker && &lane == &lanes_.back();
-  return {.addresses = addresses_,
+  const bool replicates = peer_.role == cluster::PeerRole::kBroker && &lane == &lanes_[kFetchLane];
+  return {.addresses = address_order_.sorted(addresses_),
           .host = target_.host,
           .security = ports_.security(peer_.role),
           .failures = failures_,
@@ -149,8 +185,14 @@ void PeerChannel::drop_connections() {
   }
 }
 
-void PeerChannel::on_wrong_node(const std::string& why) {
+void PeerChannel::avoid_address_of(const PeerConnection& connection) {
+  address_order_.note_failure(connection.address());
+  addresses_.clear();
+}
+
+void PeerChannel::on_wrong_node(const PeerConnection& connection, const std::string& why) {
   note_failure(PeerStage::kWrongNode, why);
+  avoid_address_of(connection);
   drop_connections();
   back_off(std::min(ports_.options.login_backoff_ms, kFirstBackoffMs << wrong_nodes_));
   wrong_nodes_ = std::min(wrong_nodes_ + 1, kBackoffDoublingsMax);
@@ -220,7 +262,9 @@ std::pair<PeerChannel::Lane*, PeerChannel::Link*> PeerChannel::find(
 void PeerChannel::on_ready(PeerConnection& connection) {
   failures_ = refusals_ = 0;
   note_progress(connection.stage());
-  if (const char* const why = wrong_listener(connection, peer_.role)) return on_wrong_node(why);
+  if (const char* const why = wrong_listener(connection, peer_.role))
+    return on_wrong_node(connection, why);
+  address_order_.note_success(connection.address());
   const auto [lane, link] = find(connection);
   link->idle_since_ms = ports_.shard.clock().monotonic_ms();
   advance(*lane);
@@ -235,13 +279,15 @@ void PeerChannel::on_response(PeerConnection& connection, wire::Reader response)
   auto decoded = decode_response(call->request.index(), std::move(response), call->version);
   const auto verdict =
       decoded.ok() ? link->identity.judge(*decoded, link->idle_since_ms) : kUnknown;
+  if (decoded.ok() && lane == &lanes_[kProduceLane])
+    throttle(*lane, std::get<wire::ProduceResponse>(*decoded).throttle_time_ms);
   finish(std::move(call), std::move(decoded));
   note_progress(verdict == kPlausible ? PeerStage::kServing
                                       : std::min(connection.stage(), PeerStage::kWrongNode));
   if (verdict == kWrongNode && !link->is_outdated)
-    return on_wrong_node(std::string(link->identity.reason()));
+    return on_wrong_node(connection, std::string(link->identity.reason()));
   if (verdict == kPlausible) wrong_nodes_ = 0;
-  if (verdict == kReconnect) addresses_.clear();
+  if (verdict == kReconnect) avoid_address_of(connection);
   if (verdict == kReconnect || link->is_outdated)
     lane->links.erase(lane->links.begin() + (link - lane->links.data()));
   advance(*lane);
@@ -256,6 +302,9 @@ void PeerChannel::on_lost(PeerConnection& connection, PeerLoss loss, const std::
   const bool was_needed = link->call != nullptr &&
                           !std::holds_alternative<wire::ApiVersionsRequest>(link->call->request);
   if (!was_ready || was_needed) note_failure(connection.stage(), why);
+  if (!was_ready || link->call != nullptr) avoid_address_of(connection);
+  // The requests that wait now have another connection to wait for.
+  const bool was_overdue = link->is_overdue;
   if (link->call != nullptr) finish(std::move(link->call), lost(why));
   lane->links.erase(lane->links.begin() + (link - lane->links.data()));
   // The name may stand for another address by now, and the old one for another node: so it is with
@@ -270,7 +319,7 @@ void PeerChannel::on_lost(PeerConnection& connection, PeerLoss loss, const std::
                  : std::min(ports_.options.reconnect_backoff_ms, kFirstBackoffMs << failures_));
     if (was_refused) refusals_ = std::min(refusals_ + 1, kBackoffDoublingsMax);
     failures_ = std::min(failures_ + 1, kBackoffDoublingsMax);
-    fail_waiting(why);
+    was_overdue ? advance(*lane) : fail_waiting(why);
   }
   if (ports_.on_lost) ports_.on_lost(peer_, loss);
 }
@@ -306,17 +355,43 @@ void PeerChannel::expire(const Call& expired, wire::DurationMs timeout_ms) {
       std::unique_ptr<Call> call = std::move(*waiting);
       lane.waiting.erase(waiting);
       waiting_bytes_ -= payload_bytes(call->request);
-      return finish(std::move(call), error);
+      finish(std::move(call), error);
+      return on_no_connection(lane, timeout_ms);
     }
     const auto sent = std::find_if(lane.links.begin(), lane.links.end(),
                                    [&](const Link& link) { return link.call.get() == &expired; });
     if (sent != lane.links.end()) {
       finish(std::move(sent->call), error);
-      // A response that comes after all must not be taken for that of the next request.
-      lane.links.erase(sent);
-      return advance(lane);
+      return on_no_response(lane, sent);
     }
   }
+}
+
+// A proxy may accept a connection and then be silent, for longer than a broker's session.  The next
+// request gets another connection.  This one stays, because its login may only be slow.
+void PeerChannel::on_no_connection(Lane& lane, wire::DurationMs timeout_ms) {
+  const wire::DurationMs opened_by_ms = ports_.shard.clock().monotonic_ms() - timeout_ms / 2;
+  for (Link& link : lane.links) {
+    if (link.connection->ready() || link.is_overdue || link.idle_since_ms > opened_by_ms) continue;
+    link.is_overdue = true;
+    avoid_address_of(*link.connection);
+  }
+  advance(lane);
+}
+
+// A firewall that has forgotten this connection has forgotten the idle ones, too.  Each of them would
+// cost another timeout.
+void PeerChannel::on_no_response(Lane& lane, std::vector<Link>::iterator link) {
+  avoid_address_of(*link->connection);
+  // A response that comes after all must not be taken for that of the next request.
+  lane.links.erase(link);
+  for (Lane& each : lanes_) {
+    std::erase_if(each.links, [](const Link& other) {
+      return other.call == nullptr && other.connection->ready();
+    });
+  }
+  advance(lane);
+  if (ports_.on_lost) ports_.on_lost(peer_, PeerLoss::kTimedOut);
 }
 
 // On the next turn, when nobody's code is on the stack.

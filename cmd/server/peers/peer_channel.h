@@ -1,9 +1,10 @@
 // All requests to one other node, over a few connections that are kept open.
 //
-// A connection has one request in flight.  A Fetch may wait at the other side for long, so fetches have
-// connections of their own, and hold up nothing else.  What waits for a connection is bounded: beyond
-// that a request is refused at once.  A connection that has reached another node is closed
-// (peer_identity.h).
+// A connection has one request in flight.  Requests that may wait for long, or must not wait, have
+// connections of their own (LaneKind).  What waits for a connection is bounded: beyond that a request is
+// refused at once.  A connection that has reached another node is closed (peer_identity.h).
+//
+// After any failure, the next connection takes the next address of the node's name (address_order.h).
 #pragma once
 
 #include <array>
@@ -16,6 +17,7 @@
 
 #include "cluster/transport.h"
 #include "cmd/server/net/name_lookup.h"
+#include "cmd/server/peers/address_order.h"
 #include "cmd/server/peers/peer_addresses.h"
 #include "cmd/server/peers/peer_connection.h"
 #include "cmd/server/peers/peer_identity.h"
@@ -39,7 +41,7 @@ struct PeerChannelOptions {
   // Connections that were not used for so long are closed.  Less than connections.max.idle.ms, so that
   // the other side does not close one while a request is on its way.
   wire::DurationMs idle_ms_max = 300'000;
-  size_t waiting_requests_max = 1'000;          // for a connection of either kind
+  size_t waiting_requests_max = 1'000;          // for a connection of each kind
   size_t waiting_bytes_max = 32 * 1024 * 1024;  // of the forwarded requests among them
 };
 
@@ -85,16 +87,26 @@ class PeerChannel final : public PeerConnection::Owner {
   };
   struct Link {
     std::unique_ptr<PeerConnection> connection;
-    std::unique_ptr<Call> call;  // whose response it waits for; null: none
-    wire::DurationMs idle_since_ms = 0;
-    bool is_outdated = false;  // the node has another address since
+    std::unique_ptr<Call> call;          // whose response it waits for; null: none
+    wire::DurationMs idle_since_ms = 0;  // or when it was opened, until it is ready
+    bool is_outdated = false;            // the node has another address since
+    bool is_overdue = false;             // a request has timed out before it was ready
     PeerIdentity identity = {};
+  };
+  enum LaneKind : uint8_t {
+    kFetchLane,      // a Fetch waits for records
+    kHeartbeatLane,  // a late heartbeat fences the broker
+    kProduceLane,    // a quota mutes the connection
+    kEnvelopeLane,   // a client decides how long its request takes
+    kSharedLane,
+    kLaneCount,
   };
   // Connections for one kind of requests.
   struct Lane {
-    size_t links_max;
     std::deque<std::unique_ptr<Call>> waiting;
     std::vector<Link> links;
+    wire::DurationMs throttled_until_ms = 0;
+    cluster::TimerId throttle_timer = cluster::kNoTimer;
   };
   // Fetches are as many as num.replica.fetchers says, and one for the metadata log.
   static constexpr size_t kFetchLinksMax = 64;
@@ -108,6 +120,9 @@ class PeerChannel final : public PeerConnection::Owner {
   std::pair<Lane*, Link*> find(const PeerConnection& connection);
   // Gives waiting requests to idle connections, and opens others for the rest.
   void advance(Lane& lane);
+  void open_links(Lane& lane);
+  // Sends nothing of this kind for so long (KIP-219).
+  void throttle(Lane& lane, wire::DurationMs delay_ms);
   PeerConnection::Target target_for(const Lane& lane) const;
   void begin(Link& link, std::unique_ptr<Call> call);
   // Whether the node may be connected to now; if not, advance() is called when it may.
@@ -115,12 +130,16 @@ class PeerChannel final : public PeerConnection::Owner {
   void follow_address();
   // Idle connections are closed now, the others after their responses.  The name is resolved again.
   void drop_connections();
-  void on_wrong_node(const std::string& why);
+  // The next connection resolves the name again, and takes another address if there is one.
+  void avoid_address_of(const PeerConnection& connection);
+  void on_wrong_node(const PeerConnection& connection, const std::string& why);
   void back_off(wire::DurationMs delay_ms);
   void look_up();
   void on_found(const NameLookup::Result& result);
   void try_later(wire::DurationMs delay_ms);
   void expire(const Call& call, wire::DurationMs timeout_ms);
+  void on_no_connection(Lane& lane, wire::DurationMs timeout_ms);
+  void on_no_response(Lane& lane, std::vector<Link>::iterator link);
   // Ends the requests that wait for a connection and have no prospect of one.
   void fail_waiting(const std::string& why);
   void finish(std::unique_ptr<Call> call, wire::Result<cluster::PeerResponse> result);
@@ -134,13 +153,14 @@ class PeerChannel final : public PeerConnection::Owner {
 
   const Ports ports_;
   const cluster::Peer peer_;
-  std::array<Lane, 2> lanes_ = {Lane{kLinksMax, {}, {}}, Lane{kFetchLinksMax, {}, {}}};
+  std::array<Lane, kLaneCount> lanes_;
   size_t waiting_bytes_ = 0;
   PeerStatus status_;
 
   cluster::config::HostAndPort target_;   // what the address book says
   std::vector<SocketAddress> addresses_;  // what that resolves to; empty: not known
-  std::optional<NameLookup> lookup_;      // under way, or done
+  AddressOrder address_order_;
+  std::optional<NameLookup> lookup_;  // under way, or done
   bool looking_up_ = false;
   wire::DurationMs connect_at_ms_ = 0;  // not before
   int failures_ = 0;                    // to connect, in a row

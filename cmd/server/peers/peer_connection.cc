@@ -73,6 +73,10 @@ PeerConnection::~PeerConnection() {
   close_socket();
 }
 
+const SocketAddress& PeerConnection::address() const {
+  return target_.addresses[std::min(next_address_, target_.addresses.size() - 1)];
+}
+
 void PeerConnection::connect() {
   for (; next_address_ < target_.addresses.size(); ++next_address_) {
     const SocketAddress& address = target_.addresses[next_address_];

@@ -33,6 +33,7 @@ enum class PeerLoss : uint8_t {
   kClosed,       // it has closed an open connection, or its process has ended
   kRefused,      // its machine says that nobody listens there
   kUnreachable,  // nothing came back, or no sense
+  kTimedOut,     // a request got no response, so this node has closed its idle connections
 };
 
 class PeerConnection {
@@ -69,7 +70,7 @@ class PeerConnection {
     int receive_buffer_bytes = 0;  // 0: the kernel tunes it
   };
 
-  // REQUIRES: what is referenced outlives this.
+  // REQUIRES: what is referenced outlives this, and the target has an address.
   PeerConnection(Shard& shard, BufferPool& buffers, const Options& options, Owner& owner,
                  Target target);
   ~PeerConnection();
@@ -81,6 +82,8 @@ class PeerConnection {
   // Whether a response is awaited.
   bool busy() const { return awaited_.has_value(); }
   PeerStage stage() const { return stage_; }
+  // The one that it has reached or is trying.  If all have failed, the last.
+  const SocketAddress& address() const;
   // Its SASL session is about to end (KIP-368), so the next request needs a new connection.  A request in flight is not
   // affected: a node checks the session only when a request arrives.
   bool is_worn() const;

@@ -9,6 +9,10 @@
 // not meant for this node; it counts for a controller that does not hear from the broker either.  A broker
 // that is merely silent keeps its session.
 //
+// When a proxy in front of this controller restarts, all brokers seem to end at once.  So a broker has ended
+// only if another one, the witness, still responds.  The only broker of a cluster never has: no other could
+// take its partitions.
+//
 // Lives on shard 0.
 #pragma once
 
@@ -53,16 +57,22 @@ class PeerWatch final : public cluster::metadata::ImageListener {
   void on_lost(wire::NodeId broker, PeerLoss loss);
 
  private:
+  enum class Witness : uint8_t { kNotAsked, kAwaited, kConfirmed };
   struct Watched {
     int64_t epoch = -1;  // of its registration: another one is another process
     bool is_asked = false;
     bool was_reached = false;
-    bool has_closed = false;  // a connection, and has not been reached since
-    bool has_ended = false;   // said so in the log
-    int failures = 0;         // to reach it, in a row
+    bool has_closed = false;               // a connection, and has not been reached since
+    bool has_ended = false;                // said so in the log
+    Witness witness = Witness::kNotAsked;  // since it has closed
+    int failures = 0;                      // to reach it, in a row
     cluster::TimerId timer = cluster::kNoTimer;
   };
 
+  void ask_witnesses(wire::NodeId broker);
+  void on_witness(wire::NodeId broker, int64_t epoch, wire::NodeId witness);
+  void report_end(wire::NodeId broker);
+  void send_request(wire::NodeId broker, wire::Callback<void(bool was_reached)> done);
   void ask_later(wire::NodeId broker, wire::DurationMs delay_ms);
   void ask(wire::NodeId broker);
   void on_response(wire::NodeId broker, int64_t epoch, bool was_reached);
@@ -72,6 +82,7 @@ class PeerWatch final : public cluster::metadata::ImageListener {
   cluster::Timers& timers_;
   Findings findings_;
   std::map<wire::NodeId, Watched> watched_;
+  bool is_self_unfenced_ = false;  // this node is a broker, too
   // Responses hold it weakly: one that arrives after this is gone does nothing.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -1,35 +1,16 @@
 // A node whose host name stands for another address after a restart, as that of a container does.
-#include <array>
-#include <atomic>
-#include <cstring>
 #include <optional>
 
-#include <arpa/inet.h>
-#include <dlfcn.h>
 #include <gtest/gtest.h>
-#include <netdb.h>
 
 #include "cmd/server/peers/peer_transport.h"
+#include "tests/cmd/server/peers/fake_names.h"
 #include "tests/cmd/server/peers/fake_node.h"
-
-namespace {
-
-constexpr const char* kMovingHost = "moves.test";
-std::atomic<const char*> address_now = "127.0.0.1";
-
-}  // namespace
-
-// Takes the place of the C library's in this program; it answers for all other names.
-extern "C" int getaddrinfo(const char* host, const char* service, const addrinfo* hints,
-                           addrinfo** found) {
-  using Function = int (*)(const char*, const char*, const addrinfo*, addrinfo**);
-  static const auto next = reinterpret_cast<Function>(dlsym(RTLD_NEXT, "getaddrinfo"));
-  const bool moves = host != nullptr && std::strcmp(host, kMovingHost) == 0;
-  return next(moves ? address_now.load() : host, service, hints, found);
-}
 
 namespace server {
 namespace {
+
+constexpr const char* kMovingHost = "moves.test";
 
 TEST(MovedHost, IsLookedUpAgainWhenItsConnectionIsLost) {
   const auto grant = [](const wire::RequestHeader& header,
@@ -55,7 +36,7 @@ TEST(MovedHost, IsLookedUpAgainWhenItsConnectionIsLost) {
     return *is_answered;
   };
 
-  address_now = "127.0.0.1";
+  define_host_name(kMovingHost, {"127.0.0.1"});
   std::optional<FakeNode> before(grant);
   const uint16_t port = before->port();
   addresses.learn_controller(2, {kMovingHost, port});
@@ -64,7 +45,7 @@ TEST(MovedHost, IsLookedUpAgainWhenItsConnectionIsLost) {
   // Another node has its old address now.
   FakeNode stranger(grant, "127.0.0.1", port);
   FakeNode after(grant, "127.0.0.2", port);
-  address_now = "127.0.0.2";
+  define_host_name(kMovingHost, {"127.0.0.2"});
   // The first requests may find that the connection is lost.
   for (int i = 0; i < 100 && after.connections() == 0; ++i) ask();
   EXPECT_EQ(after.connections(), 1);

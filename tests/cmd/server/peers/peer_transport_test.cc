@@ -214,8 +214,9 @@ TEST_F(PeerTransportTest, AResponseThatDoesNotComeInTimeEndsItsConnection) {
   EXPECT_EQ(late.error().code, ErrorCode::kNetworkException);
   EXPECT_THAT(late.error().detail, testing::HasSubstr("no response within 20 ms"));
   over.set_value();
-  EXPECT_LE(node.connections(), 1);        // its thread may not have accepted it yet
-  EXPECT_THAT(lost_, testing::IsEmpty());  // silence is no end
+  EXPECT_LE(node.connections(), 1);  // its thread may not have accepted it yet
+  // Silence is no end.
+  EXPECT_THAT(lost_, testing::Each(std::pair(2, PeerLoss::kTimedOut)));
 }
 
 TEST_F(PeerTransportTest, ASilentControllerIsNotWaitedForWhenAnotherIsActive) {

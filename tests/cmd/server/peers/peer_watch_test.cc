@@ -53,9 +53,10 @@ class PeerWatchTest : public testing::Test {
     watch_.on_image(changes, previous, image_);
     timers_.run_due();
   }
-  // Broker 2, with a connection to it.
-  void reach_broker() {
-    register_broker(2, 10);
+  // Another broker than this node, with a connection to it.
+  void reach_broker(wire::NodeId id = 2) {
+    register_broker(1, 9);
+    register_broker(id, 10);
     transport_.answer(true);
     transport_.asked.clear();
   }
@@ -132,6 +133,51 @@ TEST_F(PeerWatchTest, ABrokerThatStaysUnfencedBehindAClosedPortHasNotEnded) {
   }
   EXPECT_EQ(ended_.size(), 60U);
   EXPECT_EQ(refused_.size(), 10U);
+}
+
+TEST_F(PeerWatchTest, ABrokerHasEndedAsSoonAsAnotherResponds) {
+  reach_broker(2);
+  reach_broker(3);
+  watch_.on_lost(2, PeerLoss::kClosed);
+  watch_.on_lost(2, PeerLoss::kRefused);
+  EXPECT_THAT(transport_.asked, ElementsAre(cluster::broker_peer(3)));
+  EXPECT_THAT(ended_, IsEmpty());
+  transport_.answer(true);
+  EXPECT_THAT(ended_, ElementsAre(2));
+  watch_.on_lost(2, PeerLoss::kRefused);
+  EXPECT_THAT(ended_, ElementsAre(2, 2));
+}
+
+TEST_F(PeerWatchTest, NoBrokerHasEndedWhenAProxyClosesAllConnections) {
+  reach_broker(2);
+  reach_broker(3);
+  for (const wire::NodeId id : {2, 3}) {
+    watch_.on_lost(id, PeerLoss::kClosed);
+    watch_.on_lost(id, PeerLoss::kRefused);
+  }
+  transport_.answer(false);  // 3 as a witness
+  timers_.run_due();
+  // The proxy is back, and opens the port of broker 3 first.
+  transport_.answer(false);
+  transport_.answer(true);
+  watch_.on_lost(2, PeerLoss::kRefused);
+  EXPECT_THAT(ended_, IsEmpty());
+}
+
+TEST_F(PeerWatchTest, TheOnlyBrokerKeepsItsSession) {
+  register_broker(2, 10);
+  transport_.answer(true);
+  watch_.on_lost(2, PeerLoss::kClosed);
+  watch_.on_lost(2, PeerLoss::kRefused);
+  EXPECT_THAT(ended_, IsEmpty());
+}
+
+TEST_F(PeerWatchTest, ConnectsAgainWhenATimeoutHasClosedItsConnection) {
+  reach_broker();
+  watch_.on_lost(2, PeerLoss::kTimedOut);
+  timers_.run_due();
+  EXPECT_THAT(transport_.asked, ElementsAre(cluster::broker_peer(2)));
+  EXPECT_THAT(lost_, IsEmpty());
 }
 
 TEST_F(PeerWatchTest, ABrokerThatClosesWhatIsIdleLives) {

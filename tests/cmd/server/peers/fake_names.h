@@ -1,0 +1,12 @@
+// Host names that a test defines.  fake_names.cc replaces getaddrinfo() in the whole test program.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace server {
+
+// From now on `name` resolves to these numeric addresses, in this order.
+void define_host_name(const std::string& name, std::vector<std::string> addresses);
+
+}  // namespace server
