@@ -1,5 +1,6 @@
 #include "cluster/membership/broker_lifecycle.h"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/core.h>
@@ -15,6 +16,8 @@ namespace {
 
 constexpr wire::DurationMs kFirstWaitLogMs = 5'000;
 constexpr wire::DurationMs kWaitLogIntervalMs = 30'000;
+// Attempts in each heartbeat interval while the controller cannot be reached.
+constexpr int kReconnectsPerInterval = 8;
 
 bool is_unfenced(const metadata::MetadataImage& image, wire::NodeId id) {
   const auto* self = image.broker(id);
@@ -236,7 +239,13 @@ void BrokerLifecycle::retry(const char* request, ErrorCode code,
       wire::log::error("{} of broker {} refused: {}", request, options_.node_id, last_error_);
     }
   }
-  schedule(retries_.delay_ms());
+  wire::DurationMs delay_ms = retries_.delay_ms();
+  // The session is running out, so no long backoff may outlast the outage.
+  if (registered_ && !result.ok()) {
+    delay_ms = std::min(delay_ms, std::max(options_.retry_ms, options_.heartbeat_interval_ms /
+                                                                  kReconnectsPerInterval));
+  }
+  schedule(delay_ms);
 }
 
 void BrokerLifecycle::send_registration(wire::NodeId controller) {

@@ -42,5 +42,33 @@ TEST(BrokerLifecycle, ARefusedBrokerAsksLessAndLessOftenUntilThereIsAnotherContr
   EXPECT_EQ(controller.count, 38);
 }
 
+// Registers the broker, and is unreachable from then on.
+class LostHeartbeats final : public Transport {
+ public:
+  void send(Peer, PeerRequest request,
+            wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+    if (std::holds_alternative<wire::BrokerRegistrationRequest>(request))
+      return done(PeerResponse(wire::BrokerRegistrationResponse()));
+    ++count;
+    done(wire::Error{wire::ErrorCode::kNetworkException, "connection refused"});
+  }
+  int count = 0;
+};
+
+TEST(BrokerLifecycle, RetriesHeartbeatsOftenUntilItsSessionEnds) {
+  wire::ManualClock clock;
+  FakeTimers timers{clock};
+  controller::FakeMetadataLog log;
+  metadata::ImageLoader loader{{}, log, clock, timers};
+  LostHeartbeats controller;
+  BrokerLifecycle lifecycle(BrokerLifecycleOptions(), log, loader, controller, timers);
+  log.elect(2);
+  lifecycle.start();
+  timers.advance(6'000);
+  const int before = controller.count;
+  timers.advance(1'000);
+  EXPECT_EQ(controller.count - before, 4);
+}
+
 }  // namespace
 }  // namespace cluster
