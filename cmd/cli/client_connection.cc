@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <optional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -50,10 +51,38 @@ void configure_socket(int socket, const ConnectOptions& options) {
   setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &slice, sizeof(slice));  // Linux: of connect, too
   const int on = 1;
   setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+  setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
   for (const auto& [name, bytes] : {std::pair(SO_SNDBUF, options.send_buffer_bytes),
                                     std::pair(SO_RCVBUF, options.receive_buffer_bytes)}) {
     if (bytes > 0) setsockopt(socket, SOL_SOCKET, name, &bytes, sizeof(bytes));
   }
+}
+
+using AddressList = std::unique_ptr<addrinfo, decltype(&freeaddrinfo)>;
+
+wire::Result<AddressList> resolve_broker(const BrokerAddress& address) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  const int error =
+      getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
+  if (error != 0) return failure(fmt::format("{}: {}", address.text(), gai_strerror(error)));
+  return AddressList(found, &freeaddrinfo);
+}
+
+// All addresses of the host, in the resolver's order.
+wire::Result<std::vector<std::string>> numeric_hosts(const BrokerAddress& address) {
+  const auto found = resolve_broker(address);
+  if (!found.ok()) return found.error();
+  std::vector<std::string> hosts;
+  for (const addrinfo* entry = found->get(); entry != nullptr; entry = entry->ai_next) {
+    char host[NI_MAXHOST] = {};
+    const int error = getnameinfo(entry->ai_addr, entry->ai_addrlen, host, sizeof(host), nullptr, 0,
+                                  NI_NUMERICHOST);
+    if (error != 0) return failure(fmt::format("{}: {}", address.text(), gai_strerror(error)));
+    hosts.emplace_back(host);
+  }
+  return hosts;
 }
 
 // Waits a slice for a connect that is under way.  Returns its errno, EINPROGRESS if it goes on.
@@ -108,44 +137,26 @@ class BrokerConnection::SocketWait {
   Wait wait_;
 };
 
+// The host of `address` is numeric.  An error has only the system's reason.
 wire::Result<int> BrokerConnection::connect_socket(const BrokerAddress& address,
                                                    const ConnectOptions& options,
                                                    wire::DurationMs timeout_ms) {
+  const auto found = resolve_broker(address);
+  if (!found.ok()) return found.error();
+  const addrinfo& entry = **found;
+  const int socket = ::socket(entry.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (socket < 0) return failure(std::strerror(errno));
+  configure_socket(socket, options);
   const std::string peer = address.text();
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (const int error =
-          getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
-      error != 0) {
-    return failure(fmt::format("{}: {}", peer, gai_strerror(error)));
+  SocketWait wait(peer, "a TCP connect", timeout_ms);
+  int reason = ::connect(socket, entry.ai_addr, entry.ai_addrlen) == 0 ? 0 : errno;
+  while (reason == EINPROGRESS || reason == EINTR) {
+    reason = outcome_of_connect(socket);
+    if (reason == EINPROGRESS && !wait.go_on().ok()) reason = ETIMEDOUT;
   }
-  int connected = -1;
-  int reason = 0;
-  for (const addrinfo* entry = found; entry != nullptr && connected < 0; entry = entry->ai_next) {
-    const int candidate = ::socket(entry->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (candidate < 0) {
-      if (reason == 0) reason = errno;
-      continue;
-    }
-    configure_socket(candidate, options);
-    SocketWait wait(peer, "a TCP connect", timeout_ms);
-    reason = ::connect(candidate, entry->ai_addr, entry->ai_addrlen) == 0 ? 0 : errno;
-    while (reason == EINPROGRESS || reason == EINTR) {
-      reason = outcome_of_connect(candidate);
-      if (reason == EINPROGRESS && !wait.go_on().ok()) reason = ETIMEDOUT;
-    }
-    if (reason == 0) {
-      connected = candidate;
-    } else {
-      ::close(candidate);
-    }
-  }
-  freeaddrinfo(found);
-  if (connected >= 0) return connected;
-  return failure(
-      fmt::format("no broker at {} ({}): start one with `odradek dev`, or name another with -b",
-                  peer, std::strerror(reason)));
+  if (reason == 0) return socket;
+  ::close(socket);
+  return failure(std::strerror(reason));
 }
 
 wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::open(
@@ -164,18 +175,36 @@ wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::open(
 
 wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::dial(
     const BrokerAddress& address, const ConnectOptions& options, wire::DurationMs timeout_ms) {
-  const auto socket =
-      connect_socket(address, options, std::min(timeout_ms, options.connect_timeout_ms));
-  if (!socket.ok()) return socket.error();
-  std::unique_ptr<BrokerConnection> connection(
-      new BrokerConnection(*socket, address.text(), options.client_id, timeout_ms));
+  const auto hosts = numeric_hosts(address);
+  if (!hosts.ok()) return hosts.error();
+  const wire::DurationMs connect_ms = std::min(timeout_ms, options.connect_timeout_ms);
   const auto* const security = options.security.get();
-  if (security != nullptr && security->tls != nullptr) {
-    if (auto started = connection->start_tls(address.host, *security); !started.ok())
-      return started.error();
+  // What an address did after it had accepted says more than that another refused.
+  std::optional<wire::Error> not_ready;
+  std::string reason;
+  for (const std::string& host : *hosts) {
+    const auto socket = connect_socket({host, address.port}, options, connect_ms);
+    if (!socket.ok()) {
+      reason = socket.error().detail;
+      continue;
+    }
+    // A proxy accepts connections while its broker is down.  The next address must not wait for it.
+    const bool is_last = &host == &hosts->back();
+    std::unique_ptr<BrokerConnection> connection(new BrokerConnection(
+        *socket, address.text(), options.client_id, is_last ? timeout_ms : connect_ms));
+    wire::Status ready;
+    if (security != nullptr && security->tls != nullptr)
+      ready = connection->start_tls(address.host, *security);
+    if (ready.ok()) ready = connection->learn_versions();
+    connection->timeout_ms_ = timeout_ms;
+    if (ready.ok()) return connection;
+    if (!not_ready) not_ready = ready.error();
+    if (interrupted()) break;
   }
-  if (auto learned = connection->learn_versions(); !learned.ok()) return learned.error();
-  return connection;
+  if (not_ready) return *std::move(not_ready);
+  return failure(
+      fmt::format("no broker at {} ({}): start one with `odradek dev`, or name another with -b",
+                  address.text(), reason));
 }
 
 BrokerConnection::BrokerConnection(int socket, std::string peer, std::string client_id,
