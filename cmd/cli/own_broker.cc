@@ -117,6 +117,7 @@ bool is_controller_only(const BrokerConfig& config) {
 
 struct HealthFlags {
   std::string config;
+  bool environment = true;
   bool ready = false;
   bool in_sync = false;
 };
@@ -142,7 +143,8 @@ int ask_probe(const BrokerConfig& config, const std::string& path) {
 
 int check_health(const HealthFlags& flags) {
   // As `serve` reads it: with the environment, config providers and the defaults of a lone node.
-  const auto sources = gather({.files = {flags.config}, .settings = {}});
+  const auto sources =
+      gather({.files = {flags.config}, .settings = {}, .environment = flags.environment});
   if (!sources.ok()) return fail(sources.error());
   std::vector<std::string> warnings;
   const auto config = BrokerConfig::load(sources->properties(), warnings);
@@ -186,6 +188,7 @@ Examples:
 )");
   auto flags = std::make_shared<HealthFlags>();
   command->add_option("-c,--config", flags->config, "The broker's properties")->required();
+  command->add_flag("!--no-environment", flags->environment, "Take nothing from KAFKA_* variables");
   command->add_flag("--ready", flags->ready,
                     "Ask /readyz at odradek.http.listener: fail if it is fenced or cut off");
   command->add_flag("--in-sync", flags->in_sync,

@@ -115,7 +115,7 @@ Container this_container() {
   if (const auto mounts = read_bytes("/proc/self/mountinfo"); mounts.ok())
     container.mounts = parse_mounts(*mounts);
   container.host_name = server::machine_name();
-  container.is_pod = server::read_network_facts().place == server::Place::kPod;
+  container.is_pod = container.environment.contains("KUBERNETES_SERVICE_HOST");
   server::SystemRandom random;
   container.random_cluster_id = wire::Uuid::random(random).to_string();
   container.read_file = read_value;

@@ -30,14 +30,32 @@ bool has_no_peers(const BrokerConfig& config) {
   return config.quorum_voters().empty() && servers.size() == 1 && servers.front().ends_with(":0");
 }
 
+bool is_bound_to_loopback(const BrokerConfig& config, const std::string& listener) {
+  const auto* const bound = cluster::config::find_listener(config.listeners(), listener);
+  return bound != nullptr && is_loopback_host(bound->host);
+}
+
+// A pod publishes no ports.  So NAME://:PORT where the listener is not reached means a sidecar, at the pod's
+// name.
+bool is_of_sidecar(const BrokerConfig& config, const cluster::config::Endpoint& advertised,
+                   AdvertisedAddresses::ReadFacts read_facts) {
+  const auto* const bound = cluster::config::find_listener(config.listeners(), advertised.listener);
+  const std::string text = wire::to_upper(config.find("advertised.listeners").value_or(""));
+  return bound != nullptr && (bound->port != advertised.port || is_loopback_host(bound->host)) &&
+         ("," + text).find("," + advertised.listener + "://:") != std::string::npos &&
+         advertised.port != 0 && read_facts().place == Place::kPod;
+}
+
 // Clients without TLS are told an IP address, so for them alone no name is needed.
-bool needs_own_name(const BrokerConfig& config) {
+bool needs_own_name(const BrokerConfig& config, AdvertisedAddresses::ReadFacts read_facts) {
   const bool is_alone = has_no_peers(config);
   const auto& brokers = config.advertised_listeners();
   const auto& controllers = config.advertised_controller_listeners();
   return std::any_of(brokers.begin(), brokers.end(),
                      [&](const auto& endpoint) {
-                       return endpoint.host.empty() && (!is_alone || is_tls(endpoint.protocol));
+                       return endpoint.host.empty() &&
+                              (!is_alone || is_tls(endpoint.protocol) ||
+                               is_of_sidecar(config, endpoint, read_facts));
                      }) ||
          (!is_alone && std::any_of(controllers.begin(), controllers.end(),
                                    [](const auto& endpoint) { return endpoint.host.empty(); }));
@@ -81,16 +99,21 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
       clock_(clock),
       read_facts_(read_facts),
       rescue_(!wire::equals_ignore_case(config.get_string("odradek.advertised.rescue"), "false")),
-      own_name_(needs_own_name(config) ? find_name() : machine_name()),
+      own_name_(needs_own_name(config, read_facts) ? find_name() : machine_name()),
       resolved_names_{own_name_} {
   read_network();
-  for (const auto& endpoint : config.advertised_listeners()) {
+  for (cluster::config::Endpoint endpoint : config.advertised_listeners()) {
+    if (is_of_sidecar(config, endpoint, read_facts)) {
+      endpoint.automatic = false;
+      endpoint.host = own_name_;
+    }
     Entry& entry = entries_.emplace_back();
     entry.rule = {.automatic = endpoint.automatic,
                   .host = endpoint.host,
                   .port = endpoint.port,
                   .is_tls = is_tls(endpoint.protocol),
                   .rescue = rescue_,
+                  .is_on_loopback = is_bound_to_loopback(config, endpoint.listener),
                   .outside_host = config.find("odradek.advertised.host").value_or("")};
     entry.registered = to_registered(endpoint, own_name_);
     if (endpoint.automatic) entry.registered.port = 0;

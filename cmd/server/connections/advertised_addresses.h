@@ -59,8 +59,6 @@ class AdvertisedAddresses {
   // The host of the endpoints that have none in the configuration.
   const std::string& own_name() const { return own_name_; }
   const NetworkFacts& facts() const { return facts_; }
-  // odradek.advertised.rescue
-  bool rescues() const { return rescue_; }
 
  private:
   // One listener of advertised.listeners.

@@ -86,6 +86,17 @@ TEST_F(AdvertisedAddressesTest, TheShortAndTheCanonicalNameAreOwnNames) {
   EXPECT_THAT(addresses.facts().own_names, testing::ElementsAre("kafka-1", "kafka-1.shop.svc"));
 }
 
+TEST_F(AdvertisedAddressesTest, AnotherPortWithoutAHostIsThatOfASidecarInAPod) {
+  const Properties behind_sidecar = {{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
+                                     {"advertised.listeners", "PLAINTEXT://:19092"}};
+  EXPECT_EQ(with(behind_sidecar).registered().at(0).port, 9092);
+  facts_now.place = Place::kPod;
+  const auto registered = with(behind_sidecar).registered().at(0);
+  EXPECT_EQ(registered.host, "kafka-1.shop.svc");
+  EXPECT_EQ(registered.port, 19092);
+  EXPECT_EQ(told("127.0.0.1", "127.0.0.1"), "as registered");
+}
+
 TEST_F(AdvertisedAddressesTest, AVoterWithoutAHostHasTheCanonicalName) {
   const auto& addresses = with({{"listeners", "PLAINTEXT://kafka:9092,CONTROLLER://:9093"},
                                 {"controller.quorum.voters", ""},
