@@ -295,7 +295,7 @@ def start_container(name: str, variables: Mapping[str, str]) -> 'subprocess.Pope
     root = HOME / name
     scripts = root / 'usr/lib/odradek'
     scripts.mkdir(parents=True, exist_ok=True)
-    for file in pathlib.Path(harness.ROOT, 'docker/root/usr/lib/odradek').iterdir():
+    for file in pathlib.Path(harness.ROOT, 'docker', 'root', 'usr/lib/odradek').iterdir():
         (scripts / file.name).write_text(file.read_text().replace('/usr/lib/odradek', str(scripts)))
     script = (f'. usr/lib/odradek/image.sh; image_patience_seconds={SECONDS}; image_address() {{ echo 127.0.0.1; }}; '
               'image_configure server.properties; sed -i "s|://:|://127.0.0.1:|" server.properties; image_launch server.properties')
