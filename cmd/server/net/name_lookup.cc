@@ -17,6 +17,7 @@ NameLookup::Result look_up_name(std::string host) {
   const int error = ::getaddrinfo(result.host.c_str(), nullptr, &hints, &list);
   if (error != 0) {
     result.failure = ::gai_strerror(error);
+    result.is_temporary = error == EAI_AGAIN;
     return result;
   }
   for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {

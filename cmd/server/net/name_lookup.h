@@ -20,6 +20,7 @@ class NameLookup {
     std::string host;
     std::vector<IpAddress> addresses;  // none: it does not resolve
     std::string failure;               // why not
+    bool is_temporary = false;         // the name servers have failed: the name may well exist
   };
 
   // REQUIRES: shard outlives this.  `done` is called on it, with a result for each host in its

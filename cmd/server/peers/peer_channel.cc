@@ -179,6 +179,7 @@ void PeerChannel::follow_address() {
 
 void PeerChannel::drop_connections() {
   addresses_.clear();
+  last_addresses_.clear();
   for (Lane& lane : lanes_) {
     std::erase_if(lane.links, [](const Link& link) { return link.call == nullptr; });
     for (Link& link : lane.links) link.is_outdated = true;
@@ -218,11 +219,30 @@ bool PeerChannel::may_connect() {
     return true;
   }
   if (!looking_up_) look_up();
-  return false;
+  if (last_addresses_.empty()) return false;
+  const wire::DurationMs patience_ms = ports_.options.lookup_patience_ms;
+  if (now_ms - lookup_began_ms_ < patience_ms) {
+    try_later(lookup_began_ms_ + patience_ms - now_ms);
+    return false;
+  }
+  use_last_addresses(fmt::format("no result within {} ms", patience_ms));
+  return true;
+}
+
+// One timeout closes the connection of the heartbeats, too.  While the name servers are down, that must not
+// cut this node off from one that has not moved.
+void PeerChannel::use_last_addresses(std::string_view why) {
+  addresses_ = last_addresses_;
+  if (std::exchange(has_warned_of_resolver_, true)) return;
+  wire::log::warn(
+      "{}: using its last known address, because the lookup failed: {}. Check the "
+      "name servers in /etc/resolv.conf",
+      name(), why);
 }
 
 void PeerChannel::look_up() {
   looking_up_ = true;
+  lookup_began_ms_ = ports_.shard.clock().monotonic_ms();
   lookup_.emplace(
       ports_.shard, std::vector{target_.host},
       [this](const std::vector<NameLookup::Result>& results) { on_found(results.front()); });
@@ -230,7 +250,15 @@ void PeerChannel::look_up() {
 
 void PeerChannel::on_found(const NameLookup::Result& result) {
   looking_up_ = false;
-  for (const IpAddress& ip : result.addresses) addresses_.push_back({ip, target_.port});
+  if (result.is_temporary && !last_addresses_.empty()) {
+    use_last_addresses(result.failure);
+  } else {
+    addresses_.clear();
+    for (const IpAddress& ip : result.addresses) addresses_.push_back({ip, target_.port});
+    last_addresses_ = addresses_;
+    const wire::DurationMs took_ms = ports_.shard.clock().monotonic_ms() - lookup_began_ms_;
+    if (took_ms < ports_.options.lookup_patience_ms) has_warned_of_resolver_ = false;
+  }
   // On a turn of its own: this is called by the look-up, which may be replaced.
   if (!addresses_.empty()) return try_later(0);
   connect_at_ms_ = ports_.shard.clock().monotonic_ms() + ports_.options.reconnect_backoff_ms;

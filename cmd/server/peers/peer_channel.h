@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/transport.h"
@@ -36,6 +37,8 @@ struct PeerChannelOptions {
   wire::DurationMs reconnect_backoff_ms = 50;
   // The same after a failed TLS handshake or login, which costs both nodes more and rarely mends soon.
   wire::DurationMs login_backoff_ms = 1'000;
+  // After so long without the resolver's result, the addresses of the last lookup are used.
+  wire::DurationMs lookup_patience_ms = 500;
   // SO_RCVBUF of the connections that fetch from a broker.  0: the kernel tunes it.
   int replica_receive_buffer_bytes = 0;
   // Connections that were not used for so long are closed.  Less than connections.max.idle.ms, so that
@@ -136,6 +139,7 @@ class PeerChannel final : public PeerConnection::Owner {
   void back_off(wire::DurationMs delay_ms);
   void look_up();
   void on_found(const NameLookup::Result& result);
+  void use_last_addresses(std::string_view why);
   void try_later(wire::DurationMs delay_ms);
   void expire(const Call& call, wire::DurationMs timeout_ms);
   void on_no_connection(Lane& lane, wire::DurationMs timeout_ms);
@@ -157,11 +161,14 @@ class PeerChannel final : public PeerConnection::Owner {
   size_t waiting_bytes_ = 0;
   PeerStatus status_;
 
-  cluster::config::HostAndPort target_;   // what the address book says
-  std::vector<SocketAddress> addresses_;  // what that resolves to; empty: not known
+  cluster::config::HostAndPort target_;        // what the address book says
+  std::vector<SocketAddress> addresses_;       // what that resolves to; empty: not known
+  std::vector<SocketAddress> last_addresses_;  // of the last lookup that the name servers answered
+  bool has_warned_of_resolver_ = false;
   AddressOrder address_order_;
   std::optional<NameLookup> lookup_;  // under way, or done
   bool looking_up_ = false;
+  wire::DurationMs lookup_began_ms_ = 0;
   wire::DurationMs connect_at_ms_ = 0;  // not before
   int failures_ = 0;                    // to connect, in a row
   int refusals_ = 0;                    // those of them in a TLS handshake or login

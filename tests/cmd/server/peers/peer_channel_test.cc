@@ -1,10 +1,12 @@
 // Which connection a request takes, and what the next one does after a failure.
 #include "cmd/server/peers/peer_channel.h"
 
+#include <future>
 #include <mutex>
 #include <set>
 
 #include <gmock/gmock.h>
+#include <netdb.h>
 
 #include "tests/cmd/server/peers/fake_names.h"
 #include "tests/cmd/server/peers/fake_node.h"
@@ -120,6 +122,18 @@ class PeerChannelTest : public testing::Test {
     EXPECT_EQ(second.apis().size(), 2U);
   }
 
+  // Whether a node is reached again when a timeout is followed by a lookup that fails.
+  bool reconnects_despite(std::function<int()> lookup_error) {
+    FailingNode node;
+    define_host_name("one.test", {"127.0.0.1"});
+    know(node, "one.test");
+    EXPECT_TRUE(ask(wire::VoteRequest()));
+    fail_host_name("one.test", std::move(lookup_error));
+    node.forget_connections();
+    EXPECT_FALSE(ask(wire::VoteRequest(), 1));
+    return ask(wire::BrokerHeartbeatRequest());
+  }
+
   Shard shard_;
   BufferPool buffers_;
   PeerAddresses addresses_{"PLAINTEXT"};
@@ -181,6 +195,27 @@ TEST_F(PeerChannelTest, TheNextHeartbeatDoesNotWaitForAConnectionThatNeverBecame
   while (node.apis().empty()) EXPECT_FALSE(ask(wire::BrokerHeartbeatRequest(), kShortMs));
   node.set(Mode::kServes);
   EXPECT_TRUE(ask(wire::BrokerHeartbeatRequest()));
+}
+
+TEST_F(PeerChannelTest, UsesTheLastAddressWhileTheResolverFails) {
+  options_.lookup_patience_ms = 2 * kLongMs;
+  EXPECT_TRUE(reconnects_despite([] { return EAI_AGAIN; }));
+}
+
+TEST_F(PeerChannelTest, UsesTheLastAddressWhileTheResolverHangs) {
+  options_.lookup_patience_ms = 5;
+  std::promise<void> release;
+  EXPECT_TRUE(reconnects_despite([released = release.get_future().share()] {
+    released.wait();
+    return EAI_AGAIN;
+  }));
+  release.set_value();
+}
+
+// Another pod may have it by now.
+TEST_F(PeerChannelTest, ForgetsTheAddressOfANameThatIsGone) {
+  options_.lookup_patience_ms = 2 * kLongMs;
+  EXPECT_FALSE(reconnects_despite([] { return EAI_NONAME; }));
 }
 
 TEST_F(PeerChannelTest, TakesTheNextAddressAfterOneThatCloses) {
