@@ -25,14 +25,15 @@ Uuid Uuid::random(Random& random) {
 }
 
 std::optional<Uuid> Uuid::parse(std::string_view text) {
-  if (text.size() != kTextSize) return std::nullopt;
+  // As Kafka's Uuid.fromString, which takes padding and ignores the four bits behind the 128th.
+  // Bitnami's chart relies on that: its ids are 22 random letters and digits.
+  if (text.ends_with("==")) text.remove_suffix(2);
+  if (text.size() != kTextSize || text.find_first_of("+/") != std::string_view::npos)
+    return std::nullopt;
   const std::optional<std::string> decoded = decode_base64(text, Base64::kUrl);
   if (!decoded || decoded->size() != kUuidBytes) return std::nullopt;
   const auto* const bytes = reinterpret_cast<const uint8_t*>(decoded->data());
-  const Uuid id{load_big_endian<uint64_t>(bytes), load_big_endian<uint64_t>(bytes + 8)};
-  // An id has one spelling: no + or /, and no bits behind the 128th.
-  if (id.to_string() != text) return std::nullopt;
-  return id;
+  return Uuid{load_big_endian<uint64_t>(bytes), load_big_endian<uint64_t>(bytes + 8)};
 }
 
 std::string Uuid::to_string() const {
