@@ -92,7 +92,8 @@ class Kubelet:
 
     def _report(self, pod: Pod) -> None:
         now = datetime.datetime.now(datetime.timezone.utc)
-        print(f'  {now:%X} {pod.name} at {pod.sandbox.address} is {"ready" if pod.is_ready else "not ready"} {pod.probes["readiness"].reason}', flush=True)
+        state = 'ready' if pod.is_ready else f'not ready: {pod.probes["readiness"].reason or "new"}'
+        print(f'  {now:%X} {pod.name} at {pod.sandbox.address} is {state}\n', end='', flush=True)  # one write, because threads share the output
         ready = {'type': 'Ready', 'status': str(pod.is_ready), 'lastTransitionTime': f'{now:%Y-%m-%dT%H:%M:%SZ}'}
         self.api.call('PATCH', f'{PODS}/{pod.name}/status',
                       {'status': {'phase': 'Running', 'podIP': pod.sandbox.address, 'podIPs': [{'ip': pod.sandbox.address}], 'conditions': [ready]}})
