@@ -1,6 +1,6 @@
 """client.py produce | consume COUNT: kafka-python, as an application in the pods' namespace.
 
-produce  sends numbered records with acks=all until SIGTERM. Prints `acknowledged COUNT` if none has failed or was refused.
+produce  sends numbered records with acks=all until SIGTERM. Prints `acknowledged COUNT` if none has failed, stalled or was refused.
 consume  reads them in a group. Prints `complete` if each partition has its numbers once and in order.
 """
 import logging
@@ -13,6 +13,7 @@ from kafka import KafkaConsumer, KafkaProducer
 from kafka.admin import KafkaAdminClient, NewTopic
 
 BOOTSTRAP, TOPIC, PARTITIONS = 'kafka-bootstrap:9092', 'orders', 6
+SEND_SECONDS_MAX = 15  # a roll that does not wait for the name servers' caches stalls for longer
 
 
 class Refusals(logging.Handler):
@@ -35,7 +36,7 @@ def produce() -> None:
     while not stopping.wait(0.02):
         began = time.monotonic()
         for future in [producer.send(TOPIC, b'%d' % (count + partition), partition=partition) for partition in range(PARTITIONS)]:
-            future.get(timeout=60)
+            future.get(timeout=SEND_SECONDS_MAX)
         longest_seconds = max(longest_seconds, time.monotonic() - began)
         if count == 0:
             print('producing', flush=True)
