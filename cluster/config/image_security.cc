@@ -177,7 +177,8 @@ class Reading {
   std::optional<std::string> find_mounted(const std::string& name) const {
     std::vector<std::string> folders(kConfigFolders.begin(), kConfigFolders.end());
     if (const auto moved = environment_.find("KAFKA_MOUNTED_CONF_DIR"); moved != environment_.end())
-      folders.insert(folders.begin() + 1, moved->second + "/");
+      folders.insert(folders.begin() + 1,
+                     moved->second + (moved->second.ends_with('/') ? "" : "/"));
     for (const std::string& folder : folders) {
       std::string path = folder + name;
       // A store that is no text is there all the same.

@@ -168,7 +168,10 @@ wire::Status plan_quorum(const Container& container, Plan& plan) {
                                       split_list(*initial).size());
   constexpr size_t kDefaultReplicas = 3;
   // More brokers may come or not: no configuration tells.
-  if (nodes < kDefaultReplicas && config.value("odradek.internal.topics.grow").empty()) {
+  const bool has_factors = !config.value("offsets.topic.replication.factor").empty() &&
+                           !config.value("transaction.state.log.replication.factor").empty();
+  if (nodes < kDefaultReplicas && !has_factors &&
+      config.value("odradek.internal.topics.grow").empty()) {
     config.set("odradek.internal.topics.grow", "true", kImageOrigin);
     plan.decisions.push_back({"internal topics",
                               "a replica on each broker, up to three, unless their replication "

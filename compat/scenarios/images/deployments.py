@@ -41,7 +41,7 @@ def replace_container(image: str, *options: str) -> str:
 
 def volume_with_any_user_and_a_read_only_root(image: str, _: pathlib.Path) -> None:
     options = ('--read-only', '--read-only-tmpfs=false', '--user', '1234:1234', '-v', NAME + ':/tmp/kafka-logs', '-e', 'KAFKA_NODE_ID=1')
-    assert 'are on' not in replace_container(image, *options)
+    assert 'volume' not in replace_container(image, *options)
     inside('odradek', 'produce', 'kept', stdin='one\n')
     replace_container(image, *options)
     assert inside('odradek', 'consume', 'kept', '-o', 'start', '-e').startswith('one\n')

@@ -98,7 +98,7 @@ TEST_F(ContainerQuorum, HasTheIdOfItsVolumeUnlessApachesVariableNamesAnother) {
 
 TEST_F(ContainerQuorum, IsNotFormattedWhereTheUserCannotWrite) {
   bootstrap_at("localhost:9093");
-  container_.read_only = {kOwnDataDirectory};
+  container_.read_only = {"/", kOwnDataDirectory};
   EXPECT_THAT(outcome(), HasSubstr("cannot be written"));
 }
 
