@@ -378,6 +378,7 @@ void Controller::activate(wire::Epoch epoch) {
 void Controller::resign() {
   if (is_active()) wire::log::info("controller {} is no longer active", options_.node_id);
   state_.reset();
+  growth_ = {};
   timers_.cancel(std::exchange(session_timer_, kNoTimer));
   timers_.cancel(std::exchange(unclean_election_timer_, kNoTimer));
   timers_.cancel(std::exchange(rebalance_timer_, kNoTimer));
@@ -455,7 +456,7 @@ void Controller::schedule_topic_growth() {
   constexpr wire::DurationMs kIntervalMs = 1'000;
   growth_timer_ = timers_.schedule(kIntervalMs, [this] {
     growth_timer_ = kNoTimer;
-    if (append(grow_topics(fresh_state()), /*atomic=*/false)) schedule_topic_growth();
+    if (append(growth_.next_records(fresh_state()), /*atomic=*/false)) schedule_topic_growth();
   });
 }
 

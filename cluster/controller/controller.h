@@ -23,6 +23,7 @@
 #include "cluster/controller/decision.h"
 #include "cluster/controller/delegation_tokens.h"
 #include "cluster/controller/state.h"
+#include "cluster/controller/topic_growth.h"
 #include "cluster/metadata/image_loader.h"
 #include "cluster/metadata/metadata_log.h"
 #include "cluster/timers.h"
@@ -218,6 +219,7 @@ class Controller final : public metadata::MetadataLogListener {
   wire::DurationMs session_check_ms_ = 0;  // when session_timer_ fires
   TimerId unclean_election_timer_ = kNoTimer;
   TimerId rebalance_timer_ = kNoTimer;
+  TopicGrowth growth_;
   TimerId growth_timer_ = kNoTimer;
   DelegationTokenOptions tokens_;
   TimerId token_timer_ = kNoTimer;

@@ -31,8 +31,12 @@ struct ControllerOptions {
   bool auto_leader_rebalance = true;  // auto.leader.rebalance.enable
   bool fast_fencing = true;           // odradek.fast.fencing.enable
   bool raise_group_features = false;  // odradek.raise.group.features
-  // odradek.internal.topics.grow: the replication factor that each of these topics is to reach.
-  std::map<std::string, size_t> growing_topics;
+  // odradek.internal.topics.grow: what each of these topics is to reach.
+  struct GrowthGoal {
+    size_t replicas = 1;
+    int32_t min_isr = 1;
+  };
+  std::map<std::string, GrowthGoal> growing_topics;
   // What an empty log starts with: the content of bootstrap.checkpoint.
   std::vector<metadata::MetadataRecord> bootstrap_records;
   // What this controller registers as, when it takes over; no endpoint: it does not.

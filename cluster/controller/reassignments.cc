@@ -5,8 +5,6 @@
 
 #include "cluster/controller/partition_change.h"
 #include "cluster/controller/partitions.h"
-#include "cluster/controller/placement.h"
-#include "wire/base/log.h"
 
 namespace cluster::controller {
 
@@ -115,48 +113,7 @@ void list_partition(const metadata::TopicImage& topic, wire::PartitionIndex inde
   moving.removing_replicas = partition->removing_replicas;
 }
 
-void grow_topic(const ControllerState& state, const metadata::TopicImage& topic, size_t factor,
-                const std::vector<PlaceableBroker>& brokers, std::vector<MetadataRecord>& records) {
-  const auto may_grow = [&](const auto& partition) {
-    return partition->replicas.size() < factor && partition->has_leader() &&
-           !partition->is_reassigning();
-  };
-  if (std::none_of(topic.partitions.begin(), topic.partitions.end(), may_grow)) return;
-  std::vector<TopicAssignment> assignments(1);
-  for (const auto& partition : topic.partitions) {
-    Nodes& replicas = assignments.front().emplace_back(partition->replicas);
-    if (may_grow(partition)) replicas.resize(factor, wire::kNoNode);
-  }
-  fill_replicas(brokers, {}, assignments);
-  const size_t before = records.size();
-  for (size_t index = 0; index < topic.partitions.size(); ++index) {
-    Nodes& target = assignments.front()[index];
-    std::erase(target, wire::kNoNode);
-    if (target.size() == topic.partitions[index]->replicas.size()) continue;
-    // A partition that has a replica on an unregistered broker is refused, and left to the operator.
-    (void)reassign(state, topic, static_cast<wire::PartitionIndex>(index), *topic.partitions[index],
-                   target, /*may_change_factor=*/true, records);
-  }
-  if (records.size() > before) {
-    wire::log::info("{} partitions of {} get more replicas (odradek.internal.topics.grow)",
-                    records.size() - before, topic.name);
-  }
-}
-
 }  // namespace
-
-std::vector<MetadataRecord> grow_topics(const ControllerState& state) {
-  std::vector<PlaceableBroker> brokers;
-  for (const auto& [id, broker] : state.cluster().brokers) {
-    if (broker->active() && broker->has_uncordoned_dirs()) brokers.push_back({id, broker->rack});
-  }
-  std::vector<MetadataRecord> records;
-  for (const auto& [name, factor] : state.options.growing_topics) {
-    if (const metadata::TopicPtr topic = state.topics().find(name))
-      grow_topic(state, *topic, std::min(factor, brokers.size()), brokers, records);
-  }
-  return records;
-}
 
 Decision<wire::AlterPartitionReassignmentsResponse> alter_partition_reassignments(
     const ControllerState& state, const OperationContext&,

@@ -24,8 +24,4 @@ Decision<wire::ListPartitionReassignmentsResponse> list_partition_reassignments(
     const ControllerState& state, const OperationContext& context,
     const wire::ListPartitionReassignmentsRequest& request);
 
-// Moves that add replicas to the partitions of ControllerOptions::growing_topics, on active brokers, until
-// they have their replication factor.  Partitions that are being moved wait.
-std::vector<metadata::MetadataRecord> grow_topics(const ControllerState& state);
-
 }  // namespace cluster::controller

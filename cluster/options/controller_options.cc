@@ -1,19 +1,30 @@
 #include "cluster/options/controller_options.h"
 
-#include <array>
 #include <string_view>
-#include <utility>
 
 #include "cluster/share_state/state_topic.h"
 
 namespace cluster::options {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kReplicationFactors = {{
-    {"__consumer_offsets", "offsets.topic.replication.factor"},
-    {"__transaction_state", "transaction.state.log.replication.factor"},
-    {share_state::kStateTopic, "share.coordinator.state.topic.replication.factor"},
-}};
+// A value that is set stays as it is.
+void add_growing_topics(const config::BrokerConfig& config,
+                        controller::ControllerOptions& options) {
+  const auto add = [&](std::string_view topic, const char* factor, const char* min_isr) {
+    if (config.given().contains(factor)) return false;
+    const bool has_default = min_isr != nullptr && !config.given().contains(min_isr);
+    options.growing_topics[std::string(topic)] = {static_cast<size_t>(config.get_int(factor)),
+                                                  has_default ? config.get_int(min_isr) : 1};
+    return true;
+  };
+  add("__transaction_state", "transaction.state.log.replication.factor",
+      "transaction.state.log.min.isr");
+  // The default of share groups follows the offsets.
+  if (add("__consumer_offsets", "offsets.topic.replication.factor", nullptr)) {
+    add(share_state::kStateTopic, "share.coordinator.state.topic.replication.factor",
+        "share.coordinator.state.topic.min.isr");
+  }
+}
 
 }  // namespace
 
@@ -31,15 +42,7 @@ controller::ControllerOptions controller_options(const config::BrokerConfig& con
   options.auto_leader_rebalance = config.get_bool("auto.leader.rebalance.enable");
   options.fast_fencing = config.get_bool("odradek.fast.fencing.enable");
   options.raise_group_features = config.get_bool("odradek.raise.group.features");
-  for (const auto& [topic, property] : kReplicationFactors) {
-    // Share groups follow the offsets unless they have a factor of their own.
-    const bool follows_offsets = topic == share_state::kStateTopic &&
-                                 config.given().contains(kReplicationFactors.front().second);
-    if (config.get_bool("odradek.internal.topics.grow") && !config.given().contains(property) &&
-        !follows_offsets) {
-      options.growing_topics.emplace(topic, config.get_int(property));
-    }
-  }
+  if (config.get_bool("odradek.internal.topics.grow")) add_growing_topics(config, options);
   return options;
 }
 

@@ -75,6 +75,8 @@ TopicCreator::Topic offsets_topic(const BrokerConfig& config, int32_t cap) {
 }
 
 TopicCreator::Topic transaction_topic(const BrokerConfig& config, int32_t cap) {
+  if (config.given().contains("transaction.state.log.replication.factor"))
+    cap = std::max(cap, config.get_int("transaction.state.log.replication.factor"));
   TopicCreator::Topic topic;
   topic.name = kTransactionTopic;
   topic.num_partitions = config.get_int("transaction.state.log.num.partitions");
@@ -84,8 +86,9 @@ TopicCreator::Topic transaction_topic(const BrokerConfig& config, int32_t cap) {
   add_config(topic, "compression.type", "uncompressed");
   add_config(topic, "segment.bytes",
              std::to_string(config.get_int("transaction.state.log.segment.bytes")));
+  // One of the brokers may be down.
   add_config(topic, "min.insync.replicas",
-             std::to_string(capped(config, "transaction.state.log.min.isr", cap)));
+             std::to_string(capped(config, "transaction.state.log.min.isr", std::max(cap - 1, 1))));
   add_config(topic, "unclean.leader.election.enable", "false");
   return topic;
 }

@@ -17,7 +17,7 @@ class GrowingTopics : public testing::Test {
 
   static ControllerOptions growing_options() {
     ControllerOptions options = Cluster::default_options();
-    options.growing_topics = {{"offsets", 3}, {"missing", 3}};
+    options.growing_topics = {{"offsets", {3, 2}}, {"full", {3, 2}}, {"missing", {3, 2}}};
     return options;
   }
   void start_broker(wire::NodeId id) {
@@ -47,6 +47,28 @@ TEST_F(GrowingTopics, WaitForFencedBrokersAndForTheMoveUnderWay) {
   start_broker(3);
   cluster_.timers.advance(1'000);
   EXPECT_THAT(cluster_.partition("offsets").replicas, ElementsAre(1, 2));
+}
+
+TEST_F(GrowingTopics, KeepAMoveOfTheOperator) {
+  start_broker(2);
+  cluster_.timers.advance(1'000);
+  wire::AlterPartitionReassignmentsRequest cancel;
+  cancel.topics.emplace_back().name = "offsets";
+  cancel.topics.back().partitions.emplace_back().replicas.reset();
+  cluster_.call(&Controller::alter_partition_reassignments, cancel);
+  cluster_.timers.advance(2'000);
+  EXPECT_THAT(cluster_.partition("offsets").replicas, ElementsAre(1));
+}
+
+TEST_F(GrowingTopics, GetTheirMinimumOfInSyncReplicasWhenTheyHaveGrown) {
+  for (wire::NodeId id = 2; id <= 3; ++id) start_broker(id);
+  cluster_.create_on("full", {1, 2, 3});
+  cluster_.timers.advance(1'000);
+  const auto configs_of = [this](const char* topic) {
+    return cluster_.image().configs().topic(topic);
+  };
+  EXPECT_THAT(configs_of("full"), ElementsAre(testing::Pair("min.insync.replicas", "2")));
+  EXPECT_THAT(configs_of("offsets"), testing::IsEmpty());
 }
 
 }  // namespace
