@@ -48,7 +48,7 @@ wire::Status move_to_volume(const std::string& stock_file,
       !sources.value("log.dirs").empty()) {
     return {};
   }
-  auto directory = container::choose_broker_directory(container::this_container(), {});
+  auto directory = container::choose_broker_directory(container::this_container(), sources, {});
   if (!directory.ok()) return directory.error();
   sources.set("log.dir", std::move(directory->path), "the image, because " + directory->reason);
   return {};

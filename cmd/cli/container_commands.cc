@@ -70,6 +70,26 @@ int print_stock_file() {
   return kDone;
 }
 
+// Flags of `redpanda start`, *_COMMAND and what a command exports are known only at the start.
+void add_hint_if_started_otherwise(const container::Container& facts, const container::Plan& plan,
+                                   std::vector<std::string>& lines) {
+  for (const char* usual : {container::kDefaultFile, "/etc/kafka/kafka.properties",
+                            "/opt/bitnami/kafka/config/server.properties"}) {
+    const std::string path = container::written_config(usual);
+    const auto text = facts.read_file(path);
+    if (!text.ok() || !container::has_header(*text) || container::is_stock_text(*text)) continue;
+    auto started = cluster::config::parse_properties(*text);
+    cluster::config::Properties planned = plan.config.properties();
+    if (!started.ok()) continue;
+    for (auto* properties : {&*started, &planned}) properties->erase("odradek.cluster.id");
+    if (*started == planned) continue;
+    lines.push_back(
+        "the last start had other properties than these, as when its command sets some. To see "
+        "them: odradek config explain --no-environment -c " +
+        path);
+  }
+}
+
 void add_configure(CLI::App& command, const std::shared_ptr<ContainerFlags>& flags,
                    int& exit_code) {
   CLI::App* verb = command.add_subcommand(
@@ -112,6 +132,7 @@ wire::Result<cluster::config::ConfigSources> gather_by_plan(
   if (!plan.ok()) return plan.error();
   for (const auto& [subject, text] : plan->decisions) lines.push_back(subject + ": " + text);
   lines.insert(lines.end(), plan->warnings.begin(), plan->warnings.end());
+  add_hint_if_started_otherwise(facts, *plan, lines);
   auto replaced = plan->config.replace_variables(provider_inputs(facts.environment));
   if (!replaced.ok()) return replaced.error();
   return std::move(plan->config);

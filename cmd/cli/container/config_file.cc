@@ -1,11 +1,11 @@
 #include "cmd/cli/container/config_file.h"
 
-#include <algorithm>
 #include <string_view>
 
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "cluster/config/properties.h"
 #include "cmd/cli/container/written_file.h"
 
 namespace cli::container {
@@ -22,32 +22,48 @@ struct ConfigPath {
   bool is_read_by_image = true;
 };
 
-// For each image, the one that wins comes first.  Sources: Bitnami's setup.sh and libkafka.sh, Apache's
-// KafkaDockerWrapper, wurstmeister's start-kafka.sh, Confluent's configure.
+// wurstmeister's /opt/kafka is a link to a folder such as /opt/kafka_2.13-2.8.1.
+void add_versioned_paths(const Container& container, std::vector<ConfigPath>& paths) {
+  constexpr std::string_view kPrefix = "/opt/kafka_";
+  for (const Mount& mount : container.mounts) {
+    if (!mount.path.starts_with(kPrefix)) continue;
+    const std::string folder = mount.path.substr(0, mount.path.find('/', kPrefix.size()));
+    paths.push_back({"Apache", {.path = folder + "/config/server.properties"}});
+  }
+}
+
+// For each image, the one that wins comes first.  Sources: Bitnami's entrypoint.sh, setup.sh and
+// libkafka.sh, Apache's KafkaDockerWrapper, wurstmeister's start-kafka.sh, Confluent's configure.
 std::vector<ConfigPath> config_paths(const Container& container) {
-  const auto bitnami = [](const std::string& folder, Variables variables) {
-    return ConfigPath{
-        "Bitnami", {folder + "/server.properties", {}, variables, true, folder == kBitnamiFolder}};
+  const auto whole = [](const std::string& folder) {
+    return ConfigPath{"Bitnami",
+                      {.path = folder + "/server.properties",
+                       .variables = Variables::kIgnored,
+                       .sets_log_dirs = true,
+                       .was_read_earlier = folder == kBitnamiFolder}};
   };
-  const auto other = [](std::string_view image, const char* path, bool is_read_by_image) {
-    return ConfigPath{image, {path, {}, Variables::kOverride, false, false}, is_read_by_image};
+  std::vector<ConfigPath> paths = {
+      whole("/opt/bitnami/kafka/config"),
+      whole("/opt/bitnami/kafka/config.default"),
+      whole(bitnami_mounted_folder(container)),
+      whole(kBitnamiFolder),
+      {"Bitnami", {.path = "/opt/bitnami/kafka/config/server.properties.original"}},
+      {"Apache",
+       {.path = "/mnt/shared/config/server.properties",
+        .sets_log_dirs = true,
+        .was_read_earlier = true}},
+      {"Apache", {.path = "/opt/kafka/config/server.properties"}},
+      {"Apache", {.path = "/etc/kafka/docker/server.properties", .sets_log_dirs = true}},
+      {"Confluent", {.path = "/etc/kafka/kafka.properties"}},
   };
-  return {
-      bitnami("/opt/bitnami/kafka/config", Variables::kIgnoredByNewReleases),
-      bitnami(bitnami_mounted_folder(container), Variables::kIgnored),
-      bitnami(kBitnamiFolder, Variables::kIgnored),
-      bitnami("/opt/bitnami/kafka/conf", Variables::kIgnoredByNewReleases),
-      bitnami("/bitnami/kafka/conf", Variables::kIgnored),
-      other("Bitnami", "/opt/bitnami/kafka/config/kraft/server.properties", false),
-      other("Bitnami", "/bitnami/kafka/config/kraft/server.properties", false),
-      {"Apache", {"/mnt/shared/config/server.properties", {}, Variables::kOverride, true, true}},
-      other("Apache", "/opt/kafka/config/server.properties", true),
-      {"Apache", {"/etc/kafka/docker/server.properties", {}, Variables::kOverride, true, false}},
-      other("Apache", "/opt/kafka/config/kraft/server.properties", false),
-      other("Confluent", "/etc/kafka/kafka.properties", true),
-      other("Confluent", "/etc/kafka/server.properties", false),
-      other("Confluent", "/etc/kafka/kraft/server.properties", false),
-  };
+  add_versioned_paths(container, paths);
+  // `conf` is of Bitnami's releases before 2020.
+  for (const char* folder : {"/opt/bitnami/kafka/conf", "/bitnami/kafka/conf",
+                             "/opt/bitnami/kafka/config/kraft", "/bitnami/kafka/config/kraft",
+                             "/opt/kafka/config/kraft", "/etc/kafka", "/etc/kafka/kraft"}) {
+    paths.push_back({"", {.path = std::string(folder) + "/server.properties"}, false});
+  }
+  return paths;
 }
 
 // Nothing if no file of a user is there.
@@ -74,7 +90,15 @@ wire::Result<std::optional<ConfigFile>> read_users_file(const Container& contain
     return std::optional<ConfigFile>();
   ConfigFile file = place.file;
   file.text = *std::move(text);
-  if (is_stock_text(file.text)) file.variables = Variables::kOverride;
+  // Older releases of Bitnami's image apply the variables to a file in their own folder.  Newer ones need
+  // these properties in it.
+  const auto properties = cluster::config::parse_properties(file.text);
+  const bool is_partial = properties.ok() && !properties->contains("process.roles") &&
+                          !properties->contains("zookeeper.connect");
+  if (!file.was_read_earlier &&
+      (is_partial || is_stock_text(file.text) || is_of_earlier_image(file.text))) {
+    file.variables = Variables::kOverride;
+  }
   return std::optional(std::move(file));
 }
 
@@ -88,12 +112,16 @@ std::string bitnami_mounted_folder(const Container& container) {
 
 wire::Result<std::optional<ConfigFile>> find_config_file(const Container& container,
                                                          std::vector<std::string>& warnings) {
-  std::vector<ConfigPath> places = config_paths(container);
-  std::stable_partition(places.begin(), places.end(),
-                        [](const ConfigPath& place) { return place.is_read_by_image; });
+  constexpr const char* kTemplate = "/etc/confluent/docker/kafka.properties.template";
+  if (container.exists(kTemplate)) {
+    return invalid_config(fmt::format(
+        "{} is not rendered here: mount the properties as /etc/kafka/kafka.properties instead. "
+        "Variables override that file",
+        kTemplate));
+  }
   std::optional<ConfigFile> first;
   std::string_view image;
-  for (const ConfigPath& place : places) {
+  for (const ConfigPath& place : config_paths(container)) {
     auto file = read_users_file(container, place);
     if (!file.ok()) return file.error();
     if (!*file || (first && first->text == (*file)->text)) continue;

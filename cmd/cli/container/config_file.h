@@ -12,14 +12,12 @@ namespace cli::container {
 
 enum class Variables : uint8_t {
   kOverride,
-  kIgnored,  // the file is the whole configuration
-  // As kIgnored.  But older releases of Bitnami's image apply the variables to this file.
-  kIgnoredByNewReleases
+  kIgnored  // the file is the whole configuration
 };
 
 struct ConfigFile {
   std::string path;
-  std::string text;
+  std::string text = {};
   Variables variables = Variables::kOverride;
   // Whether the replaced image keeps the file's log.dirs.  The others set their own.
   bool sets_log_dirs = false;

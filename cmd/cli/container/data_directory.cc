@@ -37,18 +37,20 @@ Paths broker_directories(const Container& container, const std::string& moved) {
   return paths;
 }
 
+bool is_below_tmp_mount(const Container& container, const std::string& path) {
+  return container.mount_of(path).path == "/tmp";
+}
+
 // How sure it is that a user has mounted something for the data at `path`; 0: nothing is.
 int claim_on(const Container& container, const std::string& path) {
-  constexpr int kShared = 1;
-  const Mount mount = container.mount_of(path);
-  // /tmp is mounted for many reasons.
-  if (mount.path == "/tmp") {
-    const bool is_usable =
-        mount.storage == Storage::kVolume && container.why_unwritable(path).empty();
-    return is_usable ? kShared : 0;
+  const Storage storage = container.mount_of(path).storage;
+  if (storage == Storage::kContainer || storage == Storage::kAnonymous ||
+      is_below_tmp_mount(container, path)) {
+    return 0;
   }
-  if (mount.storage == Storage::kContainer || mount.storage == Storage::kAnonymous) return 0;
-  return kShared + static_cast<int>(mount.storage);
+  // One that cannot be written stops the start, unless there is another volume.
+  const bool is_spare = storage == Storage::kVolume && container.why_unwritable(path).empty();
+  return static_cast<int>(storage) + (is_spare ? 1 : 0);
 }
 
 std::optional<std::string> best_claimed(const Container& container, const Paths& paths) {
@@ -80,9 +82,8 @@ Paths with_data(const Container& container, const Paths& paths) {
 
 wire::Result<DataDirectory> choose(const Container& container, Paths paths,
                                    const std::string& earlier, std::string_view way_out) {
-  Paths used = paths;
-  used.insert(used.begin(), earlier);
-  used = with_data(container, used);
+  paths.insert(paths.begin(), earlier);
+  Paths used = with_data(container, paths);
   if (used.size() == 1) return DataDirectory{used.front(), "it has the data", {}};
   if (!used.empty()) {
     // Otherwise the next container would silently go on with the older data.
@@ -128,10 +129,37 @@ std::string earlier_broker_directory(const Container& container) {
   return kOwnDataDirectory;
 }
 
+// Apache's data lie on a volume at /tmp.  But /tmp is mounted for many reasons, and often shared, so it
+// counts only for this node's own data, and only if no other volume does.
 wire::Result<DataDirectory> choose_broker_directory(const Container& container,
+                                                    const cluster::config::ConfigSources& config,
                                                     const std::string& moved) {
-  return choose(container, broker_directories(container, moved),
-                earlier_broker_directory(container), "set KAFKA_LOG_DIRS to the one to use");
+  Paths paths = broker_directories(container, moved);
+  const std::string earlier = earlier_broker_directory(container);
+  constexpr std::string_view kWayOut = "set KAFKA_LOG_DIRS to the one to use";
+  if (!is_on_volume(container, "/tmp")) return choose(container, paths, earlier, kWayOut);
+  std::string node = config.value(config.value("node.id").empty() ? "broker.id" : "node.id");
+  if (node.empty() || node.find_first_not_of("0123456789") != std::string::npos) node = "1";
+  const std::string own = fmt::format("{}-{}", kKafkaDefault, node);
+  paths.push_back(own);
+  Paths in_tmp;
+  std::erase_if(paths, [&](const std::string& path) {
+    if (!is_below_tmp_mount(container, path)) return false;
+    const auto identity = container.identity_in(path);
+    if (identity && (path == own || std::to_string(identity->node_id) == node))
+      in_tmp.push_back(path);
+    return true;
+  });
+  const bool has_volume = best_claimed(container, paths).has_value();
+  if (!has_volume) paths.insert(paths.end(), in_tmp.begin(), in_tmp.end());
+  if (!has_volume && with_data(container, paths).empty() && container.why_unwritable(own).empty())
+    return DataDirectory{own, "/tmp is mounted", {}};
+  auto chosen = choose(container, paths, earlier, kWayOut);
+  if (chosen.ok() && has_volume && !in_tmp.empty()) {
+    chosen->warnings.push_back(
+        fmt::format("the data in {} are not read. To change that, {}", in_tmp.front(), kWayOut));
+  }
+  return chosen;
 }
 
 // ZooKeeper's own files may lie on the volume, so the controller takes a folder beside them.
@@ -173,7 +201,7 @@ std::string describe_missing_volume(const Container& container,
     fate = "are on an anonymous volume, which is left behind when this container is removed";
   Paths unused = broker_directories(container, {});
   std::erase_if(unused, [&](const std::string& path) {
-    return !is_on_volume(container, path) || container.mount_of(path).path == "/tmp";
+    return !is_on_volume(container, path) || is_below_tmp_mount(container, path);
   });
   if (unused.empty())
     return fmt::format("the records in {0} {1}. To keep them, mount a volume at {0}", *lost, fate);

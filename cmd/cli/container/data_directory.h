@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/config/config_sources.h"
 #include "cmd/cli/container/container.h"
 
 namespace cli::container {
@@ -21,6 +22,7 @@ struct DataDirectory {
 // For a broker without log.dirs.  `moved`: the replaced image's directory if its configuration moves it.
 // An error if several directories have data.
 wire::Result<DataDirectory> choose_broker_directory(const Container& container,
+                                                    const cluster::config::ConfigSources& config,
                                                     const std::string& moved);
 // For a controller in ZooKeeper's place.
 wire::Result<DataDirectory> choose_controller_directory(const Container& container);

@@ -1,6 +1,7 @@
 #include "cmd/cli/container/formatting.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/core.h>
 
@@ -50,8 +51,16 @@ wire::Result<Formatting> first_formatting(const Container& container, const Brok
                       .initial_controllers = *voters};
   }
   const std::string doubt = why_not_alone(container, config);
-  if (doubt.empty()) return Formatting{Kind::kNone, "this node is alone, and founds it"};
-  if (config.get_bool("controller.quorum.auto.join.enable"))
+  const bool joins = config.get_bool("controller.quorum.auto.join.enable");
+  if (doubt.empty() && !joins) return Formatting{Kind::kNone, "this node is alone, and founds it"};
+  if (doubt.empty()) {
+    return invalid_config(
+        "this controller has no data and is its own only bootstrap server, but "
+        "controller.quorum.auto.join.enable shows that there are others: it may have lost its "
+        "volume. To found a new cluster, set KAFKA_INITIAL_CONTROLLERS=ID@HOST:PORT:DIRECTORY_ID "
+        "for its first start. To join, add the others to controller.quorum.bootstrap.servers");
+  }
+  if (joins)
     return Formatting{Kind::kJoin, "this node joins it by controller.quorum.auto.join.enable"};
   return invalid_config(fmt::format(
       "this controller has no data and is not told who votes: {}. For a new cluster, name all of "
@@ -90,6 +99,18 @@ std::vector<std::string> data_directories(const BrokerConfig& config) {
   if (std::find(directories.begin(), directories.end(), metadata) == directories.end())
     directories.push_back(metadata);
   return directories;
+}
+
+std::string sign_in_factors(const cluster::config::ConfigSources& config) {
+  for (const char* name :
+       {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+        "default.replication.factor", "min.insync.replicas"}) {
+    const std::string text = config.value(name);
+    int value = 0;
+    std::from_chars(text.data(), text.data() + text.size(), value);
+    if (value > 1) return fmt::format("{} is {}", name, value);
+  }
+  return {};
 }
 
 std::string why_not_alone(const Container& container, const BrokerConfig& config) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "cluster/config/broker_config.h"
+#include "cluster/config/config_sources.h"
 #include "cmd/cli/container/container.h"
 
 namespace cli::container {
@@ -36,6 +37,9 @@ wire::Result<Formatting> plan_formatting(const Container& container,
 // Why a controller without voters may not found a quorum; empty if it may.
 // REQUIRES: config.is_controller(), and controller.quorum.voters is empty.
 std::string why_not_alone(const Container& container, const cluster::config::BrokerConfig& config);
+
+// "offsets.topic.replication.factor is 3", if such a property needs other brokers; otherwise empty.
+std::string sign_in_factors(const cluster::config::ConfigSources& config);
 
 // log.dirs and metadata.log.dir, each once.
 std::vector<std::string> data_directories(const cluster::config::BrokerConfig& config);

@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_def.h"
+#include "cluster/config/config_text.h"
 #include "cmd/cli/container/config_file.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/formatting.h"
@@ -38,18 +39,34 @@ wire::Status add_defaults(const Container& container, const char* path, ConfigSo
   return {};
 }
 
-wire::Status add_users_file(const Container& container, const ConfigFile& file, Plan& plan) {
+// In a file that began as one of the image's, the lines for a node that is alone are not the user's.  They
+// would keep it alone whatever the variables say, and come back if it is.
+void forget_lone_node(ConfigSources& config) {
+  constexpr std::string_view kOwnListener = ",CONTROLLER://127.0.0.1:0";
+  if (config.value(kBootstrapServers) != "127.0.0.1:0") return;
+  std::string listeners = config.value("listeners");
+  if (!config.value(kVoters).empty()) return config.erase(kBootstrapServers);
+  if (!listeners.ends_with(kOwnListener)) return;
+  listeners.resize(listeners.size() - kOwnListener.size());
+  config.set("listeners", listeners, std::string(config.origin("listeners")));
+  if (listeners == "PLAINTEXT://:9092") config.erase("listeners");
+  for (const char* name : {kBootstrapServers, "process.roles", "controller.listener.names"})
+    config.erase(name);
+  for (const char* name : {"offsets.topic.replication.factor", "transaction.state.log.min.isr",
+                           "transaction.state.log.replication.factor"}) {
+    if (config.value(name) == "1") config.erase(name);
+  }
+}
+
+wire::Status add_users_file(const ConfigFile& file, Plan& plan) {
   if (auto added = plan.config.add_file(file.path, file.text); !added.ok()) return added;
   plan.decisions.push_back({"configuration", file.path + (file.variables == Variables::kOverride
                                                               ? ", and the variables override it"
                                                               : " alone, as in Bitnami's image")});
-  if (!is_stock_text(file.text)) return {};
-  // Only the edits are the user's.  The other lines would keep the node alone.
-  const auto stock = stock_properties(container);
-  if (!stock.ok()) return stock.error();
-  for (const auto& [name, value] : *stock) {
-    if (plan.config.value(name) == value) plan.config.erase(name);
-  }
+  // It was the image's default, which no operator has asked for.
+  if (is_of_earlier_image(file.text) && plan.config.value("odradek.advertised.rescue") == "true")
+    plan.config.erase("odradek.advertised.rescue");
+  if (file.variables == Variables::kOverride) forget_lone_node(plan.config);
   return {};
 }
 
@@ -93,7 +110,12 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
   const std::string property = wire::trim((*values)["log.dirs"]).empty() ? "log.dir" : "log.dirs";
   if (property == "log.dir") plan.config.erase("log.dirs");
   const std::vector<std::string> told = split_list((*values)[property]);
-  const auto chosen = choose_broker_directory(container, request.data_directory);
+  const auto chosen = choose_broker_directory(container, plan.config, request.data_directory);
+  const std::string earlier = file && !file->was_read_earlier ? earlier_data(container) : "";
+  if (told.empty() && !earlier.empty() && earlier != earlier_broker_directory(container)) {
+    use_directory({earlier, "it has the data", {}}, "log.dirs", plan);
+    return earlier.substr(0, earlier.find(','));
+  }
   if (told.empty()) {
     if (!chosen.ok()) return chosen.error();
     use_directory(*chosen, property, plan);
@@ -110,9 +132,7 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
   };
   if (std::none_of(told.begin(), told.end(),
                    [&](auto& path) { return container.has_data(path); })) {
-    const std::string earlier =
-        is_of_file && !file->was_read_earlier ? earlier_data(container) : "";
-    if (!earlier.empty()) return replace(earlier, "it has the data");
+    if (is_of_file && !earlier.empty()) return replace(earlier, "it has the data");
     // The replaced images override these with their own log.dirs, where the volume is.
     const bool is_overridden = is_of_file ? !file->sets_log_dirs : property == "log.dir";
     if (is_overridden && !is_on_volume(container, told.front()) && chosen.ok() &&
@@ -142,6 +162,21 @@ void default_bootstrap_servers(const Container& container, const std::string& in
              config.value("process.roles").find("controller") != std::string::npos) {
     config.set(kBootstrapServers, "localhost:9093", "the default of Bitnami's image");
   }
+}
+
+// Pods of one StatefulSet have the same variables, so each would be a cluster.
+wire::Status check_may_be_alone(const Container& container, const std::string& directory,
+                                const ConfigSources& config) {
+  const std::string sign = sign_in_factors(config);
+  if (!container.is_pod || sign.empty() || container.has_data(directory) ||
+      !config.value("process.roles").empty()) {
+    return {};
+  }
+  return cluster::config::invalid_config(fmt::format(
+      "{}, but no controller is named, so this pod does not found a cluster of its own. Set "
+      "KAFKA_PROCESS_ROLES and KAFKA_CONTROLLER_QUORUM_VOTERS or, for a single broker, set that "
+      "property to 1",
+      sign));
 }
 
 wire::Status plan_quorum(const Container& container, Plan& plan) {
@@ -202,8 +237,7 @@ void foresee_launch(const Container& container, Plan& plan) {
 wire::Status plan_broker(const Container& container, const Request& request,
                          const std::optional<ConfigFile>& file, Plan& plan) {
   if (!file) plan.decisions.push_back({"configuration", "the variables; no file is mounted"});
-  if (auto added = file ? add_users_file(container, *file, plan) : wire::Status(); !added.ok())
-    return added;
+  if (auto added = file ? add_users_file(*file, plan) : wire::Status(); !added.ok()) return added;
   if (auto applied = apply_variables(container, file, plan); !applied.ok()) return applied;
   for (const auto& [name, value] : request.settings) plan.config.set(name, value, "the command");
   if (auto added = add_defaults(container, kImageDefaults, plan.config); !added.ok()) return added;
@@ -217,7 +251,10 @@ wire::Status plan_broker(const Container& container, const Request& request,
     if (auto joined = plan_join(container, request.findings, *directory, plan); !joined.ok())
       return joined;
   }
-  return plan.search.empty() ? plan_quorum(container, plan) : wire::Status();
+  if (!plan.search.empty()) return {};
+  if (auto checked = check_may_be_alone(container, *directory, plan.config); !checked.ok())
+    return checked;
+  return plan_quorum(container, plan);
 }
 
 bool may_write(const Container& container, const std::string& path) {

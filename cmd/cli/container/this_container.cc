@@ -103,6 +103,17 @@ wire::Status write_text(const std::string& path, std::string_view text, int flag
   return invalid_config(fmt::format("cannot write {}: {}", path, std::strerror(errno)));
 }
 
+// Commands edit the usual file between `configure` and `launch`.  When their container starts again, that
+// file counts as a user's, and they edit it once more.  On a volume it may be of other variables.
+bool is_edited_since(const std::string& usual, const std::string& written) {
+  std::error_code error;
+  const auto edited_at = std::filesystem::last_write_time(usual, error);
+  if (error || edited_at < std::filesystem::last_write_time(written, error)) return false;
+  const auto text = read_bytes(usual);
+  return text.ok() && has_header(*text) && !is_stock_text(*text) &&
+         !is_on_volume(this_container(), usual);
+}
+
 }  // namespace
 
 bool is_in_image() {
@@ -130,11 +141,8 @@ wire::Result<std::string> write_config(const Plan& plan, const std::string& usua
   constexpr mode_t kOwnerOnly = S_IRUSR | S_IWUSR;
   const std::string text = written_text(plan.config.properties(), plan.decisions);
   for (const std::string& path : private_paths(usual)) ::unlink(path.c_str());
-  if (plan.may_write_file) {
-    const bool is_marked = entry_at(marker_of(usual)) == Entry::kFile ||
-                           write_text(marker_of(usual), {}, O_CREAT, DEFFILEMODE).ok();
-    if (is_marked && write_text(usual, text, O_CREAT | O_TRUNC, DEFFILEMODE).ok()) return usual;
-  }
+  if (plan.may_write_file && write_text(usual, text, O_CREAT | O_TRUNC, DEFFILEMODE).ok())
+    return usual;
   wire::Status written;
   for (const std::string& path : private_paths(usual)) {
     written = write_text(path, text, O_CREAT | O_EXCL, kOwnerOnly);
@@ -149,7 +157,7 @@ std::string written_config(const std::string& usual) {
     // Root runs the health check of a container with any user.
     if (::lstat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) &&
         (info.st_uid == ::geteuid() || ::geteuid() == 0)) {
-      return path;
+      return is_edited_since(usual, path) ? usual : path;
     }
   }
   return usual;

@@ -5,6 +5,7 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/image_security.h"
+#include "cluster/config/listeners.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -39,16 +40,35 @@ void listen_as_advertised(const EnvironmentReading& reading, ConfigSources& conf
   config.set("listeners", wire::join(listeners, ","), advertised->variable);
 }
 
-bool restricts_clients(const EnvironmentSetting& setting, const ConfigSources& config) {
-  const auto secures = [](std::string_view text) {
-    const std::string upper = wire::to_upper(text);
-    return upper.find("SASL_") != std::string::npos || upper.find("SSL") != std::string::npos;
-  };
-  if (setting.property == "authorizer.class.name")
-    return !setting.value.empty() && config.value(setting.property).empty();
-  return (setting.property == "listeners" ||
-          setting.property == "listener.security.protocol.map") &&
-         secures(setting.value);
+size_t secured_listeners(const ConfigSources& config) {
+  const auto map =
+      cluster::config::parse_protocol_map(config.value("listener.security.protocol.map"));
+  size_t count = 0;
+  for (const std::string& listener : cluster::config::split_list(config.value("listeners"))) {
+    const std::string name = wire::to_upper(listener.substr(0, listener.find(':')));
+    auto protocol = cluster::config::security_protocol_by_name(name);
+    if (map.ok() && map->contains(name)) protocol = map->at(name);
+    if (protocol && *protocol != cluster::config::SecurityProtocol::kPlaintext) ++count;
+  }
+  return count;
+}
+
+// What would be lost with the variables that a node must not silently do without; empty if nothing.
+std::string_view loss_without(const EnvironmentReading& reading, const ConfigFile& file,
+                              const ConfigSources& config) {
+  ConfigSources with = config;
+  with.add_environment(reading);
+  const bool is_alone =
+      config.value("process.roles").empty() && config.value("zookeeper.connect").empty();
+  if (is_alone && (with.value("controller.quorum.voters").find(',') != std::string::npos ||
+                   with.value("process.roles") == "broker")) {
+    return "the controllers";
+  }
+  // Where no image has ever applied the variables, nobody relies on them.
+  if (file.was_read_earlier) return {};
+  if (config.value("authorizer.class.name").empty() && !with.value("authorizer.class.name").empty())
+    return "authorizer.class.name";
+  return secured_listeners(with) > secured_listeners(config) ? "listeners with TLS or logins" : "";
 }
 
 // As Bitnami's image does: the file is the whole configuration.  Variables for the format and the JVM
@@ -61,18 +81,18 @@ wire::Status apply_beside_file(const Container& container, const ConfigFile& fil
   });
   const auto reading = cluster::config::read_environment(others, container.read_file);
   if (!reading.ok()) return reading.error();
+  if (const std::string_view loss = loss_without(*reading, file, config); !loss.empty()) {
+    return cluster::config::invalid_config(fmt::format(
+        "{0} is the whole configuration, but only the variables set {1}: set {1} in the "
+        "file, or remove those variables",
+        file.path, loss));
+  }
   std::vector<std::string> ignored;
   for (const EnvironmentSetting& setting : reading->settings) {
     const bool is_variable = others.contains(setting.variable);
     if (!is_variable || setting.value == config.value(setting.property)) continue;
     if (setting.property.starts_with("odradek.")) {
       config.set(setting.property, setting.value, setting.variable);
-    } else if (file.variables == Variables::kIgnoredByNewReleases &&
-               restricts_clients(setting, config)) {
-      return cluster::config::invalid_config(fmt::format(
-          "{} is the whole configuration, so {} would have no effect: set {} in the file, and "
-          "remove the variable",
-          file.path, setting.variable, setting.property));
     } else {
       ignored.push_back(setting.variable);
     }

@@ -24,7 +24,12 @@ std::string_view body_of(std::string_view text) {
   return end == std::string_view::npos ? std::string_view() : text.substr(end + 1);
 }
 
-// Images up to format 3 wrote no header, but always these properties, sorted and without comments.
+}  // namespace
+
+bool has_header(std::string_view text) {
+  return text.starts_with(kHeader);
+}
+
 bool is_of_earlier_image(std::string_view text) {
   constexpr std::string_view kAppended = "node.id=1\n";
   if (text.starts_with("process.roles=controller\nnode.id=10000"))
@@ -34,8 +39,6 @@ bool is_of_earlier_image(std::string_view text) {
   return properties.ok() && properties->contains("odradek.advertised.rescue") &&
          properties->contains("log.dir") && format_properties(*properties) == text;
 }
-
-}  // namespace
 
 std::string written_text(const cluster::config::Properties& properties,
                          const std::vector<Decision>& decisions) {
@@ -58,19 +61,10 @@ bool is_stock_text(std::string_view text) {
   return text.starts_with(kHeader) && body_of(text).starts_with(kStockLine);
 }
 
-std::string marker_of(const std::string& path) {
-  const size_t name = path.rfind('/') + 1;
-  return fmt::format("{}.{}.written", path.substr(0, name), path.substr(name));
-}
-
 bool is_users_file(const Container& container, const std::string& path, std::string_view text) {
   if (container.is_mount_point(path)) return true;
-  if (!text.starts_with(kHeader)) return !text.empty() && !is_of_earlier_image(text);
-  if (text == with_header(body_of(text))) return false;
-  // Commands edit the file between `configure` and `launch`, and do so again at the next start.
-  const bool is_edited_at_each_start = !is_stock_text(text) && container.exists(marker_of(path)) &&
-                                       container.mount_of(path).storage != Storage::kVolume;
-  return !is_edited_at_each_start;
+  if (has_header(text)) return text != with_header(body_of(text));
+  return !text.empty() && !is_of_earlier_image(text);
 }
 
 }  // namespace cli::container

@@ -22,8 +22,10 @@ std::string written_text(const cluster::config::Properties& properties,
 std::string stock_text(const cluster::config::Properties& properties);
 bool is_stock_text(std::string_view text);
 
-// An empty file beside one that a start has written.  A copy of that file elsewhere lacks it.
-std::string marker_of(const std::string& path);
+// Whether it began as one of these two, edited or not.
+bool has_header(std::string_view text);
+// Images up to format 3 wrote no header, but always the same properties, sorted and without comments.
+bool is_of_earlier_image(std::string_view text);
 
 // Whether the file at `path`, which has this text, is a user's: it is read, and never overwritten.
 bool is_users_file(const Container& container, const std::string& path, std::string_view text);

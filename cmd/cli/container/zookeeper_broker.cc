@@ -5,6 +5,8 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "cluster/config/listeners.h"
+#include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/zookeeper.h"
 #include "wire/base/text.h"
 
@@ -30,11 +32,11 @@ int leading_number(std::string_view text) {
 // What shows that this broker is one of several; empty if nothing does.
 std::string sign_of_other_brokers(const Container& container, const Findings& findings,
                                   const ConfigSources& config) {
-  for (const char* name :
-       {"offsets.topic.replication.factor", "default.replication.factor", "min.insync.replicas"}) {
-    if (leading_number(config.value(name)) > 1)
-      return fmt::format("{} is {}", name, config.value(name));
-  }
+  if (std::string sign = sign_in_factors(config); !sign.empty()) return sign;
+  // The brokers of a compose file count from 0 or 1.
+  constexpr int kCountedIdMax = 9;
+  if (const int id = leading_number(config.value("broker.id")); id > 1 && id <= kCountedIdMax)
+    return fmt::format("broker.id is {}", id);
   if (!container.is_pod) return {};
   // Pods start in any order, and are started again until it works.
   if (findings.zookeeper == Zookeeper::kSilent) return "in Kubernetes it may still be starting";

@@ -37,7 +37,7 @@ std::optional<int> to_number(std::string_view text) {
 
 std::string first_variable(const Container& container, std::initializer_list<const char*> names) {
   for (const char* name : names) {
-    const std::string value = container.variable(name);
+    std::string value = container.variable(name);
     if (!value.empty() && !cluster::config::is_of_kubernetes(name, value)) return value;
   }
   return {};

@@ -62,13 +62,14 @@ bool is_own_name(const std::string& host, const NetworkFacts& facts) {
                      [&](const std::string& name) { return wire::equals_ignore_case(name, host); });
 }
 
-// kubectl port-forward connects from localhost to localhost, and its client needs the same port.  A sidecar
-// has the advertised port itself, or comes from another address (Istio's is 127.0.0.6), or is the only way
-// to a listener on loopback.
+// kubectl port-forward and tools in the container connect from localhost to localhost.  A sidecar has the
+// advertised port itself, or comes from another address (Istio's is 127.0.0.6), or is the only way to a
+// listener on loopback.
 bool may_be_port_forward(const AdvertisedListener& listener, const SocketAddress& local,
-                         const IpAddress& peer) {
-  return peer == local.ip && (listener.port == 0 || listener.port == local.port) &&
-         !listener.is_on_loopback;
+                         const IpAddress& peer, Place place) {
+  const bool has_other_port = listener.port != 0 && listener.port != local.port;
+  if (has_other_port && (place == Place::kPod || listener.is_port_taken)) return false;
+  return peer == local.ip && !listener.is_on_loopback;
 }
 
 // What an explicit entry says, unless it cannot be right for this peer.
@@ -85,7 +86,7 @@ AdvertisedAddress rescued(const AdvertisedListener& listener, const SocketAddres
   if (facts.place == Place::kMachine || !is_own_name(listener.host, facts)) return as_registered();
   if (peer == PeerPlace::kGateway) return published(AdvertisedReason::kNoOwnName, listener, local);
   // Beside us the name would do, but kubectl port-forward comes this way, too.
-  if (peer == PeerPlace::kLoopback && may_be_port_forward(listener, local, peer_ip))
+  if (peer == PeerPlace::kLoopback && may_be_port_forward(listener, local, peer_ip, facts.place))
     return dialled(AdvertisedReason::kNoOwnName, local);
   return as_registered();
 }

@@ -59,6 +59,7 @@ struct AdvertisedListener {
   bool is_tls = false;
   bool rescue = false;          // odradek.advertised.rescue
   bool is_on_loopback = false;  // by `listeners`
+  bool is_port_taken = false;   // something else in this container listens on `port`
   // odradek.advertised.host: what clients outside call the machine whose ports are published.
   std::string outside_host = {};
 };

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/server/connections/listener.h"
 #include "cmd/server/net/canonical_name.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -158,7 +159,14 @@ AdvertisedAddresses::Told AdvertisedAddresses::tell(const std::string& listener,
   }
   const bool is_news = !local.ip.is_loopback() && !facts_.has(local.ip);
   if (is_news && clock_.monotonic_ms() - read_ms_ >= kReadAgainMs) read_network();
-  const AdvertisedAddress address = advertised_address(entry->rule, local, peer, facts_);
+  AdvertisedAddress address = advertised_address(entry->rule, local, peer, facts_);
+  // A sidecar may start at any time.
+  if (address.reason == AdvertisedReason::kNoOwnName && peer.is_loopback() &&
+      entry->registered.port != local.port) {
+    AdvertisedListener rule = entry->rule;
+    rule.is_port_taken = !check_port_is_free(listener, "", rule.port).ok();
+    address = advertised_address(rule, local, peer, facts_);
+  }
   tell_once(address, *entry, local, peer);
   AdvertisedAddress told = address;
   if (told.host.empty()) {

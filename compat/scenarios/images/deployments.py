@@ -62,6 +62,7 @@ def mounted_file_with_logins(image: str, folder: pathlib.Path) -> None:
     log = replace_container(image, *mount)
     assert log.count('are on an anonymous volume') == 1, log
     inside('odradek', 'topic', 'list', *ANNA)
+    inside('pgrep', '-f', 'kafka')  # the chart's liveness probe
     assert podman('exec', NAME, 'odradek', 'topic', 'list').returncode != 0
     assert '127.0.0.1:9094' in inside('netstat', '-ltn')
     assert file.read_text() == completed

@@ -11,17 +11,20 @@ using testing::HasSubstr;
 
 constexpr const char* kBitnamiFile = "/opt/bitnami/kafka/config/server.properties";
 constexpr const char* kWithLogins =
-    "listeners=SASL_PLAINTEXT://:9092\nsasl.enabled.mechanisms=SCRAM-SHA-256\nnum.partitions=2\n";
+    "zookeeper.connect=localhost:2181\nlisteners=SASL_PLAINTEXT://"
+    ":9092\nsasl.enabled.mechanisms=SCRAM-SHA-256\nnum.partitions=2\n";
 
 TEST(ContainerConfigFile, IsReadAndKeptAtEveryPathOfTheReplacedImages) {
   for (const char* path :
        {kBitnamiFile, "/bitnami/kafka/config/server.properties",
-        "/opt/bitnami/kafka/conf/server.properties", "/mnt/shared/config/server.properties",
+        "/opt/bitnami/kafka/conf/server.properties",
+        "/opt/bitnami/kafka/config.default/server.properties",
+        "/opt/kafka_2.13-2.8.1/config/server.properties", "/mnt/shared/config/server.properties",
         "/opt/kafka/config/server.properties", "/opt/kafka/config/kraft/server.properties",
         "/etc/kafka/docker/server.properties", "/etc/kafka/kafka.properties",
         "/etc/kafka/server.properties", "/etc/kafka/kraft/server.properties"}) {
     FakeContainer container;
-    container.files[path] = kWithLogins;
+    container.mount_file(path, kWithLogins);
     container.request.file = path;
     EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT://:9092")) << path;
     EXPECT_FALSE(container.plan()->may_write_file) << path;
@@ -67,7 +70,16 @@ TEST(ContainerConfigFile, LoginsOfVariablesAreNotDroppedForAFileThatOldImagesWou
   FakeContainer container;
   container.files[kBitnamiFile] = "num.partitions=2\n";
   container.environment = {{"KAFKA_CFG_LISTENERS", "SASL_PLAINTEXT://:9092"}};
-  EXPECT_THAT(container.refusal(), HasSubstr("KAFKA_CFG_LISTENERS would have no effect"));
+  EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT"));
+  container.files[kBitnamiFile] = "zookeeper.connect=localhost:2181\n";
+  EXPECT_THAT(container.refusal(), HasSubstr("only the variables set listeners with TLS"));
+}
+
+TEST(ContainerConfigFile, ControllersOfVariablesAreNotDroppedForAPartialFile) {
+  FakeContainer container;
+  container.files["/bitnami/kafka/config/server.properties"] = "num.partitions=2\n";
+  container.environment = {{"KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "1@a:9093,2@b:9093"}};
+  EXPECT_THAT(container.refusal(), HasSubstr("only the variables set the controllers"));
 }
 
 TEST(ContainerConfigFile, FindsFilesThatBitnamisImageWouldCopy) {
@@ -85,6 +97,8 @@ TEST(ContainerConfigFile, OneThatCannotBeReadStopsTheStart) {
   FakeContainer container;
   container.forbidden = {kBitnamiFile};
   EXPECT_THAT(container.refusal(), HasSubstr("let the container's user read it"));
+  container.forbidden = {"/etc/confluent/docker/kafka.properties.template"};
+  EXPECT_THAT(container.refusal(), HasSubstr("is not rendered here"));
   container.forbidden.clear();
   container.directories = {kBitnamiFile};
   EXPECT_THAT(container.refusal(), HasSubstr("is a directory"));
@@ -112,17 +126,15 @@ TEST(ContainerConfigFile, WhatTheImageHasWrittenIsWrittenAgain) {
   }
   container.mount(kDefaultFile);
   EXPECT_EQ(container.planned("num.partitions"), "2");
+  EXPECT_EQ(container.planned("odradek.advertised.rescue"), "auto");
   EXPECT_FALSE(container.plan()->may_write_file);
 }
 
-TEST(ContainerConfigFile, AnEditedOneIsTheUsersUnlessACommandEditsItAtEachStart) {
+TEST(ContainerConfigFile, AnEditedOneIsTheUsers) {
   FakeContainer container;
   container.files[kDefaultFile] = written_text({}, {}) + "num.partitions=2\n";
   EXPECT_EQ(container.planned("num.partitions"), "2");
-  container.files[marker_of(kDefaultFile)] = "";
-  EXPECT_EQ(container.planned("num.partitions"), "");
-  container.mount("/opt/kafka/config");
-  EXPECT_EQ(container.planned("num.partitions"), "2");
+  EXPECT_FALSE(container.plan()->may_write_file);
 }
 
 TEST(ContainerConfigFile, OfTheImagesOwnOnlyTheEditsCount) {
@@ -132,6 +144,10 @@ TEST(ContainerConfigFile, OfTheImagesOwnOnlyTheEditsCount) {
   container.environment = {{"KAFKA_PROCESS_ROLES", "broker"}};
   EXPECT_EQ(container.planned("num.partitions"), "2");
   EXPECT_EQ(container.planned("offsets.topic.replication.factor"), "");
+  container.environment.clear();
+  container.files[kDefaultFile] += "controller.quorum.voters=1@a:9093,2@b:9093\n";
+  EXPECT_EQ(container.planned("controller.listener.names"), "CONTROLLER");
+  EXPECT_EQ(container.planned("controller.quorum.bootstrap.servers"), "");
 }
 
 TEST(ContainerConfigFile, IsNotWrittenToAReadOnlyRoot) {

@@ -14,7 +14,7 @@ TEST(ContainerData, GoToTheVolumeOfWhicheverImage) {
   for (const auto& [volume, directory] :
        std::map<std::string, std::string>{{"/tmp/kafka-logs", "/tmp/kafka-logs"},
                                           {"/tmp/kraft-combined-logs", "/tmp/kraft-combined-logs"},
-                                          {"/tmp", "/tmp/kafka-logs"},
+                                          {"/tmp", "/tmp/kafka-logs-1"},
                                           {"/var/lib/kafka/data", "/var/lib/kafka/data"},
                                           {"/var/lib/kafka", "/var/lib/kafka/kafka-logs"},
                                           {"/bitnami", "/bitnami/kafka/data"},
@@ -39,6 +39,36 @@ TEST(ContainerData, PreferAVolumeToScratchSpace) {
   EXPECT_EQ(container.planned("log.dir"), "/bitnami/kafka/data");
   container.mount("/tmp/kafka-logs");
   EXPECT_EQ(container.planned("log.dir"), "/tmp/kafka-logs");
+}
+
+TEST(ContainerData, OnAVolumeAtTmpCountOnlyForTheirNodeAndWithoutAnotherVolume) {
+  FakeContainer container;
+  container.mount("/tmp");
+  container.add_data("/tmp/kafka-logs", "one", 1);
+  EXPECT_EQ(container.planned("log.dir"), "/tmp/kafka-logs");
+  container.environment = {{"KAFKA_NODE_ID", "2"}};
+  EXPECT_EQ(container.planned("log.dir"), "/tmp/kafka-logs-2");
+  container.environment.clear();
+  container.mount(kOwnDataDirectory);
+  EXPECT_EQ(container.planned("log.dir"), kOwnDataDirectory);
+  EXPECT_THAT(container.warnings(), Contains(HasSubstr("/tmp/kafka-logs are not read")));
+}
+
+TEST(ContainerData, PreferAWritableVolume) {
+  FakeContainer container;
+  container.mount("/kafka/data");
+  container.read_only = {"/kafka/data"};
+  EXPECT_EQ(container.planned("log.dir"), "/kafka/data");
+  container.mount("/tmp/kafka-logs");
+  EXPECT_EQ(container.planned("log.dir"), "/tmp/kafka-logs");
+}
+
+TEST(ContainerData, OfAnEarlierImageAreFoundByAVariableThatIsIgnoredNow) {
+  FakeContainer container;
+  container.files["/opt/bitnami/kafka/config/server.properties"] = "zookeeper.connect=localhost\n";
+  container.environment = {{"KAFKA_CFG_LOG_DIRS", "/a,/b"}};
+  container.add_data("/a");
+  EXPECT_EQ(container.planned("log.dirs"), "/a,/b");
 }
 
 TEST(ContainerData, GoToTmpWhereNothingElseIsWritable) {

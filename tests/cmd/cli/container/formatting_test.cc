@@ -69,6 +69,20 @@ TEST_F(ContainerQuorum, IsNotFoundedBehindANameWithOtherAddresses) {
   EXPECT_EQ(formatting()->kind, Formatting::Kind::kJoin);
 }
 
+TEST_F(ContainerQuorum, IsNotFoundedByAControllerThatOthersJoin) {
+  bootstrap_at("kafka-1:9093");
+  variables_["KAFKA_CONTROLLER_QUORUM_AUTO_JOIN_ENABLE"] = "true";
+  EXPECT_THAT(outcome(), HasSubstr("it may have lost its volume"));
+}
+
+TEST_F(ContainerQuorum, IsNotFoundedByAPodThatNeedsOtherBrokers) {
+  variables_ = {{"KAFKA_NODE_ID", "2"}, {"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "3"}};
+  container_.is_pod = true;
+  EXPECT_THAT(container_.refusal(), HasSubstr("no controller is named"));
+  container_.add_data(kOwnDataDirectory);
+  EXPECT_EQ(container_.refusal(), "");
+}
+
 TEST_F(ContainerQuorum, BeginsWithTheInitialControllers) {
   container_.files["/shared/voters"] = std::string(kInitial) + "\n";
   variables_["KAFKA_INITIAL_CONTROLLERS_FILE"] = "/shared/voters";

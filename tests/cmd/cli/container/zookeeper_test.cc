@@ -18,8 +18,8 @@ TEST(ZookeeperPlace, EveryImageNamesTheSameMembers) {
         "zoo1:2888:3888,zoo2:2888:3888, zoo3:2888:3888",
         "zoo1:2888:3888::1 zoo2:2888:3888::2 zoo3:2888:3888::3",
         "server.1=zoo1:2888:3888 server.2=zoo2:2888:3888\nserver.3=zoo3:2888:3888",
-        "server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888:participant;0.0.0.0:2181 "
-        "server.3=zoo3:2888:3888;2181 server.4=zoo4:2888:3888:observer;2181"}) {
+        ("server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888:participant;0.0.0.0:2181 "
+         "server.3=zoo3:2888:3888;2181 server.4=zoo4:2888:3888:observer;2181")}) {
     EXPECT_THAT(parse_ensemble(servers),
                 ElementsAre(Member{1, "zoo1", "2888"}, Member{2, "zoo2", "2888"},
                             Member{3, "zoo3", "2888"}))
@@ -115,6 +115,8 @@ TEST_F(ZookeeperBroker, IsAloneWithoutAControllerUnlessSomethingShowsOthers) {
   container_.host_name = "kafka-1";
   EXPECT_THAT(container_.refusal(), HasSubstr("not the first pod"));
   container_.is_pod = false;
+  container_.environment["KAFKA_BROKER_ID"] = "2";
+  EXPECT_THAT(container_.refusal(), HasSubstr("broker.id is 2"));
   container_.environment["KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR"] = "3";
   EXPECT_THAT(container_.refusal(), HasSubstr("offsets.topic.replication.factor is 3"));
 }

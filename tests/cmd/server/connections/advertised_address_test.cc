@@ -189,6 +189,11 @@ TEST(ExplicitAddress, IsToldToClientsBehindASidecar) {
   AdvertisedListener behind = explicitly("kafka", 9092);
   behind.is_on_loopback = true;
   EXPECT_EQ(told(behind, "127.0.0.1", "127.0.0.1", pod), kAsRegistered);
+  // In a compose file the other port may be a published one.
+  AdvertisedListener other = explicitly("kafka", 19092);
+  EXPECT_EQ(told(other, "127.0.0.1", "127.0.0.1", container()).host, "127.0.0.1");
+  other.is_port_taken = true;
+  EXPECT_EQ(told(other, "127.0.0.1", "127.0.0.1", container()), kAsRegistered);
 }
 
 TEST(ExplicitAddress, IsOnlyDoubtedWithoutRescueOrWithTls) {
