@@ -18,6 +18,11 @@ std::optional<NodeAddress> address_of(const cluster::metadata::BrokerImage& brok
   if (view.own && view.own->node_id == broker.id) {
     return NodeAddress{broker.id, view.own->host, view.own->port, broker.rack};
   }
+  // That broker spells its localhost in numbers, too.  librdkafka reconnects whenever two brokers differ.
+  if (view.own && endpoint->host == "localhost" &&
+      (view.own->host == "127.0.0.1" || view.own->host == "::1")) {
+    return NodeAddress{broker.id, view.own->host, endpoint->port, broker.rack};
+  }
   return NodeAddress{broker.id, endpoint->host, endpoint->port, broker.rack};
 }
 

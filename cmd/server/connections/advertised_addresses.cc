@@ -36,15 +36,27 @@ bool is_bound_to_loopback(const BrokerConfig& config, const std::string& listene
   return bound != nullptr && is_loopback_host(bound->host);
 }
 
+// Whether advertised.listeners has NAME://:PORT, or nothing for a listener on every address.
+bool leaves_host_out(const BrokerConfig& config, const cluster::config::Endpoint& advertised) {
+  const auto text = config.find("advertised.listeners");
+  if (!text) return advertised.host.empty();
+  return ("," + wire::to_upper(*text)).find("," + advertised.listener + "://:") !=
+         std::string::npos;
+}
+
 // A pod publishes no ports.  So NAME://:PORT where the listener is not reached means a sidecar, at the pod's
 // name.
 bool is_of_sidecar(const BrokerConfig& config, const cluster::config::Endpoint& advertised,
                    AdvertisedAddresses::ReadFacts read_facts) {
   const auto* const bound = cluster::config::find_listener(config.listeners(), advertised.listener);
-  const std::string text = wire::to_upper(config.find("advertised.listeners").value_or(""));
   return bound != nullptr && (bound->port != advertised.port || is_loopback_host(bound->host)) &&
-         ("," + text).find("," + advertised.listener + "://:") != std::string::npos &&
-         advertised.port != 0 && read_facts().place == Place::kPod;
+         leaves_host_out(config, advertised) && advertised.port != 0 &&
+         read_facts().place == Place::kPod;
+}
+
+bool names_other_nodes(const BrokerConfig& config) {
+  return !config.is_controller() || config.quorum_voters().size() > 1 ||
+         config.get_list("controller.quorum.bootstrap.servers").size() > 1;
 }
 
 // Clients without TLS are told an IP address, so for them alone no name is needed.
@@ -104,7 +116,11 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
       resolved_names_{own_name_} {
   read_network();
   for (cluster::config::Endpoint endpoint : config.advertised_listeners()) {
-    if (is_of_sidecar(config, endpoint, read_facts)) {
+    // The other brokers tell clients this name, and librdkafka reconnects whenever two brokers differ.
+    const bool is_by_pod_name = facts_.place == Place::kPod && names_other_nodes(config) &&
+                                leaves_host_out(config, endpoint) && own_name_ != machine_name() &&
+                                !config.find("odradek.advertised.host");
+    if (is_by_pod_name || is_of_sidecar(config, endpoint, read_facts)) {
       endpoint.automatic = false;
       endpoint.host = own_name_;
     }
@@ -113,7 +129,7 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
                   .host = endpoint.host,
                   .port = endpoint.port,
                   .is_tls = is_tls(endpoint.protocol),
-                  .rescue = rescue_,
+                  .rescue = rescue_ || is_by_pod_name,  // for kubectl port-forward
                   .is_on_loopback = is_bound_to_loopback(config, endpoint.listener),
                   .outside_host = config.find("odradek.advertised.host").value_or("")};
     entry.registered = to_registered(endpoint, own_name_);

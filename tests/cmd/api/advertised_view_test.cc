@@ -97,6 +97,17 @@ TEST_F(AdvertisedViewTest, IsInMetadata) {
   EXPECT_THAT(told, ElementsAre(Pair(1, "172.18.0.2:19092"), Pair(2, "node-2:9092")));
 }
 
+TEST(AdvertisedView, SpellsEveryLocalhostAsItsOwn) {
+  cluster::metadata::BrokerImage other;
+  other.id = 2;
+  other.endpoints = {{.name = "HOST", .host = "localhost", .port = 9093}};
+  AdvertisedView view = {.listener = "HOST", .own = std::nullopt};
+  EXPECT_EQ(address_of(other, view)->host, "localhost");
+  view.own = {1, "127.0.0.1", 9092};
+  EXPECT_EQ(address_of(other, view)->host, "127.0.0.1");
+  EXPECT_EQ(address_of(other, view)->port, 9093);
+}
+
 // Told of no broker, librdkafka forgets those it knows and never connects again.
 TEST_F(AdvertisedViewTest, IsToldByABrokerThatIsFencedLikeAllOthers) {
   cluster::metadata::MetadataDelta delta(services_.image);

@@ -97,6 +97,14 @@ TEST_F(AdvertisedAddressesTest, AnotherPortWithoutAHostIsThatOfASidecarInAPod) {
   EXPECT_EQ(told("127.0.0.1", "127.0.0.1"), "as registered");
 }
 
+TEST_F(AdvertisedAddressesTest, APodOfAClusterHasOneNameForAllButPortForwards) {
+  facts_now.place = Place::kPod;
+  with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
+        {"controller.quorum.voters", "1@kafka-1:9093,2@kafka-2:9093"}});
+  EXPECT_EQ(told("172.18.0.2", "172.18.0.7"), "as registered");
+  EXPECT_EQ(told("127.0.0.1", "127.0.0.1"), "127.0.0.1:9092");
+}
+
 TEST_F(AdvertisedAddressesTest, AVoterWithoutAHostHasTheCanonicalName) {
   const auto& addresses = with({{"listeners", "PLAINTEXT://kafka:9092,CONTROLLER://:9093"},
                                 {"controller.quorum.voters", ""},
