@@ -333,7 +333,7 @@ def secured_brokers_find_their_controller(_: str) -> None:
         eventually(lambda: rows(rpk('anna', password, 'topic list')) == ['tweets 4 2'])
         # As init containers do, before anybody can log in.
         run('kafka-configs', '--zookeeper', f'LOCALHOST:{zookeeper}', '--alter', '--entity-type', 'users', '--entity-name', 'bert',
-            '--add-config', 'SCRAM-SHA-256=[password=bert-secret]')
+            '--add-config', 'SCRAM-SHA-512=[password=bert-secret],SCRAM-SHA-256=[password=bert-secret]')
         eventually(lambda: rpk('bert', 'bert-secret', 'topic list'))
         # With acks=all, so the follower has logged in.
         run('produce', 'tweets', '-b', f'127.0.0.1:{ports[0]}', '-X', 'sasl.username=anna', '-X', 'sasl.password=' + password, stdin='hello\n')

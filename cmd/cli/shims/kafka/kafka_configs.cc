@@ -284,7 +284,12 @@ int alter_entities(Client& client, const ToolOptions& options, const ConfigEntit
   const std::string& type = entities.types.front();
   const std::string& name = entities.names.front();
   wire::Status altered;
-  if (type == "users" || type == "clients" || type == "ips") {
+  if (type == "users" && options.has("zookeeper")) {
+    // ZooKeeper took several mechanisms of a user at once.  A request has one.
+    for (const ConfigChange& change : *changes) {
+      if (altered.ok()) altered = alter_entities(client, entities, {change});
+    }
+  } else if (type == "users" || type == "clients" || type == "ips") {
     altered = alter_entities(client, entities, *changes);
   } else {
     altered = alter_configs(client, resource_type(type), name, *changes);
