@@ -18,8 +18,6 @@ constexpr const char* kBitnamiFolder = "/bitnami/kafka/config";
 struct ConfigPath {
   std::string_view image;
   ConfigFile file;
-  // Scripts of the image start from it.  The other paths are for commands of users.
-  bool is_read_by_image = true;
 };
 
 // wurstmeister's /opt/kafka is a link to a folder such as /opt/kafka_2.13-2.8.1.
@@ -48,20 +46,22 @@ std::vector<ConfigPath> config_paths(const Container& container) {
       whole(bitnami_mounted_folder(container)),
       whole(kBitnamiFolder),
       {"Bitnami", {.path = "/opt/bitnami/kafka/config/server.properties.original"}},
+      // Of releases before 2020.
+      {"Bitnami", {.path = "/opt/bitnami/kafka/conf/server.properties"}},
+      {"Bitnami", {.path = "/bitnami/kafka/conf/server.properties"}},
       {"Apache",
        {.path = "/mnt/shared/config/server.properties",
         .sets_log_dirs = true,
         .was_read_earlier = true}},
       {"Apache", {.path = "/opt/kafka/config/server.properties"}},
-      {"Apache", {.path = "/etc/kafka/docker/server.properties", .sets_log_dirs = true}},
       {"Confluent", {.path = "/etc/kafka/kafka.properties"}},
   };
   add_versioned_paths(container, paths);
-  // `conf` is of Bitnami's releases before 2020.
-  for (const char* folder : {"/opt/bitnami/kafka/conf", "/bitnami/kafka/conf",
-                             "/opt/bitnami/kafka/config/kraft", "/bitnami/kafka/config/kraft",
-                             "/opt/kafka/config/kraft", "/etc/kafka", "/etc/kafka/kraft"}) {
-    paths.push_back({"", {.path = std::string(folder) + "/server.properties"}, false});
+  for (const char* folder :
+       {"/etc/kafka/docker", "/opt/bitnami/kafka/config/kraft", "/bitnami/kafka/config/kraft",
+        "/opt/kafka/config/kraft", "/etc/kafka", "/etc/kafka/kraft"}) {
+    paths.push_back(
+        {"", {.path = std::string(folder) + "/server.properties", .yields_to_variables = true}});
   }
   return paths;
 }
@@ -71,7 +71,7 @@ wire::Result<std::optional<ConfigFile>> read_users_file(const Container& contain
                                                         const ConfigPath& place) {
   const std::string& path = place.file.path;
   const Entry entry = container.entry_at(path);
-  if (entry == Entry::kMissing || (entry == Entry::kDirectory && !place.is_read_by_image))
+  if (entry == Entry::kMissing || (entry == Entry::kDirectory && place.file.yields_to_variables))
     return std::optional<ConfigFile>();
   if (entry == Entry::kDirectory) {
     return invalid_config(fmt::format(
@@ -128,7 +128,7 @@ wire::Result<std::optional<ConfigFile>> find_config_file(const Container& contai
     if (!first) {
       first = **std::move(file);
       image = place.image;
-    } else if (place.image == image || !place.is_read_by_image) {
+    } else if (place.image == image || place.file.yields_to_variables) {
       warnings.push_back(
           fmt::format("{} is not read: {} is the configuration", place.file.path, first->path));
     } else {

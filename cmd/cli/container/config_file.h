@@ -23,6 +23,8 @@ struct ConfigFile {
   bool sets_log_dirs = false;
   // Whether our images up to format 3 have read it.  If not, they have written their data elsewhere.
   bool was_read_earlier = false;
+  // The replaced image does not read it beside variables: it is a default, or for commands of users.
+  bool yields_to_variables = false;
 };
 
 // Nothing if there is none.  An error if a file cannot be read, or if files for two images differ.

@@ -277,6 +277,10 @@ wire::Result<Plan> plan_start(const Container& container, const Request& request
     auto found = find_config_file(container, plan.warnings);
     if (!found.ok()) return found.error();
     file = *std::move(found);
+    if (file && file->yields_to_variables && role == Role::kBroker) {
+      if (auto passed = pass_over(container, *file, plan); !passed.ok()) return passed.error();
+      file.reset();
+    }
     if (file) role = Role::kBroker;
   }
   if (role != Role::kBroker && !findings.address) {

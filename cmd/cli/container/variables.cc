@@ -128,6 +128,31 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
   return {};
 }
 
+wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan) {
+  ConfigSources of_file;
+  if (auto added = of_file.add_file(file.path, file.text); !added.ok()) return added;
+  const auto reading =
+      cluster::config::read_environment(container.environment, container.read_file);
+  if (!reading.ok()) return reading.error();
+  ConfigSources of_variables;
+  of_variables.add_environment(*reading);
+  of_variables.bring_up_to_date();
+  if ((secured_listeners(of_file) > 0 && secured_listeners(of_variables) == 0) ||
+      (!of_file.value("authorizer.class.name").empty() &&
+       of_variables.value("authorizer.class.name").empty())) {
+    return cluster::config::invalid_config(
+        fmt::format("{} has TLS, logins or ACLs that the variables lack, and no image reads it "
+                    "beside variables: "
+                    "mount it as /mnt/shared/config/server.properties, or remove it",
+                    file.path));
+  }
+  plan.warnings.push_back(fmt::format(
+      "{} is not read, because variables configure this node. To combine both, mount it as "
+      "/mnt/shared/config/server.properties",
+      file.path));
+  return {};
+}
+
 void find_bitnami_copies(const Container& container, ConfigSources& config) {
   constexpr std::string_view kCopies = "/opt/bitnami/kafka/config/";
   const cluster::config::Properties properties = config.properties();

@@ -14,6 +14,9 @@ namespace cli::container {
 wire::Status apply_variables(const Container& container, const std::optional<ConfigFile>& file,
                              Plan& plan);
 
+// For a file that the variables replace.  An error if that would admit clients that the file keeps out.
+wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan);
+
 // Points properties to Bitnami's mounted folder where they name a copy in its config folder.
 void find_bitnami_copies(const Container& container, cluster::config::ConfigSources& config);
 

@@ -82,6 +82,16 @@ TEST(ContainerConfigFile, ControllersOfVariablesAreNotDroppedForAPartialFile) {
   EXPECT_THAT(container.refusal(), HasSubstr("only the variables set the controllers"));
 }
 
+TEST(ContainerConfigFile, OneThatNoImageReadsBesideVariablesNeitherOpensNorIsDropped) {
+  FakeContainer container;
+  container.environment = {{"KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka:9092"}};
+  container.files["/etc/kafka/server.properties"] = "allow.everyone.if.no.acl.found=true\n";
+  EXPECT_EQ(container.planned("allow.everyone.if.no.acl.found"), "");
+  EXPECT_THAT(container.warnings(), Contains(HasSubstr("is not read")));
+  container.files["/etc/kafka/server.properties"] = kWithLogins;
+  EXPECT_THAT(container.refusal(), HasSubstr("that the variables lack"));
+}
+
 TEST(ContainerConfigFile, FindsFilesThatBitnamisImageWouldCopy) {
   FakeContainer container;
   container.environment = {{"KAFKA_MOUNTED_CONF_DIR", "/config/"}};
