@@ -90,6 +90,7 @@ wire::Result<std::optional<ConfigFile>> read_users_file(const Container& contain
     return std::optional<ConfigFile>();
   ConfigFile file = place.file;
   file.text = *std::move(text);
+  file.is_bitnamis = place.image == "Bitnami";
   // Older releases of Bitnami's image apply the variables to a file in their own folder.  Newer ones need
   // these properties in it.
   const auto properties = cluster::config::parse_properties(file.text);

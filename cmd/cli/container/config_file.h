@@ -25,6 +25,7 @@ struct ConfigFile {
   bool was_read_earlier = false;
   // The replaced image does not read it beside variables: it is a default, or for commands of users.
   bool yields_to_variables = false;
+  bool is_bitnamis = false;
 };
 
 // Nothing if there is none.  An error if a file cannot be read, or if files for two images differ.

@@ -71,6 +71,18 @@ std::string_view loss_without(const EnvironmentReading& reading, const ConfigFil
   return secured_listeners(with) > secured_listeners(config) ? "listeners with TLS or logins" : "";
 }
 
+wire::Status add_security_beside_file(const Container& container, ConfigSources& config) {
+  const auto security = cluster::config::read_security_beside_file(
+      container.environment, container.read_file, config.properties());
+  if (!security.ok()) return security.error();
+  for (const auto& [property, value] : *security) {
+    // Variables that override the file have named these users already, and perhaps more.
+    if (property != "odradek.scram.users" || config.value(property).empty())
+      config.set(property, value, "the image's variables");
+  }
+  return {};
+}
+
 // As Bitnami's image does: the file is the whole configuration.  Variables for the format and the JVM
 // still count, and so do those of this broker's own properties.
 wire::Status apply_beside_file(const Container& container, const ConfigFile& file, Plan& plan) {
@@ -101,12 +113,7 @@ wire::Status apply_beside_file(const Container& container, const ConfigFile& fil
     plan.warnings.push_back(fmt::format("{} is the whole configuration. These have no effect: {}",
                                         file.path, wire::join(ignored, ", ")));
   }
-  const auto security = cluster::config::read_security_beside_file(
-      container.environment, container.read_file, config.properties());
-  if (!security.ok()) return security.error();
-  for (const auto& [property, value] : *security)
-    config.set(property, value, "the image's variables");
-  return {};
+  return add_security_beside_file(container, config);
 }
 
 }  // namespace
@@ -121,6 +128,10 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
   erase_synonyms(*reading, plan.config);
   plan.config.add_environment(*reading);
   if (file && file->was_read_earlier) listen_as_advertised(*reading, plan.config);
+  if (file && file->is_bitnamis) {
+    // The listeners with logins may be the file's.
+    if (auto added = add_security_beside_file(container, plan.config); !added.ok()) return added;
+  }
   for (const auto& [variable, reason] : reading->ignored) {
     if (cluster::config::is_of_image_security(variable, {}))
       plan.warnings.push_back(fmt::format("{} has no effect: {}", variable, reason));
