@@ -49,8 +49,8 @@ int claim_on(const Container& container, const std::string& path) {
     return 0;
   }
   // One that cannot be written stops the start, unless there is another volume.
-  const bool is_spare = storage == Storage::kVolume && container.why_unwritable(path).empty();
-  return static_cast<int>(storage) + (is_spare ? 1 : 0);
+  const bool is_usable = storage == Storage::kVolume && container.why_unwritable(path).empty();
+  return static_cast<int>(storage) + (is_usable ? 1 : 0);
 }
 
 std::optional<std::string> best_claimed(const Container& container, const Paths& paths) {

@@ -85,15 +85,23 @@ wire::Result<Properties> effective_properties(const Container& container,
   return copy.properties();
 }
 
+std::string log_dirs_of_variables(const Container& container) {
+  for (const char* name :
+       {"KAFKA_CFG_LOG_DIRS", "KAFKA_LOG_DIRS", "KAFKA_CFG_LOG_DIR", "KAFKA_LOG_DIR"}) {
+    if (std::string value = container.variable(name); !value.empty()) return value;
+  }
+  return {};
+}
+
+std::string first_of(const std::string& directories) {
+  return directories.substr(0, directories.find(','));
+}
+
 // Where an earlier image, which did not read the user's file, has data; empty if it has none.
 std::string earlier_data(const Container& container) {
-  std::string directories = earlier_broker_directory(container);
-  for (const char* name :
-       {"KAFKA_LOG_DIR", "KAFKA_CFG_LOG_DIR", "KAFKA_LOG_DIRS", "KAFKA_CFG_LOG_DIRS"}) {
-    if (!container.variable(name).empty()) directories = container.variable(name);
-  }
-  const bool has_data = container.has_data(directories.substr(0, directories.find(',')));
-  return has_data ? directories : std::string();
+  std::string directories = log_dirs_of_variables(container);
+  if (directories.empty()) directories = earlier_broker_directory(container);
+  return container.has_data(first_of(directories)) ? directories : std::string();
 }
 
 void use_directory(const DataDirectory& directory, const std::string& property, Plan& plan) {
@@ -114,7 +122,7 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
   const std::string earlier = file && !file->was_read_earlier ? earlier_data(container) : "";
   if (told.empty() && !earlier.empty() && earlier != earlier_broker_directory(container)) {
     use_directory({earlier, "it has the data", {}}, "log.dirs", plan);
-    return earlier.substr(0, earlier.find(','));
+    return first_of(earlier);
   }
   if (told.empty()) {
     if (!chosen.ok()) return chosen.error();
@@ -128,17 +136,26 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
         "{}={} ({}) has no effect: the data directory is {}, because {}. KAFKA_LOG_DIRS chooses it",
         property, wire::join(told, ","), origin, path, reason);
     use_directory({path, reason, {warning}}, property, plan);
-    return path.substr(0, path.find(','));
+    return first_of(path);
   };
-  if (std::none_of(told.begin(), told.end(),
-                   [&](auto& path) { return container.has_data(path); })) {
-    if (is_of_file && !earlier.empty()) return replace(earlier, "it has the data");
-    // The replaced images override these with their own log.dirs, where the volume is.
-    const bool is_overridden = is_of_file ? !file->sets_log_dirs : property == "log.dir";
-    if (is_overridden && !is_on_volume(container, told.front()) && chosen.ok() &&
-        is_on_volume(container, chosen->path)) {
-      return replace(chosen->path, chosen->reason);
-    }
+  const bool has_data =
+      std::any_of(told.begin(), told.end(), [&](auto& path) { return container.has_data(path); });
+  const bool has_other_data =
+      is_of_file && !earlier.empty() && std::none_of(told.begin(), told.end(), [&](auto& path) {
+        return container.real_path(path) == container.real_path(first_of(earlier));
+      });
+  if (has_other_data && has_data && log_dirs_of_variables(container).empty()) {
+    return cluster::config::invalid_config(
+        fmt::format("there are data in several directories, {} ({}) and {}: set KAFKA_LOG_DIRS to "
+                    "the one to use",
+                    wire::join(told, ","), origin, earlier));
+  }
+  if (has_other_data) return replace(earlier, "it has the data");
+  // The replaced images override these with their own log.dirs, where the volume is.
+  const bool is_overridden = is_of_file ? !file->sets_log_dirs : property == "log.dir";
+  if (is_overridden && !has_data && !is_on_volume(container, told.front()) && chosen.ok() &&
+      is_on_volume(container, chosen->path)) {
+    return replace(chosen->path, chosen->reason);
   }
   plan.decisions.push_back({"data directory", wire::join(told, ",") + ", by " + origin});
   return told.front();

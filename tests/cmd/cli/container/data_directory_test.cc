@@ -95,6 +95,11 @@ TEST(ContainerData, OfAnEarlierImageAreFoundBesideAFileThatItDidNotRead) {
   container.add_data(kOwnDataDirectory);
   EXPECT_EQ(container.planned("log.dirs"), kOwnDataDirectory);
   EXPECT_THAT(container.warnings(), Contains(HasSubstr("log.dirs=/data/logs")));
+  // The replaced image has written these before.
+  container.add_data("/data/logs", "older");
+  EXPECT_THAT(container.refusal(), HasSubstr("data in several directories"));
+  container.environment = {{"KAFKA_LOG_DIRS", "/data/logs"}};
+  EXPECT_EQ(container.planned("log.dirs"), "/data/logs");
 }
 
 TEST(ContainerData, InTwoDirectoriesStopTheStartUnlessTheEarlierOneLasts) {
