@@ -57,7 +57,13 @@ wire::Status move_to_volume(const std::string& stock_file,
 wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& options) {
   cluster::config::ConfigSources sources;
   std::string stock_file;
-  for (const std::string& path : options.files) {
+  for (std::string path : options.files) {
+    // Commands name the usual file, also where `configure` could not write it.
+    if (container::is_in_image()) {
+      auto written = container::written_config(path);
+      if (!written.ok()) return written.error();
+      path = *std::move(written);
+    }
     const auto bytes = read_bytes(path);
     if (!bytes.ok()) {
       return wire::Error{bytes.error().code,

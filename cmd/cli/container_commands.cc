@@ -75,8 +75,8 @@ void add_hint_if_started_otherwise(const container::Container& facts, const cont
                                    std::vector<std::string>& lines) {
   for (const char* usual : {container::kDefaultFile, "/etc/kafka/kafka.properties",
                             "/opt/bitnami/kafka/config/server.properties"}) {
-    const std::string path = container::written_config(usual);
-    const auto text = facts.read_file(path);
+    const auto path = container::written_config(usual);
+    const auto text = path.ok() ? facts.read_file(*path) : path.error();
     if (!text.ok() || !container::has_header(*text) || container::is_stock_text(*text)) continue;
     auto started = cluster::config::parse_properties(*text);
     cluster::config::Properties planned = plan.config.properties();
@@ -86,7 +86,7 @@ void add_hint_if_started_otherwise(const container::Container& facts, const cont
     lines.push_back(
         "the last start had other properties than these, as when its command sets some. To see "
         "them: odradek config explain --no-environment -c " +
-        path);
+        *path);
   }
 }
 
@@ -149,8 +149,9 @@ void add_container(CLI::App& app, int& exit_code) {
   CLI::App* file = command->add_subcommand("file", "Print the path that `configure` has written");
   file->add_option("file", flags->file, "The one that it was given")->required();
   file->callback([flags, &exit_code] {
-    std::printf("%s\n", container::written_config(flags->file).c_str());
-    exit_code = kDone;
+    const auto path = container::written_config(flags->file);
+    if (path.ok()) std::printf("%s\n", path->c_str());
+    exit_code = path.ok() ? kDone : fail(path.error().detail);
   });
 
   CLI::App* format = command->add_subcommand("format", "Format the log directories, if needed");

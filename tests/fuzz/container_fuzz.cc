@@ -25,8 +25,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto plan = container.plan();
   if (!plan.ok()) return 0;
   // The next start must know this file as its own.
-  const std::string written =
-      cli::container::written_text(plan->config.properties(), plan->decisions);
+  const auto& properties = plan->config.properties();
+  const std::string written = cli::container::written_text(properties, plan->decisions, properties);
+  CHECK(cli::container::unknown_to(written, properties).empty());
   container.mounts.clear();
   CHECK(!cli::container::is_users_file(container, cli::container::kDefaultFile, written));
   return 0;

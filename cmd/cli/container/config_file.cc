@@ -111,6 +111,22 @@ std::string bitnami_mounted_folder(const Container& container) {
   return folder.empty() ? kBitnamiFolder : folder;
 }
 
+wire::Result<std::vector<EditedFile>> find_edited_files(const Container& container,
+                                                        bool has_variables) {
+  std::vector<EditedFile> files;
+  for (const ConfigPath& place : config_paths(container)) {
+    const std::string& path = place.file.path;
+    if (place.file.was_read_earlier || (place.file.yields_to_variables && has_variables)) continue;
+    // find_config_file() reports one that cannot be read.
+    const auto text = container.read_file(path);
+    if (!text.ok() || !has_header(*text) || is_users_file(container, path, *text)) continue;
+    auto edited = read_edits(path, *text);
+    if (!edited.ok()) return edited.error();
+    if (*edited) files.push_back(**std::move(edited));
+  }
+  return files;
+}
+
 wire::Result<std::optional<ConfigFile>> find_config_file(const Container& container,
                                                          std::vector<std::string>& warnings) {
   constexpr const char* kTemplate = "/etc/confluent/docker/kafka.properties.template";

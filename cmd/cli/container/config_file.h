@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cmd/cli/container/container.h"
+#include "cmd/cli/container/edits.h"
 
 namespace cli::container {
 
@@ -32,6 +33,10 @@ struct ConfigFile {
 // Adds a line to `warnings` for each file that is passed over.
 wire::Result<std::optional<ConfigFile>> find_config_file(const Container& container,
                                                          std::vector<std::string>& warnings);
+
+// The image's own files that have edits.  Those that no start reads count only without variables.
+wire::Result<std::vector<EditedFile>> find_edited_files(const Container& container,
+                                                        bool has_variables);
 
 // Bitnami's image copies this folder over its own config folder.
 std::string bitnami_mounted_folder(const Container& container);

@@ -8,6 +8,7 @@
 #include "cluster/config/config_text.h"
 #include "cmd/cli/container/config_file.h"
 #include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/variables.h"
 #include "cmd/cli/container/written_file.h"
@@ -39,23 +40,22 @@ wire::Status add_defaults(const Container& container, const char* path, ConfigSo
   return {};
 }
 
-// In a file that began as one of the image's, the lines for a node that is alone are not the user's.  They
-// would keep it alone whatever the variables say, and come back if it is.
-void forget_lone_node(ConfigSources& config) {
-  constexpr std::string_view kOwnListener = ",CONTROLLER://127.0.0.1:0";
-  if (config.value(kBootstrapServers) != "127.0.0.1:0") return;
-  std::string listeners = config.value("listeners");
-  if (!config.value(kVoters).empty()) return config.erase(kBootstrapServers);
-  if (!listeners.ends_with(kOwnListener)) return;
-  listeners.resize(listeners.size() - kOwnListener.size());
-  config.set("listeners", listeners, std::string(config.origin("listeners")));
-  if (listeners == "PLAINTEXT://:9092") config.erase("listeners");
-  for (const char* name : {kBootstrapServers, "process.roles", "controller.listener.names"})
-    config.erase(name);
-  for (const char* name : {"offsets.topic.replication.factor", "transaction.state.log.min.isr",
-                           "transaction.state.log.replication.factor"}) {
-    if (config.value(name) == "1") config.erase(name);
+wire::Status add_edits(const Container& container, const Request& request, Plan& plan) {
+  const auto files = find_edited_files(container, role_by_variables(container) == Role::kBroker);
+  if (!files.ok()) return files.error();
+  for (const EditedFile& file : *files) {
+    if (auto applied = apply_edits(file, plan.config); !applied.ok()) return applied;
+    std::vector<std::string> names;
+    for (const auto& [name, value] : file.edits) {
+      if (plan.config.value(name) != value) continue;
+      names.push_back(name);
+      if (file.path == request.file) plan.edits.emplace(name, value);
+    }
+    if (!names.empty())
+      plan.decisions.push_back(
+          {"configuration", "edits of " + file.path + ": " + wire::join(names, ", ")});
   }
+  return {};
 }
 
 wire::Status add_users_file(const ConfigFile& file, Plan& plan) {
@@ -257,6 +257,7 @@ wire::Status plan_broker(const Container& container, const Request& request,
   if (auto added = file ? add_users_file(*file, plan) : wire::Status(); !added.ok()) return added;
   if (auto applied = apply_variables(container, file, plan); !applied.ok()) return applied;
   for (const auto& [name, value] : request.settings) plan.config.set(name, value, "the command");
+  if (auto added = add_edits(container, request, plan); !added.ok()) return added;
   if (auto added = add_defaults(container, kImageDefaults, plan.config); !added.ok()) return added;
   find_bitnami_copies(container, plan.config);
   const auto directory = plan_data(container, request, file, plan);

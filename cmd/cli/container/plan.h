@@ -60,6 +60,8 @@ struct Plan {
   // The first log directory of a broker that has just found its controller in ZooKeeper's place.
   std::string joins_in;
   cluster::config::ConfigSources config;
+  // Those of its properties that are edits of Request::file.  They stay edits in the next file.
+  cluster::config::Properties edits;
   // Whether the configuration may be written to Request::file.
   bool may_write_file = false;
   std::vector<Decision> decisions;

@@ -1,5 +1,6 @@
 #include "cmd/cli/container/this_container.h"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -16,6 +17,7 @@
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/written_file.h"
+#include "cmd/cli/properties_text.h"
 #include "cmd/cli/text_file.h"
 #include "cmd/server/connections/network_facts.h"
 #include "cmd/server/net/name_lookup.h"
@@ -28,6 +30,7 @@ namespace cli::container {
 namespace {
 
 using cluster::config::invalid_config;
+using cluster::config::Properties;
 
 Entry entry_at(const std::string& path) {
   struct stat info {};
@@ -85,8 +88,9 @@ Resolution resolve_host(const std::string& host) {
 std::array<std::string, 2> private_paths(const std::string& usual) {
   struct stat info {};
   const auto id = ::stat("/proc/self/ns/mnt", &info) == 0 ? info.st_ino : 0;
-  const std::string name =
-      fmt::format("kafka-{}-{}", id, std::filesystem::path(usual).filename().string());
+  std::string path = real_path(usual);
+  std::replace(path.begin(), path.end(), '/', '-');
+  const std::string name = fmt::format("kafka-{}{}", id, path);
   return {"/dev/shm/" + name, "/tmp/" + name};
 }
 
@@ -103,15 +107,23 @@ wire::Status write_text(const std::string& path, std::string_view text, int flag
   return invalid_config(fmt::format("cannot write {}: {}", path, std::strerror(errno)));
 }
 
-// Commands edit the usual file between `configure` and `launch`.  When their container starts again, that
-// file counts as a user's, and they edit it once more.  On a volume it may be of other variables.
-bool is_edited_since(const std::string& usual, const std::string& written) {
-  std::error_code error;
-  const auto edited_at = std::filesystem::last_write_time(usual, error);
-  if (error || edited_at < std::filesystem::last_write_time(written, error)) return false;
-  const auto text = read_bytes(usual);
-  return text.ok() && has_header(*text) && !is_stock_text(*text) &&
-         !is_on_volume(this_container(), usual);
+// Empty if it cannot be read; the plan has refused such a file unless it is of no concern.
+Properties properties_in(const std::string& path) {
+  const auto text = read_bytes(path);
+  auto properties = text.ok() ? cluster::config::parse_properties(*text) : text.error();
+  return properties.ok() ? *std::move(properties) : Properties();
+}
+
+wire::Status copy_edits(const std::string& usual, const std::string& written) {
+  const auto text = read_value(written);
+  if (!text.ok()) return text.error();
+  Properties edits = unknown_to(*text, properties_in(usual));
+  const Properties present = properties_in(written);
+  std::erase_if(edits, [&](const auto& edit) {
+    return present.contains(edit.first) && present.at(edit.first) == edit.second;
+  });
+  return edits.empty() ? wire::Status()
+                       : write_text(written, format_properties(edits), O_APPEND, 0);
 }
 
 }  // namespace
@@ -139,10 +151,14 @@ Container this_container() {
 
 wire::Result<std::string> write_config(const Plan& plan, const std::string& usual) {
   constexpr mode_t kOwnerOnly = S_IRUSR | S_IWUSR;
-  const std::string text = written_text(plan.config.properties(), plan.decisions);
+  const Properties& properties = plan.config.properties();
+  Properties planned = properties;
+  std::erase_if(planned, [&](const auto& property) { return plan.edits.contains(property.first); });
+  std::string text = written_text(properties, plan.decisions, planned);
   for (const std::string& path : private_paths(usual)) ::unlink(path.c_str());
   if (plan.may_write_file && write_text(usual, text, O_CREAT | O_TRUNC, DEFFILEMODE).ok())
     return usual;
+  text = written_text(properties, plan.decisions, properties_in(usual));
   wire::Status written;
   for (const std::string& path : private_paths(usual)) {
     written = write_text(path, text, O_CREAT | O_EXCL, kOwnerOnly);
@@ -151,13 +167,14 @@ wire::Result<std::string> write_config(const Plan& plan, const std::string& usua
   return invalid_config(written.error().detail + ". Mount a writable volume at /tmp");
 }
 
-std::string written_config(const std::string& usual) {
+wire::Result<std::string> written_config(const std::string& usual) {
   for (const std::string& path : private_paths(usual)) {
     struct stat info {};
     // Root runs the health check of a container with any user.
     if (::lstat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) &&
         (info.st_uid == ::geteuid() || ::geteuid() == 0)) {
-      return is_edited_since(usual, path) ? usual : path;
+      if (auto copied = copy_edits(usual, path); !copied.ok()) return copied.error();
+      return path;
     }
   }
   return usual;

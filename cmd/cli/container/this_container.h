@@ -17,8 +17,9 @@ Container this_container();
 // Writes the plan's configuration to `usual` or, if that is a user's or read-only, to a private file.
 // Returns the path.
 wire::Result<std::string> write_config(const Plan& plan, const std::string& usual);
-// The file that write_config() has written for `usual`.
-std::string written_config(const std::string& usual);
+// The file that write_config() has written for `usual`.  If that is a private one, it first gets what was
+// edited in `usual` since.
+wire::Result<std::string> written_config(const std::string& usual);
 
 // Logs the plan's warnings, and the notes of its configuration.
 void log_plan(const Plan& plan);

@@ -44,7 +44,9 @@ size_t secured_listeners(const ConfigSources& config) {
   const auto map =
       cluster::config::parse_protocol_map(config.value("listener.security.protocol.map"));
   size_t count = 0;
-  for (const std::string& listener : cluster::config::split_list(config.value("listeners"))) {
+  const char* const property =
+      config.value("listeners").empty() ? "advertised.listeners" : "listeners";
+  for (const std::string& listener : cluster::config::split_list(config.value(property))) {
     const std::string name = wire::to_upper(listener.substr(0, listener.find(':')));
     auto protocol = cluster::config::security_protocol_by_name(name);
     if (map.ok() && map->contains(name)) protocol = map->at(name);
@@ -53,22 +55,25 @@ size_t secured_listeners(const ConfigSources& config) {
   return count;
 }
 
+bool has_other_nodes(const ConfigSources& config) {
+  const auto is_list = [&](const char* name) {
+    return config.value(name).find(',') != std::string::npos;
+  };
+  return is_list("controller.quorum.voters") || is_list("controller.quorum.bootstrap.servers") ||
+         config.value("process.roles") == "broker";
+}
+
 // What would be lost with the variables that a node must not silently do without; empty if nothing.
 std::string_view loss_without(const EnvironmentReading& reading, const ConfigFile& file,
                               const ConfigSources& config) {
   ConfigSources with = config;
   with.add_environment(reading);
-  const bool is_alone =
-      config.value("process.roles").empty() && config.value("zookeeper.connect").empty();
-  if (is_alone && (with.value("controller.quorum.voters").find(',') != std::string::npos ||
-                   with.value("process.roles") == "broker")) {
-    return "the controllers";
-  }
-  // Where no image has ever applied the variables, nobody relies on them.
-  if (file.was_read_earlier) return {};
-  if (config.value("authorizer.class.name").empty() && !with.value("authorizer.class.name").empty())
-    return "authorizer.class.name";
-  return secured_listeners(with) > secured_listeners(config) ? "listeners with TLS or logins" : "";
+  // No image has ever applied the variables to a complete file there, so nobody relies on them.
+  const bool is_complete =
+      !config.value("process.roles").empty() || !config.value("zookeeper.connect").empty();
+  if (file.was_read_earlier && is_complete) return {};
+  if (has_other_nodes(with) && !has_other_nodes(config)) return "the controllers";
+  return file.was_read_earlier ? "" : guard_lost_from(with, config);
 }
 
 wire::Status add_security_beside_file(const Container& container, ConfigSources& config) {
@@ -95,7 +100,7 @@ wire::Status apply_beside_file(const Container& container, const ConfigFile& fil
   if (!reading.ok()) return reading.error();
   if (const std::string_view loss = loss_without(*reading, file, config); !loss.empty()) {
     return cluster::config::invalid_config(fmt::format(
-        "{0} is the whole configuration, but only the variables set {1}: set {1} in the "
+        "{0} is the whole configuration, but only the variables have {1}: put that into the "
         "file, or remove those variables",
         file.path, loss));
   }
@@ -139,6 +144,22 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
   return {};
 }
 
+std::string_view guard_lost_from(const ConfigSources& had, const ConfigSources& has) {
+  const auto is = [](const ConfigSources& config, const char* name, std::string_view value) {
+    return wire::equals_ignore_case(wire::trim(config.value(name)), value);
+  };
+  if (secured_listeners(had) > secured_listeners(has)) return "listeners with TLS or logins";
+  if (!is(had, "authorizer.class.name", "")) {
+    constexpr const char* kAllowEveryone = "allow.everyone.if.no.acl.found";
+    if (is(has, "authorizer.class.name", "")) return "ACLs";
+    if (!is(had, kAllowEveryone, "true") && is(has, kAllowEveryone, "true"))
+      return "allow.everyone.if.no.acl.found=false";
+  }
+  const bool loses_certificates =
+      is(had, "ssl.client.auth", "required") && !is(has, "ssl.client.auth", "required");
+  return loses_certificates && secured_listeners(had) > 0 ? "ssl.client.auth=required" : "";
+}
+
 wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan) {
   ConfigSources of_file;
   if (auto added = of_file.add_file(file.path, file.text); !added.ok()) return added;
@@ -148,14 +169,20 @@ wire::Status pass_over(const Container& container, const ConfigFile& file, Plan&
   ConfigSources of_variables;
   of_variables.add_environment(*reading);
   of_variables.bring_up_to_date();
-  if ((secured_listeners(of_file) > 0 && secured_listeners(of_variables) == 0) ||
-      (!of_file.value("authorizer.class.name").empty() &&
-       of_variables.value("authorizer.class.name").empty())) {
-    return cluster::config::invalid_config(
-        fmt::format("{} has TLS, logins or ACLs that the variables lack, and no image reads it "
-                    "beside variables: "
-                    "mount it as /mnt/shared/config/server.properties, or remove it",
-                    file.path));
+  // Variables with guards of their own are meant to be the configuration.
+  const bool is_guarded = secured_listeners(of_variables) > 0;
+  std::string_view lost = guard_lost_from(of_file, of_variables);
+  if (is_guarded && lost != "ACLs") lost = {};
+  if (has_other_nodes(of_file) &&
+      of_variables.value("controller.quorum.bootstrap.servers") == "127.0.0.1:0" &&
+      container.variable("KAFKA_ZOOKEEPER_CONNECT").empty()) {
+    lost = "controllers";
+  }
+  if (!lost.empty()) {
+    return cluster::config::invalid_config(fmt::format(
+        "{} has {} that the variables lack, and no image reads it beside variables: mount it as "
+        "/mnt/shared/config/server.properties, or remove it",
+        file.path, lost));
   }
   plan.warnings.push_back(fmt::format(
       "{} is not read, because variables configure this node. To combine both, mount it as "

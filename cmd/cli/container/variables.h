@@ -14,6 +14,10 @@ namespace cli::container {
 wire::Status apply_variables(const Container& container, const std::optional<ConfigFile>& file,
                              Plan& plan);
 
+// The kind of guard that `had` has and `has` lacks, such as "ACLs"; empty if there is none.
+std::string_view guard_lost_from(const cluster::config::ConfigSources& had,
+                                 const cluster::config::ConfigSources& has);
+
 // For a file that the variables replace.  An error if that would admit clients that the file keeps out.
 wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan);
 

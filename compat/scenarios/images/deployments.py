@@ -68,7 +68,20 @@ def mounted_file_with_logins(image: str, folder: pathlib.Path) -> None:
     assert file.read_text() == completed
 
 
-CHECKS: tuple[Callable[[str, pathlib.Path], None], ...] = (volume_with_any_user_and_a_read_only_root, mounted_file_with_logins)
+def command_that_edits_a_mounted_file(image: str, folder: pathlib.Path) -> None:
+    """The broker has the file, the variables and the edit, though the command names only the file."""
+    file = folder / 'kafka.properties'
+    file.write_text('num.partitions=3\n')
+    file.chmod(0o666)
+    script = ('/etc/confluent/docker/configure; echo message.max.bytes=7777 >>/etc/kafka/kafka.properties; '
+              'odradek config print --no-environment -c /etc/kafka/kafka.properties')
+    printed = podman('run', '--rm', '--network', 'none', '-v', f'{file}:/etc/kafka/kafka.properties', '-e', 'KAFKA_NODE_ID=5', image,
+                     'bash', '-ec', script).stdout
+    assert {'num.partitions=3', 'node.id=5', 'message.max.bytes=7777'} <= set(printed.splitlines()), printed
+
+
+CHECKS: tuple[Callable[[str, pathlib.Path], None], ...] = (
+    volume_with_any_user_and_a_read_only_root, mounted_file_with_logins, command_that_edits_a_mounted_file)
 
 
 def passes(image: str, folder: str) -> bool:

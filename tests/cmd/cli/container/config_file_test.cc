@@ -72,14 +72,16 @@ TEST(ContainerConfigFile, LoginsOfVariablesAreNotDroppedForAFileThatOldImagesWou
   container.environment = {{"KAFKA_CFG_LISTENERS", "SASL_PLAINTEXT://:9092"}};
   EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT"));
   container.files[kBitnamiFile] = "zookeeper.connect=localhost:2181\n";
-  EXPECT_THAT(container.refusal(), HasSubstr("only the variables set listeners with TLS"));
+  EXPECT_THAT(container.refusal(), HasSubstr("listeners with TLS"));
 }
 
 TEST(ContainerConfigFile, ControllersOfVariablesAreNotDroppedForAPartialFile) {
   FakeContainer container;
   container.files["/bitnami/kafka/config/server.properties"] = "num.partitions=2\n";
   container.environment = {{"KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "1@a:9093,2@b:9093"}};
-  EXPECT_THAT(container.refusal(), HasSubstr("only the variables set the controllers"));
+  EXPECT_THAT(container.refusal(), HasSubstr("the controllers"));
+  container.files[kBitnamiFile] = "process.roles=broker,controller\n";
+  EXPECT_THAT(container.refusal(), HasSubstr("the controllers"));
 }
 
 TEST(ContainerConfigFile, OneThatNoImageReadsBesideVariablesNeitherOpensNorIsDropped) {
@@ -90,6 +92,8 @@ TEST(ContainerConfigFile, OneThatNoImageReadsBesideVariablesNeitherOpensNorIsDro
   EXPECT_THAT(container.warnings(), Contains(HasSubstr("is not read")));
   container.files["/etc/kafka/server.properties"] = kWithLogins;
   EXPECT_THAT(container.refusal(), HasSubstr("that the variables lack"));
+  container.files["/etc/kafka/server.properties"] = "controller.quorum.voters=1@a:9093,2@b:9093\n";
+  EXPECT_THAT(container.refusal(), HasSubstr("controllers that the variables lack"));
 }
 
 TEST(ContainerConfigFile, FindsFilesThatBitnamisImageWouldCopy) {
@@ -127,7 +131,8 @@ TEST(ContainerConfigFile, TwoForDifferentImagesStopTheStart) {
 TEST(ContainerConfigFile, WhatTheImageHasWrittenIsWrittenAgain) {
   FakeContainer container;
   for (const std::string& text :
-       {written_text({{"num.partitions", "2"}}, {{"a", "b\nnum.partitions=3"}}),
+       {written_text({{"num.partitions", "2"}}, {{"a", "b\nnum.partitions=3"}},
+                     {{"num.partitions", "2"}}),
         stock_text({{"num.partitions", "2"}}),
         std::string("log.dir=/a\nnum.partitions=2\nodradek.advertised.rescue=true\nnode.id=1\n")}) {
     container.files[kDefaultFile] = text;
@@ -140,11 +145,40 @@ TEST(ContainerConfigFile, WhatTheImageHasWrittenIsWrittenAgain) {
   EXPECT_FALSE(container.plan()->may_write_file);
 }
 
-TEST(ContainerConfigFile, AnEditedOneIsTheUsers) {
+TEST(ContainerConfigFile, EditsAreCarriedOverBelowMountedFilesAndVariables) {
   FakeContainer container;
-  container.files[kDefaultFile] = written_text({}, {}) + "num.partitions=2\n";
+  const cluster::config::Properties earlier = {{"log.retention.ms", "1"}};
+  container.request.file = kBitnamiFile;
+  container.files[kBitnamiFile] =
+      written_text(earlier, {}, earlier) + "num.partitions=5\nmessage.max.bytes=7\n";
+  container.files["/bitnami/kafka/config/server.properties"] = kWithLogins;
+  EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT"));
+  EXPECT_EQ(container.planned("log.retention.ms"), "");
   EXPECT_EQ(container.planned("num.partitions"), "2");
+  EXPECT_THAT(container.plan()->edits,
+              testing::ElementsAre(testing::Pair("message.max.bytes", "7")));
+  EXPECT_TRUE(container.plan()->may_write_file);
+}
+
+TEST(ContainerConfigFile, LoginsOfAnEditedOneAreNeverLost) {
+  FakeContainer container;
+  container.environment = {{"KAFKA_LISTENERS", "PLAINTEXT://:9092"}};
+  const cluster::config::Properties logins = {{"listeners", "SASL_PLAINTEXT://:9092"}};
+  container.files[kDefaultFile] = written_text(logins, {}, {});
+  EXPECT_THAT(container.planned("listeners"), HasSubstr("SASL_PLAINTEXT"));
+  // A copy, without the variables that it was written from.
+  container.files[kDefaultFile] = written_text(logins, {}, logins) + "num.partitions=2\n";
+  EXPECT_THAT(container.refusal(), HasSubstr("remove its first line"));
+}
+
+TEST(ContainerConfigFile, AnEditedStockFileOnAVolumeIsTheUsers) {
+  FakeContainer container;
+  container.mount("/opt/kafka/config");
+  container.files[kDefaultFile] = stock_text(stock_properties(container).value());
+  EXPECT_TRUE(container.plan()->may_write_file);
+  container.files[kDefaultFile] += "listeners=SASL_PLAINTEXT://:9092\n";
   EXPECT_FALSE(container.plan()->may_write_file);
+  EXPECT_EQ(container.planned("listeners"), "SASL_PLAINTEXT://:9092,CONTROLLER://127.0.0.1:0");
 }
 
 TEST(ContainerConfigFile, OfTheImagesOwnOnlyTheEditsCount) {
