@@ -109,6 +109,7 @@ void add_configure(CLI::App& command, const std::shared_ptr<ContainerFlags>& fla
 wire::Result<cluster::config::ConfigSources> gather_by_plan(
     const std::vector<std::string>& settings, std::vector<std::string>& lines) {
   container::Request request;
+  request.has_all_variables = false;
   for (const std::string& setting : settings) {
     auto assignment = cluster::config::parse_assignment(setting);
     if (!assignment.ok()) return assignment.error();

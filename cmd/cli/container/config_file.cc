@@ -122,7 +122,7 @@ wire::Result<std::vector<EditedFile>> find_edited_files(const Container& contain
     if (!text.ok() || !has_header(*text) || is_users_file(container, path, *text)) continue;
     auto edited = read_edits(path, *text);
     if (!edited.ok()) return edited.error();
-    if (*edited) files.push_back(**std::move(edited));
+    files.push_back(*std::move(edited));
   }
   return files;
 }

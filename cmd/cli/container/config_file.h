@@ -34,7 +34,7 @@ struct ConfigFile {
 wire::Result<std::optional<ConfigFile>> find_config_file(const Container& container,
                                                          std::vector<std::string>& warnings);
 
-// The image's own files that have edits.  Those that no start reads count only without variables.
+// The image's own files, with their edits.  Those that no start reads count only without variables.
 wire::Result<std::vector<EditedFile>> find_edited_files(const Container& container,
                                                         bool has_variables);
 

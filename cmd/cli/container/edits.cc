@@ -22,6 +22,14 @@ ConfigSources sources_of(const Properties& properties, const std::string& origin
   return sources;
 }
 
+wire::Error refuse_copy(const EditedFile& file, std::string_view lost) {
+  return cluster::config::invalid_config(
+      fmt::format("{} was written by another start. It has {}, which this start would lose. To "
+                  "keep the file as "
+                  "your own, remove its first line; otherwise delete it",
+                  file.path, lost));
+}
+
 }  // namespace
 
 void forget_lone_node(ConfigSources& config) {
@@ -42,11 +50,10 @@ void forget_lone_node(ConfigSources& config) {
   }
 }
 
-wire::Result<std::optional<EditedFile>> read_edits(const std::string& path, std::string_view text) {
+wire::Result<EditedFile> read_edits(const std::string& path, std::string_view text) {
   auto all = cluster::config::parse_properties(text);
   if (!all.ok()) return wire::Error{all.error().code, path + ": " + all.error().detail};
   Properties edits = unknown_to(text, *all);
-  if (edits.empty()) return std::optional<EditedFile>();
   const bool was_alone =
       is_stock_text(text) || sources_of(*all, path).value(kQuorumServers) == kNoServer;
   // Edits of the listeners or the quorum rely on these lines, which no variable has made.
@@ -59,11 +66,12 @@ wire::Result<std::optional<EditedFile>> read_edits(const std::string& path, std:
   }
   ConfigSources sources = sources_of(edits, path);
   forget_lone_node(sources);
-  return std::optional(EditedFile{path, *std::move(all), sources.properties()});
+  return EditedFile{path, *std::move(all), sources.properties()};
 }
 
 wire::Status apply_edits(const EditedFile& file, ConfigSources& config) {
-  const std::string origin = "an edit of " + file.path;
+  if (file.edits.empty()) return {};
+  const std::string origin = std::string(kEditOrigin) + file.path;
   const ConfigSources whole = sources_of(file.all, origin);
   for (const auto& [name, value] : file.edits) {
     if (!config.properties().contains(name)) config.set(name, value, origin);
@@ -71,11 +79,24 @@ wire::Status apply_edits(const EditedFile& file, ConfigSources& config) {
   if (guard_lost_from(whole, config).empty()) return {};
   for (const auto& [name, value] : file.edits) config.set(name, value, origin);
   const std::string_view lost = guard_lost_from(whole, config);
-  if (lost.empty()) return {};
-  return cluster::config::invalid_config(fmt::format(
-      "{} was written by an earlier start and then edited. It has {}, which this start would lose. "
-      "To keep the file as your own, remove its first line; otherwise delete it",
-      file.path, lost));
+  return lost.empty() ? wire::Status() : refuse_copy(file, lost);
+}
+
+wire::Status check_is_no_copy(const EditedFile& file, const ConfigSources& config) {
+  const ConfigSources whole = sources_of(file.all, file.path);
+  std::string_view lost = guard_lost_from(whole, config);
+  if (has_other_nodes(whole) && !has_other_nodes(config)) lost = "other controllers";
+  return lost.empty() ? wire::Status() : refuse_copy(file, lost);
+}
+
+Properties edits_after_configure(const Properties& usual, std::string_view written_text) {
+  Properties edits = unknown_to(written_text, usual);
+  const auto written = cluster::config::parse_properties(written_text);
+  Properties result = edits;
+  if (written.ok()) result.insert(written->begin(), written->end());
+  Properties replaced = usual;
+  replaced.insert(result.begin(), result.end());
+  return guard_lost_from(sources_of(replaced, ""), sources_of(result, "")).empty() ? edits : usual;
 }
 
 }  // namespace cli::container

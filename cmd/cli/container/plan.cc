@@ -40,11 +40,20 @@ wire::Status add_defaults(const Container& container, const char* path, ConfigSo
   return {};
 }
 
-wire::Status add_edits(const Container& container, const Request& request, Plan& plan) {
-  const auto files = find_edited_files(container, role_by_variables(container) == Role::kBroker);
+wire::Status add_edits(const Container& container, const Request& request, bool has_file,
+                       Plan& plan) {
+  const bool has_variables = role_by_variables(container) == Role::kBroker;
+  const bool is_bare =
+      request.has_all_variables && request.settings.empty() && !has_variables && !has_file;
+  const auto files = find_edited_files(container, has_variables);
   if (!files.ok()) return files.error();
   for (const EditedFile& file : *files) {
-    if (auto applied = apply_edits(file, plan.config); !applied.ok()) return applied;
+    // The guards of a file that `config explain` finds may come from variables that it lacks.
+    if (auto applied = apply_edits(file, plan.config); !applied.ok() && request.has_all_variables)
+      return applied;
+    if (auto checked = is_bare ? check_is_no_copy(file, plan.config) : wire::Status();
+        !checked.ok())
+      return checked;
     std::vector<std::string> names;
     for (const auto& [name, value] : file.edits) {
       if (plan.config.value(name) != value) continue;
@@ -97,7 +106,7 @@ std::string first_of(const std::string& directories) {
   return directories.substr(0, directories.find(','));
 }
 
-// Where an earlier image, which did not read the user's file, has data; empty if it has none.
+// Where an earlier image, which did not read the user's file or edits, has data; empty if it has none.
 std::string earlier_data(const Container& container) {
   std::string directories = log_dirs_of_variables(container);
   if (directories.empty()) directories = earlier_broker_directory(container);
@@ -119,7 +128,10 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
   if (property == "log.dir") plan.config.erase("log.dirs");
   const std::vector<std::string> told = split_list((*values)[property]);
   const auto chosen = choose_broker_directory(container, plan.config, request.data_directory);
-  const std::string earlier = file && !file->was_read_earlier ? earlier_data(container) : "";
+  const std::string origin(plan.config.origin(property));
+  const bool is_edit = origin.starts_with(kEditOrigin);
+  const std::string earlier =
+      is_edit || (file && !file->was_read_earlier) ? earlier_data(container) : "";
   if (told.empty() && !earlier.empty() && earlier != earlier_broker_directory(container)) {
     use_directory({earlier, "it has the data", {}}, "log.dirs", plan);
     return first_of(earlier);
@@ -129,7 +141,6 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
     use_directory(*chosen, property, plan);
     return chosen->path;
   }
-  const std::string origin(plan.config.origin(property));
   const bool is_of_file = file && origin.starts_with(file->path + ":");
   const auto replace = [&](const std::string& path, const std::string& reason) {
     const std::string warning = fmt::format(
@@ -141,7 +152,8 @@ wire::Result<std::string> plan_data(const Container& container, const Request& r
   const bool has_data =
       std::any_of(told.begin(), told.end(), [&](auto& path) { return container.has_data(path); });
   const bool has_other_data =
-      is_of_file && !earlier.empty() && std::none_of(told.begin(), told.end(), [&](auto& path) {
+      (is_of_file || is_edit) && !earlier.empty() &&
+      std::none_of(told.begin(), told.end(), [&](auto& path) {
         return container.real_path(path) == container.real_path(first_of(earlier));
       });
   if (has_other_data && has_data && log_dirs_of_variables(container).empty()) {
@@ -257,7 +269,7 @@ wire::Status plan_broker(const Container& container, const Request& request,
   if (auto added = file ? add_users_file(*file, plan) : wire::Status(); !added.ok()) return added;
   if (auto applied = apply_variables(container, file, plan); !applied.ok()) return applied;
   for (const auto& [name, value] : request.settings) plan.config.set(name, value, "the command");
-  if (auto added = add_edits(container, request, plan); !added.ok()) return added;
+  if (auto added = add_edits(container, request, file.has_value(), plan); !added.ok()) return added;
   if (auto added = add_defaults(container, kImageDefaults, plan.config); !added.ok()) return added;
   find_bitnami_copies(container, plan.config);
   const auto directory = plan_data(container, request, file, plan);

@@ -44,6 +44,8 @@ struct Request {
   // The replaced image's data directory, if its own configuration moves it.
   std::string data_directory;
   bool may_replace_zookeeper = true;
+  // `config explain` lacks the variables that the container's command exports.
+  bool has_all_variables = true;
 };
 
 struct Decision {

@@ -15,6 +15,7 @@
 
 #include "cluster/config/config_text.h"
 #include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/written_file.h"
 #include "cmd/cli/properties_text.h"
@@ -115,9 +116,12 @@ Properties properties_in(const std::string& path) {
 }
 
 wire::Status copy_edits(const std::string& usual, const std::string& written) {
+  std::error_code error;
+  const auto edited_at = std::filesystem::last_write_time(usual, error);
+  if (error || edited_at < std::filesystem::last_write_time(written, error)) return {};
   const auto text = read_value(written);
   if (!text.ok()) return text.error();
-  Properties edits = unknown_to(*text, properties_in(usual));
+  Properties edits = edits_after_configure(properties_in(usual), *text);
   const Properties present = properties_in(written);
   std::erase_if(edits, [&](const auto& edit) {
     return present.contains(edit.first) && present.at(edit.first) == edit.second;

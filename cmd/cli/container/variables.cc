@@ -40,7 +40,8 @@ void listen_as_advertised(const EnvironmentReading& reading, ConfigSources& conf
   config.set("listeners", wire::join(listeners, ","), advertised->variable);
 }
 
-size_t secured_listeners(const ConfigSources& config) {
+// Those whose protocol has `part` in its name: "SSL" or "SASL".
+size_t listeners_with(const ConfigSources& config, std::string_view part) {
   const auto map =
       cluster::config::parse_protocol_map(config.value("listener.security.protocol.map"));
   size_t count = 0;
@@ -50,17 +51,11 @@ size_t secured_listeners(const ConfigSources& config) {
     const std::string name = wire::to_upper(listener.substr(0, listener.find(':')));
     auto protocol = cluster::config::security_protocol_by_name(name);
     if (map.ok() && map->contains(name)) protocol = map->at(name);
-    if (protocol && *protocol != cluster::config::SecurityProtocol::kPlaintext) ++count;
+    if (protocol &&
+        cluster::config::security_protocol_name(*protocol).find(part) != std::string::npos)
+      ++count;
   }
   return count;
-}
-
-bool has_other_nodes(const ConfigSources& config) {
-  const auto is_list = [&](const char* name) {
-    return config.value(name).find(',') != std::string::npos;
-  };
-  return is_list("controller.quorum.voters") || is_list("controller.quorum.bootstrap.servers") ||
-         config.value("process.roles") == "broker";
 }
 
 // What would be lost with the variables that a node must not silently do without; empty if nothing.
@@ -144,11 +139,22 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
   return {};
 }
 
+bool has_other_nodes(const ConfigSources& config) {
+  const auto is_list = [&](const char* name) {
+    return config.value(name).find(',') != std::string::npos;
+  };
+  return is_list("controller.quorum.voters") || is_list("controller.quorum.bootstrap.servers") ||
+         config.value("process.roles") == "broker";
+}
+
 std::string_view guard_lost_from(const ConfigSources& had, const ConfigSources& has) {
   const auto is = [](const ConfigSources& config, const char* name, std::string_view value) {
     return wire::equals_ignore_case(wire::trim(config.value(name)), value);
   };
-  if (secured_listeners(had) > secured_listeners(has)) return "listeners with TLS or logins";
+  for (const char* part : {"SSL", "SASL"}) {
+    if (listeners_with(had, part) > listeners_with(has, part))
+      return "listeners with TLS or logins";
+  }
   if (!is(had, "authorizer.class.name", "")) {
     constexpr const char* kAllowEveryone = "allow.everyone.if.no.acl.found";
     if (is(has, "authorizer.class.name", "")) return "ACLs";
@@ -157,7 +163,7 @@ std::string_view guard_lost_from(const ConfigSources& had, const ConfigSources& 
   }
   const bool loses_certificates =
       is(had, "ssl.client.auth", "required") && !is(has, "ssl.client.auth", "required");
-  return loses_certificates && secured_listeners(had) > 0 ? "ssl.client.auth=required" : "";
+  return loses_certificates && listeners_with(had, "SSL") > 0 ? "ssl.client.auth=required" : "";
 }
 
 wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan) {
@@ -170,7 +176,8 @@ wire::Status pass_over(const Container& container, const ConfigFile& file, Plan&
   of_variables.add_environment(*reading);
   of_variables.bring_up_to_date();
   // Variables with guards of their own are meant to be the configuration.
-  const bool is_guarded = secured_listeners(of_variables) > 0;
+  const bool is_guarded =
+      listeners_with(of_variables, "SSL") + listeners_with(of_variables, "SASL") > 0;
   std::string_view lost = guard_lost_from(of_file, of_variables);
   if (is_guarded && lost != "ACLs") lost = {};
   if (has_other_nodes(of_file) &&

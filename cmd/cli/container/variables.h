@@ -14,6 +14,9 @@ namespace cli::container {
 wire::Status apply_variables(const Container& container, const std::optional<ConfigFile>& file,
                              Plan& plan);
 
+// Whether it names other controllers than this node.
+bool has_other_nodes(const cluster::config::ConfigSources& config);
+
 // The kind of guard that `had` has and `has` lacks, such as "ACLs"; empty if there is none.
 std::string_view guard_lost_from(const cluster::config::ConfigSources& had,
                                  const cluster::config::ConfigSources& has);

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/written_file.h"
 #include "tests/cmd/cli/container/fake_container.h"
 
@@ -169,6 +170,24 @@ TEST(ContainerConfigFile, LoginsOfAnEditedOneAreNeverLost) {
   // A copy, without the variables that it was written from.
   container.files[kDefaultFile] = written_text(logins, {}, logins) + "num.partitions=2\n";
   EXPECT_THAT(container.refusal(), HasSubstr("remove its first line"));
+}
+
+TEST(ContainerConfigFile, ACopyFromAnotherContainerStopsAStartWithoutVariables) {
+  FakeContainer container;
+  const cluster::config::Properties voters = {{"controller.quorum.voters", "1@a:9093,2@b:9093"}};
+  container.files[kDefaultFile] = written_text(voters, {}, voters);
+  EXPECT_THAT(container.refusal(), HasSubstr("other controllers, which this start would lose"));
+  container.environment = {{"KAFKA_NODE_ID", "1"}};
+  EXPECT_EQ(container.refusal(), "");
+}
+
+TEST(ContainerConfigFile, LoginsThatACommandWritesAgainAfterConfigureCount) {
+  const cluster::config::Properties usual = {{"listeners", "SASL_SSL://:9092"}, {"a", "file"}};
+  const auto written = [&](const char* listeners) {
+    return written_text({{"listeners", listeners}, {"a", "variable"}}, {}, usual);
+  };
+  EXPECT_THAT(edits_after_configure(usual, written("SASL_SSL://:9094")), testing::IsEmpty());
+  EXPECT_EQ(edits_after_configure(usual, written("SSL://:9092")), usual);
 }
 
 TEST(ContainerConfigFile, AnEditedStockFileOnAVolumeIsTheUsers) {

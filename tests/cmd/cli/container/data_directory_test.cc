@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "cmd/cli/container/written_file.h"
 #include "tests/cmd/cli/container/fake_container.h"
 
 namespace cli::container {
@@ -69,6 +70,14 @@ TEST(ContainerData, OfAnEarlierImageAreFoundByAVariableThatIsIgnoredNow) {
   container.environment = {{"KAFKA_CFG_LOG_DIRS", "/a,/b"}};
   container.add_data("/a");
   EXPECT_EQ(container.planned("log.dirs"), "/a,/b");
+}
+
+TEST(ContainerData, OfAnEarlierImageAreFoundBesideAnEditThatItOverwrote) {
+  FakeContainer container;
+  container.files[kDefaultFile] = stock_text({}) + "log.dirs=/elsewhere\n";
+  EXPECT_EQ(container.planned("log.dirs"), "/elsewhere");
+  container.add_data(kOwnDataDirectory);
+  EXPECT_EQ(container.planned("log.dirs"), kOwnDataDirectory);
 }
 
 TEST(ContainerData, GoToTmpWhereNothingElseIsWritable) {

@@ -28,12 +28,21 @@ image_run_commands() {
       export "$image_variable=$image_text"
     done
   done
-  if [ -n "${CUSTOM_INIT_SCRIPT:-}" ]; then eval "$CUSTOM_INIT_SCRIPT"; fi
 }
 
 # image_configure FILE: writes the node's configuration to FILE.  If that is a user's or read-only, `odradek container file FILE` says where.
 image_configure() {
-  image_run_commands || return 1
+  image_run_commands && image_write "$1" || return 1
+  [ -n "${CUSTOM_INIT_SCRIPT:-}" ] || return 0
+  # wurstmeister's image runs it last, so that it can edit the file.  What it exports needs another round.
+  image_usual=$1 image_variables=$(image_exports)
+  eval "$CUSTOM_INIT_SCRIPT"
+  [ "$image_variables" = "$(image_exports)" ] || image_write "$image_usual"
+}
+
+image_exports() { env | grep -e '^KAFKA_' -e '^JAVA_' -e '^CLUSTER_ID=' -e '^EXTRA_ARGS=' | sort; }
+
+image_write() {
   # Each round adds what a search has found to the arguments.
   while image_step=$(odradek container configure "$@"); do
     case $image_step in
