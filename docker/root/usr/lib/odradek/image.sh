@@ -34,13 +34,14 @@ image_run_commands() {
 image_configure() {
   image_run_commands && image_write "$1" || return 1
   [ -n "${CUSTOM_INIT_SCRIPT:-}" ] || return 0
-  # wurstmeister's image runs it last, so that it can edit the file.  What it exports needs another round.
-  image_usual=$1 image_variables=$(image_exports)
+  # wurstmeister's image runs it last, so that it can edit the file.  Exports and other log directories need a new plan.
+  image_usual=$1
+  image_inputs=$(image_plan_inputs "$image_usual")
   eval "$CUSTOM_INIT_SCRIPT"
-  [ "$image_variables" = "$(image_exports)" ] || image_write "$image_usual"
+  [ "$image_inputs" = "$(image_plan_inputs "$image_usual")" ] || image_write "$image_usual"
 }
 
-image_exports() { env | grep -e '^KAFKA_' -e '^JAVA_' -e '^CLUSTER_ID=' -e '^EXTRA_ARGS=' | sort; }
+image_plan_inputs() { { env; cat "$1" 2>/dev/null; } | grep -e '^KAFKA_' -e '^JAVA_' -e '^CLUSTER_ID=' -e '^EXTRA_ARGS=' -e '^log\.dir' | sort; }
 
 image_write() {
   # Each round adds what a search has found to the arguments.
