@@ -72,6 +72,8 @@ class Stories:
 
     def cut_off(self) -> None:
         """The pod cannot learn that it is fenced."""
+        # Until minReadySeconds are over, name servers may keep the other two from reaching each other.
+        self.api.kubectl('wait', '--for=jsonpath={.status.availableReplicas}=3', 'statefulset/kafka', '--timeout=120s')
         pod = self.kubelet.pods['kafka-1']
         others = [address for name, address in self.kubelet.ready_pods().items() if name != pod.name]
         pod.sandbox.isolate(others)
