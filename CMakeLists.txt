@@ -4,9 +4,9 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug")
 endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG" CACHE STRING "")
-set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g" CACHE STRING "")
+set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g" CACHE STRING "")
 
-project(odradek VERSION 0.1.0 LANGUAGES CXX)
+project(odradek VERSION 0.2.0 LANGUAGES CXX)
 
 # The sources are found by patterns, in which brackets have a meaning.
 if(CMAKE_SOURCE_DIR MATCHES "[][]")
@@ -24,6 +24,7 @@ set(CMAKE_INSTALL_RPATH_USE_LINK_PATH ON)  # an installed program finds librarie
 
 set(ODRADEK_SANITIZE "" CACHE STRING "address (with undefined) or thread; empty for none")
 option(ODRADEK_FUZZ "Build the libFuzzer targets, and everything with what they need (clang only; with ODRADEK_SANITIZE=address)" OFF)
+option(ODRADEK_BATCHES "Compile the sources of a folder as one: a first build is much faster, one after an edit slower" ON)
 option(ODRADEK_BUILD_TESTS "Also build the tests and the benchmarks, which need GoogleTest and Google Benchmark" OFF)
 # The default comes from the environment, which also reaches the builds that pip and the test scripts start.
 option(ODRADEK_WERROR "Treat warnings as errors" $ENV{ODRADEK_WERROR})
@@ -32,6 +33,7 @@ include(CompilerOptions)
 include(Dependencies)
 include(Batches)
 include(ParallelJobs)
+include(Version)
 
 # wire <- storage <- cluster <- cmd: each level links only those to its left.
 add_subdirectory(wire)

@@ -1,4 +1,4 @@
-# How the sources are compiled: in batches by folder, each optimised as much as its job needs.  See "Build time" in docs/contributing.md.
+# How the sources are compiled: in batches by folder, or each alone.  See "Build time" in docs/contributing.md.
 
 # add_tier(NAME OPTIONS [HEADER...]): the target tier_NAME, with a list of compiler options and the headers precompiled for them.
 # The headers are those that nearly every batch includes.  Project headers are not among them: they would wait for the generator.
@@ -13,16 +13,18 @@ function(add_tier name options)
     <absl/container/flat_hash_map.h> <absl/functional/any_invocable.h> <fmt/core.h> ${ARGN})
 endfunction()
 
-# For the callers of the libraries that throw: CLI11, yaml-cpp, Beast and spdlog.  It comes first, because all else waits for the generator.
-add_tier(catching $<IF:$<CONFIG:Debug>,-O0,-Og> <nlohmann/json.hpp>)
-target_link_libraries(tier_catching PUBLIC nlohmann_json::nlohmann_json)
+# The command line, which calls CLI11 and yaml-cpp, and the generator.  -O2 would make them no faster: they wait for brokers and files.
+# It comes first, because all else waits for the generator.
+add_tier(commands $<IF:$<CONFIG:Debug>,-O0,-O1> <nlohmann/json.hpp>)
+target_link_libraries(tier_commands PUBLIC nlohmann_json::nlohmann_json)
+
+# All that runs in a node is at the level of the build type.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches
+# before its hot calls.  Processors reorder instructions themselves, and identical functions are rare: these two passes only cost time.
+set(node_options "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100;-fno-schedule-insns2;-fno-ipa-icf>")
 # Our code returns its errors, so it needs no code that cleans up after an exception.  That code is slow to compile.
-set(no_exceptions $<$<NOT:$<BOOL:$<TARGET_PROPERTY:ODRADEK_EXCEPTIONS>>>:-fno-exceptions>)
-# hot is at the level of the build type.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches before its hot calls.
-# Processors reorder instructions themselves, and identical functions are rare: these two passes only cost time.
-add_tier(hot "${no_exceptions};$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100;-fno-schedule-insns2;-fno-ipa-icf>")
-add_tier(warm "${no_exceptions};$<$<NOT:$<CONFIG:Debug>>:-O1>")
-add_tier(cold "${no_exceptions};$<IF:$<CONFIG:Debug>,-O0,-Og>")
+add_tier(node "-fno-exceptions;${node_options}")
+# The same for the callers of libraries that throw: RocksDB, Beast and nlohmann/json.
+add_tier(catching "${node_options}")
 
 # add_batch(TARGET TIER FOLDER... [EXCLUDE REGEX]): adds to TARGET the sources in and below the folders, except entry points and the
 # sources of earlier batches.  So a subfolder comes before its parent.  TARGET must have its libraries already.
@@ -55,29 +57,24 @@ function(add_batch target tier)
 endfunction()
 
 # add_batch_of_sources(TARGET TIER NAME SOURCE...): compiles the sources as one, so that each template is instantiated once for all.
-# Debug builds without a sanitizer compile each source alone.  That shows a source that leans on the includes of another.
+# Without ODRADEK_BATCHES each source is compiled alone.
 function(add_batch_of_sources target tier name)
   set(batch ${target}_${name})
   add_library(${batch} OBJECT EXCLUDE_FROM_ALL ${ARGN})
   get_property(libraries TARGET ${target} PROPERTY LINK_LIBRARIES)
   target_link_libraries(${batch} PRIVATE tier_${tier} ${libraries})
   target_precompile_headers(${batch} REUSE_FROM tier_${tier})
-  if(ODRADEK_SANITIZE OR NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+  if(ODRADEK_BATCHES)
     set_target_properties(${batch} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
   endif()
   target_sources(${target} PRIVATE $<TARGET_OBJECTS:${batch}>)
   set_property(TARGET ${target} APPEND PROPERTY ${tier}_objects $<TARGET_OBJECTS:${batch}>)
 endfunction()
 
-# allow_exceptions(BATCH): for a batch that keeps its tier, but includes headers that throw.  The tier's precompiled headers do not fit then.
-function(allow_exceptions batch)
-  set_target_properties(${batch} PROPERTIES ODRADEK_EXCEPTIONS ON DISABLE_PRECOMPILE_HEADERS ON)
-endfunction()
-
 # link_optimized_first(PROGRAM LEVEL): of the copies of an inline function or a template, the linker keeps the first that it sees.
-# This puts the hot objects of LEVEL and the levels below it first, and the warm ones next.  Call it before add_batch(PROGRAM).
+# This puts the objects of a node first, of LEVEL and the levels below it.  Call it before add_batch(PROGRAM).
 function(link_optimized_first program top_level)
-  foreach(tier hot warm)
+  foreach(tier node catching)
     foreach(level wire storage cluster cmd)
       get_property(objects TARGET ${level} PROPERTY ${tier}_objects)
       target_sources(${program} PRIVATE ${objects})

@@ -1,5 +1,6 @@
 #include "cmd/cli/cli.h"
+#include "cmd/shims/shims.h"
 
 int main(int argc, char** argv) {
-  return cli::run(argc, argv);
+  return cli::run(argc, argv, cli::shims::tools());
 }

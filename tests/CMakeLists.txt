@@ -19,6 +19,11 @@ function(add_test_program name level)
   add_dependencies(unit_tests ${name})
 endfunction()
 
+# Every message behind one interface.
+add_library(wire_registry STATIC)
+target_link_libraries(wire_registry PUBLIC wire)
+add_batch_of_sources(wire_registry test messages ${generated_registry})
+
 # One test program a level; tests/<level>/ mirrors the sources.
 add_test_program(wire_tests wire wire_codegen wire_registry)
 add_batch(wire_tests test wire)
@@ -36,23 +41,24 @@ add_batch(cluster_tests test cluster)
 add_test_program(cmd_tests cmd CLI11::CLI11)
 add_batch(cmd_tests test cmd/api/records cmd/api/transactions cmd/api/groups)
 add_batch(cmd_tests test cmd/api)
-add_batch(cmd_tests test cmd/cli)
+add_batch(cmd_tests test cmd/cli cmd/shims)
 add_batch(cmd_tests test cmd/server/connections cmd/server/net cmd/server/runtime)
 add_batch(cmd_tests test cmd/server)
+add_batch(cmd_tests test cmd/client cmd/os)
 add_batch(cmd_tests test cmd)
 add_dependencies(cmd_tests odradek_kerberos)  # beside them, as beside odradek
 
 # The node of the program on a machine that the test drives: starts, stops and crashes.  The simulation uses its network, too.
 add_library(node_support STATIC)
 target_link_libraries(node_support PUBLIC cmd)
-add_batch(node_support hot node EXCLUDE "_test\\.cc$")
+add_batch(node_support node node EXCLUDE "_test\\.cc$")
 add_test_program(node_tests cmd node_support)
 add_batch(node_tests test node)
 
 # Golden files: what Apache Kafka and real clients put on the wire and on disk, read and written back by us.
 add_library(golden_support STATIC)
 target_link_libraries(golden_support PUBLIC wire_registry PRIVATE source_folder deps_zlib)
-add_batch(golden_support cold golden EXCLUDE "_test\\.cc$")
+add_batch(golden_support test golden EXCLUDE "_test\\.cc$")
 add_test_program(golden_tests wire golden_support)
 add_batch(golden_tests test golden)
 

@@ -2,22 +2,19 @@
 # A library, so that its tests link it.
 add_library(wire_codegen STATIC)
 target_link_libraries(wire_codegen PRIVATE odradek_options deps_absl nlohmann_json::nlohmann_json)
-add_batch(wire_codegen catching codegen)
+add_batch(wire_codegen commands codegen)
 add_executable(kafka_codegen codegen/main.cc)
-target_link_libraries(kafka_codegen PRIVATE tier_catching wire_codegen)
-target_precompile_headers(kafka_codegen REUSE_FROM tier_catching)
+target_link_libraries(kafka_codegen PRIVATE tier_commands wire_codegen)
+target_precompile_headers(kafka_codegen REUSE_FROM tier_commands)
 
 include(generated.cmake)
 
 add_library(wire STATIC)
 target_link_libraries(wire PUBLIC odradek_options wire_generated_headers deps_spdlog deps_absl nlohmann_json::nlohmann_json
   PRIVATE deps_zlib deps_snappy deps_lz4 deps_zstd deps_xxhash)
-add_batch(wire catching log json)
-add_batch(wire hot .)
-add_batch_of_sources(wire hot hot_messages ${generated_hot_apis} ${generated_records} ${generated_tables})
-add_batch_of_sources(wire cold cold_messages ${generated_apis} ${generated_tools})
+add_batch(wire node json)
+add_batch(wire node .)
+add_batch_of_sources(wire node apis ${generated_apis} ${generated_tables})
+add_batch_of_sources(wire node records_and_tools ${generated_records} ${generated_tools})
 
-# Every message behind one interface, for the tests.
-add_library(wire_registry STATIC EXCLUDE_FROM_ALL)
-target_link_libraries(wire_registry PUBLIC wire)
-add_batch_of_sources(wire_registry cold messages ${generated_registry})
+set(generated_registry ${generated_registry} PARENT_SCOPE)  # for the tests

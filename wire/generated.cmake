@@ -6,34 +6,23 @@ set(generated_dir "${CMAKE_BINARY_DIR}/generated")
 file(GLOB api_schemas CONFIGURE_DEPENDS schema/[0-9]*.json)
 file(GLOB record_schemas CONFIGURE_DEPENDS schema/*/*.json)
 
-set(hot_schemas "")
-foreach(schema IN LISTS api_schemas)
-  file(STRINGS "${schema}" hot REGEX "\"hot\": *true")
-  if(hot)
-    list(APPEND hot_schemas "${schema}")
-  endif()
-endforeach()
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${api_schemas})
-
 # What the generator writes: 12_heartbeat.json -> api/heartbeat, metadata/topic_record.json -> metadata/topic_record.
 set(api_name "^.*/[0-9]+_([^/]*)\\.json$")
-list(TRANSFORM hot_schemas REPLACE "${api_name}" "api/\\1" OUTPUT_VARIABLE hot_apis)
 list(TRANSFORM api_schemas REPLACE "${api_name}" "api/\\1" OUTPUT_VARIABLE apis)
-list(REMOVE_ITEM apis ${hot_apis})
 list(TRANSFORM record_schemas REPLACE "^.*/([^/]*/[^/]*)\\.json$" "\\1" OUTPUT_VARIABLE records)
 set(tables api_table error_code)
 set(tools record_json record_registry)
 set(registry api_json message_registry)
-set(headers ${hot_apis} ${apis} ${records} api_key_values error_code)
+set(headers ${apis} ${records} api_key_values error_code)
 list(TRANSFORM headers REPLACE ".+" "${generated_dir}/wire/\\0.h")
-foreach(kind hot_apis apis records tables tools registry)
+foreach(kind apis records tables tools registry)
   list(TRANSFORM ${kind} REPLACE ".+" "${generated_dir}/wire/\\0.cc" OUTPUT_VARIABLE generated_${kind})
 endforeach()
 
 # The files are byproducts of a stamp, and written only when their text changes: a schema rebuilds only what uses it.
 add_custom_command(
   OUTPUT "${generated_dir}/codegen.stamp"
-  BYPRODUCTS ${headers} ${generated_hot_apis} ${generated_apis} ${generated_records} ${generated_tables} ${generated_tools}
+  BYPRODUCTS ${headers} ${generated_apis} ${generated_records} ${generated_tables} ${generated_tools}
     ${generated_registry}
   COMMAND kafka_codegen "${schema_dir}" "${generated_dir}"
   COMMAND ${CMAKE_COMMAND} -E touch "${generated_dir}/codegen.stamp"

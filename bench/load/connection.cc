@@ -44,8 +44,8 @@ wire::Status Connection::connect(const Options& options) {
   if (::connect(fd_, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0)
     return failed("connect");
   if (options.tls != nullptr) {
-    tls_ = std::make_unique<security::TlsStream>(options.tls, fd_,
-                                                 security::TlsStream::Side::kClient, options.host);
+    tls_ = std::make_unique<tls::TlsStream>(options.tls, fd_, tls::TlsStream::Side::kClient,
+                                            options.host);
     if (!tls_->shake_hands())
       return wire::Error{wire::ErrorCode::kNetworkException, "TLS: " + tls_->failure()};
   }

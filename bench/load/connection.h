@@ -8,7 +8,7 @@
 #include <string>
 
 #include "bench/load/options.h"
-#include "cmd/security/tls_stream.h"
+#include "cmd/tls/tls_stream.h"
 #include "wire/base/result.h"
 
 namespace load {
@@ -56,8 +56,8 @@ class Connection {
 
   const size_t kept_max_;
   int fd_ = -1;
-  std::unique_ptr<security::TlsStream> tls_;  // null: in the clear
-  std::deque<Sending> in_flight_;  // the oldest first; those from sent_ on are not sent yet
+  std::unique_ptr<tls::TlsStream> tls_;  // null: in the clear
+  std::deque<Sending> in_flight_;        // the oldest first; those from sent_ on are not sent yet
   size_t sent_ = 0;
   size_t sent_bytes_ = 0;  // of in_flight_[sent_]
   std::string kept_;

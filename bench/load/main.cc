@@ -16,7 +16,7 @@
 #include "bench/load/replayer.h"
 #include "bench/load/topic.h"
 #include "bench/load/verify.h"
-#include "cmd/cli/text_file.h"
+#include "cmd/os/text_file.h"
 #include "wire/error_code.h"
 
 namespace {
@@ -220,10 +220,10 @@ int main(int argc, char** argv) {
   CLI11_PARSE(app, argc, argv);
   load::allow_many_files();
   if (!authority.empty()) {
-    security::TlsSettings settings;
+    tls::TlsSettings settings;
     settings.trust_store.location = authority;
     settings.checks_host = false;
-    auto tls = security::TlsContext::for_client(settings, cli::read_bytes);
+    auto tls = tls::TlsContext::for_client(settings, os::read_bytes);
     if (!tls.ok()) return fail(tls.error());
     options.tls = *tls;
   }

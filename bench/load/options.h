@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/security/tls_context.h"
+#include "cmd/tls/tls_context.h"
 #include "wire/records/compression.h"
 
 namespace load {
@@ -33,7 +33,7 @@ struct Options {
   std::string host = "127.0.0.1";
   uint16_t port = 9092;
   uint16_t load_port = 0;  // of the broker that gets the load, if it is another one
-  std::shared_ptr<const security::TlsContext> tls;  // null: in the clear
+  std::shared_ptr<const tls::TlsContext> tls;  // null: in the clear
   std::string topic = "load";
   std::vector<std::string> topic_configs;  // key=value
   std::vector<int32_t> replicas;           // brokers of a new topic's partitions, the leader first

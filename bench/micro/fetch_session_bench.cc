@@ -3,7 +3,7 @@
 
 #include <benchmark/benchmark.h>
 
-#include "cluster/replica/fetch_session.h"
+#include "cluster/replica/fetch/fetch_session.h"
 
 namespace {
 

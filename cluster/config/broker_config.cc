@@ -8,8 +8,8 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/releases.h"
-#include "cluster/config/unsupported_values.h"
-#include "cluster/config/value_rules.h"
+#include "cluster/config/validation/unsupported_values.h"
+#include "cluster/config/validation/value_rules.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 #include "wire/records/record_batch.h"

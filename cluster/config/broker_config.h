@@ -14,7 +14,7 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/first_topics.h"
 #include "cluster/config/listeners.h"
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 

@@ -5,7 +5,7 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/releases.h"
-#include "cluster/config/unsupported_values.h"
+#include "cluster/config/validation/unsupported_values.h"
 #include "wire/base/check.h"
 
 namespace cluster::config {

@@ -9,9 +9,9 @@
 
 namespace cluster::config {
 
-std::optional<int64_t> offset_reset_duration_ms(std::string_view text) {
+std::optional<int64_t> iso_duration_ms(std::string_view text) {
   static const re2::RE2 kPattern(
-      R"(by_duration:(?i)([-+]?)P(?:([-+]?\d+)D)?)"
+      R"((?i)([-+]?)P(?:([-+]?\d+)D)?)"
       R"((T(?:([-+]?\d+)H)?(?:([-+]?\d+)M)?(?:([-+]?\d+)(?:[.,](\d{0,9}))?S)?)?)");
   constexpr int64_t kUnitMs[] = {24 * kHourMs, kHourMs, kMinuteMs, 1'000};
   std::string sign;
@@ -39,7 +39,14 @@ std::optional<int64_t> offset_reset_duration_ms(std::string_view text) {
     }
   }
   if (sign == "-" && __builtin_mul_overflow(total, -1, &total)) return std::nullopt;
-  return total < 0 ? std::nullopt : std::optional(total);
+  return total;
+}
+
+std::optional<int64_t> offset_reset_duration_ms(std::string_view text) {
+  constexpr std::string_view kPrefix = "by_duration:";
+  if (!text.starts_with(kPrefix)) return std::nullopt;
+  const auto duration_ms = iso_duration_ms(text.substr(kPrefix.size()));
+  return duration_ms >= 0 ? duration_ms : std::nullopt;
 }
 
 }  // namespace cluster::config

@@ -1,4 +1,4 @@
-// The durations of share.auto.offset.reset, as Java's Duration.parse() reads them.
+// Durations of ISO 8601, as Java's Duration.parse() reads them.
 #pragma once
 
 #include <cstdint>
@@ -7,8 +7,10 @@
 
 namespace cluster::config {
 
-// Of "by_duration:PnDTnHnMn.nS".  Nothing for another text, and for a duration that is negative or
-// beyond the range of the result.
+// Of "PnDTnHnMn.nS"; it may be negative.  Nothing for another text, or beyond the range of the result.
+std::optional<int64_t> iso_duration_ms(std::string_view text);
+
+// Of "by_duration:" and a duration that is not negative, as auto.offset.reset has it.
 std::optional<int64_t> offset_reset_duration_ms(std::string_view text);
 
 }  // namespace cluster::config

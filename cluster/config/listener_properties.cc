@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cluster/config/unsupported_values.h"
+#include "cluster/config/validation/unsupported_values.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 

@@ -9,7 +9,7 @@
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/releases.h"
-#include "cluster/config/value_rules.h"
+#include "cluster/config/validation/value_rules.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/text.h"
 

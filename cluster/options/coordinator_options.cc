@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cluster/config/config_text.h"
-#include "cluster/config/value_rules.h"
+#include "cluster/config/validation/value_rules.h"
 #include "wire/base/text.h"
 
 namespace cluster::options {

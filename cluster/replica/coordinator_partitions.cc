@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 
 namespace cluster::replica {
 

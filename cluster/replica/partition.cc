@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "cluster/metadata/topics.h"
-#include "cluster/replica/follower.h"
-#include "cluster/replica/leader.h"
+#include "cluster/replica/follower/follower.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/offset_lookup.h"
 #include "cluster/replica/partition_services.h"
-#include "cluster/replica/pending_produces.h"
-#include "cluster/replica/produce_queue.h"
+#include "cluster/replica/produce/pending_produces.h"
+#include "cluster/replica/produce/produce_queue.h"
 #include "cluster/replica/replica_log.h"
 #include "wire/base/check.h"
 

@@ -19,7 +19,7 @@
 #include <optional>
 #include <vector>
 
-#include "cluster/replica/parked_fetches.h"
+#include "cluster/replica/fetch/parked_fetches.h"
 #include "cluster/replica/partition_options.h"
 #include "cluster/replica/partition_requests.h"
 #include "cluster/replica/replica_state.h"

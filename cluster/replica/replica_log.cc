@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/replica/log_follower.h"
+#include "cluster/replica/follower/log_follower.h"
 
 namespace cluster::replica {
 

@@ -13,7 +13,7 @@
 #include <memory>
 #include <vector>
 
-#include "cluster/replica/fetch_session.h"
+#include "cluster/replica/fetch/fetch_session.h"
 #include "cluster/replica/partition_requests.h"
 #include "cluster/replica/partition_services.h"
 #include "cluster/replica/waiting_queue.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/replica/leader.h"
-#include "cluster/replica/replica_fetchers.h"
+#include "cluster/replica/follower/replica_fetchers.h"
+#include "cluster/replica/leader/leader.h"
 #include "wire/base/log.h"
 
 namespace cluster::replica {

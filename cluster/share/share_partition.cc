@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/replica/fetch_session.h"
-#include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/fetch/fetch_session.h"
+#include "cluster/replica/fetch/parked_fetch.h"
 #include "cluster/replica/partition.h"
 #include "cluster/share/dead_letter_writer.h"
 #include "storage/log.h"

@@ -8,13 +8,13 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cmd/cli/container_commands.h"
-#include "cmd/cli/interrupt.h"
+#include "cmd/cli/broker/own_broker.h"
+#include "cmd/cli/container/container_commands.h"
 #include "cmd/cli/list_options.h"
-#include "cmd/cli/own_broker.h"
-#include "cmd/cli/shims/shims.h"
-#include "cmd/cli/standard_streams.h"
 #include "cmd/cli/suggestion.h"
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/standard_streams.h"
+#include "cmd/version/version.h"
 
 namespace cli {
 namespace {
@@ -39,7 +39,9 @@ for what is not there yet; -o json prints JSON. Every command has its own --help
 
 struct Command {
   std::string_view name;
-  void (*add)(CLI::App& app, int& exit_code);
+  void (*add)(CLI::App& app, int& exit_code) = nullptr;
+  // In its place, for a command that lists the tools.
+  void (*add_with_tools)(CLI::App& app, int& exit_code, Tools tools) = nullptr;
 };
 
 // In the order of the help.
@@ -68,8 +70,8 @@ constexpr std::array kCommands = {
     Command{"doctor", add_doctor},
     Command{"healthcheck", add_healthcheck},
     Command{"log", add_log},
-    Command{"shims", shims::add_shims},
-    Command{"completion", add_completion},
+    Command{"shims", nullptr, add_shims},
+    Command{"completion", nullptr, add_completion},
     Command{"version", add_version},
 };
 
@@ -89,12 +91,12 @@ void parse_words(CLI::App& app, const std::vector<std::string>& words) {
   app.parse(std::move(separated));
 }
 
-int run_verb_or_tool(int argc, char** argv) {
+int run_verb_or_tool(int argc, char** argv, Tools tools) {
   const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
-  if (const shims::Tool* tool = argc > 0 ? shims::find_tool(argv[0]) : nullptr) {
+  if (const Tool* tool = argc > 0 ? find_tool(tools, argv[0]) : nullptr) {
     return tool->run(words);
   }
-  if (const shims::Tool* tool = words.empty() ? nullptr : shims::find_tool(words[0])) {
+  if (const Tool* tool = words.empty() ? nullptr : find_tool(tools, words[0])) {
     return tool->run({words.begin() + 1, words.end()});
   }
   CLI::App app("Odradek: a broker that speaks Apache Kafka's protocol and keeps its files.",
@@ -105,9 +107,9 @@ int run_verb_or_tool(int argc, char** argv) {
 #endif
   app.require_subcommand(1);
   app.set_help_all_flag("--help-all", "Help of every command");
-  app.set_version_flag("--version", std::string("odradek ") + kVersion);
+  app.set_version_flag("--version", std::string("odradek ") + version::number());
   int exit_code = 0;
-  add_commands(app, exit_code, words.empty() ? "" : words[0]);
+  add_commands(app, exit_code, tools, words.empty() ? "" : words[0]);
   try {
     parse_words(app, words);
   } catch (const CLI::ParseError& error) {
@@ -119,9 +121,9 @@ int run_verb_or_tool(int argc, char** argv) {
 
 }  // namespace
 
-int run(int argc, char** argv) {
+int run(int argc, char** argv, Tools tools) {
   reserve_standard_streams();
-  const int exit_code = finish_output(run_verb_or_tool(argc, argv));
+  const int exit_code = finish_output(run_verb_or_tool(argc, argv, tools));
   raise_if_unfinished(exit_code);
   return exit_code;
 }
@@ -129,7 +131,7 @@ int run(int argc, char** argv) {
 int run_single_command(const SingleCommand& single, const std::vector<std::string>& words) {
   CLI::App app(single.description, single.program);
   int exit_code = 0;
-  add_commands(app, exit_code, single.command);
+  add_commands(app, exit_code, {}, single.command);
   std::vector<std::string> with_command = words;
   with_command.insert(with_command.begin(), single.command);
   try {
@@ -140,17 +142,25 @@ int run_single_command(const SingleCommand& single, const std::vector<std::strin
   return exit_code;
 }
 
-void add_commands(CLI::App& app, int& exit_code, std::string_view asked) {
+void add_commands(CLI::App& app, int& exit_code, Tools tools, std::string_view asked) {
   const auto* found = std::find_if(kCommands.begin(), kCommands.end(),
                                    [&](const Command& command) { return command.name == asked; });
-  if (found != kCommands.end() && found->add != add_completion) return found->add(app, exit_code);
-  for (const Command& command : kCommands) command.add(app, exit_code);
+  const bool adds_all = found == kCommands.end() || found->add_with_tools == add_completion;
+  for (const Command& command : kCommands) {
+    if (!adds_all && &command != found) continue;
+    if (command.add != nullptr) {
+      command.add(app, exit_code);
+    } else {
+      command.add_with_tools(app, exit_code, tools);
+    }
+  }
 }
 
 void add_version(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand("version", "Print the version");
   command->callback([&exit_code] {
-    std::printf("odradek %s (speaks the protocol of Apache Kafka 4.4)\n", kVersion);
+    std::printf("odradek %s (speaks the protocol of Apache Kafka 4.4; commit %s)\n",
+                version::number(), version::commit());
     exit_code = 0;
   });
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cmd/cli/surface.h"
+#include "cmd/cli/tools.h"
 
 namespace CLI {
 class App;
@@ -13,15 +14,13 @@ class App;
 
 namespace cli {
 
-inline constexpr const char* kVersion = "0.1.0";
-
-// Runs the program, as itself or, by the name that it was called by, as one of the tools of
-// shims/shims.h.  What it returns is the exit code.
-int run(int argc, char** argv);
+// Runs the program, as itself or, by the name that it was called by, as one of the `tools`.
+// What it returns is the exit code.
+int run(int argc, char** argv, Tools tools);
 
 // Adds the command that is asked for: all of them cost a start milliseconds.  Adds them all if none
 // has that name, for help and for what was meant, and for `completion`, which prints them.
-void add_commands(CLI::App& app, int& exit_code, std::string_view asked);
+void add_commands(CLI::App& app, int& exit_code, Tools tools, std::string_view asked);
 
 // A program that has a single command of ours, and is called without that command's name.
 struct SingleCommand {
@@ -54,7 +53,7 @@ void add_quota(CLI::App& app, int& exit_code);
 void add_user(CLI::App& app, int& exit_code);
 void add_acl(CLI::App& app, int& exit_code);
 void add_log(CLI::App& app, int& exit_code);
-void add_completion(CLI::App& app, int& exit_code);
+void add_completion(CLI::App& app, int& exit_code, Tools tools);
 void add_storage(CLI::App& app, int& exit_code);
 void add_version(CLI::App& app, int& exit_code);
 

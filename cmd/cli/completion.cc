@@ -9,35 +9,32 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/cli.h"
-#include "cmd/cli/output.h"
-#include "cmd/cli/shims/shims.h"
+#include "cmd/cli/terminal/output.h"
 #include "wire/base/text.h"
 
 namespace cli {
 namespace {
 
 // A line of the case statement for each verb: what may stand behind it.
-void add_cases(const CLI::App& app, const std::string& path, std::string& cases) {
+void add_cases(const CLI::App& app, Tools tools, const std::string& path, std::string& cases) {
   std::vector<std::string> words;
   for (const CLI::App* verb : app.get_subcommands([](const CLI::App*) { return true; })) {
     words.push_back(verb->get_name());
-    add_cases(*verb, path.empty() ? verb->get_name() : path + " " + verb->get_name(), cases);
+    add_cases(*verb, {}, path.empty() ? verb->get_name() : path + " " + verb->get_name(), cases);
   }
   for (const CLI::Option* option : app.get_options()) {
     for (const std::string& name : option->get_lnames()) words.push_back("--" + name);
     for (const std::string& name : option->get_snames()) words.push_back("-" + name);
   }
-  if (path.empty()) {
-    for (const shims::Tool& tool : shims::tools()) words.emplace_back(tool.name);
-  }
+  for (const Tool& tool : tools) words.emplace_back(tool.name);
   cases += fmt::format("    \"{}\") words=\"{}\" ;;\n", path, wire::join(words, " "));
 }
 
 }  // namespace
 
-std::string bash_completion(const CLI::App& app) {
+std::string bash_completion(const CLI::App& app, Tools tools) {
   std::string cases;
-  add_cases(app, "", cases);
+  add_cases(app, tools, "", cases);
   // The verbs that stand before the word are its path: at most two.
   return "_odradek() {\n"
          "  local word path= words= i\n"
@@ -60,7 +57,7 @@ std::string bash_completion(const CLI::App& app) {
          "complete -o filenames -F _odradek odradek\n";
 }
 
-void add_completion(CLI::App& app, int& exit_code) {
+void add_completion(CLI::App& app, int& exit_code, Tools tools) {
   auto* command =
       app.add_subcommand("completion", "Print a script that completes verbs and options");
   command->footer(R"(
@@ -70,8 +67,8 @@ Examples:
 )");
   auto shell = std::make_shared<std::string>();
   command->add_option("shell", *shell, "bash")->required()->check(CLI::IsMember({"bash"}));
-  command->callback([shell, &app, &exit_code] {
-    std::printf("%s", bash_completion(app).c_str());
+  command->callback([shell, tools, &app, &exit_code] {
+    std::printf("%s", bash_completion(app, tools).c_str());
     exit_code = kDone;
   });
 }

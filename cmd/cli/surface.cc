@@ -5,9 +5,11 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cluster/config/properties.h"
-#include "cmd/cli/text_file.h"
-#include "cmd/cli/tls_failure.h"
+#include "cluster/config/sources/properties.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/duration.h"
+#include "cmd/client/errors.h"
+#include "cmd/os/text_file.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -18,32 +20,32 @@ std::string not_empty(const std::string& text) {
   return text.empty() ? "the value is empty" : "";
 }
 
-wire::Result<ClientProperties> properties_of_surface(const Surface& surface) {
-  ClientProperties properties;
+wire::Result<client::ClientProperties> properties_of_surface(const Surface& surface) {
+  client::ClientProperties properties;
   if (const std::string& path = surface.command_config; !path.empty()) {
-    const auto bytes = read_bytes(path);
+    const auto bytes = os::read_bytes(path);
     if (!bytes.ok()) {
       return wire::Error{bytes.error().code, "cannot read " + path + ": " + bytes.error().detail};
     }
     const auto parsed = cluster::config::parse_properties(*bytes);
-    if (!parsed.ok()) return wrong(path + ": " + parsed.error().detail);
-    overlay_properties(properties, *parsed);
+    if (!parsed.ok()) return client::wrong(path + ": " + parsed.error().detail);
+    client::overlay_properties(properties, *parsed);
   }
   for (const std::string& config : surface.configs) {
     const size_t equals = config.find('=');
-    if (equals == std::string::npos) return wrong("-X takes name=value");
+    if (equals == std::string::npos) return client::wrong("-X takes name=value");
     const std::string name(wire::trim(std::string_view(config).substr(0, equals)));
-    overlay_properties(properties, {{name, config.substr(equals + 1)}});
+    client::overlay_properties(properties, {{name, config.substr(equals + 1)}});
   }
   return properties;
 }
 
-wire::Result<ConnectOptions> options_of_surface(const Surface& surface,
-                                                const ClientProperties& properties,
-                                                PropertyNames read) {
-  ConnectOptions options{.wait_ms = parse_duration(surface.wait).value_or(0)};
+wire::Result<client::ConnectOptions> options_of_surface(const Surface& surface,
+                                                        const client::ClientProperties& properties,
+                                                        client::PropertyNames read) {
+  client::ConnectOptions options{.wait_ms = client::parse_duration(surface.wait).value_or(0)};
   if (surface.bootstrap.empty()) {
-    const auto named = bootstrap_of_properties(properties);
+    const auto named = client::bootstrap_of_properties(properties);
     if (!named.ok()) return named.error();
     const char* const variable = std::getenv("ODRADEK_BOOTSTRAP");
     options.bootstrap = named->value_or(variable != nullptr ? variable : options.bootstrap);
@@ -52,7 +54,7 @@ wire::Result<ConnectOptions> options_of_surface(const Surface& surface,
     warn_of_other_bootstrap(properties, surface.bootstrap);
   }
   warn_of_unread(properties, read);
-  if (auto applied = read_connection_properties(properties, options); !applied.ok())
+  if (auto applied = client::read_connection_properties(properties, options); !applied.ok())
     return applied.error();
   return options;
 }
@@ -60,7 +62,7 @@ wire::Result<ConnectOptions> options_of_surface(const Surface& surface,
 }  // namespace
 
 ExitCode exit_code_of(wire::ErrorCode code) {
-  if (code == kSslAuthenticationFailed) return kNoBroker;
+  if (code == client::kSslAuthenticationFailed) return kNoBroker;
   switch (code) {
     case wire::ErrorCode::kNone:
       return kDone;
@@ -78,10 +80,6 @@ ExitCode exit_code_of(wire::ErrorCode code) {
     default:
       return kFailed;
   }
-}
-
-wire::Error wrong(std::string why) {
-  return {wire::ErrorCode::kInvalidRequest, std::move(why)};
 }
 
 std::string check_not_negative(const std::string& text) {
@@ -110,8 +108,9 @@ void add_connection(CLI::App& command, Surface& surface) {
           "--wait", surface.wait,
           "How long to wait for a broker, a topic or a group that is not there yet: 30s, 2m")
       ->check([](const std::string& text) {
-        return parse_duration(text) ? std::string()
-                                    : "\"" + text + "\" is no duration; 30s, 500ms and 2m are";
+        return client::parse_duration(text)
+                   ? std::string()
+                   : "\"" + text + "\" is no duration; 30s, 500ms and 2m are";
       })
       ->capture_default_str();
   command
@@ -132,36 +131,38 @@ void add_surface(CLI::App& command, Surface& surface) {
       ->capture_default_str();
 }
 
-wire::Result<ConnectOptions> connect_options(const Surface& surface) {
+wire::Result<client::ConnectOptions> connect_options(const Surface& surface) {
   const auto properties = properties_of_surface(surface);
   if (!properties.ok()) return properties.error();
   return options_of_surface(surface, *properties, {});
 }
 
-int with_client(const Surface& surface, const std::function<int(Client&)>& action) {
-  return with_client(surface, {},
-                     [&](Client& client, const ClientProperties&) { return action(client); });
+int with_client(const Surface& surface, const std::function<int(client::Client&)>& action) {
+  return with_client(surface, {}, [&](client::Client& client, const client::ClientProperties&) {
+    return action(client);
+  });
 }
 
-int with_client(const Surface& surface, PropertyNames read,
-                const std::function<int(Client&, const ClientProperties&)>& action) {
+int with_client(
+    const Surface& surface, client::PropertyNames read,
+    const std::function<int(client::Client&, const client::ClientProperties&)>& action) {
   const auto properties = properties_of_surface(surface);
   if (!properties.ok()) return fail(properties.error());
   const auto options = options_of_surface(surface, *properties, read);
   if (!options.ok()) return fail(options.error());
-  auto client = Client::connect(*options);
+  auto client = client::Client::connect(*options, terminal_caller());
   return client.ok() ? action(**client, *properties) : fail(client.error());
 }
 
 // An unset variable of a script would mean partition 0, all brokers, all users, or no password.
 int run_verb(const CLI::App& command, const Surface& surface,
-             const std::function<int(Client&)>& action) {
+             const std::function<int(client::Client&)>& action) {
   for (const CLI::Option* option : command.get_options()) {
     const std::string name = option->get_name();
     // Brokers store such groups and ACLs, so there must be a way to remove them.
     if (name == "group" || name == "--host") continue;
     for (const std::string& value : option->results()) {
-      if (value.empty()) return fail(wrong(name + " is empty"));
+      if (value.empty()) return fail(client::wrong(name + " is empty"));
     }
   }
   return with_client(surface, action);

@@ -5,8 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "cmd/cli/client.h"
-#include "cmd/cli/client_properties.h"
+#include "cmd/client/client.h"
+#include "cmd/client/errors.h"
+#include "cmd/client/properties.h"
 #include "wire/base/result.h"
 
 namespace CLI {
@@ -30,9 +31,6 @@ int fail(const std::string& text);
 // The same with the exit code that belongs to the error.
 int fail(const wire::Error& error);
 
-// What is wrong with a command line, or with what it asks for (INVALID_REQUEST).
-wire::Error wrong(std::string why);
-
 // The check of an option that takes 0 or more, or -1 for its default.  Returns what is wrong, or an empty text.
 std::string check_not_negative(const std::string& text);
 
@@ -53,15 +51,15 @@ void add_surface(CLI::App& command, Surface& surface);
 
 // What all of that comes to.  The address is the first of: -b, bootstrap.servers of -X, of the file, $ODRADEK_BOOTSTRAP,
 // localhost:9092.  Warns of properties that are not the connection's.  INVALID_REQUEST says which property is wrong.
-wire::Result<ConnectOptions> connect_options(const Surface& surface);
+wire::Result<client::ConnectOptions> connect_options(const Surface& surface);
 
 // Connects as it was told and lets `action` work, whose exit code is returned.
-int with_client(const Surface& surface, const std::function<int(Client&)>& action);
+int with_client(const Surface& surface, const std::function<int(client::Client&)>& action);
 // The same for a command that itself reads the properties `read`.
-int with_client(const Surface& surface, PropertyNames read,
-                const std::function<int(Client&, const ClientProperties&)>& action);
+int with_client(const Surface& surface, client::PropertyNames read,
+                const std::function<int(client::Client&, const client::ClientProperties&)>& action);
 // with_client(), unless an argument of the parsed command is empty.
 int run_verb(const CLI::App& command, const Surface& surface,
-             const std::function<int(Client&)>& action);
+             const std::function<int(client::Client&)>& action);
 
 }  // namespace cli

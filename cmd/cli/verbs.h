@@ -16,7 +16,7 @@ namespace cli {
 template <typename Options>
 class Verbs {
  public:
-  using Action = std::function<int(Client&, const Options&)>;
+  using Action = std::function<int(client::Client&, const Options&)>;
 
   Verbs(CLI::App& parent, int& exit_code) : parent_(parent), exit_code_(exit_code) {}
 
@@ -28,7 +28,7 @@ class Verbs {
     command->callback(
         [command, options = options_, &exit_code = exit_code_, action = std::move(action)] {
           exit_code = run_verb(*command, options->surface,
-                               [&](Client& client) { return action(client, *options); });
+                               [&](client::Client& client) { return action(client, *options); });
         });
     return command;
   }

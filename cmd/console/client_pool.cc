@@ -5,9 +5,10 @@
 #include <openssl/ssl.h>
 
 #include "cmd/api/client_registry.h"
-#include "cmd/cli/text_file.h"
+#include "cmd/os/text_file.h"
 #include "cmd/security/client_login.h"
 #include "wire/base/base64.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -26,13 +27,22 @@ wire::Status add_logins(const std::vector<std::string>& mechanisms, const Creden
   for (const std::string& mechanism : mechanisms) {
     auto login = security::ClientLogin::make(
         mechanism, module, [](const std::string&) { return std::optional<std::string>(); },
-        cli::read_bytes);
+        os::read_bytes);
     if (!login.ok())
       return wire::Error{wire::ErrorCode::kSaslAuthenticationFailed, login.error().detail};
     to.candidates->logins.push_back(*std::move(login));
   }
   to.login = to.candidates->logins.back();
   return {};
+}
+
+std::unique_ptr<client::Caller> console_caller(const std::atomic<bool>& is_stopping) {
+  using client::Cancellation;
+  return std::make_unique<client::Caller>(client::Caller::Hooks{
+      .cancellation =
+          [&is_stopping] { return is_stopping ? Cancellation::kImmediate : Cancellation::kNone; },
+      .warn = [](const std::string& text) { wire::log::warn("Console: {}", text); },
+  });
 }
 
 }  // namespace
@@ -52,7 +62,7 @@ wire::Status ClientPool::load_tls() {
   const std::lock_guard lock(tls_mutex_);
   for (auto* context : {&own_tls_, &public_tls_}) {
     if (*context != nullptr) continue;
-    auto made = security::TlsContext::for_client({}, cli::read_bytes);
+    auto made = tls::TlsContext::for_client({}, os::read_bytes);
     if (!made.ok()) return made.error();
     // This process holds the port, and its certificate is for the advertised name.
     if (context == &own_tls_) SSL_CTX_set_verify((*made)->get(), SSL_VERIFY_NONE, nullptr);
@@ -63,7 +73,7 @@ wire::Status ClientPool::load_tls() {
 
 wire::Status ClientPool::secure(const OwnListener& listener,
                                 const std::optional<Credentials>& person,
-                                cli::ConnectOptions& options) {
+                                client::ConnectOptions& options) {
   const auto& broker = listener.between_brokers;
   security::ClientSecurity others;
   if (!person) {
@@ -99,17 +109,18 @@ wire::Result<ClientPool::Lease> ClientPool::take(wire::NodeId node, const OwnLis
       return lease;
     }
   }
-  cli::ConnectOptions options;
+  client::ConnectOptions options;
   options.bootstrap = listener.address;
   options.client_id = api::kConsoleClientId;
   options.api_timeout_ms = options.connect_timeout_ms = kConsolePatienceMs;
   options.request_timeout_ms = kConsoleRequestTimeoutMs;
   options.own_node = node;
   if (auto secured = secure(listener, person, options); !secured.ok()) return secured.error();
-  auto client = cli::Client::connect(options);
+  auto caller = console_caller(is_stopping_);
+  auto client = client::Client::connect(options, *caller);
   if (!client.ok()) return client.error();
   return Lease{listener.address, person, std::chrono::steady_clock::now() + kLifetime,
-               *std::move(client)};
+               std::move(caller), *std::move(client)};
 }
 
 void ClientPool::give_back(Lease lease) {

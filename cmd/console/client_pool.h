@@ -3,6 +3,7 @@
 // Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <memory>
 #include <mutex>
@@ -11,10 +12,10 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "cmd/console/host.h"
 
-namespace security {
+namespace tls {
 class TlsContext;
 }
 
@@ -40,8 +41,12 @@ class ClientPool {
     std::string address;
     std::optional<Credentials> person;
     std::chrono::steady_clock::time_point ends;
-    std::unique_ptr<cli::Client> client;
+    std::unique_ptr<client::Caller> caller;  // of the client
+    std::unique_ptr<client::Client> client;
   };
+
+  // Once `is_stopping` is true, no client waits for a response.  It outlives the pool.
+  explicit ClientPool(const std::atomic<bool>& is_stopping) : is_stopping_(is_stopping) {}
 
   // Blocks.  Without a `person`, the client has this broker's own login.
   wire::Result<Lease> take(wire::NodeId node, const OwnListener& listener,
@@ -52,14 +57,15 @@ class ClientPool {
 
  private:
   wire::Status secure(const OwnListener& listener, const std::optional<Credentials>& person,
-                      cli::ConnectOptions& options);
+                      client::ConnectOptions& options);
   wire::Status load_tls();
 
+  const std::atomic<bool>& is_stopping_;
   std::mutex mutex_;
   std::vector<Lease> idle_;  // guarded by mutex_
   std::mutex tls_mutex_;     // not mutex_, which the shard takes: this reads files
-  std::shared_ptr<const security::TlsContext> own_tls_;
-  std::shared_ptr<const security::TlsContext> public_tls_;
+  std::shared_ptr<const tls::TlsContext> own_tls_;
+  std::shared_ptr<const tls::TlsContext> public_tls_;
 };
 
 }  // namespace console

@@ -20,7 +20,7 @@
 namespace api {
 struct Services;
 }
-namespace cli {
+namespace client {
 class Client;
 }
 
@@ -33,7 +33,7 @@ struct Call {
   Router& router;
   const http::ServerRequest& request;
   const nlohmann::ordered_json& body;  // an object
-  cli::Client& client;                 // logged in as the person, so the broker's ACLs decide
+  client::Client& client;              // logged in as the person, so the broker's ACLs decide
   std::string user;                    // empty: nobody logs in
   wire::Status status = {};            // the first parameter that was missing or wrong
 

@@ -10,9 +10,8 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cmd/api/access/access_control.h"
-#include "cmd/cli/interrupt.h"
 #include "cmd/console/json.h"
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/base/text.h"
 
@@ -35,7 +34,7 @@ std::optional<http::ServerResponse> refuse_foreign(const http::ServerRequest& re
 }
 
 bool is_from_this_machine(const http::ServerRequest& request) {
-  const auto peer = server::IpAddress::parse(request.peer_ip);
+  const auto peer = os::IpAddress::parse(request.peer_ip);
   return peer && (peer->is_loopback() || request.peer_ip == request.local_ip);
 }
 
@@ -70,7 +69,7 @@ void serve_on_shard(const Route& route, const http::ServerRequest& request,
 
 }  // namespace
 
-wire::Status check_cluster_right(cli::Client& client, Need need) {
+wire::Status check_cluster_right(client::Client& client, Need need) {
   wire::DescribeClusterRequest request;
   request.include_cluster_authorized_operations = true;
   const auto response = client.call<wire::DescribeClusterResponse>(request);
@@ -183,7 +182,7 @@ std::optional<http::ServerResponse> Router::work(const Route& route,
   return response;
 }
 
-void Router::run_as_broker(std::function<void(cli::Client*)> work) {
+void Router::run_as_broker(std::function<void(client::Client*)> work) {
   auto listener = host_->listener_for_brokers();
   if (!listener.ok()) return work(nullptr);
   run([this, listener = *std::move(listener), work = std::move(work)] {
@@ -201,11 +200,7 @@ void Router::run(wire::Callback<void()> job) {
     expiry_timer_ = cluster::kNoTimer;
     clients_.expire();
   });
-  host_->run([this, job = std::move(job)]() mutable {
-    cli::abandon_when(is_stopping_.get());
-    job();
-    cli::abandon_when(nullptr);
-  });
+  host_->run(std::move(job));
 }
 
 // The destructor runs on the shard, too: so a task has run before it, or it never runs.

@@ -25,7 +25,7 @@
 namespace console {
 
 // Whether the client's user has the operation on the cluster.  REQUIRES: need is one about the cluster.
-wire::Status check_cluster_right(cli::Client& client, Need need);
+wire::Status check_cluster_right(client::Client& client, Need need);
 
 class Router {
  public:
@@ -40,7 +40,7 @@ class Router {
 
   // Runs `work` on a worker thread, with a client that has this broker's own rights, or with null if there
   // is none now.
-  void run_as_broker(std::function<void(cli::Client*)> work);
+  void run_as_broker(std::function<void(client::Client*)> work);
   // On a worker thread.  See Call::on_shard().
   bool wait_for_shard(const std::function<void(api::Services&)>& task);
 
@@ -59,10 +59,10 @@ class Router {
   api::Services& services_;
   std::vector<Route> routes_;
   std::unique_ptr<Host> host_;
-  ClientPool clients_;
   cluster::TimerId expiry_timer_ = cluster::kNoTimer;
   // Shared with the tasks that are posted to the shard, which may outlive this.
   const std::shared_ptr<std::atomic<bool>> is_stopping_ = std::make_shared<std::atomic<bool>>();
+  ClientPool clients_{*is_stopping_};
   std::mutex mutex_;
   std::condition_variable shard_done_;
 };

@@ -4,9 +4,9 @@
 
 #include "cluster/config/broker_config.h"
 #include "cmd/console/api/console_api.h"
-#include "cmd/console/exposition.h"
 #include "cmd/console/router.h"
 #include "cmd/console/web_files.h"
+#include "cmd/metrics/exposition.h"
 
 namespace console {
 namespace {
@@ -19,7 +19,7 @@ bool is_monitoring_path(std::string_view path) {
   return path == "/healthz" || path == "/readyz" || path == "/readyz/in-sync" || path == "/metrics";
 }
 
-Routes::Routes(api::Services& services, MetricsOptions metrics, WhyNotReady why_not_ready)
+Routes::Routes(api::Services& services, metrics::MetricsOptions metrics, WhyNotReady why_not_ready)
     : metrics_(services, std::move(metrics)),
       why_not_ready_(std::move(why_not_ready)),
       router_(std::make_unique<Router>(services)) {}
@@ -48,7 +48,7 @@ void Routes::serve(const http::ServerRequest& request, wire::Reply<http::ServerR
   }
   if (request.path == "/metrics") {
     return metrics_.write([reply = std::move(reply)](std::vector<std::string> page) mutable {
-      reply({.status = 200, .content_type = kExpositionType, .body = std::move(page)});
+      reply({.status = 200, .content_type = metrics::kExpositionType, .body = std::move(page)});
     });
   }
   if (has_console_) {

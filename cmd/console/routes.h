@@ -17,9 +17,9 @@
 #include <string_view>
 
 #include "cmd/api/services.h"
-#include "cmd/console/metrics_page.h"
 #include "cmd/console/route.h"
 #include "cmd/http/server.h"
+#include "cmd/metrics/metrics_page.h"
 #include "wire/base/reply.h"
 
 namespace console {
@@ -38,7 +38,7 @@ class Routes {
   using WhyNotReady = std::function<std::string(Readiness)>;
 
   // REQUIRES: services outlives this.
-  Routes(api::Services& services, MetricsOptions metrics, WhyNotReady why_not_ready);
+  Routes(api::Services& services, metrics::MetricsOptions metrics, WhyNotReady why_not_ready);
   // Gives up what the worker threads are doing, and waits for them.
   ~Routes();
 
@@ -49,7 +49,7 @@ class Routes {
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
  private:
-  MetricsPage metrics_;
+  metrics::MetricsPage metrics_;
   const WhyNotReady why_not_ready_;
   const std::unique_ptr<Router> router_;
   bool has_console_ = false;

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/security/tls_context.h"
+#include "cmd/tls/tls_context.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
@@ -44,9 +44,9 @@ struct Response {
 };
 
 struct ClientOptions {
-  std::shared_ptr<const security::TlsContext> tls = nullptr;  // required for https
-  wire::DurationMs connect_timeout_ms = 5'000;                // for each address of the host
-  wire::DurationMs timeout_ms = 20'000;  // from the name lookup to the last byte
+  std::shared_ptr<const tls::TlsContext> tls = nullptr;  // required for https
+  wire::DurationMs connect_timeout_ms = 5'000;           // for each address of the host
+  wire::DurationMs timeout_ms = 20'000;                  // from the name lookup to the last byte
   size_t body_bytes_max = size_t{1} << 20;
   int cancelled = -1;  // a file descriptor that becomes readable when the caller gives up
 };

@@ -95,7 +95,7 @@ wire::Status ClientSocket::connect(const Url& url) {
     if (connected.ok() || connected.error().code != wire::ErrorCode::kNetworkException) break;
   }
   if (connected.ok() && url.has_tls)
-    tls_.emplace(options_.tls, socket_, security::TlsStream::Side::kClient, url.host);
+    tls_.emplace(options_.tls, socket_, tls::TlsStream::Side::kClient, url.host);
   return connected;
 }
 

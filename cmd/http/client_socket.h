@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "cmd/http/client.h"
-#include "cmd/security/tls_stream.h"
+#include "cmd/tls/tls_stream.h"
 #include "wire/base/result.h"
 
 struct addrinfo;
@@ -41,7 +41,7 @@ class ClientSocket {
   const ClientOptions& options_;
   const Time end_;
   int socket_ = -1;
-  std::optional<security::TlsStream> tls_;
+  std::optional<tls::TlsStream> tls_;
 };
 
 }  // namespace http

@@ -25,7 +25,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
 #include "wire/base/log.h"
 
 namespace http {
@@ -114,8 +114,8 @@ ServerRequest request_of(const RequestParser& parser, int socket) {
   request.fetch_site = text_of(header["Sec-Fetch-Site"]);
   request.content_type = text_of(header[field::content_type]);
   request.authorization = text_of(header[field::authorization]);
-  request.peer_ip = server::peer_address(socket).ip.text();
-  request.local_ip = server::local_address(socket).ip.text();
+  request.peer_ip = os::peer_address(socket).ip.text();
+  request.local_ip = os::local_address(socket).ip.text();
   return request;
 }
 

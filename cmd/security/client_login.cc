@@ -9,9 +9,9 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/security/scram.h"
-#include "cmd/security/gssapi_client.h"
+#include "cmd/security/kerberos/gssapi_client.h"
 #include "cmd/security/login_properties.h"
-#include "cmd/security/oauth_login.h"
+#include "cmd/security/oauth/oauth_login.h"
 
 namespace security {
 namespace {
@@ -62,7 +62,7 @@ class PasswordLogin final : public ClientLogin {
 
 wire::Result<ClientLoginPtr> make_login(const std::string& mechanism, const LoginModule& module,
                                         LoginProperties& properties,
-                                        const TlsContext::ReadFile& read_file) {
+                                        const tls::TlsContext::ReadFile& read_file) {
   properties.java_class("sasl.login.class", kLoginClasses);
   properties.java_class("sasl.client.callback.handler.class", kClientHandlers);
   const auto handler = properties.java_class("sasl.login.callback.handler.class", kLoginHandlers);
@@ -99,8 +99,9 @@ ClientLoginPtr share_login(const std::string& settings, ClientLoginPtr login) {
 }  // namespace
 
 wire::Result<ClientLoginPtr> ClientLogin::make(const std::string& mechanism,
-                                               const LoginModule& module, const FindProperty& find,
-                                               const TlsContext::ReadFile& read_file) {
+                                               const LoginModule& module,
+                                               const tls::FindProperty& find,
+                                               const tls::TlsContext::ReadFile& read_file) {
   std::string settings;
   const auto note = [&](std::string_view name, std::string_view value) {
     settings += fmt::format("{} {} {}{}", name.size(), value.size(), name, value);

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "cmd/security/jaas.h"
-#include "cmd/security/sasl_client.h"
-#include "cmd/security/tls_context.h"
-#include "cmd/security/tls_settings.h"
+#include "cmd/security/sasl/sasl_client.h"
+#include "cmd/tls/tls_context.h"
+#include "cmd/tls/tls_settings.h"
 #include "wire/base/result.h"
 
 namespace security {
@@ -28,8 +28,8 @@ class ClientLogin {
   //
   // Equal settings give the same object while it is in use, so a reload of the configuration keeps tokens and tickets.
   static wire::Result<ClientLoginPtr> make(const std::string& mechanism, const LoginModule& module,
-                                           const FindProperty& find,
-                                           const TlsContext::ReadFile& read_file);
+                                           const tls::FindProperty& find,
+                                           const tls::TlsContext::ReadFile& read_file);
   virtual ~ClientLogin() = default;
   ClientLogin(const ClientLogin&) = delete;
   ClientLogin& operator=(const ClientLogin&) = delete;
@@ -56,8 +56,8 @@ struct LoginCandidates {
 };
 
 struct ClientSecurity {
-  std::shared_ptr<const TlsContext> tls = nullptr;  // null: no TLS
-  ClientLoginPtr login = nullptr;                   // null: no SASL
+  std::shared_ptr<const tls::TlsContext> tls = nullptr;  // null: no TLS
+  ClientLoginPtr login = nullptr;                        // null: no SASL
   // If not null, the broker's mechanisms decide among these, and `login` is only the first to be proposed.
   std::shared_ptr<LoginCandidates> candidates = nullptr;
   std::string http_login = {};  // "user:password", for a broker's HTTP port; empty: it has none

@@ -8,8 +8,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "cmd/server/runtime/system_random.h"
-#include "cmd/server/runtime/worker_thread.h"
+#include "cmd/os/system_random.h"
+#include "cmd/os/worker_thread.h"
 #include "wire/base/log.h"
 
 namespace security {
@@ -26,7 +26,7 @@ constexpr wire::DurationMs kSleepMsMax = 60'000;
 
 double random_fraction() {
   constexpr uint64_t kSteps = 1'000'000;
-  return static_cast<double>(server::SystemRandom().below(kSteps)) / kSteps;
+  return static_cast<double>(os::SystemRandom().below(kSteps)) / kSteps;
 }
 
 }  // namespace
@@ -142,7 +142,7 @@ void CredentialCache::renew(std::unique_lock<std::mutex>& lock, const std::strin
 }
 
 void CredentialCache::renew_until_closed() {
-  server::begin_worker_thread("login renewal");
+  os::begin_worker_thread("login renewal");
   std::unique_lock lock(mutex_);
   while (!is_closing_) {
     std::pair<const std::string, Entry>* next = nullptr;

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 #include "wire/base/result.h"
 
 namespace security {

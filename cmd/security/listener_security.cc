@@ -7,9 +7,9 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cluster/config/unsupported_values.h"
-#include "cmd/security/gssapi_server.h"
-#include "cmd/security/token_rules.h"
+#include "cluster/config/validation/unsupported_values.h"
+#include "cmd/security/kerberos/gssapi_server.h"
+#include "cmd/security/oauth/token_rules.h"
 #include "wire/base/text.h"
 
 namespace security {
@@ -96,7 +96,7 @@ wire::Status check_guards(const ListenerProperties& properties,
 
 // A store is either a file or PEM in the properties.  Where both are set, the listener's own setting
 // overrides the general one, and a dynamic one the file's.  Returns false if neither overrides the other.
-bool choose_form(StoreSettings& store, const ListenerProperties& properties,
+bool choose_form(tls::StoreSettings& store, const ListenerProperties& properties,
                  std::string_view location, std::string_view pem) {
   if (store.location.empty() || store.pem.empty()) return true;
   const auto strength = [&](std::string_view property) {
@@ -106,13 +106,13 @@ bool choose_form(StoreSettings& store, const ListenerProperties& properties,
   return strength(location) != strength(pem);
 }
 
-wire::Result<TlsSettings> read_tls(const ListenerProperties& properties,
-                                   std::vector<std::string>& warnings) {
+wire::Result<tls::TlsSettings> read_tls(const ListenerProperties& properties,
+                                        std::vector<std::string>& warnings) {
   auto checked =
       check_guards(properties, {"ssl.engine.factory.class", "ssl.trustmanager.algorithm"});
   if (!checked.ok()) return checked.error();
-  TlsSettings settings =
-      read_tls_settings([&](const std::string& name) { return properties.find(name); });
+  tls::TlsSettings settings =
+      tls::read_tls_settings([&](const std::string& name) { return properties.find(name); });
   settings.key_location = properties.find("odradek.ssl.key.location").value_or("");
   if (!choose_form(settings.trust_store, properties, "ssl.truststore.location",
                    "ssl.truststore.certificates")) {
@@ -232,13 +232,13 @@ wire::Result<ListenerSecurity> secure_listener(const Endpoint& endpoint, const L
     if (!settings.ok()) return of_listener(endpoint, settings.error());
     // KIP-684: a client that logs in needs a certificate only if this very listener says so.
     if (has_sasl(endpoint) && !properties.find_own("ssl.client.auth") &&
-        std::exchange(settings->client_auth, ClientAuth::kNone) != ClientAuth::kNone) {
+        std::exchange(settings->client_auth, tls::ClientAuth::kNone) != tls::ClientAuth::kNone) {
       warnings.push_back(fmt::format(
           "listener {} has SASL, so it asks for no certificate in spite of ssl.client.auth: set "
           "{}ssl.client.auth to demand both",
           endpoint.listener, cluster::config::prefix_of_listener(endpoint.listener)));
     }
-    auto context = TlsContext::for_server(*settings, inputs.read_file);
+    auto context = tls::TlsContext::for_server(*settings, inputs.read_file);
     if (!context.ok()) return of_listener(endpoint, context.error());
     security.tls = *std::move(context);
     auto rules = PrincipalRules::parse(properties.get("ssl.principal.mapping.rules"));
@@ -262,7 +262,7 @@ wire::Result<ClientSecurity> secure_client(const Endpoint& endpoint, const Layer
     std::vector<std::string> said_by_the_listener;
     const auto settings = read_tls(of_all_mechanisms, said_by_the_listener);
     auto context =
-        settings.ok() ? TlsContext::for_client(*settings, inputs.read_file) : settings.error();
+        settings.ok() ? tls::TlsContext::for_client(*settings, inputs.read_file) : settings.error();
     if (!context.ok()) return of_listener(endpoint, context.error());
     security.tls = *std::move(context);
   }

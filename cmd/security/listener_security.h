@@ -12,10 +12,10 @@
 #include "cluster/config/listeners.h"
 #include "cmd/security/client_login.h"
 #include "cmd/security/jaas.h"
-#include "cmd/security/principal_rules.h"
-#include "cmd/security/remote_keys.h"
-#include "cmd/security/sasl_server.h"
-#include "cmd/security/tls_context.h"
+#include "cmd/security/oauth/remote_keys.h"
+#include "cmd/security/principals/principal_rules.h"
+#include "cmd/security/sasl/sasl_server.h"
+#include "cmd/tls/tls_context.h"
 #include "wire/base/result.h"
 
 namespace security {
@@ -30,20 +30,20 @@ struct SaslSettings {
 };
 
 struct ListenerSecurity {
-  std::shared_ptr<const TlsContext> tls;     // null: it speaks in the clear
-  PrincipalRules tls_names;                  // whom a certificate stands for
-  std::shared_ptr<const SaslSettings> sasl;  // null: nobody logs in
+  std::shared_ptr<const tls::TlsContext> tls;  // null: it speaks in the clear
+  PrincipalRules tls_names;                    // whom a certificate stands for
+  std::shared_ptr<const SaslSettings> sasl;    // null: nobody logs in
 };
 
 // What the node reads of its machine for this.
 struct SecurityInputs {
-  TlsContext::ReadFile read_file;
+  tls::TlsContext::ReadFile read_file;
   JaasFile jaas;  // of odradek.jaas.file
   // Gets the names of the properties that are read; may be null.
   cluster::config::PropertyNames* read = nullptr;
   // The keys of an address, which are already there; null: this node has no network.
   std::function<wire::Result<std::shared_ptr<RemoteKeys>>(
-      const std::string& listener, const http::Url& url, std::shared_ptr<const TlsContext> tls,
+      const std::string& listener, const http::Url& url, std::shared_ptr<const tls::TlsContext> tls,
       const KeySchedule::Options& schedule)>
       remote_keys;
 };

@@ -11,14 +11,14 @@
 #include <utility>
 
 #include "cmd/security/jaas.h"
-#include "cmd/security/tls_settings.h"
+#include "cmd/tls/tls_settings.h"
 #include "wire/base/result.h"
 
 namespace security {
 
 class LoginProperties {
  public:
-  explicit LoginProperties(FindProperty find) : find_(std::move(find)) {}
+  explicit LoginProperties(tls::FindProperty find) : find_(std::move(find)) {}
 
   // Trimmed.  A blank value counts as not set.
   std::optional<std::string> text(const std::string& name) const;
@@ -35,7 +35,7 @@ class LoginProperties {
  private:
   void refuse(const std::string& name, std::string_view value, std::string_view rule);
 
-  const FindProperty find_;
+  const tls::FindProperty find_;
   wire::Status status_;
 };
 

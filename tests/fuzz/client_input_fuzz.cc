@@ -4,14 +4,14 @@
 #include <string_view>
 
 #include "cmd/cli/admin/offsets_file.h"
-#include "cmd/cli/client_address.h"
+#include "cmd/client/address.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  if (const auto addresses = cli::parse_broker_addresses(text); addresses.ok()) {
-    for (const cli::BrokerAddress& address : *addresses) {
-      const auto again = cli::parse_broker_addresses(address.text());
+  if (const auto addresses = client::parse_broker_addresses(text); addresses.ok()) {
+    for (const client::BrokerAddress& address : *addresses) {
+      const auto again = client::parse_broker_addresses(address.text());
       CHECK(again.ok());
       CHECK(again->front() == address);
     }

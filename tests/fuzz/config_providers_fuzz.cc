@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/config/config_providers.h"
+#include "cluster/config/sources/config_providers.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace cluster::config;

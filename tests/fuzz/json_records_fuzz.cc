@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   wire::RecordView record;
   record.value = input;
   record.headers = {{input, input}};
-  const cli::TopicPartition partition{"tweets", 2};
+  const client::TopicPartition partition{"tweets", 2};
   std::string line;
   cli::append_json({partition, record}, line);
   const auto copy = cli::JsonRecords().add_line(line);

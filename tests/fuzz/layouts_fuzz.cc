@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/cli/shims/rpk/rpk_format.h"
-#include "cmd/cli/shims/rpk/rpk_input.h"
+#include "cmd/shims/rpk/rpk_format.h"
+#include "cmd/shims/rpk/rpk_input.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   record.key = "key";
   record.value = std::string_view("\x01\x02\x03\x04\x05", 5);
   record.headers = {{"a", "1"}, {"b", std::nullopt}};
-  const cli::TopicPartition partition{"tweets", 2};
+  const client::TopicPartition partition{"tweets", 2};
   std::string text;
   format->append({partition, record}, text);
   return 0;

@@ -4,7 +4,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/security/subnet.h"
-#include "cmd/server/connections/network_facts.h"
+#include "cmd/os/network_facts.h"
 #include "wire/base/check.h"
 
 namespace {
@@ -35,12 +35,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const size_t cut = std::min(text.find('\n'), text.size());
   check_listeners(std::string(text.substr(0, cut)), std::string(text.substr(cut)));
-  if (const auto address = server::IpAddress::parse(text)) {
-    CHECK(server::IpAddress::parse(address->text()) == address);
+  if (const auto address = os::IpAddress::parse(text)) {
+    CHECK(os::IpAddress::parse(address->text()) == address);
   }
   if (const auto subnet = cluster::security::Subnet::parse(text.substr(0, cut)); subnet.ok())
     subnet->contains(text.substr(std::min(cut + 1, text.size())));
-  server::parse_gateways_v4(text);
-  server::parse_gateways_v6(text);
+  os::parse_gateways_v4(text);
+  os::parse_gateways_v6(text);
   return 0;
 }

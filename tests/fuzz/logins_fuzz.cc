@@ -9,9 +9,9 @@
 
 #include "cmd/http/client.h"
 #include "cmd/security/jaas.h"
-#include "cmd/security/principal_rules.h"
-#include "cmd/security/sasl_server.h"
-#include "cmd/security/token_keys.h"
+#include "cmd/security/oauth/token_keys.h"
+#include "cmd/security/principals/principal_rules.h"
+#include "cmd/security/sasl/sasl_server.h"
 
 namespace {
 

@@ -3,8 +3,8 @@
 #include <string_view>
 
 #include "cluster/config/iso_duration.h"
-#include "cluster/config/properties.h"
-#include "cmd/cli/properties_text.h"
+#include "cluster/config/sources/properties.h"
+#include "cmd/cli/broker/properties_text.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

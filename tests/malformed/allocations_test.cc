@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/produce.h"
 #include "wire/base/log.h"
@@ -91,9 +91,9 @@ TEST(Allocations, AProduceNeedsNoneOnceTheFirstAreDone) {
   server::BrokerThread broker(
       cluster::config::Properties{{"num.partitions", "1"}, {"odradek.shards", "1"}});
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::Client::connect(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
-  ASSERT_TRUE((*client)->partitions(std::string(kTopic), cli::Client::Create::kYes).ok());
+  ASSERT_TRUE((*client)->partitions(std::string(kTopic), client::Client::Create::kYes).ok());
   Producer producer(broker.port());
   for (const int16_t acks : {int16_t{1}, int16_t{-1}}) {
     for (const int16_t version : {int16_t{7}, int16_t{9}}) {

@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/malformed/allocations.h"
 #include "tests/malformed/malformed_requests.h"
@@ -109,9 +109,9 @@ TEST(MalformedNode, AnswersOrClosesAndGoesOn) {
   EXPECT_GT(outcomes[0], outcomes[1] / 10);
   EXPECT_LT(outcomes[2], (outcomes[0] + outcomes[1]) / 20);
 
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::Client::connect(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
-  const auto places = (*client)->partitions("tweets", cli::Client::Create::kYes);
+  const auto places = (*client)->partitions("tweets", client::Client::Create::kYes);
   EXPECT_TRUE(places.ok()) << places.error().detail;
 }
 

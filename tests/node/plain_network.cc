@@ -73,7 +73,8 @@ std::vector<cluster::metadata::Endpoint> PlainNetwork::endpoints(ListenerKind ki
                                : ports_.config.advertised_controller_listeners();
   std::vector<cluster::metadata::Endpoint> all;
   all.reserve(advertised.size());
-  for (const auto& endpoint : advertised) all.push_back(to_registered(endpoint, machine_name()));
+  for (const auto& endpoint : advertised)
+    all.push_back(to_registered(endpoint, os::machine_name()));
   return all;
 }
 

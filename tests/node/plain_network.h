@@ -65,7 +65,7 @@ class PlainNetwork : public Network,
   void drain_clients(wire::Callback<void()> done) override;
   void close_connections(api::ListenerKind kind) override;
   void update_limits() override {}
-  std::optional<console::NetworkFacts> facts() const override { return std::nullopt; }
+  std::optional<metrics::NetworkFacts> facts() const override { return std::nullopt; }
   cluster::Transport& transport() override { return *this; }
   cluster::metadata::ImageListener& transport_listener() override { return *this; }
   wire::Status open_http(console::Routes& routes) override;

@@ -1,6 +1,6 @@
 """Writes docs/compatibility.md: each API and each test suite beside Apache Kafka.
 
-Written from cmd/api/table/api_table.cc (what is served), exceptions.py, the counts of a run, and compat/results.tsv.  The counts and Apache's
+Written from cmd/api/api_table.cc (what is served), exceptions.py, the counts of a run, and compat/results.tsv.  The counts and Apache's
 versions are read back from the page itself when it is checked without a run, so that whatever else is stale shows.
 """
 import os

@@ -19,8 +19,9 @@ FOLDER_ORDERS = {
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
                 'share_state', 'groups', 'share',
                 'transactions', 'telemetry', 'membership', 'options'],
+    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
     'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
-    'cmd/cli/shims': ['', 'kafka', 'kcat', 'rpk'],
+    'cmd/shims': ['', 'kafka', 'kcat', 'rpk'],
 }
 FILE_LINES, LINE_COLUMNS, FUNCTION_LINES = 600, 100, 70
 
@@ -184,12 +185,18 @@ def rule_boost(tree):
 
 
 def rule_cli11(tree: Tree) -> Iterator[str]:
-    """Each batch that includes CLI11 takes ten seconds longer: the subfolders of cmd/cli with batches of their own do not."""
+    """CLI11 is for the commands of odradek. The tools of cmd/shims read their options as the originals do."""
     for path in tree.cpp(*LEVELS):
-        if os.path.dirname(path) not in ('cmd/cli', 'cmd/cli/perf', 'cmd/cli/shims'):
+        if not path.startswith('cmd/cli/'):
             for number, target in includes(tree, path):
                 if target.startswith('CLI/') or target == 'cmd/cli/verbs.h':
                     yield f'{path}:{number}: CLI11 is for the commands in cmd/cli; declare the options there'
+
+
+def rule_client(tree: Tree) -> Iterator[str]:
+    """cmd/client also runs inside the broker. It knows its program only as a Caller."""
+    pattern = r'\b(?:thread_local|std(?:in|out|err)|STD\w+_FILENO|f?printf|f?puts|isatty|sig(?:action|nal)|SIG[A-Z]{3,4}|exit)\b'
+    return found(tree, 'client', pattern, 'a client has no terminal, signal or state of a thread; use its Caller', ['cmd/client'])
 
 
 HEAVY_LIBRARIES = ('nlohmann/json.hpp', 'spdlog/', 'fmt/format.h', 'fmt/ranges.h', 'absl/strings/str_', 'regex', 'iostream')
@@ -211,6 +218,7 @@ def rule_cmake_sources(tree: Tree) -> Iterator[str]:
             continue
         text = re.sub(r'#[^\n]*', '', tree.files[path])
         written = {os.path.basename(name) for name in re.findall(r'file\(CONFIGURE OUTPUT "?([^\s"]+)', text)}
+        written.update(re.findall(r'\$\{CMAKE_BINARY_DIR\}/generated/(\w+\.cc)', text))
         for number, line in enumerate(text.split('\n'), 1):
             for word in re.findall(r'SKIP_UNITY_BUILD_INCLUSION|set_source_files_properties', line):
                 yield f'{path}:{number}: {word}: no source is compiled apart; give it a folder and an add_batch'
@@ -236,7 +244,7 @@ def rule_join(tree: Tree) -> Iterator[str]:
 def rule_throwing(tree: Tree) -> Iterator[str]:
     """Nothing catches what these throw, so bad input or a full disk would abort the program."""
     yield from found(tree, 'throwing', r'\bstd::sto(?:i|u?ll?|f|l?d)\b', 'use std::from_chars', LEVELS)
-    yield from found(tree, 'throwing', r'\bfmt::print\b', 'use cmd/cli/print.h', LEVELS)
+    yield from found(tree, 'throwing', r'\bfmt::print\b', 'use cmd/cli/terminal/print.h', LEVELS)
 
 
 def rule_clocks(tree):
@@ -390,7 +398,7 @@ API_ROW = re.compile(r'\{ApiKey::k(\w+),[^}]*?\b((?:handle|serve)_\w+)')
 
 def rule_handlers(tree):
     """The schema of each API that is served names the file with its handler, which is named as the API is."""
-    page = 'cmd/api/table/api_table.cc'
+    page = 'cmd/api/api_table.cc'
     served = dict(API_ROW.findall(tree.code(page))) if page in tree.files else {}
     for path in sorted(tree.files):
         named = re.match(r'wire/schema/\d+_(\w+)\.json$', path)

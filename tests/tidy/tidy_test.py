@@ -28,7 +28,7 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.planted('folder order', 'cluster/config/a.h', '#include "cluster/controller/decision.h"\n')
         self.planted('folder order', 'cluster/timers.h', '#include "cluster/metadata/image.h"\n')
         self.planted('folder order', 'cmd/server/net/a.cc', '#include "cmd/server/node/node.h"\n')
-        self.planted('folder order', 'cmd/cli/shims/tool.cc', '#include "cmd/cli/shims/rpk/rpk.h"\n')
+        self.planted('folder order', 'cmd/shims/tool.cc', '#include "cmd/shims/rpk/rpk.h"\n')
         self.allowed('folder order', 'cluster/options/a.h', '#include "cluster/config/a.h"\n#include "cluster/options/b.h"\n')
         self.allowed('folder order', 'cluster/raft/a.h', '#include "cluster/timers.h"\n#include "storage/log.h"\n')
 
@@ -47,7 +47,7 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('json', 'wire/codegen/a.cc', '#include <nlohmann/json.hpp>\n')
 
     def test_slow_libraries_do_not_spread(self) -> None:
-        self.planted('cli11', 'cmd/cli/shims/kafka/a.cc', '#include <CLI/CLI.hpp>\n')
+        self.planted('cli11', 'cmd/shims/kafka/a.cc', '#include <CLI/CLI.hpp>\n')
         self.planted('cli11', 'cmd/cli/admin/a.cc', '#include "cmd/cli/verbs.h"\n')
         self.allowed('cli11', 'cmd/cli/a.cc', '#include <CLI/CLI.hpp>\n')
         self.planted('heavy headers', 'cmd/api/a.h', '#include <nlohmann/json.hpp>\n')
@@ -139,7 +139,7 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
     def test_schemas_name_their_handlers(self):
         schema = '{"api": "JoinGroup", "handler": "cmd/api/groups/%s.cc"}'
-        table = {'cmd/api/table/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
+        table = {'cmd/api/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
         file, definition = 'cmd/api/groups/join_group.cc', {'cmd/api/groups/join_group.cc': 'void handle_join_group(int) {}\n'}
         path = 'wire/schema/11_join_group.json'
         self.assertEqual([], breaches('handlers', {path: schema % 'join_group', **table, **definition}))
@@ -149,9 +149,9 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
                 (path + ': its handler is to be in cmd/api/FAMILY/join_group.cc, not in cmd/api/groups/groups.cc',
                  {path: schema % 'groups', **table, **definition}),
                 (file + ': does not define handle_join_group', {path: schema % 'join_group', **table, file: '// handle_join_group(\n'}),
-                (path + ': has a handler, and cmd/api/table/api_table.cc has no row', {path: schema % 'join_group', **definition}),
+                (path + ': has a handler, and cmd/api/api_table.cc has no row', {path: schema % 'join_group', **definition}),
                 (path + ': handle_join_group serves it, and no "handler" says where that is', {path: '{"api": "JoinGroup"}', **table}),
-                ('cmd/api/table/api_table.cc: JoinGroup has no schema', table)):
+                ('cmd/api/api_table.cc: JoinGroup has no schema', table)):
             self.assertEqual([wrong], breaches('handlers', files))
 
 

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <iterator>
 
-#include "wire/log/sink.h"
+#include "wire/base/log_sink.h"
 
 namespace wire::log {
 

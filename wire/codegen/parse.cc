@@ -34,7 +34,7 @@ class Parser {
 
  private:
   void parse_api(const Json& json) {
-    check_keys(json, {"api", "key", "versions", "flexible", "listeners", "handler", "hot", "doc",
+    check_keys(json, {"api", "key", "versions", "flexible", "listeners", "handler", "doc",
                       "request", "response"});
     file_.api = text(json, "api");
     file_.api_key = number(json, "key");
@@ -46,7 +46,6 @@ class Parser {
       file_.listeners.push_back(name);
     }
     text(json, "handler");  // for readers; tests/tidy checks it
-    // generated.cmake reads "hot".
     const std::string key = "ApiKey::k" + file_.api;
     add_message(file_.api + "Request", key, "kRequest", json, json, "request");
     add_message(file_.api + "Response", key, "kResponse", json, json, "response");

@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/broker_config.h"
-#include "cluster/config/broker_config_changes.h"
+#include "cluster/config/validation/broker_config_changes.h"
 
 namespace api {
 

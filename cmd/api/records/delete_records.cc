@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "cluster/metadata/image.h"
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/missing_partition.h"

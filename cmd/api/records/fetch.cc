@@ -10,8 +10,8 @@
 
 #include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
-#include "cluster/replica/fetch_session.h"
-#include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/fetch/fetch_session.h"
+#include "cluster/replica/fetch/parked_fetch.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/access/access.h"
 #include "cmd/api/leader_hint.h"

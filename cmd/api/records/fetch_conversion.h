@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "cluster/replica/fetch_session.h"
+#include "cluster/replica/fetch/fetch_session.h"
 #include "cluster/replica/partition.h"
 #include "wire/base/bytes.h"
 #include "wire/base/types.h"

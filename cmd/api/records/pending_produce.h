@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "cluster/replica/partition.h"
-#include "cluster/replica/transaction_verifier.h"
+#include "cluster/replica/produce/transaction_verifier.h"
 #include "cmd/api/records/append_order.h"
 #include "cmd/api/records/refused_batches.h"
 #include "cmd/api/request_context.h"

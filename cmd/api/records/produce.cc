@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "cluster/metadata/image.h"
+#include "cluster/replica/produce/transaction_verifier.h"
 #include "cluster/replica/replica_set.h"
-#include "cluster/replica/transaction_verifier.h"
 #include "cmd/api/access/access.h"
 #include "cmd/api/api_dispatch.h"
 #include "cmd/api/internal_topics.h"

@@ -1,7 +1,7 @@
 #include "cmd/api/records/read_replica.h"
 
 #include "cluster/metadata/image.h"
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 #include "wire/api/fetch.h"
 
 namespace api {

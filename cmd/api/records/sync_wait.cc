@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "cluster/replica/leader.h"
-#include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/fetch/parked_fetch.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/partition.h"
 #include "cmd/api/services.h"
 

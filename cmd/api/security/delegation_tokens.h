@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cmd/api/request_context.h"
-#include "cmd/security/sasl_server.h"
+#include "cmd/security/sasl/sasl_server.h"
 
 namespace api {
 

@@ -16,7 +16,7 @@
 
 #include "cmd/api/request_context.h"
 #include "cmd/security/listener_security.h"
-#include "cmd/security/sasl_server.h"
+#include "cmd/security/sasl/sasl_server.h"
 #include "wire/base/bytes.h"
 #include "wire/base/callback.h"
 

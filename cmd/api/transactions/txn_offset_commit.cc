@@ -9,8 +9,8 @@
 #include "cluster/coordinator/partition_runtime.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/metadata/image.h"
+#include "cluster/replica/produce/transaction_verifier.h"
 #include "cluster/replica/replica_set.h"
-#include "cluster/replica/transaction_verifier.h"
 #include "cmd/api/groups/unknown_partitions.h"
 #include "cmd/api/transactions/handlers.h"
 

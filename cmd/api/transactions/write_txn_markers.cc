@@ -13,7 +13,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/groups/group_coordinator.h"
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/transactions/handlers.h"
 #include "wire/records/control_record.h"

@@ -4,11 +4,12 @@
 
 #include <fmt/core.h>
 
-#include "cmd/cli/admin/active_controller.h"
-#include "cmd/cli/admin/survey.h"
-#include "cmd/cli/client_wait.h"
-#include "cmd/cli/interrupt.h"
-#include "cmd/cli/print.h"
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/print.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/admin/active_controller.h"
+#include "cmd/client/admin/survey.h"
+#include "cmd/client/wait.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -24,8 +25,8 @@ constexpr std::string_view kMovesGoOn =
     "them";
 
 // `topics` is sorted by name.  Null if there is no such partition.
-const PartitionState* find_state(const std::vector<TopicDescription>& topics,
-                                 const TopicPartition& name) {
+const client::PartitionState* find_state(const std::vector<client::TopicDescription>& topics,
+                                         const client::TopicPartition& name) {
   const auto topic = std::partition_point(topics.begin(), topics.end(),
                                           [&](const auto& each) { return each.name < name.topic; });
   const auto index = static_cast<size_t>(name.partition);
@@ -35,12 +36,12 @@ const PartitionState* find_state(const std::vector<TopicDescription>& topics,
 }
 
 // What holds up these moves; a broker that is down comes before one that is copying.
-std::string obstacle_of(Client& probe, const Reassignments& left) {
-  const auto survey = survey_cluster(probe, MovesUnderWay::kLeftOut);
+std::string obstacle_of(client::Client& probe, const client::Reassignments& left) {
+  const auto survey = survey_cluster(probe, client::MovesUnderWay::kLeftOut);
   if (!survey.ok()) return "; " + survey.error().detail;
   std::string copying;
   for (const auto& [name, move] : left) {
-    const PartitionState* const state = find_state(survey->topics, name);
+    const client::PartitionState* const state = find_state(survey->topics, name);
     if (state == nullptr) continue;
     if (state->leader == wire::kNoNode)
       return fmt::format("; waiting for {}, which has no leader to copy from", name.to_string());
@@ -57,21 +58,22 @@ std::string obstacle_of(Client& probe, const Reassignments& left) {
 }
 
 // Goes on through restarts of brokers and elections of controllers.
-wire::Result<Reassignments> list_through_outage(Client& probe, wire::DurationMs patience_ms) {
-  for (Wait wait(patience_ms);;) {
+wire::Result<client::Reassignments> list_through_outage(client::Client& probe,
+                                                        wire::DurationMs patience_ms) {
+  for (client::Wait wait(terminal_caller(), patience_ms);;) {
     auto listed = list_reassignments(probe);
-    if (listed.ok() || !is_outage(listed.error())) return listed;
+    if (listed.ok() || !client::is_outage(listed.error())) return listed;
     if (!wait.again("the moves need a broker and an active controller: " + listed.error().detail))
       return listed;
   }
 }
 
-wire::Status wait_until_none_moves(Client& probe, const Moves& moves,
+wire::Status wait_until_none_moves(client::Client& probe, const client::Moves& moves,
                                    wire::DurationMs patience_ms) {
-  const Wait clock(0);
+  const client::Wait clock(terminal_caller(), 0);
   wire::DurationMs looked_at_ms = 0;
   wire::DurationMs printed_at_ms = 0;
-  for (std::string printed; !interrupted(); pause_before_retry()) {
+  for (std::string printed; !interrupted(); terminal_caller().sleep()) {
     auto left = list_through_outage(probe, patience_ms);
     if (!left.ok())
       return wire::Error{left.error().code, fmt::format("{}. {}", left.error().detail, kMovesGoOn)};
@@ -92,9 +94,10 @@ wire::Status wait_until_none_moves(Client& probe, const Moves& moves,
 }
 
 // Empty if each partition has its replicas, or is deleted.
-std::string first_unmoved(const std::vector<TopicDescription>& topics, const Moves& moves) {
+std::string first_unmoved(const std::vector<client::TopicDescription>& topics,
+                          const client::Moves& moves) {
   for (const auto& [name, target] : moves) {
-    const PartitionState* const state = find_state(topics, name);
+    const client::PartitionState* const state = find_state(topics, name);
     if (state == nullptr || state->replicas == target) continue;
     return fmt::format("{} has the replicas {}, not {}", name.to_string(),
                        wire::join(state->replicas), wire::join(target));
@@ -104,9 +107,9 @@ std::string first_unmoved(const std::vector<TopicDescription>& topics, const Mov
 
 }  // namespace
 
-wire::Status wait_for_moves(Client& client, const Moves& moves) {
+wire::Status wait_for_moves(client::Client& client, const client::Moves& moves) {
   watch_for_interrupt();
-  const auto probe = client.retry([&]() -> wire::Result<std::unique_ptr<Client>> {
+  const auto probe = client.retry([&]() -> wire::Result<std::unique_ptr<client::Client>> {
     // Both clients learn the other brokers, in case this one is lost.
     if (const auto brokers = client.brokers(); !brokers.ok()) return brokers.error();
     auto opened = connect_probe(client);
@@ -115,11 +118,11 @@ wire::Status wait_for_moves(Client& client, const Moves& moves) {
     return opened;
   });
   if (!probe.ok()) return probe.error();
-  const ConnectOptions& options = client.options();
+  const client::ConnectOptions& options = client.options();
   auto ended =
       wait_until_none_moves(**probe, moves, std::max(options.wait_ms, options.api_timeout_ms));
   if (!ended.ok()) return ended;
-  for (Wait wait(kMetadataLagMs);;) {
+  for (client::Wait wait(terminal_caller(), kMetadataLagMs);;) {
     const auto topics = list_topics(client);
     if (!topics.ok()) return topics.error();
     const std::string unmoved = first_unmoved(*topics, moves);

@@ -9,7 +9,8 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/surface.h"
-#include "cmd/cli/text_file.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/os/text_file.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -187,18 +188,18 @@ std::string without_invisibles(std::string_view line) {
 }  // namespace
 
 wire::Status check_offset_rows(const std::vector<OffsetsFileRow>& rows) {
-  if (rows.empty()) return wrong("the file has no row of topic,partition,offset");
-  std::map<std::pair<std::string, TopicPartition>, const OffsetsFileRow*> seen;
+  if (rows.empty()) return client::wrong("the file has no row of topic,partition,offset");
+  std::map<std::pair<std::string, client::TopicPartition>, const OffsetsFileRow*> seen;
   for (const OffsetsFileRow& row : rows) {
     const OffsetsFileRow& first =
         *seen.try_emplace({row.group.value_or(""), row.partition}, &row).first->second;
     if (first.offset != row.offset) {
-      return wrong(fmt::format("lines {} and {} give different offsets for {}: remove one",
-                               first.line, row.line, row.partition.to_string()));
+      return client::wrong(fmt::format("lines {} and {} give different offsets for {}: remove one",
+                                       first.line, row.line, row.partition.to_string()));
     }
     // orders,0,1,234 would pass for a row of the group "orders".
     if (row.group.has_value() != rows.front().group.has_value()) {
-      return wrong(fmt::format(
+      return client::wrong(fmt::format(
           "lines {} and {} differ in their number of fields: all rows are topic,partition,offset, "
           "or all are group,topic,partition,offset",
           rows.front().line, row.line));
@@ -211,7 +212,7 @@ wire::Result<OffsetsFile> parse_offsets_file(std::string_view text) {
   OffsetsParser parser;
   std::vector<std::string> titles;  // errors, unless a header follows
   int number = 0;
-  for (const std::string& raw : split_lines(text)) {
+  for (const std::string& raw : os::split_lines(text)) {
     const std::string line = without_invisibles(raw);
     const bool was_in_table = parser.has_header() || !parser.file().rows.empty();
     ++number;
@@ -227,13 +228,40 @@ wire::Result<OffsetsFile> parse_offsets_file(std::string_view text) {
     }
   }
   if (!titles.empty()) {
-    return wrong(
+    return client::wrong(
         titles.front() +
         (parser.has_header() ? " does not fit the header" : " is not topic,partition,offset") +
         "; partition and offset are plain digits, and a comment begins with #");
   }
   if (auto checked = check_offset_rows(parser.file().rows); !checked.ok()) return checked.error();
   return std::move(parser.file());
+}
+
+wire::Result<std::map<client::TopicPartition, wire::Offset>> parse_reset_file(
+    const std::string& text, const std::string& group, const std::vector<std::string>& all_groups) {
+  const auto file = parse_offsets_file(text);
+  if (!file.ok()) return file.error();
+  for (const std::string& warning : file->warnings) warn_once(warning);
+  std::map<client::TopicPartition, wire::Offset> offsets;
+  for (const OffsetsFileRow& row : file->rows) {
+    if (!row.offset) {
+      return client::wrong(
+          fmt::format("line {} has no offset for {}: a row is topic,partition,offset", row.line,
+                      row.partition.to_string()));
+    }
+    if (row.group.value_or(group) == group) {
+      offsets[row.partition] = *row.offset;
+    } else if (std::find(all_groups.begin(), all_groups.end(), *row.group) == all_groups.end()) {
+      warn_once(fmt::format("the rows of the group \"{}\" are not used: it is not being reset",
+                            *row.group));
+    }
+  }
+  if (!offsets.empty()) return offsets;
+  const std::string nothing =
+      fmt::format("No reset plan for {} found: the file has rows of other groups only", group);
+  if (all_groups.size() < 2) return client::wrong(nothing);
+  warn_once(nothing);
+  return offsets;
 }
 
 }  // namespace cli

@@ -4,12 +4,13 @@
 // A header may name the columns, in any order.  Empty rows, and comments that begin with #, are skipped.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "cmd/cli/admin/topic_partition.h"
+#include "cmd/client/admin/topic_partition.h"
 #include "wire/base/result.h"
 
 namespace cli {
@@ -17,7 +18,7 @@ namespace cli {
 struct OffsetsFileRow {
   int line = 0;  // from 1
   std::optional<std::string> group;
-  TopicPartition partition;
+  client::TopicPartition partition;
   std::optional<wire::Offset> offset;
 };
 
@@ -30,5 +31,11 @@ struct OffsetsFile {
 wire::Result<OffsetsFile> parse_offsets_file(std::string_view text);
 // The checks of that function for rows that come from another format.
 wire::Status check_offset_rows(const std::vector<OffsetsFileRow>& rows);
+
+// The offsets of `group` in such a file.  `all_groups`: those that the command resets, if it has several.  Warns of the
+// rows of any other group.
+wire::Result<std::map<client::TopicPartition, wire::Offset>> parse_reset_file(
+    const std::string& text, const std::string& group,
+    const std::vector<std::string>& all_groups = {});
 
 }  // namespace cli

@@ -6,10 +6,11 @@
 
 #include <fmt/core.h>
 
-#include "cmd/cli/admin/active_controller.h"
-#include "cmd/cli/admin/survey.h"
-#include "cmd/cli/client_wait.h"
-#include "cmd/cli/print.h"
+#include "cmd/cli/terminal/print.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/admin/active_controller.h"
+#include "cmd/client/admin/survey.h"
+#include "cmd/client/wait.h"
 #include "wire/api/fetch.h"
 #include "wire/api/list_offsets.h"
 
@@ -28,8 +29,8 @@ constexpr wire::DurationMs kReplicaPatienceMs = 30'000;
 
 using ReplicaEndResponse = wire::ListOffsetsResponse::ListOffsetsPartitionResponse;
 
-wire::Result<ReplicaEndResponse> list_own_offset(BrokerConnection& broker,
-                                                 const TopicPartition& name,
+wire::Result<ReplicaEndResponse> list_own_offset(client::BrokerConnection& broker,
+                                                 const client::TopicPartition& name,
                                                  wire::TimestampMs time) {
   wire::ListOffsetsRequest request;
   request.replica_id = kDebuggingReplica;
@@ -42,13 +43,14 @@ wire::Result<ReplicaEndResponse> list_own_offset(BrokerConnection& broker,
     return wire::Error{ErrorCode::kUnknownServerError, "the response has no partition"};
   const ReplicaEndResponse& listed = response->topics[0].partitions[0];
   if (listed.error_code == ErrorCode::kNone) return listed;
-  return wire::Error{listed.error_code, describe(listed.error_code)};
+  return wire::Error{listed.error_code, client::describe(listed.error_code)};
 }
 
 // Whether the log has records of a later epoch.  Only leaders serve OffsetForLeaderEpoch, but any
 // replica tells a fetch beyond its end where the fetch's epoch ends (KIP-595).
-wire::Result<bool> has_records_after(BrokerConnection& broker, const TopicPartition& name,
-                                     wire::Epoch epoch, wire::Offset log_end) {
+wire::Result<bool> has_records_after(client::BrokerConnection& broker,
+                                     const client::TopicPartition& name, wire::Epoch epoch,
+                                     wire::Offset log_end) {
   wire::FetchRequest request;
   request.topics.emplace_back().topic = name.topic;
   auto& asked = request.topics[0].partitions.emplace_back();
@@ -63,11 +65,12 @@ wire::Result<bool> has_records_after(BrokerConnection& broker, const TopicPartit
   if (data.error_code == ErrorCode::kOffsetOutOfRange)
     return false;  // later than any that it knows
   if (data.error_code != ErrorCode::kNone)
-    return wire::Error{data.error_code, describe(data.error_code)};
+    return wire::Error{data.error_code, client::describe(data.error_code)};
   return data.diverging_epoch.end_offset < log_end;
 }
 
-wire::Result<wire::Epoch> last_epoch_of(BrokerConnection& broker, const TopicPartition& name,
+wire::Result<wire::Epoch> last_epoch_of(client::BrokerConnection& broker,
+                                        const client::TopicPartition& name,
                                         const ReplicaEndResponse& end) {
   wire::Epoch low = 0;
   for (wire::Epoch high = end.leader_epoch; low < high;) {
@@ -84,8 +87,8 @@ wire::Result<wire::Epoch> last_epoch_of(BrokerConnection& broker, const TopicPar
 }
 
 // For a user who may describe the topic, but not fetch from it.
-wire::Result<wire::Epoch> epoch_of_newest_record(BrokerConnection& broker,
-                                                 const TopicPartition& name) {
+wire::Result<wire::Epoch> epoch_of_newest_record(client::BrokerConnection& broker,
+                                                 const client::TopicPartition& name) {
   print_error(
       "WARN {} at {}: without the operation Read, the record with the highest timestamp "
       "counts as the last\n",
@@ -95,7 +98,8 @@ wire::Result<wire::Epoch> epoch_of_newest_record(BrokerConnection& broker,
   return std::max(newest->leader_epoch, 0);
 }
 
-wire::Result<ReplicaLogEnd> find_log_end(Client& probe, NodeId id, const TopicPartition& name) {
+wire::Result<ReplicaLogEnd> find_log_end(client::Client& probe, NodeId id,
+                                         const client::TopicPartition& name) {
   const auto broker = probe.node(id);
   if (!broker.ok()) return broker.error();
   const auto start = list_own_offset(**broker, name, kTimeOfLogStart);
@@ -117,16 +121,17 @@ struct ElectionChoice {
   std::vector<NodeId> during;
   std::vector<NodeId> after;
 };
-using ElectionChoices = std::map<TopicPartition, ElectionChoice>;
+using ElectionChoices = std::map<client::TopicPartition, ElectionChoice>;
 
 // The controller refuses an assignment with a broker that is not registered.
-std::vector<NodeId> registered_only(const Survey& survey, std::vector<NodeId> replicas) {
+std::vector<NodeId> registered_only(const client::Survey& survey, std::vector<NodeId> replicas) {
   std::erase_if(replicas, [&](NodeId id) { return survey.broker(id) == nullptr; });
   return replicas;
 }
 
-wire::Status choose_leader(Client& probe, const Survey& survey, const TopicPartition& name,
-                           const PartitionState& partition, ElectionChoices& choices) {
+wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
+                           const client::TopicPartition& name,
+                           const client::PartitionState& partition, ElectionChoices& choices) {
   std::vector<NodeId> alive = partition.replicas;
   std::erase_if(alive, [&](NodeId id) { return !survey.is_unfenced(id); });
   for (const NodeId id : partition.offline) std::erase(alive, id);
@@ -156,15 +161,15 @@ wire::Status choose_leader(Client& probe, const Survey& survey, const TopicParti
 }
 
 wire::Result<ElectionChoices> choose_leaders(
-    Client& client, const std::optional<std::set<TopicPartition>>& partitions) {
-  const auto survey = survey_cluster(client, MovesUnderWay::kListed);
+    client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions) {
+  const auto survey = survey_cluster(client, client::MovesUnderWay::kListed);
   if (!survey.ok()) return survey.error();
   const auto probe = connect_probe(client);
   if (!probe.ok()) return probe.error();
   ElectionChoices choices;
-  for (const TopicDescription& topic : survey->topics) {
-    for (const PartitionState& partition : topic.partitions) {
-      const TopicPartition name{topic.name, partition.index};
+  for (const client::TopicDescription& topic : survey->topics) {
+    for (const client::PartitionState& partition : topic.partitions) {
+      const client::TopicPartition name{topic.name, partition.index};
       if (partition.leader != wire::kNoNode || (partitions && !partitions->contains(name)))
         continue;
       const auto chosen = choose_leader(**probe, *survey, name, partition, choices);
@@ -176,21 +181,23 @@ wire::Result<ElectionChoices> choose_leaders(
 
 // A broker that restarts soon responds, and one that has died is soon fenced.
 wire::Result<ElectionChoices> choose_leaders_patiently(
-    Client& client, const std::optional<std::set<TopicPartition>>& partitions) {
-  for (Wait wait(std::max(client.options().wait_ms, kReplicaPatienceMs));;) {
+    client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions) {
+  for (client::Wait wait(terminal_caller(), std::max(client.options().wait_ms, kReplicaPatienceMs));
+       ;) {
     auto choices = choose_leaders(client, partitions);
-    if (choices.ok() || !is_outage(choices.error())) return choices;
+    if (choices.ok() || !client::is_outage(choices.error())) return choices;
     if (!wait.again(choices.error().detail)) return choices;
   }
 }
 
-wire::Status assign_all(Client& client, const Moves& moves, std::string_view purpose) {
-  const auto outcomes = move_replicas(client, moves);
+wire::Status assign_all(client::Client& client, const client::Moves& moves,
+                        std::string_view purpose) {
+  const auto outcomes = client::move_replicas(client, moves);
   if (!outcomes.ok()) return outcomes.error();
   for (const auto& [name, outcome] : *outcomes) {
     if (outcome.ok()) continue;
     return wire::Error{outcome.code, fmt::format("{}: cannot {}: {}", outcome.name, purpose,
-                                                 describe(outcome.code, outcome.message))};
+                                                 client::describe(outcome.code, outcome.message))};
   }
   return {};
 }
@@ -208,22 +215,23 @@ const ReplicaLogEnd& newest_log(const std::vector<ReplicaLogEnd>& logs) {
                            [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
 }
 
-wire::Result<std::map<TopicPartition, Outcome>> elect_newest_logs(
-    Client& client, const std::optional<std::set<TopicPartition>>& partitions) {
+wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_newest_logs(
+    client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions) {
   const auto choices = choose_leaders_patiently(client, partitions);
   // The controller will refuse the election, too, with an error for each partition.
   if (!choices.ok() && choices.error().code == ErrorCode::kClusterAuthorizationFailed)
-    return elect_leaders(client, ElectionType::kUnclean, partitions);
+    return client::elect_leaders(client, client::ElectionType::kUnclean, partitions);
   if (!choices.ok()) return choices.error();
-  Moves during;
-  Moves after;
+  client::Moves during;
+  client::Moves after;
   for (const auto& [name, choice] : *choices) {
     if (!choice.during.empty()) during[name] = choice.during;
     if (!choice.after.empty()) after[name] = choice.after;
   }
   const auto ordered = assign_all(client, during, "put the replica with the newest log first");
-  auto outcomes =
-      ordered.ok() ? elect_leaders(client, ElectionType::kUnclean, partitions) : ordered.error();
+  auto outcomes = ordered.ok()
+                      ? client::elect_leaders(client, client::ElectionType::kUnclean, partitions)
+                      : ordered.error();
   const auto restored = assign_all(client, after, "restore the order of its replicas");
   if (!outcomes.ok()) return outcomes;
   for (const auto& [name, choice] : *choices) {

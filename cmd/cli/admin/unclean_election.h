@@ -9,7 +9,7 @@
 #include <set>
 #include <vector>
 
-#include "cmd/cli/admin/moves.h"
+#include "cmd/client/admin/moves.h"
 
 namespace cli {
 
@@ -23,7 +23,7 @@ struct ReplicaLogEnd {
 const ReplicaLogEnd& newest_log(const std::vector<ReplicaLogEnd>& logs);
 
 // As elect_leaders().  Elects nobody if the logs cannot be compared.  Says on stderr what it has chosen.
-wire::Result<std::map<TopicPartition, Outcome>> elect_newest_logs(
-    Client& client, const std::optional<std::set<TopicPartition>>& partitions);
+wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_newest_logs(
+    client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions);
 
 }  // namespace cli

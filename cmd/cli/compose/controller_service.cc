@@ -9,6 +9,7 @@
 
 #include "cmd/cli/compose/companions.h"
 #include "cmd/cli/compose/node_edits.h"
+#include "cmd/cli/terminal/warnings.h"
 #include "wire/base/text.h"
 
 namespace cli::compose {

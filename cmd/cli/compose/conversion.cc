@@ -18,6 +18,7 @@
 #include "cmd/cli/compose/kafka_service.h"
 #include "cmd/cli/compose/node_edits.h"
 #include "cmd/cli/compose/zookeeper_plan.h"
+#include "cmd/cli/terminal/warnings.h"
 #include "wire/base/text.h"
 
 namespace cli::compose {

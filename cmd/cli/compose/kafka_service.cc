@@ -9,7 +9,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/broker_config.h"
-#include "cluster/config/config_sources.h"
+#include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/node_edits.h"
 #include "cmd/server/listeners/listeners.h"

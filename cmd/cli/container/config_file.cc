@@ -5,7 +5,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 #include "cmd/cli/container/written_file.h"
 
 namespace cli::container {

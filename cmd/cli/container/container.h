@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/config/environment.h"
+#include "cluster/config/sources/environment.h"
 #include "cmd/cli/container/mounts.h"
 #include "storage/meta_properties.h"
 

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "cmd/os/ip_address.h"
 #include "cmd/server/connections/advertised_address.h"
 #include "cmd/server/node/initial_voters.h"
 #include "wire/base/text.h"
@@ -118,7 +119,7 @@ std::string why_not_alone(const Container& container, const BrokerConfig& config
     return "controller.quorum.bootstrap.servers names other controllers";
   const std::string address = config.get_list("controller.quorum.bootstrap.servers").front();
   const auto server = cluster::config::parse_host_and_port(address);
-  if (!server || server->port == 0 || server::is_loopback_host(server->host) ||
+  if (!server || server->port == 0 || os::is_loopback_host(server->host) ||
       names_host(server->host, container.host_name)) {
     return {};
   }
@@ -130,7 +131,7 @@ std::string why_not_alone(const Container& container, const BrokerConfig& config
   if (!found.has_own)
     return fmt::format("its bootstrap server {} is not at an address of this host", address);
   // The name of a service has the addresses of those pods that have started so far.
-  if (container.is_pod && !server::IpAddress::parse(server->host))
+  if (container.is_pod && !os::IpAddress::parse(server->host))
     return fmt::format("its bootstrap server {} may be a service of several pods", address);
   return {};
 }

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "cluster/config/broker_config.h"
-#include "cluster/config/config_sources.h"
+#include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/container/container.h"
 
 namespace cli::container {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "cluster/config/config_sources.h"
+#include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/container/container.h"
 
 namespace cli::container {

@@ -14,17 +14,17 @@
 #include <unistd.h>
 
 #include "cluster/config/config_text.h"
+#include "cmd/cli/broker/properties_text.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/written_file.h"
-#include "cmd/cli/properties_text.h"
-#include "cmd/cli/text_file.h"
-#include "cmd/server/connections/network_facts.h"
+#include "cmd/os/network_facts.h"
+#include "cmd/os/process_environment.h"
+#include "cmd/os/system_random.h"
+#include "cmd/os/text_file.h"
 #include "cmd/server/net/name_lookup.h"
 #include "cmd/server/node/initial_voters.h"
-#include "cmd/server/runtime/process_environment.h"
-#include "cmd/server/runtime/system_random.h"
 #include "wire/base/log.h"
 
 namespace cli::container {
@@ -71,14 +71,14 @@ Resolution resolve_host(const std::string& host) {
   constexpr auto kPatience = std::chrono::seconds(3);
   constexpr auto kPause = std::chrono::milliseconds(200);
   const auto deadline = std::chrono::steady_clock::now() + kPatience;
-  std::vector<server::IpAddress> addresses = server::look_up_name(host).addresses;
+  std::vector<os::IpAddress> addresses = server::look_up_name(host).addresses;
   while (addresses.empty() && std::chrono::steady_clock::now() < deadline) {
     std::this_thread::sleep_for(kPause);
     addresses = server::look_up_name(host).addresses;
   }
-  const server::NetworkFacts facts = server::read_network_facts();
+  const os::NetworkFacts facts = os::read_network_facts();
   Resolution resolution;
-  for (const server::IpAddress& address : addresses)
+  for (const os::IpAddress& address : addresses)
     (address.is_loopback() || facts.has(address) ? resolution.has_own : resolution.has_foreign) =
         true;
   return resolution;
@@ -110,7 +110,7 @@ wire::Status write_text(const std::string& path, std::string_view text, int flag
 
 // Empty if it cannot be read; the plan has refused such a file unless it is of no concern.
 Properties properties_in(const std::string& path) {
-  const auto text = read_bytes(path);
+  const auto text = os::read_bytes(path);
   auto properties = text.ok() ? cluster::config::parse_properties(*text) : text.error();
   return properties.ok() ? *std::move(properties) : Properties();
 }
@@ -119,7 +119,7 @@ wire::Status copy_edits(const std::string& usual, const std::string& written) {
   std::error_code error;
   const auto edited_at = std::filesystem::last_write_time(usual, error);
   if (error || edited_at < std::filesystem::last_write_time(written, error)) return {};
-  const auto text = read_value(written);
+  const auto text = os::read_value(written);
   if (!text.ok()) return text.error();
   Properties edits = edits_after_configure(properties_in(usual), *text);
   const Properties present = properties_in(written);
@@ -138,14 +138,14 @@ bool is_in_image() {
 
 Container this_container() {
   Container container;
-  container.environment = server::process_environment();
-  if (const auto mounts = read_bytes("/proc/self/mountinfo"); mounts.ok())
+  container.environment = os::process_environment();
+  if (const auto mounts = os::read_bytes("/proc/self/mountinfo"); mounts.ok())
     container.mounts = parse_mounts(*mounts);
-  container.host_name = server::machine_name();
+  container.host_name = os::machine_name();
   container.is_pod = container.environment.contains("KUBERNETES_SERVICE_HOST");
-  server::SystemRandom random;
+  os::SystemRandom random;
   container.random_cluster_id = wire::Uuid::random(random).to_string();
-  container.read_file = read_value;
+  container.read_file = os::read_value;
   container.entry_at = entry_at;
   container.real_path = real_path;
   container.why_unwritable = why_unwritable;
@@ -208,7 +208,7 @@ wire::Status check_start(const cluster::config::BrokerConfig& config) {
         config.metadata_log_dir(), doubt));
   }
   if (config.durability() != cluster::config::Durability::kMemory &&
-      (is_in_image() || server::read_network_facts().place != server::Place::kMachine)) {
+      (is_in_image() || os::read_network_facts().place != os::Place::kMachine)) {
     const std::string loss = describe_missing_volume(container, directories);
     if (!loss.empty()) wire::log::warn("{}", loss);
   }

@@ -4,8 +4,8 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
-#include "cluster/config/image_security.h"
 #include "cluster/config/listeners.h"
+#include "cluster/config/sources/image_security.h"
 #include "wire/base/text.h"
 
 namespace cli::container {

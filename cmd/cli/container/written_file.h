@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 #include "cmd/cli/container/container.h"
 #include "cmd/cli/container/plan.h"
 

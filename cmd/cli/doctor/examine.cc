@@ -5,15 +5,16 @@
 #include <fmt/core.h>
 #include <unistd.h>
 
-#include "cmd/cli/admin/cluster.h"
-#include "cmd/cli/admin/configs.h"
-#include "cmd/cli/admin/topics.h"
-#include "cmd/cli/client.h"
 #include "cmd/cli/doctor/probe.h"
-#include "cmd/cli/records/producer.h"
-#include "cmd/cli/records/reader.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/admin/cluster.h"
+#include "cmd/client/admin/configs.h"
+#include "cmd/client/admin/topics.h"
+#include "cmd/client/client.h"
+#include "cmd/client/records/producer.h"
+#include "cmd/client/records/reader.h"
+#include "cmd/os/system_random.h"
 #include "cmd/security/listener_security.h"
-#include "cmd/server/runtime/system_random.h"
 #include "wire/api/describe_configs.h"
 #include "wire/base/text.h"
 #include "wire/base/uuid.h"
@@ -64,13 +65,13 @@ void report(const std::string& what, const AddressFinding& finding, const Progre
   progress(what, finding.is_kafka(), wire::join(replies, ", "));
 }
 
-wire::Result<std::unique_ptr<Client>> connect_once(const std::string& address,
-                                                   const ExamineOptions& options) {
-  ConnectOptions client = options.client;
+wire::Result<std::unique_ptr<client::Client>> connect_once(const std::string& address,
+                                                           const ExamineOptions& options) {
+  client::ConnectOptions client = options.client;
   client.bootstrap = address;
   client.wait_ms = 0;
-  if (client.client_id == ConnectOptions().client_id) client.client_id = kClientId;
-  return Client::connect(client);
+  if (client.client_id == client::ConnectOptions().client_id) client.client_id = kClientId;
+  return client::Client::connect(client, terminal_caller());
 }
 
 // Who answers where a broker says that it is.
@@ -84,7 +85,7 @@ void identify(const AddressFinding& at, const ExamineOptions& options, NodeFindi
   // A broker tells its own configs only.
   wire::DescribeConfigsRequest request;
   auto& resource = request.resources.emplace_back();
-  resource.resource_type = static_cast<int8_t>(ConfigResourceType::kBroker);
+  resource.resource_type = static_cast<int8_t>(client::ConfigResourceType::kBroker);
   resource.resource_name = std::to_string(node.id);
   resource.configuration_keys = std::vector<std::string>{"node.id"};
   const auto answer = (*client)->call<wire::DescribeConfigsResponse>(request);
@@ -93,7 +94,7 @@ void identify(const AddressFinding& at, const ExamineOptions& options, NodeFindi
 }
 
 // Those of Kafka 4 need a feature, which an upgraded cluster has only after it is raised.
-void report_group_protocols(Client& client, const Progress& progress) {
+void report_group_protocols(client::Client& client, const Progress& progress) {
   const auto response = api_versions(client, std::nullopt);
   if (!response.ok()) return progress("group protocols", false, response.error().detail);
   std::string enabled = "classic";
@@ -118,38 +119,39 @@ Step failed(const char* name, const wire::Error& error) {
   return {name, error.detail, std::string(wire::error_name(error.code))};
 }
 
-wire::Status create_scratch(Client& client, const std::string& topic) {
+wire::Status create_scratch(client::Client& client, const std::string& topic) {
   // The broker's clock stamps the record, so that it can be compared with ours.
   const auto outcomes = create_topics(
       client,
       {{.name = topic, .partitions = 1, .configs = {{"message.timestamp.type", "LogAppendTime"}}}});
   if (!outcomes.ok()) return outcomes.error();
-  for (const Outcome& outcome : *outcomes) {
+  for (const client::Outcome& outcome : *outcomes) {
     if (!outcome.ok()) {
-      return wire::Error{outcome.code, describe(outcome.code, outcome.message)};
+      return wire::Error{outcome.code, client::describe(outcome.code, outcome.message)};
     }
   }
   return {};
 }
 
-wire::Status produce_one(Client& client, const std::string& topic, const std::string& value) {
-  auto producer = Producer::open(client, {.topic = topic, .delivery_timeout_ms = 10'000});
+wire::Status produce_one(client::Client& client, const std::string& topic,
+                         const std::string& value) {
+  auto producer = client::Producer::open(client, {.topic = topic, .delivery_timeout_ms = 10'000});
   if (!producer.ok()) return producer.error();
-  OutgoingRecord record;
+  client::OutgoingRecord record;
   record.value = value;
   if (auto added = (*producer)->add(record); !added.ok()) return added;
   return (*producer)->flush();
 }
 
 // The record's time by the broker's clock.
-wire::Result<wire::TimestampMs> consume_one(Client& client, const std::string& topic,
+wire::Result<wire::TimestampMs> consume_one(client::Client& client, const std::string& topic,
                                             const std::string& value) {
-  RecordReader reader(client, {});
+  client::RecordReader reader(client, {});
   reader.assign({{{topic, 0}, 0}});
   wire::TimestampMs time = wire::kNoTimestamp;
   const auto deadline = std::chrono::steady_clock::now() + kConsumeTime;
   while (time == wire::kNoTimestamp && std::chrono::steady_clock::now() < deadline) {
-    const auto polled = reader.poll([&](const FetchedRecord& fetched) {
+    const auto polled = reader.poll([&](const client::FetchedRecord& fetched) {
       if (fetched.record.value == value) time = fetched.record.timestamp;
       return true;
     });
@@ -160,8 +162,8 @@ wire::Result<wire::TimestampMs> consume_one(Client& client, const std::string& t
                      "the record that was written does not come"};
 }
 
-void round_trip(Client& client, Findings& findings, const Progress& progress) {
-  server::SystemRandom random;
+void round_trip(client::Client& client, Findings& findings, const Progress& progress) {
+  os::SystemRandom random;
   const std::string topic = "odradek-doctor-" + wire::Uuid::random(random).to_string();
   const auto note = [&](const char* name, const wire::Status& status) {
     findings.steps.push_back(status.ok() ? Step{name, "", ""} : failed(name, status.error()));
@@ -182,7 +184,7 @@ void round_trip(Client& client, Findings& findings, const Progress& progress) {
   wire::Status status = deleted.ok() ? wire::Status() : wire::Status(deleted.error());
   if (deleted.ok() && !deleted->empty() && !deleted->front().ok()) {
     status = wire::Error{deleted->front().code,
-                         describe(deleted->front().code, deleted->front().message)};
+                         client::describe(deleted->front().code, deleted->front().message)};
   }
   note("delete", status);
 }

@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
-#include "cmd/cli/client_connection.h"
 #include "cmd/cli/doctor/findings.h"
+#include "cmd/client/connection.h"
 
 namespace cli::doctor {
 
@@ -15,7 +15,7 @@ using Progress = std::function<void(const std::string& what, bool ok, const std:
 struct ExamineOptions {
   std::string host;
   int32_t port = 9092;
-  ConnectOptions client = {};  // but for its addresses and waits
+  client::ConnectOptions client = {};  // but for its addresses and waits
   // Whether records may be written: into a topic of the doctor's own, which it deletes.
   bool round_trip = true;
 };

@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include "cmd/os/ip_address.h"
+
 namespace cli::doctor {
 namespace {
 
@@ -23,7 +25,7 @@ bool is_container_id(const std::string& host) {
 
 // Among the containers, not where their ports are published.
 bool stands_inside(const Findings& findings) {
-  return findings.in_container && !is_loopback(findings.bootstrap.host);
+  return findings.in_container && !os::may_be_loopback_host(findings.bootstrap.host);
 }
 
 std::string reply_text(const AddressFinding& address) {
@@ -148,7 +150,7 @@ Verdict judge_unreached_advert(const Findings& findings, const NodeFinding& node
                         at.host, findings.bootstrap.host)};
   }
   if (at.port != findings.bootstrap.port &&
-      (at.host == findings.bootstrap.host || is_loopback(at.host))) {
+      (at.host == findings.bootstrap.host || os::may_be_loopback_host(at.host))) {
     if (stands_inside(findings)) {
       return {Trouble::kOneListenerForTwoWorlds, what,
               fmt::format("the listener at port {} is advertised for another network: use the one "
@@ -177,7 +179,8 @@ std::optional<Verdict> judge_node(const Findings& findings, const NodeFinding& n
                    "let advertised.listeners name a host that clients can reach, or leave it out; "
                    "0.0.0.0 is for `listeners` only"};
   }
-  const bool to_itself = is_loopback(at.host) && !is_loopback(findings.bootstrap.host);
+  const bool to_itself =
+      os::may_be_loopback_host(at.host) && !os::may_be_loopback_host(findings.bootstrap.host);
   if (to_itself && (!at.is_kafka() || node.cluster_id != findings.cluster_id)) {
     return judge_loopback_advert(findings, node);
   }
@@ -300,11 +303,6 @@ bool is_configured_by_compose(Trouble trouble) {
     default:
       return false;
   }
-}
-
-bool is_loopback(const std::string& host) {
-  return host == "localhost" || host == "::1" || host.starts_with("127.") ||
-         host.ends_with(".localhost");
 }
 
 bool is_private(const std::string& host) {

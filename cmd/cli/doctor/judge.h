@@ -46,7 +46,6 @@ std::vector<Verdict> judge(const Findings& findings);
 // A service for a compose file under which the clients that were seen to fail would work.
 std::string compose_snippet(const Findings& findings);
 
-bool is_loopback(const std::string& host);
 // 10/8, 172.16/12, 192.168/16, 169.254/16, fc00::/7, fe80::/10.
 bool is_private(const std::string& host);
 

@@ -15,7 +15,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-#include "cmd/server/connections/network_facts.h"
+#include "cmd/os/network_facts.h"
 #include "wire/api/api_versions.h"
 #include "wire/frame.h"
 
@@ -156,7 +156,7 @@ AddressFinding probe(const std::string& host, int32_t port) {
 }
 
 bool runs_in_container() {
-  return server::read_network_facts().place != server::Place::kMachine;
+  return os::read_network_facts().place != os::Place::kMachine;
 }
 
 }  // namespace cli::doctor

@@ -9,11 +9,11 @@
 #include <unistd.h>
 
 #include "cmd/cli/cli.h"
-#include "cmd/cli/output.h"
 #include "cmd/cli/perf/measurement.h"
-#include "cmd/cli/records/producer.h"
-#include "cmd/cli/records/reader.h"
+#include "cmd/cli/terminal/output.h"
 #include "cmd/cli/verbs.h"
+#include "cmd/client/records/producer.h"
+#include "cmd/client/records/reader.h"
 
 namespace cli {
 namespace {
@@ -60,8 +60,8 @@ std::string payload(int64_t size) {
   return text;
 }
 
-ProducerOptions perf_producer(const PerfOptions& options) {
-  ProducerOptions producer{.topic = options.topic, .batch_bytes = options.batch_bytes};
+client::ProducerOptions perf_producer(const PerfOptions& options) {
+  client::ProducerOptions producer{.topic = options.topic, .batch_bytes = options.batch_bytes};
   producer.compression.type = *wire::compression_by_name(options.codec);
   if (options.acks == "1") producer.acks = 1;
   if (options.acks == "0") producer.acks = 0;
@@ -78,7 +78,7 @@ int print_measured(const PerfOptions& options, const Measurement& measured, cons
 }
 
 // Waits until the record is due; what has been gathered meanwhile goes out.
-wire::Status keep_pace(Producer& producer, const Stopwatch& watch, int64_t due_us) {
+wire::Status keep_pace(client::Producer& producer, const Stopwatch& watch, int64_t due_us) {
   const int64_t early_us = due_us - watch.us();
   if (early_us <= 0) return {};
   auto flushed = producer.flush();
@@ -87,12 +87,12 @@ wire::Status keep_pace(Producer& producer, const Stopwatch& watch, int64_t due_u
   return flushed;
 }
 
-int perf_produce(Client& client, const PerfOptions& options) {
+int perf_produce(client::Client& client, const PerfOptions& options) {
   const int64_t count = count_of(options, kThroughputRecords);
-  auto opened = Producer::open(client, perf_producer(options));
+  auto opened = client::Producer::open(client, perf_producer(options));
   if (!opened.ok()) return fail(opened.error());
-  Producer& producer = **opened;
-  OutgoingRecord record;
+  client::Producer& producer = **opened;
+  client::OutgoingRecord record;
   record.value = payload(options.size);
   Measurement measured;
   const Stopwatch watch;
@@ -111,15 +111,16 @@ int perf_produce(Client& client, const PerfOptions& options) {
   return print_measured(options, measured, "batch");
 }
 
-int perf_consume(Client& client, const PerfOptions& options) {
+int perf_consume(client::Client& client, const PerfOptions& options) {
   const int64_t count = count_of(options, kThroughputRecords);
-  const auto start = parse_start(options.offset);
-  if (!start) return fail(wrong("--offset takes start, end, an offset, -N or @time"));
-  const auto partitions = partitions_of(client, options.topic);
+  const auto start = client::parse_start(options.offset);
+  if (!start) return fail(client::wrong("--offset takes start, end, an offset, -N or @time"));
+  const auto partitions = client::partitions_of(client, options.topic);
   if (!partitions.ok()) return fail(partitions.error());
-  const auto positions = start_offsets(client, *partitions, *start, Isolation::kReadUncommitted);
+  const auto positions =
+      client::start_offsets(client, *partitions, *start, client::Isolation::kReadUncommitted);
   if (!positions.ok()) return fail(positions.error());
-  RecordReader reader(client, {});
+  client::RecordReader reader(client, {});
   reader.assign(*positions);
   Measurement measured;
   const Stopwatch watch;
@@ -127,7 +128,7 @@ int perf_consume(Client& client, const PerfOptions& options) {
   while (measured.records() < count && watch.us() - last_us < kIdleSecondsMax * 1'000'000) {
     const int64_t before_us = watch.us();
     const int64_t before = measured.records();
-    const auto polled = reader.poll([&](const FetchedRecord& fetched) {
+    const auto polled = reader.poll([&](const client::FetchedRecord& fetched) {
       const auto bytes = [](const auto& text) {
         return text ? static_cast<int64_t>(text->size()) : 0;
       };
@@ -151,19 +152,20 @@ int perf_consume(Client& client, const PerfOptions& options) {
 }
 
 // A record is written, then read; only then the next.
-int perf_latency(Client& client, const PerfOptions& options) {
+int perf_latency(client::Client& client, const PerfOptions& options) {
   const int64_t count = count_of(options, kLatencyRecords);
-  auto producer = Producer::open(client, perf_producer(options));
+  auto producer = client::Producer::open(client, perf_producer(options));
   if (!producer.ok()) return fail(producer.error());
-  const auto partitions = partitions_of(client, options.topic);
+  const auto partitions = client::partitions_of(client, options.topic);
   if (!partitions.ok()) return fail(partitions.error());
-  const TopicPartition partition{options.topic, 0};
-  const auto ends = start_offsets(client, {partition}, {.kind = StartPosition::Kind::kLatest},
-                                  Isolation::kReadUncommitted);
+  const client::TopicPartition partition{options.topic, 0};
+  const auto ends =
+      client::start_offsets(client, {partition}, {.kind = client::StartPosition::Kind::kLatest},
+                            client::Isolation::kReadUncommitted);
   if (!ends.ok()) return fail(ends.error());
-  RecordReader reader(client, {});
+  client::RecordReader reader(client, {});
   reader.assign(*ends);
-  OutgoingRecord record;
+  client::OutgoingRecord record;
   record.value = payload(options.size);
   record.partition = partition.partition;
   Measurement measured;
@@ -174,7 +176,7 @@ int perf_latency(Client& client, const PerfOptions& options) {
     if (auto flushed = (*producer)->flush(); !flushed.ok()) return fail(flushed.error());
     bool seen = false;
     while (!seen) {
-      const auto polled = reader.poll([&](const FetchedRecord&) {
+      const auto polled = reader.poll([&](const client::FetchedRecord&) {
         seen = true;
         return false;
       });

@@ -125,7 +125,7 @@ std::optional<RecordFormat> RecordFormat::parse(std::string_view text) {
   return format;
 }
 
-void RecordFormat::append(const FetchedRecord& fetched, std::optional<std::string_view> key,
+void RecordFormat::append(const client::FetchedRecord& fetched, std::optional<std::string_view> key,
                           std::optional<std::string_view> value, std::string& to) const {
   const wire::RecordView& record = fetched.record;
   for (const Part& part : parts_) {
@@ -173,7 +173,7 @@ void RecordFormat::append(const FetchedRecord& fetched, std::optional<std::strin
   }
 }
 
-void append_json(const FetchedRecord& fetched, std::string& to) {
+void append_json(const client::FetchedRecord& fetched, std::string& to) {
   const wire::RecordView& record = fetched.record;
   Json document = {{"topic", fetched.partition.topic},
                    {"partition", fetched.partition.partition},
@@ -190,7 +190,7 @@ void append_json(const FetchedRecord& fetched, std::string& to) {
   append_line(document, to);
 }
 
-void append_kcat_json(const FetchedRecord& fetched, std::string& to) {
+void append_kcat_json(const client::FetchedRecord& fetched, std::string& to) {
   const wire::RecordView& record = fetched.record;
   const bool create_time = fetched.timestamp_type == wire::TimestampType::kCreateTime;
   Json document = {

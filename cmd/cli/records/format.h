@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/cli/records/reader.h"
+#include "cmd/client/records/reader.h"
 
 namespace cli {
 
@@ -19,11 +19,11 @@ class RecordFormat {
   // Nothing if there is an escape or a field that is none.
   static std::optional<RecordFormat> parse(std::string_view text);
 
-  void append(const FetchedRecord& fetched, std::string& to) const {
+  void append(const client::FetchedRecord& fetched, std::string& to) const {
     append(fetched, fetched.record.key, fetched.record.value, to);
   }
   // With these texts for %k and %s.
-  void append(const FetchedRecord& fetched, std::optional<std::string_view> key,
+  void append(const client::FetchedRecord& fetched, std::optional<std::string_view> key,
               std::optional<std::string_view> value, std::string& to) const;
   // What stands for a null key or value; nothing by default.
   void set_null_text(std::string text) { null_text_ = std::move(text); }
@@ -44,8 +44,8 @@ std::optional<std::string> unescape(std::string_view text);
 // One line: {"topic": ..., "partition": ..., "offset": ..., "timestamp": ..., "key": ..., "value": ...,
 // "headers": [{"key": ..., "value": ...}]}; without headers if there are none.  A key or value that
 // is not UTF-8 is in base64, and "key_encoding" or "value_encoding": "base64" follows it.
-void append_json(const FetchedRecord& fetched, std::string& to);
+void append_json(const client::FetchedRecord& fetched, std::string& to);
 // One line in kcat's words: "tstype", "ts", "payload", headers as a flat list.
-void append_kcat_json(const FetchedRecord& fetched, std::string& to);
+void append_kcat_json(const client::FetchedRecord& fetched, std::string& to);
 
 }  // namespace cli

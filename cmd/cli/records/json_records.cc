@@ -76,10 +76,12 @@ wire::Status read_member(const JsonMembers& members, const std::string& name, Nu
   const auto encoding = members.find(name + "_encoding");
   if (!into || encoding == members.end() || encoding->second == "null") return {};
   if (encoding->second != "\"base64\"") {
-    return wrong(fmt::format("\"{}_encoding\" is {}; it takes \"base64\"", name, encoding->second));
+    return client::wrong(
+        fmt::format("\"{}_encoding\" is {}; it takes \"base64\"", name, encoding->second));
   }
   into = wire::decode_base64(*into);
-  if (!into) return wrong(fmt::format("\"{0}\" is not base64, as \"{0}_encoding\" says", name));
+  if (!into)
+    return client::wrong(fmt::format("\"{0}\" is not base64, as \"{0}_encoding\" says", name));
   return {};
 }
 
@@ -89,17 +91,17 @@ wire::Status check_header_members(const JsonMembers& members, std::vector<std::s
     if (name == "key" || name == "value" || name == "key_encoding" || name == "value_encoding")
       continue;
     if (!members.contains("value"))
-      return wrong(fmt::format("a header has \"key\" and \"value\", not \"{}\"", name));
+      return client::wrong(fmt::format("a header has \"key\" and \"value\", not \"{}\"", name));
     unknown.push_back(name);
   }
   return {};
 }
 
 // [{"key": ..., "value": ...}], {"name": "value"}, or kcat's ["name", "value"].
-wire::Status read_json_headers(const std::string& json, OutgoingRecord& into,
+wire::Status read_json_headers(const std::string& json, client::OutgoingRecord& into,
                                std::vector<std::string>& unknown) {
   const wire::Error malformed =
-      wrong(R"("headers" takes [{"key": "name", "value": "text"}] or {"name": "text"})");
+      client::wrong(R"("headers" takes [{"key": "name", "value": "text"}] or {"name": "text"})");
   if (json == "null") return {};
   if (!json.starts_with('[') && !json.starts_with('{')) return malformed;
   const std::vector<std::string> parts = split_json(json);
@@ -123,11 +125,11 @@ wire::Status read_json_headers(const std::string& json, OutgoingRecord& into,
 
 }  // namespace
 
-wire::Result<OutgoingRecord> JsonRecords::parse(std::string_view text) {
+wire::Result<client::OutgoingRecord> JsonRecords::parse(std::string_view text) {
   // The library takes a zero byte for the end of the text.
   if (!text.starts_with('{') || text.find('\0') != std::string_view::npos || !wire::is_json(text)) {
     constexpr size_t kShownBytes = 200;
-    return wrong(
+    return client::wrong(
         fmt::format("this line is no JSON object{}: {}",
                     text.starts_with('[') ? " (`jq -c '.[]'` makes lines of an array)" : "",
                     text.substr(0, kShownBytes)));
@@ -135,11 +137,11 @@ wire::Result<OutgoingRecord> JsonRecords::parse(std::string_view text) {
   const JsonMembers members = members_of(text);
   const std::string value_name = members.contains("value") ? "value" : "payload";
   if (!members.contains(value_name)) {
-    return wrong(
+    return client::wrong(
         "the object has no \"value\": leave out --json to write each line as a value, or give "
         "\"value\": null for a tombstone");
   }
-  OutgoingRecord record;
+  client::OutgoingRecord record;
   if (auto read = read_member(members, "key", record.key); !read.ok()) return read.error();
   if (auto read = read_member(members, value_name, record.value); !read.ok()) return read.error();
   std::vector<std::string> unknown;
@@ -164,7 +166,7 @@ wire::Result<OutgoingRecord> JsonRecords::parse(std::string_view text) {
   return record;
 }
 
-wire::Result<std::optional<OutgoingRecord>> JsonRecords::add_line(std::string_view line) {
+wire::Result<std::optional<client::OutgoingRecord>> JsonRecords::add_line(std::string_view line) {
   // Each of several concatenated files may begin with one.
   if (line.starts_with(wire::kUtf8Mark)) line.remove_prefix(wire::kUtf8Mark.size());
   std::string_view text = wire::trim(line);
@@ -174,19 +176,19 @@ wire::Result<std::optional<OutgoingRecord>> JsonRecords::add_line(std::string_vi
     if (open_object_.size() > kLineBytesMax) return finish().error();
     if (!line.starts_with('}')) {
       open_object_ += ' ';
-      return std::optional<OutgoingRecord>();
+      return std::optional<client::OutgoingRecord>();
     }
     text = whole = std::exchange(open_object_, {});
   }
-  if (text.empty()) return std::optional<OutgoingRecord>();
+  if (text.empty()) return std::optional<client::OutgoingRecord>();
   auto record = parse(text);
   if (!record.ok()) return record.error();
-  return std::optional<OutgoingRecord>(*std::move(record));
+  return std::optional<client::OutgoingRecord>(*std::move(record));
 }
 
 wire::Status JsonRecords::finish() const {
   if (open_object_.empty()) return {};
-  return wrong("a JSON object over several lines lacks its last line, which begins with }");
+  return client::wrong("a JSON object over several lines lacks its last line, which begins with }");
 }
 
 }  // namespace cli

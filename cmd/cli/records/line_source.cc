@@ -8,7 +8,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "cmd/cli/interrupt.h"
+#include "cmd/cli/terminal/interrupt.h"
 
 namespace cli {
 namespace {

@@ -4,10 +4,11 @@
 #include <optional>
 #include <vector>
 
-#include "cmd/cli/client_wait.h"
-#include "cmd/cli/interrupt.h"
-#include "cmd/cli/records/group_member.h"
-#include "cmd/cli/standard_streams.h"
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/standard_streams.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/records/group_member.h"
+#include "cmd/client/wait.h"
 
 namespace cli {
 namespace {
@@ -18,7 +19,7 @@ bool is_waited_out(wire::ErrorCode code, Outage outage) {
   if (outage == Outage::kFail && !interrupted()) return false;
   if (outage == Outage::kWaitUnlessDeleted && code == wire::ErrorCode::kUnknownTopicOrPartition)
     return false;
-  return is_rebalance_error(code) ||
+  return client::is_rebalance_error(code) ||
          (wire::is_retriable(code) && code != wire::ErrorCode::kCorruptMessage);
 }
 
@@ -28,9 +29,10 @@ class PollOutput {
   explicit PollOutput(RecordPrinter& printer) : printer_(printer) {}
 
   // False ends the poll.
-  bool add(const FetchedRecord& fetched) {
+  bool add(const client::FetchedRecord& fetched) {
     const wire::Offset offset = fetched.record.offset;
-    const TopicPartition& partition = first_.try_emplace(fetched.partition, offset).first->first;
+    const client::TopicPartition& partition =
+        first_.try_emplace(fetched.partition, offset).first->first;
     const size_t old_size = buffer_.size();
     if (!printer_.append(fetched, buffer_)) {
       buffer_.resize(old_size);
@@ -44,7 +46,7 @@ class PollOutput {
   }
 
   // Writes the rest, and gives back to the source what was not written.
-  void finish(RecordSource& source) {
+  void finish(client::RecordSource& source) {
     flush();
     // The reader of a closed pipe has dropped an unknown part of what was written.
     if (has_output_failed() && detect_closed_pipe()) unwritten_ = first_;
@@ -55,7 +57,7 @@ class PollOutput {
 
  private:
   struct Buffered {
-    const TopicPartition* partition = nullptr;  // a key of first_
+    const client::TopicPartition* partition = nullptr;  // a key of first_
     wire::Offset offset = 0;
     size_t end = 0;  // of its text in buffer_
   };
@@ -73,20 +75,20 @@ class PollOutput {
   RecordPrinter& printer_;
   std::string buffer_;
   std::vector<Buffered> buffered_;
-  Positions first_;      // the first record of each partition in this poll
-  Positions unwritten_;  // the first that was not written
+  client::Positions first_;      // the first record of each partition in this poll
+  client::Positions unwritten_;  // the first that was not written
   bool is_refused_ = false;
 };
 
 // True if the printer is done.
-wire::Result<bool> print_one_poll(RecordSource& source, RecordPrinter& printer) {
+wire::Result<bool> print_one_poll(client::RecordSource& source, RecordPrinter& printer) {
   if (auto prepared = source.prepare(); !prepared.ok()) return prepared.error();
   if (auto at_end = printer.is_at_end(source.positions()); !at_end.ok() || *at_end) return at_end;
   // Without this, `| head` on a quiet topic would keep its partitions until the next record.
   if (detect_closed_pipe()) return false;
   PollOutput output(printer);
   const auto polled =
-      source.poll([&](const FetchedRecord& fetched) { return output.add(fetched); });
+      source.poll([&](const client::FetchedRecord& fetched) { return output.add(fetched); });
   output.finish(source);
   printer.on_written();
   if (output.is_refused()) return true;
@@ -94,8 +96,9 @@ wire::Result<bool> print_one_poll(RecordSource& source, RecordPrinter& printer) 
   return false;
 }
 
-wire::Result<bool> print_until_done(RecordSource& source, RecordPrinter& printer, Outage outage) {
-  std::optional<Wait> wait;
+wire::Result<bool> print_until_done(client::RecordSource& source, RecordPrinter& printer,
+                                    Outage outage) {
+  std::optional<client::Wait> wait;
   while (!printer.has_enough()) {
     if (interrupted()) return false;
     const auto done = print_one_poll(source, printer);
@@ -105,7 +108,7 @@ wire::Result<bool> print_until_done(RecordSource& source, RecordPrinter& printer
     } else if (!is_waited_out(done.error().code, outage)) {
       return done;
     } else {
-      if (!wait) wait.emplace(INT64_MAX);
+      if (!wait) wait.emplace(terminal_caller(), INT64_MAX);
       if (!wait->again(done.error().detail)) return false;
     }
   }
@@ -114,7 +117,8 @@ wire::Result<bool> print_until_done(RecordSource& source, RecordPrinter& printer
 
 }  // namespace
 
-wire::Result<bool> print_records(RecordSource& source, RecordPrinter& printer, Outage outage) {
+wire::Result<bool> print_records(client::RecordSource& source, RecordPrinter& printer,
+                                 Outage outage) {
   watch_for_interrupt();
   const auto done = print_until_done(source, printer, outage);
   const auto closed = source.close();
@@ -122,7 +126,7 @@ wire::Result<bool> print_records(RecordSource& source, RecordPrinter& printer, O
   return done;
 }
 
-bool has_reached(const Positions& positions, const Positions& ends) {
+bool has_reached(const client::Positions& positions, const client::Positions& ends) {
   return std::all_of(positions.begin(), positions.end(), [&](const auto& position) {
     const auto end = ends.find(position.first);
     return end == ends.end() || position.second >= end->second;

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "cmd/cli/records/reader.h"
+#include "cmd/client/records/reader.h"
 
 namespace cli {
 
@@ -17,13 +17,13 @@ class RecordPrinter {
   virtual ~RecordPrinter() = default;
 
   // Appends the record's text, if it has any. False ends the loop, and the record counts as not read.
-  virtual bool append(const FetchedRecord& fetched, std::string& to) = 0;
+  virtual bool append(const client::FetchedRecord& fetched, std::string& to) = 0;
   // Asked behind each record and each poll.
   virtual bool has_enough() const = 0;
   // Behind the output of each poll.
   virtual void on_written() {}
   // Asked between polls, when all that was appended is written.
-  virtual wire::Result<bool> is_at_end(const Positions&) { return false; }
+  virtual wire::Result<bool> is_at_end(const client::Positions&) { return false; }
 };
 
 // When no broker, coordinator or leader responds.
@@ -35,9 +35,10 @@ enum class Outage : uint8_t {
 
 // Prints until the printer is done or the program is interrupted, and closes the source. Returns whether
 // the printer is done. A failed write is no error here: finish_output() reports it.
-wire::Result<bool> print_records(RecordSource& source, RecordPrinter& printer, Outage outage);
+wire::Result<bool> print_records(client::RecordSource& source, RecordPrinter& printer,
+                                 Outage outage);
 
 // Whether each partition that has an end is read up to it.
-bool has_reached(const Positions& positions, const Positions& ends);
+bool has_reached(const client::Positions& positions, const client::Positions& ends);
 
 }  // namespace cli

@@ -6,9 +6,9 @@
 
 #include <fmt/core.h>
 
-#include "cmd/cli/output.h"
 #include "cmd/cli/records/index_check.h"
-#include "cmd/cli/text_file.h"
+#include "cmd/cli/terminal/output.h"
+#include "cmd/os/text_file.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/text.h"
 #include "wire/base/varint.h"
@@ -275,7 +275,7 @@ wire::Result<SegmentDump> dump_index_file(const std::string& path, std::string_v
     dump.text += path + " passed sanity check.\n";
     return dump;
   }
-  const auto log = read_bytes(path.substr(0, path.rfind('.')) + ".log");
+  const auto log = os::read_bytes(path.substr(0, path.rfind('.')) + ".log");
   if (log.ok()) dump.problems = find_mismatches(kind, path, base_offset_of(path), bytes, *log);
   if (options.index == SegmentDumpOptions::Index::kVerify) {
     if (log.ok()) return dump;
@@ -295,7 +295,7 @@ wire::Result<SegmentDump> dump_index_file(const std::string& path, std::string_v
 
 wire::Result<SegmentDump> dump_segment_file(const std::string& path,
                                             const SegmentDumpOptions& options) {
-  const auto bytes = read_bytes(path);
+  const auto bytes = os::read_bytes(path);
   if (!bytes.ok()) {
     return wire::Error{bytes.error().code,
                        fmt::format("cannot read {}: {}", path, bytes.error().detail)};

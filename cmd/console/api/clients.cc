@@ -8,13 +8,13 @@
 #include "cmd/api/client_registry.h"
 #include "cmd/api/request_context.h"
 #include "cmd/api/security/login.h"
-#include "cmd/cli/admin/groups.h"
-#include "cmd/cli/cli.h"
+#include "cmd/client/admin/groups.h"
 #include "cmd/console/api/facts.h"
 #include "cmd/console/api/group_facts.h"
 #include "cmd/console/api/handlers.h"
 #include "cmd/console/router.h"
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
+#include "cmd/version/version.h"
 #include "wire/base/clock.h"
 
 namespace console {
@@ -73,9 +73,9 @@ ConnectedClients connected_clients(const api::ClientRegistry& registry) {
 }
 
 // A member is known by its client id and its host, so clients that share both share their groups.
-void add_groups(cli::Client& client, ConnectedClients& clients) {
-  for (const cli::GroupDescription& group : groups_with_members(client)) {
-    for (const cli::GroupMember& member : group.members) {
+void add_groups(client::Client& client, ConnectedClients& clients) {
+  for (const client::GroupDescription& group : groups_with_members(client)) {
+    for (const client::GroupMember& member : group.members) {
       const std::string start = member_host(member) + '\n' + member.client_id + '\n';
       for (auto entry = clients.lower_bound(start);
            entry != clients.end() && entry->first.starts_with(start); ++entry) {
@@ -87,21 +87,21 @@ void add_groups(cli::Client& client, ConnectedClients& clients) {
 }
 
 // Leaves out the topics that exist by now, unless they look like a slip that the broker has created.
-wire::Status write_missing(cli::Client& client, const std::vector<MissingTopic>& asked,
+wire::Status write_missing(client::Client& client, const std::vector<MissingTopic>& asked,
                            JsonWriter& json) {
   std::vector<std::string> names;
   for (const MissingTopic& missing : asked) names.push_back(missing.topic);
-  const auto topics = cli::describe_topics(client, names);
+  const auto topics = client::describe_topics(client, names);
   if (!topics.ok()) return topics.error();
   Partitions partitions;
-  for (const cli::TopicDescription& topic : *topics) add_partitions(topic, partitions);
+  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
   auto extents = extents_of(client, partitions);
   if (!extents.ok()) return extents.error();
   if (!asked.empty()) names = topic_names(client);
   size_t left = kMissingShownMax;
   for (size_t i = asked.size(); i-- > 0 && left > 0;) {
     const MissingTopic& missing = asked[i];
-    const cli::TopicDescription& topic = (*topics)[i];
+    const client::TopicDescription& topic = (*topics)[i];
     const bool exists = topic.error == wire::ErrorCode::kNone;
     if (exists ? !missing.may_be_created : topic.error != wire::ErrorCode::kUnknownTopicOrPartition)
       continue;
@@ -120,7 +120,8 @@ wire::Status write_missing(cli::Client& client, const std::vector<MissingTopic>&
 http::ServerResponse get_session(Call& call, History&) {
   JsonWriter json;
   json.object().known("user", call.user).field("needs_login", !call.user.empty());
-  json.field("version", cli::kVersion);
+  json.field("version", version::number());
+  json.field("commit", version::commit());
   const bool has_run = call.on_shard([&](api::Services& services) {
     json.field("node_id", services.node_id).field("cluster_id", services.cluster_id);
     json.field("now", services.clock->wall_ms());
@@ -136,7 +137,7 @@ http::ServerResponse get_connect(Call& call, History&) {
       for (const auto& [id, broker] : services.image->cluster().brokers) {
         for (const auto& endpoint : broker->endpoints) {
           if (id != services.node_id && endpoint.name == offer.name)
-            offer.address += ',' + server::host_and_port(endpoint.host, endpoint.port);
+            offer.address += ',' + os::host_and_port(endpoint.host, endpoint.port);
         }
       }
     }

@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/cli/admin/health.h"
+#include "cmd/client/admin/health.h"
 #include "cmd/console/api/handlers.h"
 
 namespace console {
@@ -12,13 +12,13 @@ namespace {
 constexpr size_t kUnhealthyShownMax = 200;
 constexpr size_t kProblemsShownMax = 20;
 
-void write_brokers(const cli::Survey& survey, JsonWriter& json) {
+void write_brokers(const client::Survey& survey, JsonWriter& json) {
   json.array("brokers");
-  for (const cli::BrokerNode& broker : survey.brokers) {
+  for (const client::BrokerNode& broker : survey.brokers) {
     int64_t leaders = 0;
     int64_t replicas = 0;
-    for (const cli::TopicDescription& topic : survey.topics) {
-      for (const cli::PartitionState& partition : topic.partitions) {
+    for (const client::TopicDescription& topic : survey.topics) {
+      for (const client::PartitionState& partition : topic.partitions) {
         if (partition.leader == broker.id) ++leaders;
         replicas += std::count(partition.replicas.begin(), partition.replicas.end(), broker.id);
       }
@@ -30,13 +30,13 @@ void write_brokers(const cli::Survey& survey, JsonWriter& json) {
   json.end();
 }
 
-void write_unhealthy(const cli::Survey& survey, JsonWriter& json) {
+void write_unhealthy(const client::Survey& survey, JsonWriter& json) {
   size_t partitions = 0;
   size_t shown = 0;
   json.array("unhealthy");
-  for (const cli::TopicDescription& topic : survey.topics) {
+  for (const client::TopicDescription& topic : survey.topics) {
     partitions += topic.partitions.size();
-    for (const cli::PartitionState& partition : topic.partitions) {
+    for (const client::PartitionState& partition : topic.partitions) {
       const bool is_healthy =
           partition.leader != wire::kNoNode && partition.isr.size() >= partition.replicas.size();
       if (is_healthy || ++shown > kUnhealthyShownMax) continue;
@@ -68,15 +68,15 @@ void write_quorum(const wire::DescribeQuorumResponse::PartitionData& quorum, Jso
 }  // namespace
 
 http::ServerResponse get_cluster(Call& call, History&) {
-  const auto survey = cli::survey_cluster(call.client, cli::MovesUnderWay::kLeftOut);
+  const auto survey = client::survey_cluster(call.client, client::MovesUnderWay::kLeftOut);
   if (!survey.ok()) return error_response(survey.error());
   JsonWriter json;
   json.object().field("cluster_id", survey->cluster_id);
   write_brokers(*survey, json.field("node_id", call.client.options().own_node));
   write_unhealthy(*survey, json);
-  std::vector<std::string> problems = cli::health_of(*survey).problems;
+  std::vector<std::string> problems = client::health_of(*survey).problems;
   problems.resize(std::min(problems.size(), kProblemsShownMax));
-  const auto quorum = cli::describe_quorum(call.client);
+  const auto quorum = client::describe_quorum(call.client);
   json.key("quorum");
   if (quorum.ok()) {
     write_quorum(quorum->state, json);

@@ -7,9 +7,9 @@
 #include <fmt/core.h>
 
 #include "cluster/metadata/topic_name.h"
-#include "cmd/cli/admin/cluster.h"
-#include "cmd/cli/admin/offsets.h"
-#include "cmd/cli/suggestion.h"
+#include "cmd/client/admin/cluster.h"
+#include "cmd/client/admin/offsets.h"
+#include "wire/base/spelling.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -30,14 +30,14 @@ int letters_apart(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-wire::Result<Extents> extents_of(cli::Client& client, const Partitions& partitions) {
+wire::Result<Extents> extents_of(client::Client& client, const Partitions& partitions) {
   Extents extents;
   // In this order, none is beyond the next while records arrive.
   for (const auto member : {&Extent::start, &Extent::stable_end, &Extent::end}) {
-    const auto listed = cli::list_offsets(
-        client, partitions, member == &Extent::start ? cli::kEarliestTime : cli::kLatestTime,
-        member == &Extent::stable_end ? cli::Isolation::kReadCommitted
-                                      : cli::Isolation::kReadUncommitted);
+    const auto listed = client::list_offsets(
+        client, partitions, member == &Extent::start ? client::kEarliestTime : client::kLatestTime,
+        member == &Extent::stable_end ? client::Isolation::kReadCommitted
+                                      : client::Isolation::kReadUncommitted);
     if (!listed.ok()) return listed.error();
     for (const auto& [partition, found] : *listed)
       extents[partition].*member = found.error == wire::ErrorCode::kNone ? found.offset : -1;
@@ -45,14 +45,14 @@ wire::Result<Extents> extents_of(cli::Client& client, const Partitions& partitio
   return extents;
 }
 
-Offsets sizes_of(cli::Client& client, const std::vector<std::string>& topics) {
+Offsets sizes_of(client::Client& client, const std::vector<std::string>& topics) {
   Offsets sizes;
   if (topics.empty()) return sizes;
   const auto brokers = client.brokers();
   if (!brokers.ok()) return sizes;
   // One at a time: a broker that is down hides only its own replicas.
   for (const wire::NodeId broker : *brokers) {
-    const auto described = cli::describe_log_dirs(client, {broker}, topics);
+    const auto described = client::describe_log_dirs(client, {broker}, topics);
     if (!described.ok()) continue;
     for (const auto& directory : described->at(broker).results) {
       for (const auto& topic : directory.topics) {
@@ -66,22 +66,22 @@ Offsets sizes_of(cli::Client& client, const std::vector<std::string>& topics) {
   return sizes;
 }
 
-void add_partitions(const cli::TopicDescription& topic, Partitions& to) {
-  for (const cli::PartitionState& partition : topic.partitions)
+void add_partitions(const client::TopicDescription& topic, Partitions& to) {
+  for (const client::PartitionState& partition : topic.partitions)
     to.insert({topic.name, partition.index});
 }
 
-bool has_had_records(const cli::TopicDescription& topic, const Extents& extents) {
-  for (const cli::PartitionState& partition : topic.partitions) {
+bool has_had_records(const client::TopicDescription& topic, const Extents& extents) {
+  for (const client::PartitionState& partition : topic.partitions) {
     if (extents.at({topic.name, partition.index}).end != 0) return true;
   }
   return false;
 }
 
-wire::Result<cli::TopicDescription> find_topic(cli::Client& client, const std::string& name) {
+wire::Result<client::TopicDescription> find_topic(client::Client& client, const std::string& name) {
   if (const auto why = cluster::metadata::invalid_topic_name(name))
     return wire::Error{wire::ErrorCode::kInvalidTopicException, *why};
-  auto topics = cli::describe_topics(client, {name});
+  auto topics = client::describe_topics(client, {name});
   if (!topics.ok()) return topics.error();
   const wire::ErrorCode error = topics->front().error;
   if (error == wire::ErrorCode::kNone) return std::move(topics->front());
@@ -91,7 +91,7 @@ wire::Result<cli::TopicDescription> find_topic(cli::Client& client, const std::s
                                         meant.empty() ? "" : " Did you mean \"" + meant + "\"?")};
 }
 
-wire::Result<wire::Uuid> check_topic_id(cli::Client& client, const std::string& name,
+wire::Result<wire::Uuid> check_topic_id(client::Client& client, const std::string& name,
                                         const std::string& id) {
   const auto topic = find_topic(client, name);
   if (!topic.ok()) return topic.error();
@@ -102,7 +102,7 @@ wire::Result<wire::Uuid> check_topic_id(cli::Client& client, const std::string& 
                                  name, id)};
 }
 
-wire::Result<Partitions> find_partitions(cli::Client& client, const std::string& topic,
+wire::Result<Partitions> find_partitions(client::Client& client, const std::string& topic,
                                          int64_t index) {
   const auto found = find_topic(client, topic);
   if (!found.ok()) return found.error();
@@ -116,7 +116,7 @@ wire::Result<Partitions> find_partitions(cli::Client& client, const std::string&
   return partitions;
 }
 
-std::vector<std::string> topic_names(cli::Client& client) {
+std::vector<std::string> topic_names(client::Client& client) {
   std::vector<std::string> names;
   const auto metadata = client.metadata(std::nullopt);
   if (!metadata.ok()) return names;
@@ -138,7 +138,7 @@ std::string similar_topic(const std::string& name, const std::vector<std::string
   for (const auto& near : by_distance)
     candidates.insert(candidates.end(), near.begin(), near.end());
   candidates.resize(std::min(candidates.size(), kSimilarCandidatesMax));
-  return cli::nearest(name, candidates).value_or("");
+  return wire::nearest(name, candidates).value_or("");
 }
 
 bool has_text(std::string_view text, std::string_view part) {

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
-#include "cmd/cli/admin/topics.h"
-#include "cmd/cli/client.h"
+#include "cmd/client/admin/topics.h"
+#include "cmd/client/client.h"
 
 namespace console {
 
-using Partitions = std::set<cli::TopicPartition>;
-using Offsets = std::map<cli::TopicPartition, wire::Offset>;
+using Partitions = std::set<client::TopicPartition>;
+using Offsets = std::map<client::TopicPartition, wire::Offset>;
 
 // Negative: not known, as for a partition without a leader.
 struct Extent {
@@ -23,27 +23,27 @@ struct Extent {
 
   int64_t records() const { return start < 0 || end < start ? 0 : end - start; }
 };
-using Extents = std::map<cli::TopicPartition, Extent>;
+using Extents = std::map<client::TopicPartition, Extent>;
 
 // Has each of the partitions.
-wire::Result<Extents> extents_of(cli::Client& client, const Partitions& partitions);
+wire::Result<Extents> extents_of(client::Client& client, const Partitions& partitions);
 // Of the largest replica of each partition.  Empty without the right to describe the cluster.
-Offsets sizes_of(cli::Client& client, const std::vector<std::string>& topics);
+Offsets sizes_of(client::Client& client, const std::vector<std::string>& topics);
 
-void add_partitions(const cli::TopicDescription& topic, Partitions& to);
+void add_partitions(const client::TopicDescription& topic, Partitions& to);
 // False only if it is known that none was ever written.
-bool has_had_records(const cli::TopicDescription& topic, const Extents& extents);
+bool has_had_records(const client::TopicDescription& topic, const Extents& extents);
 // The error of a missing topic names a similar one.
-wire::Result<cli::TopicDescription> find_topic(cli::Client& client, const std::string& name);
+wire::Result<client::TopicDescription> find_topic(client::Client& client, const std::string& name);
 // INCONSISTENT_TOPIC_ID if the name is now that of another topic than `id`.
-wire::Result<wire::Uuid> check_topic_id(cli::Client& client, const std::string& name,
+wire::Result<wire::Uuid> check_topic_id(client::Client& client, const std::string& name,
                                         const std::string& id);
 // One of them, or all if `index` is negative.
-wire::Result<Partitions> find_partitions(cli::Client& client, const std::string& topic,
+wire::Result<Partitions> find_partitions(client::Client& client, const std::string& topic,
                                          int64_t index);
 
 // The names of the topics that clients have made.  Empty if they cannot be listed.
-std::vector<std::string> topic_names(cli::Client& client);
+std::vector<std::string> topic_names(client::Client& client);
 // The other topic that was probably meant; empty if there is none.
 std::string similar_topic(const std::string& name, const std::vector<std::string>& topics);
 

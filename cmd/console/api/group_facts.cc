@@ -15,11 +15,11 @@ constexpr size_t kFindingsMax = 30;
 // A greater lag is not read, because each look at the group would fetch it.
 constexpr int64_t kLagReadMax = 100;
 
-bool subscribes_to(const cli::GroupMember& member, const std::string& topic) {
+bool subscribes_to(const client::GroupMember& member, const std::string& topic) {
   return std::count(member.subscription.begin(), member.subscription.end(), topic) > 0;
 }
 
-Finding wrong_name(const GroupFacts& group, const cli::TopicDescription& topic,
+Finding wrong_name(const GroupFacts& group, const client::TopicDescription& topic,
                    const std::vector<std::string>& all_topics) {
   const bool exists = !topic.partitions.empty();
   Finding finding{.kind = exists ? "empty_topic" : "missing_topic",
@@ -35,13 +35,13 @@ Finding wrong_name(const GroupFacts& group, const cli::TopicDescription& topic,
   return finding;
 }
 
-void check_offsets(const GroupFacts& group, const cli::TopicDescription& topic,
+void check_offsets(const GroupFacts& group, const client::TopicDescription& topic,
                    const Extents& extents, std::vector<Finding>& findings) {
   int64_t records = 0;
   int64_t read = 0;
   int64_t without_offset = 0;
-  for (const cli::PartitionState& partition : topic.partitions) {
-    const cli::TopicPartition name{topic.name, partition.index};
+  for (const client::PartitionState& partition : topic.partitions) {
+    const client::TopicPartition name{topic.name, partition.index};
     const Extent& extent = extents.at(name);
     if (extent.start < 0 || extent.end < 0) continue;
     records += extent.records();
@@ -93,19 +93,19 @@ void check_offsets(const GroupFacts& group, const cli::TopicDescription& topic,
 
 // Markers and aborted records have offsets, so a group that has read everything may still lag.  If
 // the read fails, there is no finding.
-void check_lag(cli::Client& client, const GroupFacts& group, const Extents& extents,
+void check_lag(client::Client& client, const GroupFacts& group, const Extents& extents,
                std::vector<Finding>& findings) {
-  const cli::Wait budget(kGroupsBudgetMs);
+  const client::Wait budget(client.caller(), kGroupsBudgetMs);
   for (const auto& [name, committed] : group.committed) {
     if (budget.is_over() || findings.size() >= kFindingsMax) return;
     const int64_t lag = lag_in(group, name, extents);
     if (lag <= 0 || lag > kLagReadMax) continue;
     const Extent& extent = extents.at(name);
     if (committed.offset < extent.start || extent.stable_end != extent.end) continue;
-    cli::RecordReader reader(client, brief_reader(cli::Isolation::kReadCommitted, 0));
+    client::RecordReader reader(client, brief_reader(client::Isolation::kReadCommitted, 0));
     reader.assign({{name, committed.offset}});
     bool has_record = false;
-    const wire::Status read = reader.poll([&](const cli::FetchedRecord&) {
+    const wire::Status read = reader.poll([&](const client::FetchedRecord&) {
       has_record = true;
       return false;
     });
@@ -118,7 +118,7 @@ void check_lag(cli::Client& client, const GroupFacts& group, const Extents& exte
   }
 }
 
-void check_members(const cli::GroupDescription& group, std::vector<Finding>& findings) {
+void check_members(const client::GroupDescription& group, std::vector<Finding>& findings) {
   if (group.members.empty()) {
     findings.push_back(
         {"no_members", "The group has no members: no consumer with this group.id has subscribed."});
@@ -136,10 +136,10 @@ void check_members(const cli::GroupDescription& group, std::vector<Finding>& fin
                                                    group.state)});
     return;
   }
-  for (const cli::GroupMember& idle : group.members) {
+  for (const client::GroupMember& idle : group.members) {
     if (!idle.assignment.empty()) continue;
     if (findings.size() >= kFindingsMax) return;
-    for (const cli::GroupMember& other : group.members) {
+    for (const client::GroupMember& other : group.members) {
       const auto wanted = std::find_if(
           other.assignment.begin(), other.assignment.end(), [&](const auto& partition) {
             return idle.subscription.empty() || subscribes_to(idle, partition.topic);
@@ -160,38 +160,39 @@ void check_members(const cli::GroupDescription& group, std::vector<Finding>& fin
 
 }  // namespace
 
-wire::Result<GroupFacts> read_group(cli::Client& client, const std::string& id) {
-  auto description = cli::describe_group(client, id);
+wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id) {
+  auto description = client::describe_group(client, id);
   if (!description.ok()) return description.error();
-  auto committed = cli::offsets_of(client, *description);
+  auto committed = client::offsets_of(client, *description);
   if (!committed.ok()) return committed.error();
   std::set<std::string> topics;
   for (const auto& [partition, offset] : *committed) topics.insert(partition.topic);
-  for (const cli::GroupMember& member : description->members) {
+  for (const client::GroupMember& member : description->members) {
     topics.insert(member.subscription.begin(), member.subscription.end());
-    for (const cli::TopicPartition& partition : member.assignment) topics.insert(partition.topic);
+    for (const client::TopicPartition& partition : member.assignment)
+      topics.insert(partition.topic);
   }
   return GroupFacts{*std::move(description), *std::move(committed), {topics.begin(), topics.end()}};
 }
 
-std::vector<cli::GroupDescription> groups_with_members(cli::Client& client) {
-  std::vector<cli::GroupDescription> groups;
-  const auto listed = cli::list_groups(client);
+std::vector<client::GroupDescription> groups_with_members(client::Client& client) {
+  std::vector<client::GroupDescription> groups;
+  const auto listed = client::list_groups(client);
   if (!listed.ok()) return groups;
-  const cli::Wait budget(kGroupsBudgetMs);
-  for (const cli::GroupListing& listing : *listed) {
+  const client::Wait budget(client.caller(), kGroupsBudgetMs);
+  for (const client::GroupListing& listing : *listed) {
     if (listing.state == "Empty" || budget.is_over()) continue;
-    auto group = cli::describe_group(client, listing.id);
+    auto group = client::describe_group(client, listing.id);
     if (group.ok()) groups.push_back(*std::move(group));
   }
   return groups;
 }
 
-std::string member_host(const cli::GroupMember& member) {
+std::string member_host(const client::GroupMember& member) {
   return member.host.substr(member.host.starts_with('/') ? 1 : 0);
 }
 
-int64_t lag_in(const GroupFacts& group, const cli::TopicPartition& partition,
+int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents) {
   const auto committed = group.committed.find(partition);
   const auto extent = extents.find(partition);
@@ -200,13 +201,13 @@ int64_t lag_in(const GroupFacts& group, const cli::TopicPartition& partition,
   return std::max<int64_t>(committed->second.lag_to(extent->second.end), 0);
 }
 
-std::vector<Finding> findings_of(cli::Client& client, const GroupFacts& group,
-                                 const std::vector<cli::TopicDescription>& topics,
+std::vector<Finding> findings_of(client::Client& client, const GroupFacts& group,
+                                 const std::vector<client::TopicDescription>& topics,
                                  const Extents& extents,
                                  const std::vector<std::string>& all_topics) {
   std::vector<Finding> findings;
   check_members(group.description, findings);
-  for (const cli::TopicDescription& topic : topics) {
+  for (const client::TopicDescription& topic : topics) {
     if (findings.size() >= kFindingsMax) break;
     if (topic.error == wire::ErrorCode::kTopicAuthorizationFailed) continue;
     if (!has_had_records(topic, extents)) findings.push_back(wrong_name(group, topic, all_topics));

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/cli/admin/groups.h"
+#include "cmd/client/admin/groups.h"
 #include "cmd/console/api/facts.h"
 
 namespace console {
@@ -13,20 +13,20 @@ namespace console {
 inline constexpr wire::DurationMs kGroupsBudgetMs = 300;
 
 struct GroupFacts {
-  cli::GroupDescription description;
-  cli::CommittedOffsets committed;
+  client::GroupDescription description;
+  client::CommittedOffsets committed;
   std::vector<std::string> topics;  // subscribed, assigned or committed; sorted
 };
 
 // These two block.
-wire::Result<GroupFacts> read_group(cli::Client& client, const std::string& id);
+wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id);
 // As many as can be described within the budget.
-std::vector<cli::GroupDescription> groups_with_members(cli::Client& client);
+std::vector<client::GroupDescription> groups_with_members(client::Client& client);
 
 // Without Java's slash.
-std::string member_host(const cli::GroupMember& member);
+std::string member_host(const client::GroupMember& member);
 // Negative if it is not known.
-int64_t lag_in(const GroupFacts& group, const cli::TopicPartition& partition,
+int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents);
 
 struct Finding {
@@ -39,8 +39,8 @@ struct Finding {
 
 // `topics` are the group's, and `extents` has their partitions.  `all_topics` are searched for the one that
 // was meant.  Blocks.
-std::vector<Finding> findings_of(cli::Client& client, const GroupFacts& group,
-                                 const std::vector<cli::TopicDescription>& topics,
+std::vector<Finding> findings_of(client::Client& client, const GroupFacts& group,
+                                 const std::vector<client::TopicDescription>& topics,
                                  const Extents& extents,
                                  const std::vector<std::string>& all_topics);
 

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/cli/admin/reset_plan.h"
-#include "cmd/cli/records/reader.h"
+#include "cmd/client/admin/reset_plan.h"
+#include "cmd/client/records/reader.h"
 #include "cmd/console/api/group_facts.h"
 #include "cmd/console/api/handlers.h"
 #include "cmd/console/api/record_scan.h"
@@ -26,7 +26,7 @@ int64_t total_lag(const GroupFacts& group, const Extents& extents) {
 }
 
 // Opens the object of a partition.
-JsonWriter& write_committed(const GroupFacts& group, const cli::TopicPartition& partition,
+JsonWriter& write_committed(const GroupFacts& group, const client::TopicPartition& partition,
                             JsonWriter& json) {
   const auto found = group.committed.find(partition);
   json.object().field("topic", partition.topic).field("partition", partition.partition);
@@ -37,18 +37,18 @@ void write_members(const GroupFacts& group, const Extents& extents, JsonWriter& 
   const auto& members = group.description.members;
   Offsets owners;  // indexes of members
   json.array("members");
-  for (const cli::GroupMember& member : members) {
+  for (const client::GroupMember& member : members) {
     json.object().field("id", member.id).known("instance_id", member.instance_id);
     json.field("client_id", member.client_id).field("host", member_host(member));
     json.field("subscription", member.subscription).array("assignment");
-    for (const cli::TopicPartition& partition : member.assignment) {
+    for (const client::TopicPartition& partition : member.assignment) {
       json.object().field("topic", partition.topic).field("partition", partition.partition).end();
       owners[partition] = &member - members.data();
     }
     json.end().end();
   }
   json.end().array("partitions");
-  const cli::GroupMember nobody;
+  const client::GroupMember nobody;
   for (const auto& [partition, extent] : extents) {
     const auto found = owners.find(partition);
     const auto& owner =
@@ -60,9 +60,9 @@ void write_members(const GroupFacts& group, const Extents& extents, JsonWriter& 
   json.end();
 }
 
-cli::ResetTarget reset_target(const cli::StartPosition& start) {
-  using From = cli::StartPosition::Kind;
-  using To = cli::ResetTarget::Kind;
+client::ResetTarget reset_target(const client::StartPosition& start) {
+  using From = client::StartPosition::Kind;
+  using To = client::ResetTarget::Kind;
   return {.kind = start.kind == From::kEarliest  ? To::kEarliest
                   : start.kind == From::kLatest  ? To::kLatest
                   : start.kind == From::kOffset  ? To::kOffset
@@ -72,8 +72,8 @@ cli::ResetTarget reset_target(const cli::StartPosition& start) {
 }
 
 // "orders:0:5,orders:1:7".  The same position may be another offset now than in a dry run.
-cli::ResetTarget given_offsets(Call& call, const std::string& text) {
-  cli::ResetTarget target{.kind = cli::ResetTarget::Kind::kOffsets};
+client::ResetTarget given_offsets(Call& call, const std::string& text) {
+  client::ResetTarget target{.kind = client::ResetTarget::Kind::kOffsets};
   for (const std::string& entry : wire::split(text, ',')) {
     const size_t colon = entry.find(':');
     const auto one = parse_cursor(entry.substr(0, colon), entry.substr(colon + 1));
@@ -83,22 +83,22 @@ cli::ResetTarget given_offsets(Call& call, const std::string& text) {
   return target;
 }
 
-cli::ResetTarget asked_target(Call& call) {
+client::ResetTarget asked_target(Call& call) {
   if (const auto offsets = call.find("offsets")) {
     call.allow_only({"id", "offsets", "dry_run"});
     return given_offsets(call, *offsets);
   }
-  const auto start = cli::parse_start(call.required("to"));
+  const auto start = client::parse_start(call.required("to"));
   if (!start) call.reject("to must be start, end, an offset, -N or @TIME");
   call.allow_only({"id", "to", "topic", "partition", "dry_run"});
-  return reset_target(start.value_or(cli::StartPosition()));
+  return reset_target(start.value_or(client::StartPosition()));
 }
 
-wire::Result<Partitions> partitions_of_offsets(cli::Client& client, const Offsets& offsets) {
+wire::Result<Partitions> partitions_of_offsets(client::Client& client, const Offsets& offsets) {
   Partitions named;
   // Backwards, so that the highest partition of a topic is checked for all of them.
   for (auto entry = offsets.rbegin(); entry != offsets.rend(); ++entry) {
-    const cli::TopicPartition& partition = entry->first;
+    const client::TopicPartition& partition = entry->first;
     if (named.empty() || named.begin()->topic != partition.topic) {
       const auto found = find_partitions(client, partition.topic, partition.partition);
       if (!found.ok()) return found.error();
@@ -109,27 +109,27 @@ wire::Result<Partitions> partitions_of_offsets(cli::Client& client, const Offset
 }
 
 // Those of the group's topics that exist.
-wire::Result<Partitions> partitions_to_reset(cli::Client& client, const GroupFacts& group) {
-  const auto topics = cli::describe_topics(client, group.topics);
+wire::Result<Partitions> partitions_to_reset(client::Client& client, const GroupFacts& group) {
+  const auto topics = client::describe_topics(client, group.topics);
   if (!topics.ok()) return topics.error();
   Partitions partitions;
-  for (const cli::TopicDescription& topic : *topics) add_partitions(topic, partitions);
+  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
   if (!partitions.empty()) return partitions;
   return wire::Error{wire::ErrorCode::kInvalidRequest, "the group has no offsets: name a topic"};
 }
 
-wire::Status apply_reset(cli::Client& client, const cli::GroupDescription& group,
+wire::Status apply_reset(client::Client& client, const client::GroupDescription& group,
                          const Offsets& plan) {
   const wire::Error has_members{
       wire::ErrorCode::kNonEmptyGroup,
       "The group has members, which would overwrite the new offsets. Stop its consumers first."};
   if (!group.members.empty()) return has_members;
-  const auto results = cli::set_offsets(client, group, plan);
+  const auto results = client::set_offsets(client, group, plan);
   if (!results.ok()) return results.error();
   for (const auto& [partition, code] : *results) {
     if (code == wire::ErrorCode::kUnknownMemberId) return has_members;
     if (code != wire::ErrorCode::kNone)
-      return wire::Error{code, partition.to_string() + ": " + cli::describe(code)};
+      return wire::Error{code, partition.to_string() + ": " + client::describe(code)};
   }
   return {};
 }
@@ -141,12 +141,12 @@ http::ServerResponse get_groups(Call& call, History&) {
   const int64_t first = call.integer("offset", 0, 0, INT32_MAX);
   const int64_t limit = call.integer("limit", 100, 0, kGroupsPerPageMax);
   if (!call.status.ok()) return error_response(call.status.error());
-  const auto all = cli::list_groups(call.client);
+  const auto all = client::list_groups(call.client);
   if (!all.ok()) return error_response(all.error());
   std::vector<GroupFacts> page;
   Partitions partitions;
   int64_t total = 0;
-  for (const cli::GroupListing& listing : *all) {
+  for (const client::GroupListing& listing : *all) {
     if (!has_text(listing.id, filter) || total++ < first || total > first + limit) continue;
     auto group = read_group(call.client, listing.id);
     if (!group.ok() && group.error().code == wire::ErrorCode::kNetworkException)
@@ -163,7 +163,7 @@ http::ServerResponse get_groups(Call& call, History&) {
   JsonWriter json;
   json.object().field("total", total).array("groups");
   for (const GroupFacts& group : page) {
-    const cli::GroupDescription& described = group.description;
+    const client::GroupDescription& described = group.description;
     json.object().field("id", described.id).field("type", described.type);
     json.field("state", described.state).field("members", described.members.size());
     json.field("topics", group.topics).known("lag", total_lag(group, *extents)).end();
@@ -176,19 +176,19 @@ http::ServerResponse get_group(Call& call, History& history) {
   if (!call.status.ok()) return error_response(call.status.error());
   const auto group = read_group(call.client, id);
   if (!group.ok()) return error_response(group.error());
-  const auto topics = cli::describe_topics(call.client, group->topics);
+  const auto topics = client::describe_topics(call.client, group->topics);
   if (!topics.ok()) return error_response(topics.error());
   Partitions partitions;
-  for (const cli::TopicDescription& topic : *topics) add_partitions(topic, partitions);
+  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
   const auto extents = extents_of(call.client, partitions);
   if (!extents.ok()) return error_response(extents.error());
   std::vector<std::string> visible;
   bool needs_names = false;
-  for (const cli::TopicDescription& topic : *topics) {
+  for (const client::TopicDescription& topic : *topics) {
     if (topic.error == wire::ErrorCode::kNone) visible.push_back(topic.id.to_string());
     needs_names = needs_names || !has_had_records(topic, *extents);
   }
-  const cli::GroupDescription& described = group->description;
+  const client::GroupDescription& described = group->description;
   JsonWriter json;
   json.object().field("id", id).field("type", described.type).field("state", described.state);
   json.field("assignor", described.assignor).known("coordinator", described.coordinator);
@@ -208,7 +208,7 @@ http::ServerResponse get_group(Call& call, History& history) {
 
 http::ServerResponse post_reset(Call& call, History&) {
   const std::string id = call.required("id");
-  const cli::ResetTarget asked = asked_target(call);
+  const client::ResetTarget asked = asked_target(call);
   const std::string topic = call.find("topic").value_or("");
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
   if (index >= 0 && topic.empty()) call.reject("partition needs a topic");
@@ -220,7 +220,7 @@ http::ServerResponse post_reset(Call& call, History&) {
                           : topic.empty()        ? partitions_to_reset(call.client, *group)
                                                  : find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
-  const auto plan = cli::plan_reset(call.client, group->description, *partitions, asked);
+  const auto plan = client::plan_reset(call.client, group->description, *partitions, asked);
   if (!plan.ok()) return error_response(plan.error());
   const auto extents = extents_of(call.client, *partitions);
   if (!extents.ok()) return error_response(extents.error());
@@ -242,7 +242,7 @@ http::ServerResponse remove_group(Call& call, History&) {
   const std::string id = call.required("id");
   call.allow_only({"id"});
   if (!call.status.ok()) return error_response(call.status.error());
-  const auto outcome = cli::delete_group(call.client, id);
+  const auto outcome = client::delete_group(call.client, id);
   if (!outcome.ok()) return error_response(outcome.error());
   if (!outcome->ok()) return error_response({outcome->code, outcome->message});
   return JsonWriter().object().field("id", id).response();

@@ -7,9 +7,9 @@
 
 #include "cluster/metadata/image.h"
 #include "cmd/api/internal_topics.h"
-#include "cmd/cli/admin/groups.h"
-#include "cmd/cli/admin/offsets.h"
-#include "cmd/cli/admin/topics.h"
+#include "cmd/client/admin/groups.h"
+#include "cmd/client/admin/offsets.h"
+#include "cmd/client/admin/topics.h"
 #include "cmd/console/api/facts.h"
 #include "wire/base/clock.h"
 
@@ -28,7 +28,7 @@ void LagSampler::start() {
         is_sampling_.exchange(true)) {
       return;
     }
-    router_.run_as_broker([this, now = services.clock->wall_ms()](cli::Client* client) {
+    router_.run_as_broker([this, now = services.clock->wall_ms()](client::Client* client) {
       if (client != nullptr) sample(*client, now);
       is_sampling_ = false;
     });
@@ -36,42 +36,42 @@ void LagSampler::start() {
 }
 
 // What fails leaves a gap in the line.  The group's page shows the error.
-void LagSampler::sample(cli::Client& client, wire::TimestampMs now) {
+void LagSampler::sample(client::Client& client, wire::TimestampMs now) {
   history_.begin_round(now);
-  const auto listed = cli::list_groups(client);
+  const auto listed = client::list_groups(client);
   if (!listed.ok()) return;
-  const cli::Wait budget(History::kIntervalMs / 2);
+  const client::Wait budget(client.caller(), History::kIntervalMs / 2);
   std::vector<std::string> groups;
-  std::vector<cli::CommittedOffsets> committed;
+  std::vector<client::CommittedOffsets> committed;
   Partitions partitions;
   for (const bool is_empty : {false, true}) {
-    for (const cli::GroupListing& listing : *listed) {
+    for (const client::GroupListing& listing : *listed) {
       if (groups.size() == kGroupsMax || budget.is_over()) break;
       if ((listing.state == "Empty") != is_empty) continue;
-      cli::GroupDescription group;
+      client::GroupDescription group;
       group.id = listing.id;
       group.type = listing.type;
-      auto offsets = cli::offsets_of(client, group);
+      auto offsets = client::offsets_of(client, group);
       if (!offsets.ok()) continue;
       for (const auto& [partition, offset] : *offsets) partitions.insert(partition);
       groups.push_back(listing.id);
       committed.push_back(*std::move(offsets));
     }
   }
-  const auto ends = cli::list_offsets(client, partitions, cli::kLatestTime);
+  const auto ends = client::list_offsets(client, partitions, client::kLatestTime);
   if (!ends.ok()) return;
   // The history goes by a topic's id, so a new topic of the same name, as after a reset, has none.
   std::vector<std::string> names;
-  for (const cli::TopicPartition& partition : partitions) {
+  for (const client::TopicPartition& partition : partitions) {
     if (names.empty() || names.back() != partition.topic) names.push_back(partition.topic);
   }
-  const auto topics = cli::describe_topics(client, names);
+  const auto topics = client::describe_topics(client, names);
   if (!topics.ok()) return;
   std::map<std::string, std::string> ids;
-  for (const cli::TopicDescription& topic : *topics) ids[topic.name] = topic.id.to_string();
+  for (const client::TopicDescription& topic : *topics) ids[topic.name] = topic.id.to_string();
   for (size_t i = 0; i < groups.size(); ++i) {
     for (const auto& [partition, offset] : committed[i]) {
-      const cli::ListedOffset& end = ends->at(partition);
+      const client::ListedOffset& end = ends->at(partition);
       if (end.error != wire::ErrorCode::kNone) continue;
       history_.add_lag(groups[i], ids[partition.topic], now,
                        std::max<int64_t>(offset.lag_to(end.offset), 0));

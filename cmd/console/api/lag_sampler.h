@@ -28,7 +28,7 @@ class LagSampler {
   History& history() { return history_; }
 
  private:
-  void sample(cli::Client& client, wire::TimestampMs now);
+  void sample(client::Client& client, wire::TimestampMs now);
 
   Router& router_;
   cluster::Timers& timers_;

@@ -6,7 +6,6 @@
 
 #include <fmt/core.h>
 
-#include "cmd/cli/interrupt.h"
 #include "cmd/console/json.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
@@ -36,7 +35,7 @@ struct Hit {
 
 // The scan of one partition.
 struct Lane {
-  cli::TopicPartition name;
+  client::TopicPartition name;
   wire::Offset position = 0;
   wire::Offset bound = 0;
   // In the order of the scan.  The one beyond the quota only marks where the next step begins.
@@ -73,7 +72,7 @@ bool matches(const wire::RecordView& record, const ScanOptions& options) {
   return has(record.key) || has(record.value);
 }
 
-Hit hit_of(const cli::FetchedRecord& fetched, size_t limit) {
+Hit hit_of(const client::FetchedRecord& fetched, size_t limit) {
   const wire::RecordView& record = fetched.record;
   JsonWriter json;
   json.object().field("partition", fetched.partition.partition).field("offset", record.offset);
@@ -91,7 +90,7 @@ Hit hit_of(const cli::FetchedRecord& fetched, size_t limit) {
 
 class Scan {
  public:
-  Scan(cli::Client& client, const ScanOptions& options, const Offsets& positions,
+  Scan(client::Client& client, const ScanOptions& options, const Offsets& positions,
        const Offsets& bounds)
       : client_(client),
         options_(options),
@@ -106,14 +105,14 @@ class Scan {
 
  private:
   // One partition, or all from 0 on.
-  Lane& lane_of(const cli::TopicPartition& name) {
+  Lane& lane_of(const client::TopicPartition& name) {
     return lanes_[lanes_.size() == 1 ? 0 : static_cast<size_t>(name.partition)];
   }
   bool is_open(const Lane& lane) const {
     return lane.hits.size() <= quota_ &&
            (options_.is_backwards ? lane.position > lane.bound : lane.position < lane.bound);
   }
-  void add_hit(const cli::FetchedRecord& fetched, std::vector<Hit>& hits) {
+  void add_hit(const client::FetchedRecord& fetched, std::vector<Hit>& hits) {
     hits.push_back(hit_of(fetched, options_.value_bytes));
     hit_bytes_ += hits.back().json.size();
   }
@@ -121,10 +120,10 @@ class Scan {
   // From these offsets up to the lanes' positions.
   wire::Status read_window(Offsets next, wire::DurationMs limit_ms);
 
-  cli::Client& client_;
+  client::Client& client_;
   const ScanOptions& options_;
   const size_t quota_;  // of hits in one partition
-  const cli::Wait step_{kStepMs};
+  const client::Wait step_{client_.caller(), kStepMs};
   std::vector<Lane> lanes_;
   int64_t scanned_ = 0;
   int64_t window_bytes_ = 0;
@@ -133,7 +132,7 @@ class Scan {
 
 wire::Status Scan::read_forwards() {
   size_t hits = 0;
-  const auto visit = [&](const cli::FetchedRecord& fetched) {
+  const auto visit = [&](const client::FetchedRecord& fetched) {
     Lane& lane = lane_of(fetched.partition);
     if (lane.hits.size() > quota_) return true;
     ++scanned_;
@@ -154,8 +153,8 @@ wire::Status Scan::read_forwards() {
     for (const Lane& lane : lanes_) {
       if (waits) next[lane.name] = lane.position;
     }
-    cli::RecordReader reader(client_,
-                             brief_reader(options_.isolation, waits ? options_.wait_ms : 0));
+    client::RecordReader reader(client_,
+                                brief_reader(options_.isolation, waits ? options_.wait_ms : 0));
     reader.assign(next);
     if (auto polled = reader.poll(visit); !polled.ok()) return polled;
     for (const auto& [name, offset] : reader.positions()) lane_of(name).position = offset;
@@ -164,7 +163,7 @@ wire::Status Scan::read_forwards() {
 }
 
 wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
-  const auto visit = [&](const cli::FetchedRecord& fetched) {
+  const auto visit = [&](const client::FetchedRecord& fetched) {
     Lane& lane = lane_of(fetched.partition);
     if (fetched.record.offset >= lane.position) return next.size() > 1;
     ++scanned_;
@@ -176,10 +175,10 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
     add_hit(fetched, lane.window);
     return !is_full();
   };
-  cli::RecordReader reader(client_, brief_reader(options_.isolation, 0));
+  client::RecordReader reader(client_, brief_reader(options_.isolation, 0));
   reader.assign(next);
-  for (const cli::Wait wait(limit_ms); !next.empty();) {
-    if (wait.is_over() || cli::interrupted()) {
+  for (const client::Wait wait(client_.caller(), limit_ms); !next.empty();) {
+    if (wait.is_over() || client_.caller().has_cancelled()) {
       return wire::Error{wire::ErrorCode::kRequestTimedOut,
                          "the records cannot be read in time: choose one partition"};
     }
@@ -275,7 +274,7 @@ std::string cursor_text(const Offsets& positions) {
   return text;
 }
 
-cli::ReaderOptions brief_reader(cli::Isolation isolation, int32_t wait_ms) {
+client::ReaderOptions brief_reader(client::Isolation isolation, int32_t wait_ms) {
   return {.isolation = isolation,
           .max_wait_ms = wait_ms,
           .fetch_bytes = 4 << 20,
@@ -284,7 +283,7 @@ cli::ReaderOptions brief_reader(cli::Isolation isolation, int32_t wait_ms) {
           .is_bounded = true};
 }
 
-wire::Result<ScanStep> scan_records(cli::Client& client, const ScanOptions& options,
+wire::Result<ScanStep> scan_records(client::Client& client, const ScanOptions& options,
                                     const Offsets& positions, const Offsets& bounds) {
   Scan scan(client, options, positions, bounds);
   const wire::Status read = options.is_backwards ? scan.read_backwards() : scan.read_forwards();

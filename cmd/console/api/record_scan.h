@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/cli/records/reader.h"
+#include "cmd/client/records/reader.h"
 #include "cmd/console/api/facts.h"
 
 namespace console {
@@ -23,7 +23,7 @@ struct ScanOptions {
   bool is_backwards = false;
   size_t limit = 50;
   size_t value_bytes = 4096;  // keys and values are cut to this
-  cli::Isolation isolation = cli::Isolation::kReadUncommitted;
+  client::Isolation isolation = client::Isolation::kReadUncommitted;
   std::optional<std::string> key = {};
   std::string text = {};  // in lower case
   int32_t wait_ms = 0;    // forwards, if there is nothing to read
@@ -36,10 +36,10 @@ struct ScanStep {
 };
 
 // Reads from `positions` towards `bounds`: the ends of the partitions, or their starts.
-wire::Result<ScanStep> scan_records(cli::Client& client, const ScanOptions& options,
+wire::Result<ScanStep> scan_records(client::Client& client, const ScanOptions& options,
                                     const Offsets& positions, const Offsets& bounds);
 
 // Fails at an offset that is out of range, and fetches little at a time.
-cli::ReaderOptions brief_reader(cli::Isolation isolation, int32_t wait_ms);
+client::ReaderOptions brief_reader(client::Isolation isolation, int32_t wait_ms);
 
 }  // namespace console

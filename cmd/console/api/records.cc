@@ -9,8 +9,8 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "cmd/cli/admin/offsets.h"
-#include "cmd/cli/records/producer.h"
+#include "cmd/client/admin/offsets.h"
+#include "cmd/client/records/producer.h"
 #include "cmd/console/api/handlers.h"
 #include "cmd/console/api/record_scan.h"
 #include "wire/base/base64.h"
@@ -36,7 +36,7 @@ ScanOptions scan_options(Call& call) {
   options.text = wire::to_lower(call.find("text").value_or(""));
   const std::string isolation = call.find("isolation").value_or("read_uncommitted");
   if (isolation == "read_committed") {
-    options.isolation = cli::Isolation::kReadCommitted;
+    options.isolation = client::Isolation::kReadCommitted;
   } else if (isolation != "read_uncommitted") {
     call.reject("isolation must be read_uncommitted or read_committed");
   }
@@ -52,13 +52,13 @@ wire::Result<Offsets> asked_positions(Call& call, const Partitions& partitions,
   if (int{from.has_value()} + int{before.has_value()} + int{after.has_value()} > 1)
     call.reject("give only one of from, before and after");
   options.is_backwards = !from && !after;
-  const auto start = cli::parse_start(from.value_or("end"));
+  const auto start = client::parse_start(from.value_or("end"));
   if (!start) call.reject("from must be start, end, an offset, -N or @TIME");
   auto cursor = parse_cursor(partitions.begin()->topic, before.value_or(after.value_or("")));
   if (!cursor) call.reject("a cursor is PARTITION:OFFSET, with commas between them");
   if (!call.status.ok()) return call.status.error();
   if (before || after) return *std::move(cursor);
-  return cli::start_offsets(call.client, partitions, *start, options.isolation);
+  return client::start_offsets(call.client, partitions, *start, options.isolation);
 }
 
 // NAME is text, NAME_base64 any bytes.
@@ -86,7 +86,7 @@ void check_record_parameters(Call& call) {
     call.reject("give one of value and value_base64; a value of null is a tombstone");
 }
 
-void read_headers(Call& call, cli::OutgoingRecord& record) {
+void read_headers(Call& call, client::OutgoingRecord& record) {
   const auto headers = call.body.find("headers");
   if (headers == call.body.end() || headers->is_null()) return;
   if (!headers->is_array()) return call.reject("headers must be a list");
@@ -109,12 +109,12 @@ http::ServerResponse get_records(Call& call, History&) {
   if (!partitions.ok()) return error_response(partitions.error());
   auto asked = asked_positions(call, *partitions, options);
   if (!asked.ok()) return error_response(asked.error());
-  using Kind = cli::StartPosition::Kind;
+  using Kind = client::StartPosition::Kind;
   const auto starts =
-      cli::start_offsets(call.client, *partitions, {.kind = Kind::kEarliest}, options.isolation);
+      client::start_offsets(call.client, *partitions, {.kind = Kind::kEarliest}, options.isolation);
   if (!starts.ok()) return error_response(starts.error());
   const auto ends =
-      cli::start_offsets(call.client, *partitions, {.kind = Kind::kLatest}, options.isolation);
+      client::start_offsets(call.client, *partitions, {.kind = Kind::kLatest}, options.isolation);
   if (!ends.ok()) return error_response(ends.error());
   Offsets first;
   for (const auto& [name, start] : *starts)
@@ -149,9 +149,9 @@ http::ServerResponse get_record(Call& call, History&) {
   http::ServerResponse response =
       error_response(404, "NOT_FOUND",
                      fmt::format("there is no record with such a {} at offset {}", part, offset));
-  cli::RecordReader reader(call.client, brief_reader(cli::Isolation::kReadUncommitted, 0));
+  client::RecordReader reader(call.client, brief_reader(client::Isolation::kReadUncommitted, 0));
   reader.assign({{*partitions->begin(), offset}});
-  const wire::Status polled = reader.poll([&](const cli::FetchedRecord& fetched) {
+  const wire::Status polled = reader.poll([&](const client::FetchedRecord& fetched) {
     const wire::RecordView& record = fetched.record;
     const auto bytes = part == "value"                  ? record.value
                        : part == "key"                  ? record.key
@@ -167,9 +167,9 @@ http::ServerResponse get_record(Call& call, History&) {
 }
 
 http::ServerResponse post_record(Call& call, History&) {
-  cli::ProducerOptions options;
+  client::ProducerOptions options;
   options.topic = call.required("topic");
-  cli::OutgoingRecord record;
+  client::OutgoingRecord record;
   record.partition = static_cast<wire::PartitionIndex>(call.integer("partition", -1, 0, INT32_MAX));
   record.key = bytes_to_write(call, "key");
   record.value = bytes_to_write(call, "value");
@@ -185,7 +185,7 @@ http::ServerResponse post_record(Call& call, History&) {
   options.on_written = [&](wire::PartitionIndex index, const wire::RecordView& written) {
     json.object().field("partition", index).field("offset", written.offset);
   };
-  const auto producer = cli::Producer::open(call.client, std::move(options));
+  const auto producer = client::Producer::open(call.client, std::move(options));
   if (!producer.ok()) return error_response(producer.error());
   wire::Status sent = (*producer)->add(record);
   if (sent.ok()) sent = (*producer)->flush();
@@ -202,20 +202,21 @@ http::ServerResponse remove_records(Call& call, History&) {
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
   const auto ends =
-      cli::start_offsets(call.client, *partitions, {}, cli::Isolation::kReadUncommitted);
+      client::start_offsets(call.client, *partitions, {}, client::Isolation::kReadUncommitted);
   if (!ends.ok()) return error_response(ends.error());
   Offsets asked;
   for (const auto& [name, end] : *ends) asked[name] = before < 0 ? end : std::min(before, end);
   // DeleteRecords has no topic id, so the check comes as late as it can.
   const auto checked = id ? check_topic_id(call.client, topic, *id) : wire::Uuid();
   if (!checked.ok()) return error_response(checked.error());
-  const auto trimmed = cli::delete_records(call.client, asked);
+  const auto trimmed = client::delete_records(call.client, asked);
   if (!trimmed.ok()) return error_response(trimmed.error());
   JsonWriter json;
   json.object().array("partitions");
   for (const auto& [name, result] : *trimmed) {
     if (result.error != wire::ErrorCode::kNone)
-      return error_response({result.error, name.to_string() + ": " + cli::describe(result.error)});
+      return error_response(
+          {result.error, name.to_string() + ": " + client::describe(result.error)});
     json.object().field("partition", name.partition).field("start", result.low_watermark).end();
   }
   return json.response();

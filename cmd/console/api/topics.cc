@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cmd/api/internal_topics.h"
-#include "cmd/cli/admin/configs.h"
+#include "cmd/client/admin/configs.h"
 #include "cmd/console/api/facts.h"
 #include "cmd/console/api/group_facts.h"
 #include "cmd/console/api/handlers.h"
@@ -20,19 +20,19 @@ void write_rate(JsonWriter& json, std::string_view name, double rate) {
   rate < 0 ? json.key(name).null() : json.field(name, rate);
 }
 
-int64_t size_in(const Offsets& sizes, const cli::TopicPartition& partition) {
+int64_t size_in(const Offsets& sizes, const client::TopicPartition& partition) {
   const auto found = sizes.find(partition);
   return found == sizes.end() ? -1 : found->second;
 }
 
-void write_totals(const cli::TopicDescription& topic, const Extents& extents, const Offsets& sizes,
-                  History& history, JsonWriter& json) {
+void write_totals(const client::TopicDescription& topic, const Extents& extents,
+                  const Offsets& sizes, History& history, JsonWriter& json) {
   int64_t records = 0;
   int64_t written = 0;
   int64_t bytes = 0;
   bool is_whole = true;
-  for (const cli::PartitionState& partition : topic.partitions) {
-    const cli::TopicPartition name{topic.name, partition.index};
+  for (const client::PartitionState& partition : topic.partitions) {
+    const client::TopicPartition name{topic.name, partition.index};
     const Extent& extent = extents.at(name);
     const int64_t size = size_in(sizes, name);
     records += extent.records();
@@ -51,12 +51,12 @@ void write_totals(const cli::TopicDescription& topic, const Extents& extents, co
 }
 
 // Those that have an offset in the topic, or a member that has subscribed to it.
-std::vector<std::string> readers_of(cli::Client& client, const std::string& topic) {
+std::vector<std::string> readers_of(client::Client& client, const std::string& topic) {
   std::vector<std::string> ids;
-  const auto groups = cli::list_groups(client);
+  const auto groups = client::list_groups(client);
   if (!groups.ok()) return ids;
-  const cli::Wait budget(kGroupsBudgetMs);
-  for (const cli::GroupListing& listing : *groups) {
+  const client::Wait budget(client.caller(), kGroupsBudgetMs);
+  for (const client::GroupListing& listing : *groups) {
     if (budget.is_over()) break;
     const auto group = read_group(client, listing.id);
     if (group.ok() && std::count(group->topics.begin(), group->topics.end(), topic) > 0)
@@ -65,9 +65,9 @@ std::vector<std::string> readers_of(cli::Client& client, const std::string& topi
   return ids;
 }
 
-http::ServerResponse topic_outcome(const wire::Result<std::vector<cli::Outcome>>& outcomes) {
+http::ServerResponse topic_outcome(const wire::Result<std::vector<client::Outcome>>& outcomes) {
   if (!outcomes.ok()) return error_response(outcomes.error());
-  const cli::Outcome& outcome = outcomes->at(0);
+  const client::Outcome& outcome = outcomes->at(0);
   if (!outcome.ok()) return error_response({outcome.code, outcome.message});
   return JsonWriter().object().field("name", outcome.name).response();
 }
@@ -80,14 +80,14 @@ http::ServerResponse get_topics(Call& call, History& history) {
   const int64_t limit = call.integer("limit", 100, 0, kTopicsPerPageMax);
   const bool has_internal = call.boolean("internal", false);
   if (!call.status.ok()) return error_response(call.status.error());
-  const auto all = cli::list_topics(call.client);
+  const auto all = client::list_topics(call.client);
   if (!all.ok()) return error_response(all.error());
   // Only the topics of this page are measured.
-  std::vector<const cli::TopicDescription*> page;
+  std::vector<const client::TopicDescription*> page;
   std::vector<std::string> names;
   Partitions partitions;
   int64_t total = 0;
-  for (const cli::TopicDescription& topic : *all) {
+  for (const client::TopicDescription& topic : *all) {
     if ((topic.internal && !has_internal) || !has_text(topic.name, filter)) continue;
     if (total++ < first || total > first + limit) continue;
     page.push_back(&topic);
@@ -99,11 +99,11 @@ http::ServerResponse get_topics(Call& call, History& history) {
   const Offsets sizes = sizes_of(call.client, names);
   JsonWriter json;
   json.object().field("total", total).array("topics");
-  for (const cli::TopicDescription* topic : page) {
+  for (const client::TopicDescription* topic : page) {
     size_t copies = 0;
     size_t under_replicated = 0;
     size_t offline = 0;
-    for (const cli::PartitionState& partition : topic->partitions) {
+    for (const client::PartitionState& partition : topic->partitions) {
       copies = std::max(copies, partition.replicas.size());
       if (partition.isr.size() < partition.replicas.size()) ++under_replicated;
       if (partition.leader == wire::kNoNode) ++offline;
@@ -128,7 +128,7 @@ http::ServerResponse get_topic(Call& call, History& history) {
   JsonWriter json;
   write_totals(*topic, *extents, sizes, history, json.object());
   json.field("id", topic->id.to_string()).array("partitions");
-  for (const cli::PartitionState& partition : topic->partitions) {
+  for (const client::PartitionState& partition : topic->partitions) {
     const Extent& extent = extents->at({name, partition.index});
     json.object().field("partition", partition.index).known("leader", partition.leader);
     json.field("replicas", partition.replicas).field("isr", partition.isr);
@@ -137,31 +137,31 @@ http::ServerResponse get_topic(Call& call, History& history) {
     json.known("bytes", size_in(sizes, {name, partition.index})).end();
   }
   json.end().field("groups", readers_of(call.client, name)).array("configs");
-  const auto configs = cli::describe_configs(call.client, cli::ConfigResourceType::kTopic, name,
-                                             cli::ConfigDetail::kDocumentation);
+  const auto configs = client::describe_configs(call.client, client::ConfigResourceType::kTopic,
+                                                name, client::ConfigDetail::kDocumentation);
   if (!configs.ok()) {
     // DescribeConfigs is a right of its own.
     const bool is_hidden = configs.error().code == wire::ErrorCode::kTopicAuthorizationFailed;
     return is_hidden ? json.response() : error_response(configs.error());
   }
-  for (const cli::ConfigEntry& config : *configs) {
+  for (const client::ConfigEntry& config : *configs) {
     json.object().field("name", config.name).key("value");
     config.value ? json.value(*config.value) : json.null();
     json.field("is_default", config.is_default());
-    json.field("source", cli::config_source_name(config.source));
+    json.field("source", client::config_source_name(config.source));
     json.field("documentation", config.documentation).end();
   }
   return json.response();
 }
 
 http::ServerResponse post_topic(Call& call, History&) {
-  cli::NewTopic topic{.name = call.required("name")};
+  client::NewTopic topic{.name = call.required("name")};
   topic.partitions = static_cast<int32_t>(call.integer("partitions", -1, 1, INT32_MAX));
   topic.replication_factor =
       static_cast<int16_t>(call.integer("replication_factor", -1, 1, INT16_MAX));
   call.allow_only({"name", "partitions", "replication_factor"});
   if (!call.status.ok()) return error_response(call.status.error());
-  return topic_outcome(cli::create_topics(call.client, {topic}));
+  return topic_outcome(client::create_topics(call.client, {topic}));
 }
 
 http::ServerResponse remove_topic(Call& call, History&) {
@@ -174,8 +174,9 @@ http::ServerResponse remove_topic(Call& call, History&) {
   const auto checked = id ? check_topic_id(call.client, name, *id) : wire::Uuid();
   if (!checked.ok()) return error_response(checked.error());
   // Before 2.8, as --as-version may choose, topics have no ids.
-  return topic_outcome(*checked == wire::Uuid() ? cli::delete_topics(call.client, {name})
-                                                : cli::delete_topic_by_id(call.client, *checked));
+  return topic_outcome(*checked == wire::Uuid()
+                           ? client::delete_topics(call.client, {name})
+                           : client::delete_topic_by_id(call.client, *checked));
 }
 
 }  // namespace console

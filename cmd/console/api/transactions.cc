@@ -1,5 +1,5 @@
 // The open transactions, and those that hang: a partition waits for a marker that no coordinator will send (KIP-664).
-#include "cmd/cli/admin/transactions.h"
+#include "cmd/client/admin/transactions.h"
 
 #include <algorithm>
 #include <string>
@@ -22,22 +22,22 @@ constexpr size_t kOpenShownMax = 200;  // transactions, and partitions
 
 // A transaction as one partition knows it.
 struct OpenPart {
-  cli::TopicPartition partition;
-  cli::ProducerState producer;
+  client::TopicPartition partition;
+  client::ProducerState producer;
   int64_t held_back = 0;
   bool hangs = false;
 };
 
-wire::Result<std::vector<cli::TransactionDescription>> open_transactions(
-    cli::Client& client, std::vector<wire::ProducerId> producers) {
-  cli::TransactionFilter filter;
+wire::Result<std::vector<client::TransactionDescription>> open_transactions(
+    client::Client& client, std::vector<wire::ProducerId> producers) {
+  client::TransactionFilter filter;
   filter.states = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
   filter.producer_ids = std::move(producers);
-  const auto listed = cli::list_transactions(client, filter);
+  const auto listed = client::list_transactions(client, filter);
   if (!listed.ok()) return listed.error();
-  std::vector<cli::TransactionDescription> open;
+  std::vector<client::TransactionDescription> open;
   for (size_t i = 0; i < std::min(listed->size(), kOpenShownMax); ++i) {
-    auto described = cli::describe_transaction(client, (*listed)[i].transactional_id);
+    auto described = client::describe_transaction(client, (*listed)[i].transactional_id);
     if (!described.ok()) return described.error();
     open.push_back(*std::move(described));
   }
@@ -121,10 +121,10 @@ wire::Result<bool> coordinators_have_loaded(Call& call) {
   return ids.empty();
 }
 
-wire::Result<bool> is_unlisted(cli::Client& client, const OpenPart& part) {
+wire::Result<bool> is_unlisted(client::Client& client, const OpenPart& part) {
   const auto known = open_transactions(client, {part.producer.producer_id});
   if (!known.ok()) return known.error();
-  for (const cli::TransactionDescription& transaction : *known) {
+  for (const client::TransactionDescription& transaction : *known) {
     const auto& partitions = transaction.partitions;
     if (std::count(partitions.begin(), partitions.end(), part.partition) > 0) return false;
   }
@@ -133,7 +133,7 @@ wire::Result<bool> is_unlisted(cli::Client& client, const OpenPart& part) {
 
 // The partition is asked again: the transaction may have ended before its coordinator was asked.
 wire::Result<bool> hangs(Call& call, const OpenPart& part) {
-  cli::Client& client = call.client;
+  client::Client& client = call.client;
   // A coordinator that is down or moves lists nothing, but ends its transactions when it is back.
   const auto before = coordinator_epochs(call);
   if (!before.ok()) return before.error();
@@ -147,26 +147,26 @@ wire::Result<bool> hangs(Call& call, const OpenPart& part) {
   const auto after = coordinator_epochs(call);
   if (!after.ok()) return after.error();
   if (*after != *before) return false;
-  const auto again = cli::describe_producers(client, part.partition);
+  const auto again = client::describe_producers(client, part.partition);
   if (!again.ok()) return again.error();
-  return std::any_of(again->begin(), again->end(), [&](const cli::ProducerState& producer) {
+  return std::any_of(again->begin(), again->end(), [&](const client::ProducerState& producer) {
     return producer.producer_id == part.producer.producer_id &&
            producer.current_txn_start_offset == part.producer.current_txn_start_offset;
   });
 }
 
 wire::Result<std::vector<OpenPart>> open_parts(Call& call, const Partitions& partitions) {
-  cli::Client& client = call.client;
+  client::Client& client = call.client;
   const auto extents = extents_of(client, partitions);
   if (!extents.ok()) return extents.error();
   std::vector<OpenPart> parts;
   for (const auto& [name, extent] : *extents) {
     if (extent.stable_end < 0 || extent.stable_end >= extent.end) continue;
-    const auto producers = cli::describe_producers(client, name);
+    const auto producers = client::describe_producers(client, name);
     if (!producers.ok() && producers.error().code == wire::ErrorCode::kTopicAuthorizationFailed)
       continue;
     if (!producers.ok()) return producers.error();
-    for (const cli::ProducerState& producer : *producers) {
+    for (const client::ProducerState& producer : *producers) {
       if (producer.current_txn_start_offset < 0) continue;
       OpenPart part{name, producer,
                     std::max<int64_t>(extent.end - producer.current_txn_start_offset, 0)};
@@ -189,10 +189,10 @@ void write_part(const OpenPart& part, JsonWriter& json) {
 }  // namespace
 
 http::ServerResponse get_transactions(Call& call, History&) {
-  const auto topics = cli::list_topics(call.client);
+  const auto topics = client::list_topics(call.client);
   if (!topics.ok()) return error_response(topics.error());
   Partitions partitions;
-  for (const cli::TopicDescription& topic : *topics) add_partitions(topic, partitions);
+  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
   const auto parts = open_parts(call, partitions);
   if (!parts.ok()) return error_response(parts.error());
   const auto open = open_transactions(call.client, {});
@@ -207,13 +207,13 @@ http::ServerResponse get_transactions(Call& call, History&) {
     write_part(part, json.field("hanging", true).array("partitions"));
     json.end().end();
   }
-  for (const cli::TransactionDescription& transaction : *open) {
+  for (const client::TransactionDescription& transaction : *open) {
     json.object().field("transactional_id", transaction.transactional_id);
     json.field("producer_id", transaction.producer_id);
     json.field("producer_epoch", transaction.producer_epoch).field("state", transaction.state);
     json.known("start", transaction.start_ms).field("timeout_ms", transaction.timeout_ms);
     json.field("hanging", false).array("partitions");
-    for (const cli::TopicPartition& partition : transaction.partitions) {
+    for (const client::TopicPartition& partition : transaction.partitions) {
       const auto part = std::find_if(parts->begin(), parts->end(), [&](const OpenPart& each) {
         return each.partition == partition && each.producer.producer_id == transaction.producer_id;
       });
@@ -237,7 +237,7 @@ http::ServerResponse post_abort(Call& call, History&) {
   if (!parts.ok()) return error_response(parts.error());
   for (const OpenPart& part : *parts) {
     if (!part.hangs || part.producer.producer_id != producer_id) continue;
-    const wire::Status aborted = cli::abort_transaction(
+    const wire::Status aborted = client::abort_transaction(
         call.client, {part.partition, producer_id,
                       static_cast<wire::ProducerEpoch>(part.producer.producer_epoch),
                       std::max(part.producer.coordinator_epoch, 0)});

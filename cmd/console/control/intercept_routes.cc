@@ -14,9 +14,9 @@
 #include "cmd/api/intercept/faults.h"
 #include "cmd/api/intercept/message_text.h"
 #include "cmd/api/intercept/taps.h"
-#include "cmd/cli/suggestion.h"
 #include "cmd/console/json.h"
 #include "cmd/console/routes.h"
+#include "wire/base/spelling.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -122,7 +122,7 @@ class ControlBody {
   void reject_name(const char* what, std::string_view name, const std::vector<std::string>& names) {
     std::vector<std::string> folded;
     for (const std::string& each : names) folded.push_back(without_separators(each));
-    const auto meant = cli::nearest(without_separators(name), folded);
+    const auto meant = wire::nearest(without_separators(name), folded);
     std::string why = fmt::format("there is no {} {}", what, api::tree::word(name));
     for (size_t i = 0; i < names.size(); ++i) {
       if (meant == folded[i]) why += ". Did you mean " + names[i] + "?";

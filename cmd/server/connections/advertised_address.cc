@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "cmd/os/ip_address.h"
 #include "wire/base/text.h"
 
 namespace server {
@@ -14,7 +15,7 @@ AdvertisedAddress as_registered() {
 
 // What the client dialled.  A link-local address is none without its interface, whose name is
 // another one at the client.
-AdvertisedAddress dialled(AdvertisedReason reason, const SocketAddress& local) {
+AdvertisedAddress dialled(AdvertisedReason reason, const os::SocketAddress& local) {
   if (local.ip.is_link_local() || local.ip.is_any()) return as_registered();
   return {reason, local.ip.text(), local.port};
 }
@@ -22,14 +23,14 @@ AdvertisedAddress dialled(AdvertisedReason reason, const SocketAddress& local) {
 // The other side of a published port.  Numeric, because "localhost" may be ::1 first, and ports are
 // often published for IPv4 alone.
 AdvertisedAddress published(AdvertisedReason reason, const AdvertisedListener& listener,
-                            const SocketAddress& local) {
+                            const os::SocketAddress& local) {
   const std::string_view loopback = local.ip.is_v4() ? "127.0.0.1" : "::1";
   return {reason, listener.outside_host.empty() ? std::string(loopback) : listener.outside_host,
           listener.port != 0 ? listener.port : local.port};
 }
 
-AdvertisedAddress automatic(const AdvertisedListener& listener, const SocketAddress& local,
-                            PeerPlace peer, Place place) {
+AdvertisedAddress automatic(const AdvertisedListener& listener, const os::SocketAddress& local,
+                            PeerPlace peer, os::Place place) {
   switch (peer) {
     case PeerPlace::kLoopback:
     case PeerPlace::kSameMachine:
@@ -44,20 +45,20 @@ AdvertisedAddress automatic(const AdvertisedListener& listener, const SocketAddr
     return published(AdvertisedReason::kPublished, listener, local);
   // Routed to us, or with the host's address replaced by ours on its way through a published port,
   // as Docker does for clients from other machines: only the first can come again.
-  return dialled(
-      place == Place::kContainer ? AdvertisedReason::kDialledByRouted : AdvertisedReason::kDialled,
-      local);
+  return dialled(place == os::Place::kContainer ? AdvertisedReason::kDialledByRouted
+                                                : AdvertisedReason::kDialled,
+                 local);
 }
 
 // "localhost" is often ::1 first, where nobody may listen: loopback of the family that works.
 AdvertisedAddress loopback_in_numbers(const AdvertisedListener& listener,
-                                      const SocketAddress& local) {
+                                      const os::SocketAddress& local) {
   return {AdvertisedReason::kLoopbackInNumbers, local.ip.is_v4() ? "127.0.0.1" : "::1",
           listener.port != 0 ? listener.port : local.port};
 }
 
-bool is_own_name(const std::string& host, const NetworkFacts& facts) {
-  if (const auto address = IpAddress::parse(host)) return facts.has(*address);
+bool is_own_name(const std::string& host, const os::NetworkFacts& facts) {
+  if (const auto address = os::IpAddress::parse(host)) return facts.has(*address);
   return std::any_of(facts.own_names.begin(), facts.own_names.end(),
                      [&](const std::string& name) { return wire::equals_ignore_case(name, host); });
 }
@@ -65,25 +66,26 @@ bool is_own_name(const std::string& host, const NetworkFacts& facts) {
 // kubectl port-forward and tools in the container connect from localhost to localhost.  A sidecar has the
 // advertised port itself, or comes from another address (Istio's is 127.0.0.6), or is the only way to a
 // listener on loopback.
-bool may_be_port_forward(const AdvertisedListener& listener, const SocketAddress& local,
-                         const IpAddress& peer, Place place) {
+bool may_be_port_forward(const AdvertisedListener& listener, const os::SocketAddress& local,
+                         const os::IpAddress& peer, os::Place place) {
   const bool has_other_port = listener.port != 0 && listener.port != local.port;
-  if (has_other_port && (place == Place::kPod || listener.is_port_taken)) return false;
+  if (has_other_port && (place == os::Place::kPod || listener.is_port_taken)) return false;
   return peer == local.ip && !listener.is_on_loopback;
 }
 
 // What an explicit entry says, unless it cannot be right for this peer.
-AdvertisedAddress rescued(const AdvertisedListener& listener, const SocketAddress& local,
-                          const IpAddress& peer_ip, const NetworkFacts& facts) {
+AdvertisedAddress rescued(const AdvertisedListener& listener, const os::SocketAddress& local,
+                          const os::IpAddress& peer_ip, const os::NetworkFacts& facts) {
   const PeerPlace peer = place_of(peer_ip, facts);
-  if (is_loopback_host(listener.host)) {
+  if (os::is_loopback_host(listener.host)) {
     // A peer in our own network namespace would have come by loopback, or by our own address.
     if (peer == PeerPlace::kNeighbour) return dialled(AdvertisedReason::kNoLoopback, local);
-    const bool is_name = !IpAddress::parse(listener.host).has_value();
+    const bool is_name = !os::IpAddress::parse(listener.host).has_value();
     return is_name && peer != PeerPlace::kElsewhere ? loopback_in_numbers(listener, local)
                                                     : as_registered();
   }
-  if (facts.place == Place::kMachine || !is_own_name(listener.host, facts)) return as_registered();
+  if (facts.place == os::Place::kMachine || !is_own_name(listener.host, facts))
+    return as_registered();
   if (peer == PeerPlace::kGateway) return published(AdvertisedReason::kNoOwnName, listener, local);
   // Beside us the name would do, but kubectl port-forward comes this way, too.
   if (peer == PeerPlace::kLoopback && may_be_port_forward(listener, local, peer_ip, facts.place))
@@ -93,15 +95,10 @@ AdvertisedAddress rescued(const AdvertisedListener& listener, const SocketAddres
 
 }  // namespace
 
-bool NetworkFacts::has(const IpAddress& address) const {
-  return std::any_of(interfaces.begin(), interfaces.end(),
-                     [&](const Interface& own) { return own.address == address; });
-}
-
-PeerPlace place_of(const IpAddress& peer, const NetworkFacts& facts) {
+PeerPlace place_of(const os::IpAddress& peer, const os::NetworkFacts& facts) {
   if (peer.is_loopback()) return PeerPlace::kLoopback;
   if (facts.has(peer)) return PeerPlace::kSameMachine;
-  if (facts.place == Place::kContainer) {
+  if (facts.place == os::Place::kContainer) {
     if (std::find(facts.gateways.begin(), facts.gateways.end(), peer) != facts.gateways.end())
       return PeerPlace::kGateway;
     // Of several networks only one has the default route; the bridge of each has the first address.
@@ -117,8 +114,9 @@ PeerPlace place_of(const IpAddress& peer, const NetworkFacts& facts) {
   return neighbour ? PeerPlace::kNeighbour : PeerPlace::kElsewhere;
 }
 
-AdvertisedAddress advertised_address(const AdvertisedListener& listener, const SocketAddress& local,
-                                     const IpAddress& peer, const NetworkFacts& facts) {
+AdvertisedAddress advertised_address(const AdvertisedListener& listener,
+                                     const os::SocketAddress& local, const os::IpAddress& peer,
+                                     const os::NetworkFacts& facts) {
   const PeerPlace place = place_of(peer, facts);
   if (listener.automatic) {
     return listener.is_tls ? as_registered() : automatic(listener, local, place, facts.place);
@@ -131,18 +129,12 @@ AdvertisedAddress advertised_address(const AdvertisedListener& listener, const S
   return address;
 }
 
-bool may_be_wrong(const AdvertisedAddress& told, const SocketAddress& local, PeerPlace peer) {
+bool may_be_wrong(const AdvertisedAddress& told, const os::SocketAddress& local, PeerPlace peer) {
   if (told.reason == AdvertisedReason::kDialled) return false;
   if (told.reason == AdvertisedReason::kDialledByRouted || peer == PeerPlace::kGateway) return true;
   if (told.port != local.port) return true;
   const bool is_here = peer == PeerPlace::kLoopback || peer == PeerPlace::kSameMachine;
-  return told.host != local.ip.text() && !(is_here && is_loopback_host(told.host));
-}
-
-bool is_loopback_host(const std::string& host) {
-  if (wire::equals_ignore_case(host, "localhost")) return true;
-  const auto address = IpAddress::parse(host);
-  return address && address->is_loopback();
+  return told.host != local.ip.text() && !(is_here && os::is_loopback_host(told.host));
 }
 
 }  // namespace server

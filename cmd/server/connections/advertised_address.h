@@ -13,32 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
+#include "cmd/os/network_facts.h"
 
 namespace server {
-
-enum class Place : uint8_t {
-  kMachine,    // a machine, virtual or not, or a container in its network
-  kContainer,  // a container with a network of its own: ports of its host may be published to it
-  kPod         // a pod of Kubernetes: reached by its own address from everywhere in the cluster
-};
-
-// What this process can know of the network around it.
-struct NetworkFacts {
-  struct Interface {
-    IpAddress address;
-    int prefix_bits = 0;
-  };
-
-  Place place = Place::kMachine;
-  std::vector<Interface> interfaces;  // of both families; loopback is not among them
-  std::vector<IpAddress> gateways;    // of the default routes
-  // Names that mean this node: its host name, and of those that are advertised the ones that
-  // resolve to an address of this machine.
-  std::vector<std::string> own_names;
-
-  bool has(const IpAddress& address) const;
-};
 
 // Where a peer is, seen from here.
 enum class PeerPlace : uint8_t {
@@ -48,7 +26,7 @@ enum class PeerPlace : uint8_t {
   kNeighbour,    // in one of our networks
   kElsewhere
 };
-PeerPlace place_of(const IpAddress& peer, const NetworkFacts& facts);
+PeerPlace place_of(const os::IpAddress& peer, const os::NetworkFacts& facts);
 
 // One listener's part of advertised.listeners.
 struct AdvertisedListener {
@@ -86,14 +64,12 @@ struct AdvertisedAddress {
 };
 
 // For a client at `peer` that is connected to our end `local`.
-AdvertisedAddress advertised_address(const AdvertisedListener& listener, const SocketAddress& local,
-                                     const IpAddress& peer, const NetworkFacts& facts);
+AdvertisedAddress advertised_address(const AdvertisedListener& listener,
+                                     const os::SocketAddress& local, const os::IpAddress& peer,
+                                     const os::NetworkFacts& facts);
 
 // Whether a client may be unable to use what it is told (with the host in it, registered or not):
 // all that is certain is that it can dial again what it dialled.
-bool may_be_wrong(const AdvertisedAddress& told, const SocketAddress& local, PeerPlace peer);
-
-// "localhost", or a numeric address of loopback.
-bool is_loopback_host(const std::string& host);
+bool may_be_wrong(const AdvertisedAddress& told, const os::SocketAddress& local, PeerPlace peer);
 
 }  // namespace server

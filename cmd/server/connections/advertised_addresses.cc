@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/os/ip_address.h"
 #include "cmd/server/connections/listener.h"
 #include "cmd/server/net/canonical_name.h"
 #include "wire/base/log.h"
@@ -33,7 +34,7 @@ bool has_no_peers(const BrokerConfig& config) {
 
 bool is_bound_to_loopback(const BrokerConfig& config, const std::string& listener) {
   const auto* const bound = cluster::config::find_listener(config.listeners(), listener);
-  return bound != nullptr && is_loopback_host(bound->host);
+  return bound != nullptr && os::is_loopback_host(bound->host);
 }
 
 // Whether advertised.listeners has NAME://:PORT, or nothing for a listener on every address.
@@ -49,9 +50,10 @@ bool leaves_host_out(const BrokerConfig& config, const cluster::config::Endpoint
 bool is_of_sidecar(const BrokerConfig& config, const cluster::config::Endpoint& advertised,
                    AdvertisedAddresses::ReadFacts read_facts) {
   const auto* const bound = cluster::config::find_listener(config.listeners(), advertised.listener);
-  return bound != nullptr && (bound->port != advertised.port || is_loopback_host(bound->host)) &&
+  return bound != nullptr &&
+         (bound->port != advertised.port || os::is_loopback_host(bound->host)) &&
          leaves_host_out(config, advertised) && advertised.port != 0 &&
-         read_facts().place == Place::kPod;
+         read_facts().place == os::Place::kPod;
 }
 
 bool names_other_nodes(const BrokerConfig& config) {
@@ -97,7 +99,7 @@ cluster::metadata::Endpoint to_registered(const cluster::config::Endpoint& endpo
 }
 
 std::string canonical_machine_name() {
-  const std::string host_name = machine_name();
+  const std::string host_name = os::machine_name();
   std::string name = canonical_name(host_name);
   if (name != host_name) {
     wire::log::info("listeners without a host are advertised as {}, the canonical name of host {}",
@@ -112,13 +114,14 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
       clock_(clock),
       read_facts_(read_facts),
       rescue_(!wire::equals_ignore_case(config.get_string("odradek.advertised.rescue"), "false")),
-      own_name_(needs_own_name(config, read_facts) ? find_name() : machine_name()),
+      own_name_(needs_own_name(config, read_facts) ? find_name() : os::machine_name()),
       resolved_names_{own_name_} {
   read_network();
   for (cluster::config::Endpoint endpoint : config.advertised_listeners()) {
     // The other brokers tell clients this name, and librdkafka reconnects whenever two brokers differ.
-    const bool is_by_pod_name = facts_.place == Place::kPod && names_other_nodes(config) &&
-                                leaves_host_out(config, endpoint) && own_name_ != machine_name() &&
+    const bool is_by_pod_name = facts_.place == os::Place::kPod && names_other_nodes(config) &&
+                                leaves_host_out(config, endpoint) &&
+                                own_name_ != os::machine_name() &&
                                 !config.find("odradek.advertised.host");
     if (is_by_pod_name || is_of_sidecar(config, endpoint, read_facts)) {
       endpoint.automatic = false;
@@ -165,8 +168,8 @@ std::vector<cluster::metadata::Endpoint> AdvertisedAddresses::registered() const
 }
 
 AdvertisedAddresses::Told AdvertisedAddresses::tell(const std::string& listener,
-                                                    const SocketAddress& local,
-                                                    const IpAddress& peer) {
+                                                    const os::SocketAddress& local,
+                                                    const os::IpAddress& peer) {
   const Entry* const entry = entry_of(listener);
   if (entry == nullptr) {
     // The controller's, or one that is not advertised: clients find the others through it.
@@ -211,14 +214,14 @@ void AdvertisedAddresses::read_network() {
 }
 
 void AdvertisedAddresses::tell_once(const AdvertisedAddress& address, const Entry& entry,
-                                    const SocketAddress& local, const IpAddress& peer) {
+                                    const os::SocketAddress& local, const os::IpAddress& peer) {
   const bool is_doubtful = address.reason == AdvertisedReason::kDialledByRouted ||
                            address.reason == AdvertisedReason::kNoLoopback ||
                            address.reason == AdvertisedReason::kNoOwnName;
   if (!is_doubtful || told_of_.size() >= kToldOfMax) return;
   const std::string& listener = entry.registered.name;
   if (!told_of_.insert(listener + " " + peer.text()).second) return;
-  const std::string dialled = host_and_port(local.ip.text(), local.port);
+  const std::string dialled = os::host_and_port(local.ip.text(), local.port);
   if (address.reason == AdvertisedReason::kDialledByRouted) {
     wire::log::warn(
         "the client at {} came to {} (listener {}) from outside this container's networks and is "
@@ -227,7 +230,7 @@ void AdvertisedAddresses::tell_once(const AdvertisedAddress& address, const Entr
         peer.text(), dialled, listener);
     return;
   }
-  const std::string advertised = host_and_port(entry.registered.host, entry.registered.port);
+  const std::string advertised = os::host_and_port(entry.registered.host, entry.registered.port);
   const std::string fault = fault_of(address, listener, dialled);
   if (address.host.empty()) {
     wire::log::warn(
@@ -238,7 +241,7 @@ void AdvertisedAddresses::tell_once(const AdvertisedAddress& address, const Entr
     wire::log::warn(
         "the client at {} came to {} (listener {}) and is told {} instead of {}, as "
         "advertised.listeners has it: {} (odradek.advertised.rescue=false: told to the letter)",
-        peer.text(), dialled, listener, host_and_port(address.host, address.port), advertised,
+        peer.text(), dialled, listener, os::host_and_port(address.host, address.port), advertised,
         fault);
   }
 }

@@ -13,7 +13,8 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/brokers.h"
 #include "cmd/api/advertised_view.h"
-#include "cmd/server/connections/network_facts.h"
+#include "cmd/os/network_facts.h"
+#include "cmd/server/connections/advertised_address.h"
 #include "wire/base/clock.h"
 #include "wire/base/types.h"
 
@@ -28,13 +29,13 @@ std::string canonical_machine_name();
 
 class AdvertisedAddresses {
  public:
-  using ReadFacts = NetworkFacts (*)();
+  using ReadFacts = os::NetworkFacts (*)();
   using FindName = std::string (*)();
 
   // Calls `find_name` only if another node or a client will be told this machine's name.
   // REQUIRES: the clock outlives this.
   AdvertisedAddresses(const cluster::config::BrokerConfig& config, const wire::Clock& clock,
-                      ReadFacts read_facts = &read_network_facts,
+                      ReadFacts read_facts = &os::read_network_facts,
                       FindName find_name = &canonical_machine_name);
 
   // The port that a listener got.  Before anything is asked about it.
@@ -48,7 +49,7 @@ class AdvertisedAddresses {
     bool may_be_wrong = false;
   };
   // For a client of `listener`, at the other end of a socket of these addresses.
-  Told tell(const std::string& listener, const SocketAddress& local, const IpAddress& peer);
+  Told tell(const std::string& listener, const os::SocketAddress& local, const os::IpAddress& peer);
 
   // Null if it is not advertised.
   const AdvertisedListener* rule_of(std::string_view listener) const;
@@ -58,7 +59,7 @@ class AdvertisedAddresses {
 
   // The host of the endpoints that have none in the configuration.
   const std::string& own_name() const { return own_name_; }
-  const NetworkFacts& facts() const { return facts_; }
+  const os::NetworkFacts& facts() const { return facts_; }
 
  private:
   // One listener of advertised.listeners.
@@ -70,15 +71,15 @@ class AdvertisedAddresses {
 
   const Entry* entry_of(std::string_view listener) const;
   void read_network();
-  void tell_once(const AdvertisedAddress& address, const Entry& entry, const SocketAddress& local,
-                 const IpAddress& peer);
+  void tell_once(const AdvertisedAddress& address, const Entry& entry,
+                 const os::SocketAddress& local, const os::IpAddress& peer);
 
   const wire::NodeId node_id_;
   const wire::Clock& clock_;
   const ReadFacts read_facts_;
   const bool rescue_;
   const std::string own_name_;
-  NetworkFacts facts_;
+  os::NetworkFacts facts_;
   wire::DurationMs read_ms_ = 0;  // when facts_ were read
   std::vector<std::string> resolved_names_;
   std::vector<Entry> entries_;  // in the order of the configuration

@@ -14,12 +14,12 @@
 #include "cmd/api/client_registry.h"
 #include "cmd/api/security/login.h"
 #include "cmd/api/topics/open_files.h"
+#include "cmd/os/ip_address.h"
+#include "cmd/os/worker_thread.h"
 #include "cmd/server/connections/acceptor.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/listener.h"
-#include "cmd/server/net/ip_address.h"
 #include "cmd/server/runtime/descriptors.h"
-#include "cmd/server/runtime/worker_thread.h"
 #include "wire/base/check.h"
 
 namespace server {
@@ -77,7 +77,7 @@ void ClientConnections::start_thread(Member& member, size_t number) {
   std::promise<void> made;
   auto is_made = made.get_future();
   member.thread = std::thread([&member, number, made = std::move(made)]() mutable {
-    begin_worker_thread(fmt::format("shard {}", number).c_str());
+    os::begin_worker_thread(fmt::format("shard {}", number).c_str());
     member.own_shard = std::make_unique<Shard>();
     Shard& shard = *member.own_shard;
     made.set_value();
@@ -125,7 +125,7 @@ void ClientConnections::close_surplus() {
 }
 
 void ClientConnections::accept(int socket, const ListenerOptions& listener) {
-  const SocketAddress peer = peer_address(socket);
+  const os::SocketAddress peer = os::peer_address(socket);
   std::string host = peer.ip.text();
   if (services_.clients.quotas != nullptr) {
     const wire::DurationMs wait_ms = services_.clients.quotas->connect(host);
@@ -137,10 +137,10 @@ void ClientConnections::accept(int socket, const ListenerOptions& listener) {
   info->client_host = std::move(host);
   info->client_port = peer.port;
   if (addresses_ != nullptr) {
-    const SocketAddress local = local_address(socket);
+    const os::SocketAddress local = os::local_address(socket);
     auto told = addresses_->tell(listener.name, local, peer.ip);
     info->view = std::move(told.view);
-    if (told.may_be_wrong) info->dialled_address = host_and_port(local.ip.text(), local.port);
+    if (told.may_be_wrong) info->dialled_address = os::host_and_port(local.ip.text(), local.port);
   } else {
     info->view = std::make_shared<const api::AdvertisedView>(
         api::AdvertisedView{.listener = listener.name, .own = std::nullopt});

@@ -14,9 +14,9 @@
 #include "cmd/api/dispatch.h"
 #include "cmd/api/request_metrics.h"
 #include "cmd/api/test_clock.h"
+#include "cmd/os/ip_address.h"
 #include "cmd/security/listener_security.h"
 #include "cmd/server/connections/request_hop.h"
-#include "cmd/server/net/ip_address.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
 
@@ -120,7 +120,7 @@ void Connection::start() {
 }
 
 std::string Connection::peer() const {
-  return host_and_port(info_->client_host, port_);
+  return os::host_and_port(info_->client_host, port_);
 }
 
 void Connection::refuse(std::string_view reason) {
@@ -285,8 +285,8 @@ bool Connection::may_authenticate() {
 
 void Connection::begin_authentication() {
   waits_authentication_ = false;
-  stream_.begin_tls(std::make_unique<security::TlsStream>(security_->tls, socket_,
-                                                          security::TlsStream::Side::kServer));
+  stream_.begin_tls(
+      std::make_unique<tls::TlsStream>(security_->tls, socket_, tls::TlsStream::Side::kServer));
   update_interest();
 }
 

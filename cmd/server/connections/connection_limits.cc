@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "cluster/config/dynamic_listeners.h"
+#include "cluster/config/validation/dynamic_listeners.h"
+#include "cmd/os/machine_memory.h"
 #include "cmd/server/runtime/descriptors.h"
-#include "cmd/server/runtime/machine_memory.h"
 
 namespace server {
 namespace {
@@ -78,7 +78,7 @@ ConnectionLimits connection_limits(const Layers& layers) {
   limits.idle_ms_max = file.get_long("connections.max.idle.ms");
   limits.in_flight_bytes_max =
       static_cast<size_t>(file.get_long("odradek.connection.max.inflight.bytes"));
-  const size_t memory = memory_of_process();
+  const size_t memory = os::memory_of_process();
   const int64_t queued_max = file.get_long("queued.max.request.bytes");
   limits.request_memory_max =
       queued_max > 0 ? static_cast<size_t>(queued_max)

@@ -30,7 +30,7 @@ void HostOverrides::update() {
       shard_, std::move(names), [this](const std::vector<NameLookup::Result>& results) {
         addresses_of_name_.clear();
         for (const NameLookup::Result& result : results) {
-          for (const IpAddress& address : result.addresses)
+          for (const os::IpAddress& address : result.addresses)
             addresses_of_name_[result.host].push_back(address.text());
           if (!result.addresses.empty()) continue;
           wire::log::warn(

@@ -13,8 +13,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cmd/os/ip_address.h"
 #include "cmd/server/net/host_name_wait.h"
-#include "cmd/server/net/ip_address.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
 
@@ -119,7 +119,7 @@ bool set_congestion_control(int socket, std::string_view name) {
 // On loopback the default of many systems, bbr, halves the throughput.  Where there is no cubic the
 // default stays.
 void spare_loopback(int socket, const sockaddr_storage& peer) {
-  const auto ip = IpAddress::of(reinterpret_cast<const sockaddr*>(&peer));
+  const auto ip = os::IpAddress::of(reinterpret_cast<const sockaddr*>(&peer));
   if (ip && ip->is_loopback()) set_congestion_control(socket, "cubic");
 }
 
@@ -172,7 +172,7 @@ wire::Result<std::string> numeric_host(const std::string& host) {
   if (is_every_host(host)) return host;
   const auto address = resolve({.host = host}, nullptr);
   if (!address.ok()) return address.error();
-  const auto ip = IpAddress::of(address->get());
+  const auto ip = os::IpAddress::of(address->get());
   return ip ? ip->text() : host;
 }
 
@@ -186,7 +186,7 @@ wire::Status check_port_is_free(const std::string& name, const std::string& host
 wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOptions options) {
   const auto socket = bind_socket(options, &shard.clock());
   if (!socket.ok()) return socket.error();
-  const SocketAddress bound = local_address(*socket);
+  const os::SocketAddress bound = os::local_address(*socket);
   return std::unique_ptr<Listener>(
       new Listener(shard, std::move(options), *socket, bound.ip.text(), bound.port));
 }

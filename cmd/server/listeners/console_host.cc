@@ -8,8 +8,8 @@
 #include <openssl/ssl.h>
 
 #include "cmd/http/client.h"
+#include "cmd/os/ip_address.h"
 #include "cmd/server/connections/advertised_address.h"
-#include "cmd/server/net/ip_address.h"
 #include "wire/base/text.h"
 
 namespace server {
@@ -41,8 +41,8 @@ std::string browser_doubt(const std::string& host, const std::string& browsed, b
   if (is_hidden)
     return "This listener takes only clients on the broker's own machine: see listeners.";
   if (wire::equals_ignore_case(host, browsed)) return {};
-  if (!is_loopback_host(host)) return fmt::format("For clients that can reach {}.", host);
-  if (is_loopback_host(browsed)) return {};
+  if (!os::is_loopback_host(host)) return fmt::format("For clients that can reach {}.", host);
+  if (os::is_loopback_host(browsed)) return {};
   return fmt::format(
       "Clients are told to connect to {}, but your browser has come by {}: see "
       "advertised.listeners.",
@@ -84,11 +84,11 @@ wire::Result<console::OwnListener> ConsoleHost::own_listener(const SecuredListen
   if (bound == nullptr || !bound->is_listening())
     return wire::Error{wire::ErrorCode::kBrokerNotAvailable,
                        "this node does not serve clients now"};
-  const auto ip = IpAddress::parse(bound->address());
+  const auto ip = os::IpAddress::parse(bound->address());
   const bool is_any = !ip || ip->is_any();
   const auto& peer = security_.snapshot().peers.at(cluster::PeerRole::kBroker);
   return console::OwnListener{
-      .address = host_and_port(is_any ? "127.0.0.1" : bound->address(), bound->port()),
+      .address = os::host_and_port(is_any ? "127.0.0.1" : bound->address(), bound->port()),
       .has_tls = secured->security != nullptr && secured->security->tls != nullptr,
       .mechanisms = password_mechanisms(*secured),
       .between_brokers = peer.ok() ? *peer : nullptr};
@@ -121,8 +121,8 @@ wire::Result<console::OwnListener> ConsoleHost::listener_for_brokers() const {
 
 std::vector<console::OfferedListener> ConsoleHost::offers(
     const http::ServerRequest& request) const {
-  const IpAddress peer = IpAddress::parse(request.peer_ip).value_or(IpAddress());
-  const IpAddress local = IpAddress::parse(request.local_ip).value_or(IpAddress());
+  const os::IpAddress peer = os::IpAddress::parse(request.peer_ip).value_or(os::IpAddress());
+  const os::IpAddress local = os::IpAddress::parse(request.local_ip).value_or(os::IpAddress());
   const auto url = http::parse_url("http://" + request.host);
   const AdvertisedAddresses& addresses = listeners_.addresses();
   std::vector<console::OfferedListener> offered;
@@ -131,7 +131,7 @@ std::vector<console::OfferedListener> ConsoleHost::offers(
     const Listener* const bound = listeners_.find(endpoint.name);
     const AdvertisedListener* const rule = addresses.rule_of(endpoint.name);
     if (secured == nullptr || bound == nullptr || rule == nullptr) continue;
-    const IpAddress at = IpAddress::parse(bound->address()).value_or(IpAddress());
+    const os::IpAddress at = os::IpAddress::parse(bound->address()).value_or(os::IpAddress());
     AdvertisedAddress told = advertised_address(*rule, {at.is_any() ? local : at, bound->port()},
                                                 peer, addresses.facts());
     if (told.host.empty()) told = {.host = endpoint.host, .port = endpoint.port};
@@ -140,7 +140,7 @@ std::vector<console::OfferedListener> ConsoleHost::offers(
     console::OfferedListener& offer = offered.emplace_back();
     offer.name = endpoint.name;
     offer.protocol = cluster::config::security_protocol_name(secured->endpoint.protocol);
-    offer.address = host_and_port(told.host, told.port);
+    offer.address = os::host_and_port(told.host, told.port);
     offer.note = browser_doubt(told.host, url ? url->host : request.local_ip, is_hidden);
     if (secured->security == nullptr) continue;
     if (const auto& sasl = secured->security->sasl) {

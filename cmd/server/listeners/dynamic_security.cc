@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "cluster/config/config_providers.h"
 #include "cluster/config/listener_properties.h"
-#include "cmd/server/runtime/process_environment.h"
+#include "cluster/config/sources/config_providers.h"
+#include "cmd/os/process_environment.h"
 #include "wire/base/log.h"
 #include "wire/text_encoding.h"
 
@@ -78,14 +78,14 @@ wire::Result<DynamicSecurity> DynamicSecurity::resolved(const cluster::config::B
   merged.merge(entries_named(file.given(), [](std::string_view name) {
     return name.starts_with(kProviders) || name == kAllowedProviders;
   }));
-  const cluster::config::Environment environment = process_environment();
+  const cluster::config::Environment environment = os::process_environment();
   const auto read_text = [&files](const std::string& path) -> wire::Result<std::string> {
     auto bytes = files.read(path);
     return bytes.ok() ? wire::decode_text(*bytes, wire::LegacyLines::kLatin1) : bytes;
   };
   std::vector<std::string> notes;
   auto replaced =
-      cluster::config::replace_variables(merged, {environment, read_text, kind_of_path}, notes);
+      cluster::config::replace_variables(merged, {environment, read_text, os::kind_of_path}, notes);
   if (!replaced.ok()) return replaced.error();
   for (const std::string& note : notes) wire::log::warn("{}", wire::log::printable(note));
   DynamicSecurity result = *this;

@@ -4,47 +4,48 @@
 
 #include <fmt/core.h>
 
+#include "cmd/os/ip_address.h"
 #include "wire/base/text.h"
 
 namespace server {
 namespace {
 
 // What `auto` tells whom.
-std::string describe_automatic(const ListenerRow& row, const NetworkFacts& facts) {
+std::string describe_automatic(const ListenerRow& row, const os::NetworkFacts& facts) {
   if (row.advertised.is_tls)
     return fmt::format("auto: the machine's name, as certificates have it");
-  if (facts.place != Place::kContainer) {
+  if (facts.place != os::Place::kContainer) {
     const std::string& outside = row.advertised.outside_host;
     return "auto: each client is told the address that it dialled" +
-           (outside.empty()
-                ? std::string()
-                : fmt::format("; from other networks {}",
-                              host_and_port(outside, row.advertised.port != 0 ? row.advertised.port
-                                                                              : row.bound_port)));
+           (outside.empty() ? std::string()
+                            : fmt::format("; from other networks {}",
+                                          os::host_and_port(outside, row.advertised.port != 0
+                                                                         ? row.advertised.port
+                                                                         : row.bound_port)));
   }
   std::vector<std::string> beside;
   for (const auto& own : facts.interfaces) {
     if (own.address.is_link_local()) continue;
-    beside.push_back(host_and_port(own.address.text(), row.bound_port));
+    beside.push_back(os::host_and_port(own.address.text(), row.bound_port));
   }
   const std::string host =
       row.advertised.outside_host.empty() ? "127.0.0.1" : row.advertised.outside_host;
   const uint16_t port = row.advertised.port != 0 ? row.advertised.port : row.bound_port;
   return fmt::format("auto: beside this container {}; through its host's port {}",
                      beside.empty() ? "nothing" : wire::join(beside, " or "),
-                     host_and_port(host, port));
+                     os::host_and_port(host, port));
 }
 
-std::string describe_explicit(const ListenerRow& row, const NetworkFacts& facts) {
+std::string describe_explicit(const ListenerRow& row, const os::NetworkFacts& facts) {
   const uint16_t port = row.advertised.port != 0 ? row.advertised.port : row.bound_port;
-  const std::string address = host_and_port(row.advertised.host, port);
-  const bool is_contained = facts.place != Place::kMachine;
-  if (is_loopback_host(row.advertised.host)) {
+  const std::string address = os::host_and_port(row.advertised.host, port);
+  const bool is_contained = facts.place != os::Place::kMachine;
+  if (os::is_loopback_host(row.advertised.host)) {
     return address + (is_contained
                           ? ": for this container, and for its host if it publishes the port"
                           : ": for this machine");
   }
-  const auto ip = IpAddress::parse(row.advertised.host);
+  const auto ip = os::IpAddress::parse(row.advertised.host);
   const bool is_ours = ip ? facts.has(*ip)
                           : std::find(facts.own_names.begin(), facts.own_names.end(),
                                       row.advertised.host) != facts.own_names.end();
@@ -62,7 +63,7 @@ std::string doubt_about(const ListenerRow& row, const NameLookup::Result& lookup
         address, lookup.failure);
   }
   const bool v4 = std::any_of(lookup.addresses.begin(), lookup.addresses.end(),
-                              [](const IpAddress& ip) { return ip.is_v4(); });
+                              [](const os::IpAddress& ip) { return ip.is_v4(); });
   if (!v4) {
     return fmt::format(
         "advertised.listeners: {} resolves to IPv6 alone ({}); clients without IPv6 cannot connect",
@@ -73,9 +74,9 @@ std::string doubt_about(const ListenerRow& row, const NameLookup::Result& lookup
 
 }  // namespace
 
-std::string describe_listener(const ListenerRow& row, const NetworkFacts& facts) {
+std::string describe_listener(const ListenerRow& row, const os::NetworkFacts& facts) {
   const std::string bound =
-      fmt::format("Listener {} on {}", row.name, host_and_port(row.bound_host, row.bound_port));
+      fmt::format("Listener {} on {}", row.name, os::host_and_port(row.bound_host, row.bound_port));
   if (row.is_controller) return bound + ", for controllers";
   if (!row.is_advertised) return bound + ", not advertised";
   return fmt::format(
@@ -111,7 +112,7 @@ std::vector<std::string> shared_addresses(const cluster::metadata::ClusterImage&
       lines.push_back(fmt::format(
           "node {} advertises {} for listener {}, as this node {} does: clients of one reach the "
           "other; give each node an address or a port of its own in advertised.listeners",
-          id, host_and_port(endpoint.host, endpoint.port), endpoint.name, self));
+          id, os::host_and_port(endpoint.host, endpoint.port), endpoint.name, self));
     }
   }
   return lines;

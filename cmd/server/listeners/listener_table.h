@@ -25,7 +25,7 @@ struct ListenerRow {
 };
 
 // "Listener PLAINTEXT on [::]:9092, advertised localhost:9092: for this container and its host".
-std::string describe_listener(const ListenerRow& row, const NetworkFacts& facts);
+std::string describe_listener(const ListenerRow& row, const os::NetworkFacts& facts);
 
 // What is wrong with the addresses, as far as name servers know: a line each.
 std::vector<std::string> doubts_about(const std::vector<ListenerRow>& rows,

@@ -5,8 +5,8 @@
 
 #include <fmt/core.h>
 
+#include "cmd/os/ip_address.h"
 #include "cmd/server/listeners/widening.h"
-#include "cmd/server/net/ip_address.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -60,7 +60,7 @@ wire::Status Listeners::add(const SecuredListener& secured) {
     wire::log::info(
         "listener {} was added on {}. Clients are sent to it only when it is in the broker's "
         "properties, after a restart",
-        name, host_and_port((*opened)->address(), (*opened)->port()));
+        name, os::host_and_port((*opened)->address(), (*opened)->port()));
     found = listeners_.insert(found, *std::move(opened));
   }
   Listener& listener = **found;
@@ -124,9 +124,9 @@ std::vector<std::string> Listeners::describe() const {
 
 void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
   if (endpoint.protocol != SecurityProtocol::kPlaintext) return;
-  const bool is_reached = !is_loopback_host(endpoint.host);
+  const bool is_reached = !os::is_loopback_host(endpoint.host);
   if (!config_.is_controller_listener(endpoint.listener)) {
-    if (!is_reached || addresses_.facts().place != Place::kMachine) return;
+    if (!is_reached || addresses_.facts().place != os::Place::kMachine) return;
     return wire::log::warn(
         "listener {} is in the clear and asks nobody who he is, and other machines reach it: for "
         "this machine alone set listeners={}://127.0.0.1:{}; docs/security.md has TLS and logins",
@@ -146,7 +146,7 @@ void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
 
 bool Listeners::is_hidden(const cluster::config::Endpoint& endpoint) const {
   return !config_.is_controller_listener(endpoint.listener) &&
-         addresses_.facts().place != Place::kMachine && is_loopback_host(endpoint.host);
+         addresses_.facts().place != os::Place::kMachine && os::is_loopback_host(endpoint.host);
 }
 
 std::string_view Listeners::why_on_loopback() const {
@@ -207,8 +207,8 @@ std::vector<ListenerRow> Listeners::rows() const {
 void Listeners::look_names_up() {
   std::vector<std::string> hosts;
   for (const auto& endpoint : config_.advertised_listeners()) {
-    const bool is_name = !endpoint.host.empty() && !is_loopback_host(endpoint.host) &&
-                         !IpAddress::parse(endpoint.host);
+    const bool is_name = !endpoint.host.empty() && !os::is_loopback_host(endpoint.host) &&
+                         !os::IpAddress::parse(endpoint.host);
     if (is_name) hosts.push_back(endpoint.host);
   }
   if (hosts.empty()) return;
@@ -221,7 +221,7 @@ void Listeners::on_names_found(const std::vector<NameLookup::Result>& results) {
   std::vector<std::string> own;
   for (const NameLookup::Result& result : results) {
     const bool is_ours = std::any_of(
-        result.addresses.begin(), result.addresses.end(), [&](const IpAddress& address) {
+        result.addresses.begin(), result.addresses.end(), [&](const os::IpAddress& address) {
           return address.is_loopback() || addresses_.facts().has(address);
         });
     if (is_ours) own.push_back(result.host);

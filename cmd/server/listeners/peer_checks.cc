@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cmd/security/tls_checks.h"
+#include "cmd/tls/tls_checks.h"
 
 namespace server {
 namespace {
@@ -29,7 +29,7 @@ wire::Status check_login(const PeerSides& sides) {
 wire::Status shake_hands(const security::ClientSecurity& client,
                          const security::ListenerSecurity& server) {
   if (client.tls == nullptr || server.tls == nullptr) return {};
-  return security::try_handshake(client.tls, server.tls);
+  return tls::try_handshake(client.tls, server.tls);
 }
 
 }  // namespace

@@ -6,8 +6,8 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cluster/config/dynamic_listeners.h"
-#include "cluster/config/unread_properties.h"
+#include "cluster/config/validation/dynamic_listeners.h"
+#include "cluster/config/validation/unread_properties.h"
 #include "cmd/security/broker_jaas.h"
 #include "cmd/server/connections/connection_limits.h"
 #include "cmd/server/connections/listener.h"
@@ -81,8 +81,7 @@ wire::Result<security::SecurityInputs> SecurityReader::inputs_for(Reading& readi
   inputs.read = &reading.read;
   inputs.remote_keys =
       [this, &reading](
-          const std::string& listener, const auto& url,
-          std::shared_ptr<const security::TlsContext> tls,
+          const std::string& listener, const auto& url, std::shared_ptr<const tls::TlsContext> tls,
           const auto& schedule) -> wire::Result<std::shared_ptr<security::RemoteKeys>> {
     if (const auto found = token_keys_.find(listener); found != token_keys_.end()) {
       if (reading.purpose == Purpose::kUse) found->second->trust(std::move(tls));
@@ -328,8 +327,8 @@ wire::Status SecurityReader::check_listener(const SecuredListener& changed) cons
   const SecuredListener* const before = current_.find(name);
   if (before == nullptr) return check_port_is_free(name, changed.bind_host, changed.endpoint.port);
   if (before->security == nullptr || before->security->tls == nullptr) return {};
-  return security::check_same_identity(*before->security->tls, *changed.security->tls,
-                                       before->allowed_changes);
+  return tls::check_same_identity(*before->security->tls, *changed.security->tls,
+                                  before->allowed_changes);
 }
 
 wire::Status SecurityReader::check_peer(PeerRole role, const DynamicSecurity& after,

@@ -16,9 +16,9 @@
 #include "cluster/config/listener_properties.h"
 #include "cluster/transport.h"
 #include "cmd/security/listener_security.h"
-#include "cmd/security/tls_checks.h"
 #include "cmd/server/listeners/dynamic_security.h"
 #include "cmd/server/listeners/security_files.h"
+#include "cmd/tls/tls_checks.h"
 #include "wire/base/result.h"
 
 namespace server {
@@ -28,7 +28,7 @@ struct SecuredListener {
   // The host to bind to.  For a listener that is added while the node runs, it is resolved already.
   std::string bind_host;
   std::shared_ptr<const security::ListenerSecurity> security;  // null: PLAINTEXT
-  security::AllowedChanges allowed_changes = {};  // of its certificate, by a dynamic config
+  tls::AllowedChanges allowed_changes = {};  // of its certificate, by a dynamic config
   // Its dynamic configs do not work, and without them it might admit too many.
   bool is_closed = false;
 };

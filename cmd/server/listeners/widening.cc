@@ -36,7 +36,7 @@ std::string_view why_not_widened(const cluster::config::BrokerConfig& config,
   const std::string rescue = wire::to_lower(config.get_string("odradek.advertised.rescue"));
   if (rescue == "true") return {};
   if (rescue == "false") return "that is what listeners says";
-  if (facts.place == Place::kPod) return "this is a pod";
+  if (facts.place == os::Place::kPod) return "this is a pod";
   if (facts.is_in_host_network) return "this container is in the network of its host";
   // A broker has no listener of its own for the protocol of its controllers.
   const auto controllers = config.get_list("controller.listener.names");

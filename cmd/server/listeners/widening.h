@@ -12,7 +12,7 @@
 namespace server {
 
 struct WideningFacts {
-  Place place = Place::kContainer;
+  os::Place place = os::Place::kContainer;
   bool has_secured_listener = false;  // with TLS or logins, also by a dynamic config
   bool is_in_host_network = false;
 };

@@ -9,22 +9,22 @@
 #include <fmt/core.h>
 #include <netdb.h>
 
+#include "cmd/os/worker_thread.h"
 #include "cmd/server/net/name_lookup.h"
-#include "cmd/server/runtime/worker_thread.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace server {
 namespace {
 
-wire::Result<std::vector<IpAddress>> system_addresses_of(const std::string& name) {
+wire::Result<std::vector<os::IpAddress>> system_addresses_of(const std::string& name) {
   NameLookup::Result found = look_up_name(name);
   if (found.addresses.empty())
     return wire::Error{wire::ErrorCode::kNetworkException, std::move(found.failure)};
   return std::move(found.addresses);
 }
 
-std::optional<std::string> system_name_of(const IpAddress& address) {
+std::optional<std::string> system_name_of(const os::IpAddress& address) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST;
   addrinfo* numeric = nullptr;
@@ -44,7 +44,7 @@ bool is_name_of_localhost(const std::string& name) {
          label == "ip6-localhost";
 }
 
-bool resolves_to(const std::string& name, const IpAddress& address, const Resolver& resolver) {
+bool resolves_to(const std::string& name, const os::IpAddress& address, const Resolver& resolver) {
   const auto addresses = resolver.addresses_of(name);
   return addresses.ok() &&
          std::find(addresses->begin(), addresses->end(), address) != addresses->end();
@@ -70,8 +70,8 @@ wire::Result<std::string> find_canonical_name(const std::string& host_name,
   const auto addresses = resolver.addresses_of(host_name);
   if (!addresses.ok()) return addresses.error();
   const auto v4 = std::find_if(addresses->begin(), addresses->end(),
-                               [](const IpAddress& each) { return each.is_v4(); });
-  const IpAddress address = v4 == addresses->end() ? addresses->front() : *v4;
+                               [](const os::IpAddress& each) { return each.is_v4(); });
+  const os::IpAddress address = v4 == addresses->end() ? addresses->front() : *v4;
   const std::optional<std::string> name = resolver.name_of(address);
   if (name && !is_name_of_localhost(*name) && resolves_to(*name, address, resolver)) return *name;
   // A link-local IPv6 address is of no use without its interface.
@@ -86,7 +86,7 @@ std::string canonical_name(const std::string& host_name, Resolver resolver,
   auto result = promise.get_future();
   // A lookup cannot be cancelled, so its thread may outlive this call.
   std::thread([host_name, resolver = std::move(resolver), promise = std::move(promise)]() mutable {
-    begin_worker_thread("canonical-name");
+    os::begin_worker_thread("canonical-name");
     promise.set_value(find_canonical_name(host_name, resolver));
   }).detach();
   if (result.wait_for(milliseconds(wait.quiet_ms)) != std::future_status::ready) {

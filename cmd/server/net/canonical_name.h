@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
@@ -18,9 +18,9 @@ namespace server {
 // Both functions block, and may be called on any thread.
 struct Resolver {
   // The addresses of a name: at least one, or an error.
-  std::function<wire::Result<std::vector<IpAddress>>(const std::string&)> addresses_of;
+  std::function<wire::Result<std::vector<os::IpAddress>>(const std::string&)> addresses_of;
   // The name of an address.
-  std::function<std::optional<std::string>(const IpAddress&)> name_of;
+  std::function<std::optional<std::string>(const os::IpAddress&)> name_of;
 };
 // The hosts file and the name servers.
 Resolver system_resolver();

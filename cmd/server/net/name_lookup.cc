@@ -21,7 +21,8 @@ NameLookup::Result look_up_name(std::string host) {
     return result;
   }
   for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
-    if (const auto address = IpAddress::of(entry->ai_addr)) result.addresses.push_back(*address);
+    if (const auto address = os::IpAddress::of(entry->ai_addr))
+      result.addresses.push_back(*address);
   }
   ::freeaddrinfo(list);
   return result;

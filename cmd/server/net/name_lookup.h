@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
 #include "cmd/server/runtime/shard.h"
 #include "wire/base/callback.h"
 
@@ -18,9 +18,9 @@ class NameLookup {
  public:
   struct Result {
     std::string host;
-    std::vector<IpAddress> addresses;  // none: it does not resolve
-    std::string failure;               // why not
-    bool is_temporary = false;         // the name servers have failed: the name may well exist
+    std::vector<os::IpAddress> addresses;  // none: it does not resolve
+    std::string failure;                   // why not
+    bool is_temporary = false;             // the name servers have failed: the name may well exist
   };
 
   // REQUIRES: shard outlives this.  `done` is called on it, with a result for each host in its

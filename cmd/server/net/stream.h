@@ -11,18 +11,18 @@
 #include <sys/socket.h>
 #include <sys/uio.h>
 
-#include "cmd/security/tls_stream.h"
 #include "cmd/server/net/outgoing.h"
+#include "cmd/tls/tls_stream.h"
 
 namespace server {
 
 class Stream {
  public:
   // `tls`: null in the clear.  REQUIRES: the socket is open for as long as this is used.
-  explicit Stream(int socket, std::unique_ptr<security::TlsStream> tls = nullptr)
+  explicit Stream(int socket, std::unique_ptr<tls::TlsStream> tls = nullptr)
       : socket_(socket), tls_(std::move(tls)) {}
   // Everything from here on is in TLS.
-  void begin_tls(std::unique_ptr<security::TlsStream> tls) { tls_ = std::move(tls); }
+  void begin_tls(std::unique_ptr<tls::TlsStream> tls) { tls_ = std::move(tls); }
 
   // As readv().
   ssize_t receive(std::span<const iovec> pieces) {
@@ -35,11 +35,11 @@ class Stream {
   }
   bool has_more() const { return tls_ != nullptr && tls_->has_more(); }
   // Null: in the clear.
-  security::TlsStream* tls() const { return tls_.get(); }
+  tls::TlsStream* tls() const { return tls_.get(); }
 
  private:
   const int socket_;
-  std::unique_ptr<security::TlsStream> tls_;
+  std::unique_ptr<tls::TlsStream> tls_;
 };
 
 }  // namespace server

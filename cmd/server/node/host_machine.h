@@ -5,10 +5,10 @@
 #include <string>
 
 #include "cluster/config/broker_config.h"
+#include "cmd/os/system_random.h"
 #include "cmd/server/node/machine.h"
 #include "cmd/server/node/socket_network.h"
 #include "cmd/server/runtime/shard.h"
-#include "cmd/server/runtime/system_random.h"
 
 namespace server {
 
@@ -36,7 +36,7 @@ class HostMachine final : public Machine {
  private:
   Shard& shard_;
   const bool is_in_memory_;
-  SystemRandom random_;
+  os::SystemRandom random_;
   std::unique_ptr<storage::FileSystem> files_;
   SocketNetwork* network_ = nullptr;  // the node owns it
 };

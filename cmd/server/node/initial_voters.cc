@@ -8,8 +8,8 @@
 #include "cluster/metadata/bootstrap_checkpoint.h"
 #include "cluster/raft/quorum_state_file.h"
 #include "cluster/raft/snapshot_store.h"
+#include "cmd/os/ip_address.h"
 #include "cmd/server/connections/advertised_address.h"
-#include "cmd/server/net/ip_address.h"
 #include "storage/partition_directory.h"
 #include "wire/base/text.h"
 
@@ -40,11 +40,11 @@ std::string first_label(const std::string& host) {
 
 bool may_be_same_host(const std::string& own, const std::string& server) {
   if (own.empty() || own == "0.0.0.0" || own == "::") return true;
-  const auto own_ip = IpAddress::parse(own);
-  const auto server_ip = IpAddress::parse(server);
+  const auto own_ip = os::IpAddress::parse(own);
+  const auto server_ip = os::IpAddress::parse(server);
   if (own_ip && server_ip && own_ip->is_loopback() == server_ip->is_loopback())
     return *own_ip == *server_ip;
-  return is_loopback_host(own) || is_loopback_host(server) ||
+  return os::is_loopback_host(own) || os::is_loopback_host(server) ||
          first_label(own) == first_label(server);
 }
 
@@ -56,7 +56,7 @@ bool may_be_this_node(const BrokerConfig& config, const HostAndPort& server) {
   const auto is_bound = [&](const Endpoint& own) {
     return config.is_controller_listener(own.listener) && own.port == server.port &&
            (own.host == server.host || first_label(server.host) == "LOCALHOST" ||
-            (own.host.empty() && is_loopback_host(server.host)));
+            (own.host.empty() && os::is_loopback_host(server.host)));
   };
   const auto& advertised = config.advertised_controller_listeners();
   return std::any_of(advertised.begin(), advertised.end(), is_advertised) ||
@@ -113,7 +113,7 @@ std::optional<std::string> doubtful_bootstrap_server(const BrokerConfig& config)
   if (has_no_server(config)) return std::nullopt;
   const std::string text = bootstrap_servers(config).front();
   const auto server = cluster::config::parse_host_and_port(text);
-  if (!server || is_loopback_host(server->host)) return std::nullopt;
+  if (!server || os::is_loopback_host(server->host)) return std::nullopt;
   for (const Endpoint& own : config.advertised_controller_listeners()) {
     if (own.host == server->host) return std::nullopt;
   }

@@ -15,7 +15,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/transport.h"
 #include "cmd/api/request_context.h"
-#include "cmd/console/metrics_page.h"
+#include "cmd/metrics/metrics_page.h"
 #include "wire/base/callback.h"
 #include "wire/base/result.h"
 
@@ -92,7 +92,7 @@ class Network {
   // The dynamic configs have changed.
   virtual void update_limits() = 0;
   // Nothing while a broker serves no clients yet.
-  virtual std::optional<console::NetworkFacts> facts() const = 0;
+  virtual std::optional<metrics::NetworkFacts> facts() const = 0;
 
   // --- Other nodes
 

@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_layers.h"
-#include "cluster/config/unsupported_values.h"
+#include "cluster/config/validation/unsupported_values.h"
 #include "cluster/telemetry/client_instances.h"
 #include "cluster/telemetry/client_series.h"
 #include "cmd/api/access/access_control.h"
@@ -174,11 +174,11 @@ wire::Status Node::start(wire::Callback<void()> ready, wire::Callback<void(wire:
 }
 
 wire::Status Node::open_http() {
-  console::MetricsOptions metrics;
+  metrics::MetricsOptions metrics;
   metrics.series_max = static_cast<size_t>(config_.get_int("odradek.http.metrics.max.series"));
   metrics.network = [this] { return network_->facts(); };
   metrics.replication = [this] {
-    console::ReplicationFacts facts{.elections = elections_.all(),
+    metrics::ReplicationFacts facts{.elections = elections_.all(),
                                     .unclean_elections = elections_.unclean(),
                                     .replicas = std::nullopt};
     if (broker_ != nullptr) broker_->add_facts(facts);

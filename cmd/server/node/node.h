@@ -36,7 +36,7 @@
 #include "cmd/api/topics/image_watch.h"
 #include "cmd/api/topics/startup_topics.h"
 #include "cmd/api/topics/topic_creator.h"
-#include "cmd/console/leader_elections.h"
+#include "cmd/metrics/leader_elections.h"
 #include "cmd/server/node/machine.h"
 #include "cmd/server/node/node_access.h"
 #include "cmd/server/node/node_threads.h"
@@ -146,7 +146,7 @@ class Node final : private cluster::metadata::ImageListener {
   PeerAddresses peer_addresses_;
   const std::unique_ptr<Network> network_;
   NodeAccess access_;
-  console::LeaderElections elections_;
+  metrics::LeaderElections elections_;
   api::TopicCreator topic_creator_{services_};
   api::StartupTopics startup_topics_{services_};
   api::ImageWatch image_watch_;

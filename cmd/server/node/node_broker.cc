@@ -7,12 +7,12 @@
 #include "cluster/coordinator/partition_hash.h"
 #include "cluster/options/lifecycle_options.h"
 #include "cluster/options/replica_options.h"
-#include "cluster/replica/directory_assignments.h"
-#include "cluster/replica/fetch_session.h"
-#include "cluster/replica/in_sync_changes.h"
-#include "cluster/replica/replica_fetchers.h"
+#include "cluster/replica/directories/directory_assignments.h"
+#include "cluster/replica/fetch/fetch_session.h"
+#include "cluster/replica/follower/replica_fetchers.h"
+#include "cluster/replica/leader/in_sync_changes.h"
+#include "cluster/replica/produce/transaction_verifier.h"
 #include "cluster/replica/replica_set.h"
-#include "cluster/replica/transaction_verifier.h"
 #include "cluster/share/dead_letter_writer.h"
 #include "cluster/share/share_sessions.h"
 #include "cmd/api/test_clock.h"
@@ -302,7 +302,7 @@ void NodeBroker::release_logs() {
   if (has_replicas()) replicas_->release_logs();
 }
 
-void NodeBroker::add_facts(console::ReplicationFacts& facts) const {
+void NodeBroker::add_facts(metrics::ReplicationFacts& facts) const {
   if (!has_replicas()) return;
   const auto& in_sync = in_sync_changes_->counts();
   facts.replicas = {.in_sync_shrinks = in_sync.shrinks,

@@ -12,7 +12,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/membership/broker_lifecycle.h"
 #include "cmd/api/services.h"
-#include "cmd/console/replication_metrics.h"
+#include "cmd/metrics/replication_metrics.h"
 #include "cmd/server/node/machine.h"
 #include "cmd/server/node/network.h"
 #include "cmd/server/node/node_quorum.h"
@@ -80,7 +80,7 @@ class NodeBroker {
   void release_logs();
 
   // Adds the figures of the replicas, if there are any.
-  void add_facts(console::ReplicationFacts& facts) const;
+  void add_facts(metrics::ReplicationFacts& facts) const;
   // REQUIRES: has_replicas().
   const cluster::replica::ReplicaFetchers& fetchers() const { return *fetchers_; }
 

@@ -9,11 +9,11 @@
 #include "cmd/console/own_names.h"
 #include "cmd/console/routes.h"
 #include "cmd/http/client.h"
+#include "cmd/os/ip_address.h"
+#include "cmd/os/network_facts.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/connection_limits.h"
-#include "cmd/server/connections/network_facts.h"
 #include "cmd/server/listeners/console_host.h"
-#include "cmd/server/net/ip_address.h"
 #include "wire/base/text.h"
 
 namespace server {
@@ -31,7 +31,7 @@ constexpr size_t kConsoleBodyBytesMax = size_t{2} << 20;
 
 // The names by which clients of the HTTP port may call this node.
 std::set<std::string, std::less<>> http_names(const cluster::config::BrokerConfig& config) {
-  std::set<std::string, std::less<>> names = {"localhost", wire::to_lower(machine_name())};
+  std::set<std::string, std::less<>> names = {"localhost", wire::to_lower(os::machine_name())};
   for (const std::string& name : config.get_list("odradek.http.hosts"))
     names.insert(wire::to_lower(name));
   for (const auto& endpoint : config.advertised_listeners())
@@ -51,7 +51,7 @@ std::optional<http::ServerResponse> refuse_unknown_name(
   if ((!is_api && !is_page) || request.host.empty() || names.contains("*")) return std::nullopt;
   const auto url = http::parse_url("http://" + request.host);
   const std::string name = wire::to_lower(url ? url->host : request.host);
-  if (names.contains(name) || IpAddress::parse(name)) return std::nullopt;
+  if (names.contains(name) || os::IpAddress::parse(name)) return std::nullopt;
   std::string why = name +
                     " is none of this broker's names. Use localhost or an IP address, or add the "
                     "name to odradek.http.hosts";
@@ -115,7 +115,7 @@ std::vector<cluster::metadata::Endpoint> SocketNetwork::endpoints(ListenerKind k
 std::string SocketNetwork::controller_address() const {
   const Listener& own =
       *listeners_.find(config_.advertised_controller_listeners().front().listener);
-  return host_and_port(own.address(), own.port());
+  return os::host_and_port(own.address(), own.port());
 }
 
 wire::Status SocketNetwork::serve(ListenerKind kind) {
@@ -153,9 +153,9 @@ void SocketNetwork::update_limits() {
   if (clients_ != nullptr) clients_->set_limits(limits_of(ListenerKind::kBroker));
 }
 
-std::optional<console::NetworkFacts> SocketNetwork::facts() const {
+std::optional<metrics::NetworkFacts> SocketNetwork::facts() const {
   if (clients_ == nullptr && config_.is_broker()) return std::nullopt;
-  console::NetworkFacts sum;
+  metrics::NetworkFacts sum;
   for (const auto& endpoint : config_.listeners())
     sum.connections_by_listener.try_emplace(endpoint.listener, 0);
   for (const ClientConnections* connections : {clients_.get(), controller_clients_.get()}) {

@@ -35,7 +35,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   void drain_clients(wire::Callback<void()> done) override { clients_->drain(std::move(done)); }
   void close_connections(api::ListenerKind kind) override;
   void update_limits() override;
-  std::optional<console::NetworkFacts> facts() const override;
+  std::optional<metrics::NetworkFacts> facts() const override;
 
   cluster::Transport& transport() override { return transport_; }
   cluster::metadata::ImageListener& transport_listener() override { return transport_; }

@@ -4,8 +4,9 @@
 
 namespace server {
 
-std::vector<SocketAddress> AddressOrder::sorted(std::vector<SocketAddress> addresses) const {
-  const auto rank = [this](const SocketAddress& address) -> ptrdiff_t {
+std::vector<os::SocketAddress> AddressOrder::sorted(
+    std::vector<os::SocketAddress> addresses) const {
+  const auto rank = [this](const os::SocketAddress& address) -> ptrdiff_t {
     if (address == working_) return -2;
     const auto failed = std::find(failed_.begin(), failed_.end(), address);
     return failed == failed_.end() ? -1 : failed - failed_.begin();
@@ -15,12 +16,12 @@ std::vector<SocketAddress> AddressOrder::sorted(std::vector<SocketAddress> addre
   return addresses;
 }
 
-void AddressOrder::note_success(const SocketAddress& address) {
+void AddressOrder::note_success(const os::SocketAddress& address) {
   working_ = address;
   std::erase(failed_, address);
 }
 
-void AddressOrder::note_failure(const SocketAddress& address) {
+void AddressOrder::note_failure(const os::SocketAddress& address) {
   if (address == working_) working_.reset();
   std::erase(failed_, address);
   if (failed_.size() == kFailedMax) failed_.erase(failed_.begin());

@@ -7,24 +7,24 @@
 #include <optional>
 #include <vector>
 
-#include "cmd/server/net/ip_address.h"
+#include "cmd/os/ip_address.h"
 
 namespace server {
 
 class AddressOrder {
  public:
   // First the address that works, then those that have not failed, then the oldest failures.
-  std::vector<SocketAddress> sorted(std::vector<SocketAddress> addresses) const;
+  std::vector<os::SocketAddress> sorted(std::vector<os::SocketAddress> addresses) const;
 
-  void note_success(const SocketAddress& address);
-  void note_failure(const SocketAddress& address);
+  void note_success(const os::SocketAddress& address);
+  void note_failure(const os::SocketAddress& address);
 
  private:
   // A pod has a new address after each restart.
   static constexpr size_t kFailedMax = 64;
 
-  std::optional<SocketAddress> working_;
-  std::vector<SocketAddress> failed_;  // the latest is last
+  std::optional<os::SocketAddress> working_;
+  std::vector<os::SocketAddress> failed_;  // the latest is last
 };
 
 }  // namespace server

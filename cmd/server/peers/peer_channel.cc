@@ -214,7 +214,7 @@ bool PeerChannel::may_connect() {
     return false;
   }
   if (!addresses_.empty()) return true;
-  if (const auto ip = IpAddress::parse(target_.host)) {
+  if (const auto ip = os::IpAddress::parse(target_.host)) {
     addresses_.push_back({*ip, target_.port});
     return true;
   }
@@ -254,7 +254,7 @@ void PeerChannel::on_found(const NameLookup::Result& result) {
     use_last_addresses(result.failure);
   } else {
     addresses_.clear();
-    for (const IpAddress& ip : result.addresses) addresses_.push_back({ip, target_.port});
+    for (const os::IpAddress& ip : result.addresses) addresses_.push_back({ip, target_.port});
     last_addresses_ = addresses_;
     const wire::DurationMs took_ms = ports_.shard.clock().monotonic_ms() - lookup_began_ms_;
     if (took_ms < ports_.options.lookup_patience_ms) has_warned_of_resolver_ = false;
@@ -433,7 +433,7 @@ void PeerChannel::finish(std::unique_ptr<Call> call, wire::Result<PeerResponse> 
 std::string PeerChannel::name() const {
   const bool is_controller = peer_.role == cluster::PeerRole::kController;
   return fmt::format("{} {} at {}", is_controller ? "controller" : "broker", peer_.node,
-                     host_and_port(target_.host, target_.port));
+                     os::host_and_port(target_.host, target_.port));
 }
 
 void PeerChannel::note_failure(PeerStage stage, const std::string& why) {

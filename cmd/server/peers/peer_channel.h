@@ -161,9 +161,10 @@ class PeerChannel final : public PeerConnection::Owner {
   size_t waiting_bytes_ = 0;
   PeerStatus status_;
 
-  cluster::config::HostAndPort target_;        // what the address book says
-  std::vector<SocketAddress> addresses_;       // what that resolves to; empty: not known
-  std::vector<SocketAddress> last_addresses_;  // of the last lookup that the name servers answered
+  cluster::config::HostAndPort target_;       // what the address book says
+  std::vector<os::SocketAddress> addresses_;  // what that resolves to; empty: not known
+  std::vector<os::SocketAddress>
+      last_addresses_;  // of the last lookup that the name servers answered
   bool has_warned_of_resolver_ = false;
   AddressOrder address_order_;
   std::optional<NameLookup> lookup_;  // under way, or done

@@ -43,7 +43,7 @@ std::string system_error_text(int system_error) {
   return uv_strerror(uv_translate_sys_error(system_error));
 }
 
-sockaddr_storage to_sockaddr(const SocketAddress& address, socklen_t& size) {
+sockaddr_storage to_sockaddr(const os::SocketAddress& address, socklen_t& size) {
   sockaddr_storage storage{};
   const std::string host = address.ip.text();
   if (address.ip.is_v4()) {
@@ -73,13 +73,13 @@ PeerConnection::~PeerConnection() {
   close_socket();
 }
 
-const SocketAddress& PeerConnection::address() const {
+const os::SocketAddress& PeerConnection::address() const {
   return target_.addresses[std::min(next_address_, target_.addresses.size() - 1)];
 }
 
 void PeerConnection::connect() {
   for (; next_address_ < target_.addresses.size(); ++next_address_) {
-    const SocketAddress& address = target_.addresses[next_address_];
+    const os::SocketAddress& address = target_.addresses[next_address_];
     socklen_t size = 0;
     const sockaddr_storage to = to_sockaddr(address, size);
     socket_ = ::socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -163,8 +163,8 @@ void PeerConnection::on_connected() {
   stream_.emplace(
       socket_, security == nullptr || security->tls == nullptr
                    ? nullptr
-                   : std::make_unique<security::TlsStream>(
-                         security->tls, socket_, security::TlsStream::Side::kClient, target_.host));
+                   : std::make_unique<tls::TlsStream>(security->tls, socket_,
+                                                      tls::TlsStream::Side::kClient, target_.host));
   set_deadline(options_.handshake_timeout_ms, "no response to ApiVersions");
   ask_for_versions(wire::ApiVersionsRequest::kMaxVersion);
 }

@@ -14,8 +14,8 @@
 
 #include <uv.h>
 
+#include "cmd/os/ip_address.h"
 #include "cmd/security/client_login.h"
-#include "cmd/server/net/ip_address.h"
 #include "cmd/server/net/receive_memory.h"
 #include "cmd/server/net/stream.h"
 #include "cmd/server/peers/peer_login.h"
@@ -63,8 +63,8 @@ class PeerConnection {
   };
 
   struct Target {
-    std::vector<SocketAddress> addresses;  // of the same node: the first that answers is taken
-    std::string host;                      // what they are called, for the node's certificate
+    std::vector<os::SocketAddress> addresses;  // of the same node: the first that answers is taken
+    std::string host;                          // what they are called, for the node's certificate
     std::shared_ptr<const security::ClientSecurity> security = nullptr;  // null: PLAINTEXT
     int failures = 0;              // of the connections before this one, in a row
     int receive_buffer_bytes = 0;  // 0: the kernel tunes it
@@ -83,7 +83,7 @@ class PeerConnection {
   bool busy() const { return awaited_.has_value(); }
   PeerStage stage() const { return stage_; }
   // The one that it has reached or is trying.  If all have failed, the last.
-  const SocketAddress& address() const;
+  const os::SocketAddress& address() const;
   // Its SASL session is about to end (KIP-368), so the next request needs a new connection.  A request in flight is not
   // affected: a node checks the session only when a request arrives.
   bool is_worn() const;

@@ -4,7 +4,7 @@
 #include <thread>
 #include <utility>
 
-#include "cmd/server/runtime/worker_thread.h"
+#include "cmd/os/worker_thread.h"
 
 namespace server {
 
@@ -46,7 +46,7 @@ void PeerLogin::respond(std::string challenge, Done done) {
 void PeerLogin::run(wire::Callback<Message(Shared&)> step, Done done) {
   shared_->done = std::move(done);
   std::thread([shared = shared_, step = std::move(step)]() mutable {
-    begin_worker_thread("peer login");
+    os::begin_worker_thread("peer login");
     Message message = std::exchange(step, nullptr)(*shared);
     const std::lock_guard lock(shared->mutex);
     if (shared->shard == nullptr) return;

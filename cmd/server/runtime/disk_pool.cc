@@ -5,7 +5,7 @@
 
 #include <sys/resource.h>
 
-#include "cmd/server/runtime/worker_thread.h"
+#include "cmd/os/worker_thread.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -69,7 +69,7 @@ bool DiskPool::add_thread() {
 }
 
 void DiskPool::serve() {
-  begin_worker_thread(name_);
+  os::begin_worker_thread(name_);
   // Of this thread alone, on Linux; where it is refused, the work is done all the same.
   if (priority_ == Priority::kLow) (void)setpriority(PRIO_PROCESS, 0, kLowNiceness);
 

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "cmd/server/runtime/worker_thread.h"
+#include "cmd/os/worker_thread.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -35,7 +35,7 @@ Watchdog::~Watchdog() {
 }
 
 void Watchdog::watch(const char* name, wire::DurationMs interval_ms) {
-  begin_worker_thread(name);
+  os::begin_worker_thread(name);
   std::unique_lock lock(mutex_);
   wire::DurationMs waited_ms = 0;
   while (

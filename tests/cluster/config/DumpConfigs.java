@@ -1,5 +1,5 @@
 // Writes apache_configs.tsv: every config that Apache Kafka defines, as its own classes tell it.
-// Run by dump_configs.sh; read by tests/cluster/config/config_table_test.cc.
+// Run by dump_configs.sh; read by tests/cluster/config/table/config_table_test.cc.
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

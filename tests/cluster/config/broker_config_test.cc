@@ -3,8 +3,8 @@
 #include <fmt/core.h>
 #include <gtest/gtest.h>
 
-#include "cluster/config/broker_config_changes.h"
 #include "cluster/config/config_layers.h"
+#include "cluster/config/validation/broker_config_changes.h"
 #include "wire/base/text.h"
 
 namespace cluster::config {

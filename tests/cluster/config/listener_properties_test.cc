@@ -4,9 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cluster/config/broker_config_changes.h"
-#include "cluster/config/dynamic_listeners.h"
-#include "cluster/config/unsupported_values.h"
+#include "cluster/config/validation/broker_config_changes.h"
+#include "cluster/config/validation/dynamic_listeners.h"
+#include "cluster/config/validation/unsupported_values.h"
 
 namespace cluster::config {
 namespace {

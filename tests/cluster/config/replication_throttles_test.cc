@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/config/broker_config_changes.h"
 #include "cluster/config/describe_configs.h"
+#include "cluster/config/validation/broker_config_changes.h"
 #include "cluster/metadata/delta.h"
 
 namespace cluster::config {

@@ -4,9 +4,9 @@
 
 #include <gmock/gmock.h>
 
-#include "cluster/replica/epoch_search.h"
-#include "cluster/replica/future_fetch.h"
-#include "cluster/replica/log_follower.h"
+#include "cluster/replica/directories/future_fetch.h"
+#include "cluster/replica/follower/epoch_search.h"
+#include "cluster/replica/follower/log_follower.h"
 #include "tests/cluster/replica/replication_fixture.h"
 #include "tests/storage/compaction_fixture.h"
 

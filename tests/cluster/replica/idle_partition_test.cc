@@ -1,6 +1,6 @@
 // When a partition has nothing for a reader that knows it from its session.
-#include "cluster/replica/parked_fetch.h"
-#include "cluster/replica/session_partitions.h"
+#include "cluster/replica/fetch/parked_fetch.h"
+#include "cluster/replica/fetch/session_partitions.h"
 #include "tests/cluster/replica/partition_fixture.h"
 
 namespace cluster::replica {

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/metadata/topics.h"
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/partition.h"
 #include "storage/fs/faulty_file_system.h"
 #include "storage/log_directories.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/replica/parked_fetch.h"
+#include "cluster/replica/fetch/parked_fetch.h"
 #include "tests/cluster/replica/partition_fixture.h"
 #include "wire/records/message_set_builder.h"
 

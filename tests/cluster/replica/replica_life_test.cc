@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "cluster/metadata/image.h"
-#include "cluster/replica/follower.h"
+#include "cluster/replica/follower/follower.h"
 #include "tests/cluster/replica/replication_fixture.h"
 
 namespace cluster::replica {

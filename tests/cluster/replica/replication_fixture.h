@@ -11,10 +11,10 @@
 #include <gtest/gtest.h>
 
 #include "cluster/metadata/topics.h"
-#include "cluster/replica/fetch_session.h"
-#include "cluster/replica/in_sync_changes.h"
-#include "cluster/replica/leader.h"
-#include "cluster/replica/replica_fetchers.h"
+#include "cluster/replica/fetch/fetch_session.h"
+#include "cluster/replica/follower/replica_fetchers.h"
+#include "cluster/replica/leader/in_sync_changes.h"
+#include "cluster/replica/leader/leader.h"
 #include "storage/fs/faulty_file_system.h"
 #include "storage/log_directories.h"
 #include "tests/cluster/fake_timers.h"

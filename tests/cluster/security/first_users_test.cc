@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cluster/config/first_users.h"
+#include "cluster/config/sources/first_users.h"
 #include "cluster/security/scram.h"
 
 namespace cluster::security {

@@ -5,7 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/create_delegation_token.h"
 #include "wire/api/create_topics.h"
@@ -36,7 +37,7 @@ class OddRequests : public testing::Test {
   static void SetUpTestSuite() {
     broker_ = std::make_unique<server::BrokerThread>();
     ASSERT_EQ(broker_->failure(), "");
-    auto client = cli::Client::connect(broker_->bootstrap());
+    auto client = client::connect_for_test(broker_->bootstrap());
     ASSERT_TRUE(client.ok()) << client.error().detail;
     client_ = std::move(*client);
     wire::CreateTopicsRequest request;
@@ -71,11 +72,11 @@ class OddRequests : public testing::Test {
   }
 
   static std::unique_ptr<server::BrokerThread> broker_;
-  static std::unique_ptr<cli::Client> client_;
+  static std::unique_ptr<client::Client> client_;
 };
 
 std::unique_ptr<server::BrokerThread> OddRequests::broker_;
-std::unique_ptr<cli::Client> OddRequests::client_;
+std::unique_ptr<client::Client> OddRequests::client_;
 
 TEST_F(OddRequests, DeleteRecordsAnswersAPartitionOnceAndNoEmptyTopic) {
   wire::DeleteRecordsRequest request;
@@ -323,7 +324,7 @@ TEST_F(OddRequests, DescribeConfigsOfAnUnknownKindFailsAll) {
 }
 
 TEST_F(OddRequests, JoinGroupHasNoProtocolWhereItFails) {
-  ASSERT_TRUE(client_->find_coordinator("readers", cli::Client::CoordinatorType::kGroup)
+  ASSERT_TRUE(client_->find_coordinator("readers", client::Client::CoordinatorType::kGroup)
                   .ok());  // which creates its topic
   wire::JoinGroupRequest request;
   request.group_id = "readers";
@@ -389,7 +390,7 @@ TEST_F(OddRequests, ATopicThatTheControllerDoesNotCreateIsUnknown) {
 
 TEST_F(OddRequests, UnknownElementsOfAccessRulesAreNotRead) {
   const auto is_answered = [](const wire::DescribeAclsRequest& request) {
-    auto client = cli::Client::connect(broker_->bootstrap());
+    auto client = client::connect_for_test(broker_->bootstrap());
     return client.ok() && (*client)->any().call<wire::DescribeAclsResponse>(request).ok();
   };
   wire::DescribeAclsRequest request;

@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/config/properties.h"
-#include "cmd/cli/client.h"
+#include "cluster/config/sources/properties.h"
+#include "cmd/client/client.h"
 #include "wire/api/create_acls.h"
 
 namespace api {
@@ -16,7 +16,7 @@ inline const cluster::config::Properties kWithAcls = {
     {"allow.everyone.if.no.acl.found", "true"}};
 
 // From then on only she has any rights to it.
-inline void let_anna_read(cli::Client& client, const std::string& topic) {
+inline void let_anna_read(client::Client& client, const std::string& topic) {
   wire::CreateAclsRequest acls;
   auto& acl = acls.creations.emplace_back();
   acl.resource_type = 2;  // a topic

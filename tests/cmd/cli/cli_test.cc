@@ -9,7 +9,7 @@ namespace {
 std::vector<std::string> commands_for(std::string_view asked) {
   CLI::App app("", "odradek");
   int exit_code = 0;
-  add_commands(app, exit_code, asked);
+  add_commands(app, exit_code, {}, asked);
   std::vector<std::string> names;
   for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; })) {
     names.push_back(command->get_name());

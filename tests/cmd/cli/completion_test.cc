@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "cmd/cli/cli.h"
+#include "cmd/shims/shims.h"
 
 namespace cli {
 namespace {
@@ -14,7 +15,7 @@ TEST(BashCompletion, KnowsVerbsBelowVerbs) {
   CLI::App app("", "odradek");
   int exit_code = 0;
   add_topic(app, exit_code);
-  const std::string script = bash_completion(app);
+  const std::string script = bash_completion(app, shims::tools());
   EXPECT_THAT(script, HasSubstr("\"topic\") words=\"list describe"));
   EXPECT_THAT(script, HasSubstr("\"topic create\") words=\"--help"));
   EXPECT_THAT(script, HasSubstr("kafka-topics"));

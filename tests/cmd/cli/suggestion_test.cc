@@ -21,12 +21,6 @@ class SuggestionTest : public testing::Test {
   std::string name_;
 };
 
-TEST(Nearest, TakesTheClosestAndNoneThatIsFarOff) {
-  EXPECT_EQ(nearest("lits", {"list", "describe"}), "list");
-  EXPECT_EQ(nearest("desc", {"list", "describe"}), "describe");
-  EXPECT_EQ(nearest("xyz", {"list", "describe"}), std::nullopt);
-}
-
 TEST_F(SuggestionTest, NamesTheVerbThatWasMeant) {
   EXPECT_EQ(suggestion(app_, {"tpoic", "list"}),
             "odradek has no verb \"tpoic\"; did you mean topic?");

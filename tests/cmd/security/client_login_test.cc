@@ -17,9 +17,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/security/openssl_pointers.h"
-#include "cmd/security/token_endpoint.h"
-#include "cmd/security/token_keys.h"
+#include "cmd/security/oauth/token_endpoint.h"
+#include "cmd/security/oauth/token_keys.h"
+#include "cmd/tls/openssl_pointers.h"
 #include "wire/base/base64.h"
 
 namespace security {
@@ -135,7 +135,7 @@ class ClientLoginTest : public testing::Test {
     return files_.back();
   }
   std::string key_file(EVP_PKEY* key, const char* passphrase = nullptr) {
-    const Openssl<BIO> pem(BIO_new(BIO_s_mem()));
+    const tls::Openssl<BIO> pem(BIO_new(BIO_s_mem()));
     PEM_write_bio_PKCS8PrivateKey(pem.get(), key, passphrase ? EVP_aes_128_cbc() : nullptr, nullptr,
                                   0, nullptr, const_cast<char*>(passphrase));
     char* text = nullptr;
@@ -254,7 +254,7 @@ TEST_F(ClientLoginTest, PrefersAnAssertionToTheSecretAndReadsItAnew) {
 
 TEST_F(ClientLoginTest, SignsTheAssertionOfAJwtBearerGrant) {
   FakeProvider provider;
-  const Openssl<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
+  const tls::Openssl<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
   properties_ = {
       {kUrl, provider.url()},
       {"sasl.oauthbearer.jwt.retriever.class", kOauth + "JwtBearerJwtRetriever"},

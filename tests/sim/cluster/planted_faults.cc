@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/replica/follower.h"
+#include "cluster/replica/follower/follower.h"
 #include "cluster/replica/replica_set.h"
 #include "sim/cluster/sim_node.h"
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <optional>
 
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 #include "cluster/metadata/image.h"
 #include "cluster/transport.h"
 #include "cmd/server/node/node.h"

@@ -2,7 +2,7 @@
 // simulated seconds.
 #pragma once
 
-#include "cluster/config/properties.h"
+#include "cluster/config/sources/properties.h"
 
 namespace sim {
 

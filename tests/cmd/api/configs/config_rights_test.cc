@@ -4,8 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/api/topic_acl.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/incremental_alter_configs.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 using wire::ErrorCode;
 
-ErrorCode change(cli::Client& client, std::optional<std::string> value) {
+ErrorCode change(client::Client& client, std::optional<std::string> value) {
   wire::IncrementalAlterConfigsRequest request;
   auto& resource = request.resources.emplace_back();
   resource.resource_type = 2;  // a topic
@@ -30,7 +31,7 @@ ErrorCode change(cli::Client& client, std::optional<std::string> value) {
 TEST(ConfigRights, AreAskedForBehindTheFormOfTheRequest) {
   const server::BrokerThread broker(kWithAcls);
   ASSERT_EQ(broker.failure(), "");
-  const auto client = cli::Client::connect(broker.bootstrap());
+  const auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   let_anna_read(**client, "diary");
   while (change(**client, "1") != ErrorCode::kTopicAuthorizationFailed) std::this_thread::yield();

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/replica/fetch_session.h"
+#include "cluster/replica/fetch/fetch_session.h"
 #include "cluster/replica/partition.h"
 #include "cmd/api/records/fetch_conversion.h"
 #include "cmd/api/records/handlers.h"

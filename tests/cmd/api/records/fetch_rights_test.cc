@@ -4,8 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/api/topic_acl.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/create_topics.h"
 #include "wire/api/fetch.h"
@@ -15,7 +16,7 @@ namespace {
 
 using wire::ErrorCode;
 
-wire::FetchResponse fetch(cli::Client& client, int8_t isolation_level) {
+wire::FetchResponse fetch(client::Client& client, int8_t isolation_level) {
   wire::FetchRequest request;
   request.isolation_level = isolation_level;
   request.topics.emplace_back().topic = "diary";
@@ -28,7 +29,7 @@ wire::FetchResponse fetch(cli::Client& client, int8_t isolation_level) {
 TEST(FetchRights, AreAskedForBeforeTheIsolationLevel) {
   const server::BrokerThread broker(kWithAcls);
   ASSERT_EQ(broker.failure(), "");
-  const auto client = cli::Client::connect(broker.bootstrap());
+  const auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   wire::CreateTopicsRequest topics;
   topics.timeout_ms = 10'000;

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/replica/fetch_session.h"
+#include "cluster/replica/fetch/fetch_session.h"
 #include "cmd/api/records/handlers.h"
 #include "tests/cmd/api/replicas_in_memory.h"
 #include "wire/api/fetch.h"

@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cluster/replica/follower.h"
+#include "cluster/replica/follower/follower.h"
 #include "cmd/api/records/produce.h"
 #include "tests/cmd/api/replicas_in_memory.h"
 #include "wire/records/record_batch_builder.h"

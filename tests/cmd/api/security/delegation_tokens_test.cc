@@ -15,7 +15,7 @@
 #include "cmd/api/access/access_control.h"
 #include "cmd/api/security/handlers.h"
 #include "cmd/api/security/login.h"
-#include "cmd/security/sasl_client.h"
+#include "cmd/security/sasl/sasl_client.h"
 #include "tests/cluster/fake_timers.h"
 #include "tests/cmd/api/unused_slot.h"
 #include "wire/api/create_delegation_token.h"

@@ -10,7 +10,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "cmd/security/gssapi_server.h"
+#include "cmd/security/kerberos/gssapi_server.h"
 #include "storage/disk_executor.h"
 #include "tests/cluster/manual_timers.h"
 #include "wire/api/metadata.h"

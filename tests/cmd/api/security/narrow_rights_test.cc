@@ -10,7 +10,8 @@
 
 #include "cluster/metadata/configs.h"
 #include "cmd/api/access/access.h"
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/create_acls.h"
 #include "wire/api/create_topics.h"
@@ -30,7 +31,8 @@ class NarrowRights : public testing::Test {
 
   template <typename Response, typename Request>
   Response call(const Request& request) {
-    const auto connection = cli::BrokerConnection::open("127.0.0.1", broker_.port(), {});
+    const auto connection =
+        client::BrokerConnection::open({"127.0.0.1", broker_.port()}, {}, client::test_caller());
     const auto response =
         connection.ok() ? (*connection)->call<Response>(request) : connection.error();
     EXPECT_TRUE(response.ok());

@@ -13,8 +13,9 @@
 #include "cmd/api/access/topic_guards.h"
 #include "cmd/api/forwarding.h"
 #include "cmd/api/response_errors.h"
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/api/unused_slot.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/add_raft_voter.h"
 #include "wire/api/alter_client_quotas.h"
@@ -91,7 +92,8 @@ class UnsecuredController : public testing::Test {
   // The first error of the response.
   template <typename Response, typename Request>
   static ErrorCode error_at(uint16_t port, const Request& request) {
-    const auto connection = cli::BrokerConnection::open("127.0.0.1", port, {});
+    const auto connection =
+        client::BrokerConnection::open({"127.0.0.1", port}, {}, client::test_caller());
     const auto response =
         connection.ok() ? (*connection)->call<Response>(request) : connection.error();
     if (!response.ok()) return response.error().code;

@@ -4,14 +4,15 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/share_fetch.h"
 
 namespace api {
 namespace {
 
-wire::ErrorCode error_of_share_fetch(cli::Client& client, int32_t epoch) {
+wire::ErrorCode error_of_share_fetch(client::Client& client, int32_t epoch) {
   wire::ShareFetchRequest request;
   request.group_id = "workers";
   request.member_id = "anna";
@@ -25,8 +26,8 @@ TEST(ShareConnection, EndsItsSessionWhenItCloses) {
   for (const char* shards : {"1", "2"}) {
     const server::BrokerThread broker(cluster::config::Properties{{"odradek.shards", shards}});
     ASSERT_EQ(broker.failure(), "");
-    auto member = cli::Client::connect(broker.bootstrap());
-    const auto observer = cli::Client::connect(broker.bootstrap());
+    auto member = client::connect_for_test(broker.bootstrap());
+    const auto observer = client::connect_for_test(broker.bootstrap());
     ASSERT_TRUE(member.ok() && observer.ok());
     ASSERT_EQ(error_of_share_fetch(**member, 0), ErrorCode::kNone);
     EXPECT_EQ(error_of_share_fetch(**observer, 7), ErrorCode::kInvalidShareSessionEpoch);

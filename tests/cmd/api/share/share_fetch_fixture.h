@@ -15,7 +15,7 @@
 #include "cluster/share/dead_letter_writer.h"
 #include "cluster/share/share_sessions.h"
 #include "cluster/transport.h"
-#include "cmd/api/share_fetch/record_handlers.h"
+#include "cmd/api/share/record_handlers.h"
 #include "tests/cluster/options/single_node_config.h"
 #include "tests/cmd/api/replicas_in_memory.h"
 #include "wire/api/share_acknowledge.h"

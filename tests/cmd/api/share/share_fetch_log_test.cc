@@ -1,7 +1,7 @@
 // What ShareFetch makes of the log: start offsets, transactions, gaps, deleted records, cold files.
 #include <gtest/gtest.h>
 
-#include "cluster/replica/leader.h"
+#include "cluster/replica/leader/leader.h"
 #include "tests/cmd/api/share/share_fetch_fixture.h"
 
 namespace api {

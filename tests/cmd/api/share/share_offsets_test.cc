@@ -10,8 +10,9 @@
 #include <gtest/gtest.h>
 
 #include "cmd/api/share/group_handlers.h"
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
 #include "tests/cmd/api/topic_acl.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/create_topics.h"
 #include "wire/api/find_coordinator.h"
@@ -34,7 +35,7 @@ class ShareOffsetsTest : public ::testing::Test {
 
   void SetUp() override {
     ASSERT_EQ(broker_.failure(), "");
-    auto client = cli::Client::connect(broker_.bootstrap());
+    auto client = client::connect_for_test(broker_.bootstrap());
     ASSERT_TRUE(client.ok()) << client.error().detail;
     client_ = std::move(*client);
     wire::CreateTopicsRequest topics;
@@ -114,7 +115,7 @@ class ShareOffsetsTest : public ::testing::Test {
   }
 
   const server::BrokerThread broker_{properties()};
-  std::unique_ptr<cli::Client> client_;
+  std::unique_ptr<client::Client> client_;
   wire::Uuid topic_id_;
 };
 

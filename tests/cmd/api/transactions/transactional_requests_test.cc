@@ -12,7 +12,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_leadership.h"
 #include "cluster/replica/coordinator_partitions.h"
-#include "cluster/replica/transaction_verifier.h"
+#include "cluster/replica/produce/transaction_verifier.h"
 #include "cmd/api/records/produce.h"
 #include "cmd/api/transactions/handlers.h"
 #include "storage/kv/memory_store.h"

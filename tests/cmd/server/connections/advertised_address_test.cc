@@ -9,24 +9,24 @@ namespace {
 
 using Reason = AdvertisedReason;
 
-IpAddress ip(std::string_view text) {
-  const auto address = IpAddress::parse(text);
+os::IpAddress ip(std::string_view text) {
+  const auto address = os::IpAddress::parse(text);
   EXPECT_TRUE(address.has_value()) << text;
-  return address.value_or(IpAddress());
+  return address.value_or(os::IpAddress());
 }
 
 // A container in two networks, with the default route through the first.
-NetworkFacts container() {
-  NetworkFacts facts;
-  facts.place = Place::kContainer;
+os::NetworkFacts container() {
+  os::NetworkFacts facts;
+  facts.place = os::Place::kContainer;
   facts.interfaces = {{ip("172.18.0.2"), 16}, {ip("172.19.0.2"), 16}, {ip("fd00::2"), 64}};
   facts.gateways = {ip("172.18.0.1")};
   facts.own_names = {"f00dcafe1234", "kafka"};
   return facts;
 }
 
-NetworkFacts machine() {
-  NetworkFacts facts;
+os::NetworkFacts machine() {
+  os::NetworkFacts facts;
   facts.interfaces = {{ip("192.168.7.20"), 24}};
   facts.gateways = {ip("192.168.7.1")};
   facts.own_names = {"workstation"};
@@ -42,14 +42,14 @@ AdvertisedListener explicitly(std::string host, uint16_t port) {
 }
 
 AdvertisedAddress told(const AdvertisedListener& listener, std::string_view local,
-                       std::string_view peer, const NetworkFacts& facts) {
+                       std::string_view peer, const os::NetworkFacts& facts) {
   return advertised_address(listener, {ip(local), 9092}, ip(peer), facts);
 }
 
 const AdvertisedAddress kAsRegistered = {};
 
 TEST(PlaceOfPeer, IsKnownByItsAddress) {
-  const NetworkFacts facts = container();
+  const os::NetworkFacts facts = container();
   EXPECT_EQ(place_of(ip("127.0.0.1"), facts), PeerPlace::kLoopback);
   EXPECT_EQ(place_of(ip("172.18.0.2"), facts), PeerPlace::kSameMachine);
   EXPECT_EQ(place_of(ip("172.18.0.1"), facts), PeerPlace::kGateway);
@@ -62,19 +62,19 @@ TEST(PlaceOfPeer, IsKnownByItsAddress) {
 
 TEST(PlaceOfPeer, GatewayOfAMachineIsANeighbour) {
   EXPECT_EQ(place_of(ip("192.168.7.1"), machine()), PeerPlace::kNeighbour);
-  NetworkFacts pod = container();
-  pod.place = Place::kPod;
+  os::NetworkFacts pod = container();
+  pod.place = os::Place::kPod;
   EXPECT_EQ(place_of(ip("172.18.0.1"), pod), PeerPlace::kNeighbour);
 }
 
 TEST(PlaceOfPeer, NetworkOfOneAddressHasNoGateway) {
-  NetworkFacts facts = container();
+  os::NetworkFacts facts = container();
   facts.interfaces = {{ip("10.0.0.4"), 32}};
   EXPECT_EQ(place_of(ip("10.0.0.5"), facts), PeerPlace::kElsewhere);
 }
 
 TEST(AutomaticAddress, IsWhatWasDialled) {
-  const NetworkFacts facts = container();
+  const os::NetworkFacts facts = container();
   const auto dialled = [](std::string host) {
     return AdvertisedAddress{Reason::kDialled, std::move(host), 9092};
   };
@@ -117,13 +117,13 @@ TEST(AutomaticAddress, OutsideHostIsForWhoComesFromOutside) {
 TEST(AutomaticAddress, OfAClientRoutedIntoAContainerIsAGuess) {
   EXPECT_EQ(told(automatic(), "172.18.0.2", "10.9.8.7", container()),
             (AdvertisedAddress{Reason::kDialledByRouted, "172.18.0.2", 9092}));
-  NetworkFacts pod = container();
-  pod.place = Place::kPod;
+  os::NetworkFacts pod = container();
+  pod.place = os::Place::kPod;
   EXPECT_EQ(told(automatic(), "172.18.0.2", "10.9.8.7", pod).reason, Reason::kDialled);
 }
 
 TEST(AutomaticAddress, IsNeverLinkLocalNorOfATlsListener) {
-  NetworkFacts facts = machine();
+  os::NetworkFacts facts = machine();
   facts.interfaces.push_back({ip("fe80::20"), 64});
   EXPECT_EQ(told(automatic(), "fe80::20", "fe80::7", facts), kAsRegistered);
   AdvertisedListener tls = automatic();
@@ -182,8 +182,8 @@ TEST(ExplicitAddress, OwnNameIsNotToldOutside) {
 }
 
 TEST(ExplicitAddress, IsToldToClientsBehindASidecar) {
-  NetworkFacts pod = container();
-  pod.place = Place::kPod;
+  os::NetworkFacts pod = container();
+  pod.place = os::Place::kPod;
   EXPECT_EQ(told(explicitly("kafka", 19092), "127.0.0.1", "127.0.0.1", pod), kAsRegistered);
   EXPECT_EQ(told(explicitly("kafka", 9092), "172.18.0.2", "127.0.0.6", pod), kAsRegistered);
   AdvertisedListener behind = explicitly("kafka", 9092);

@@ -10,12 +10,12 @@ namespace {
 using cluster::config::BrokerConfig;
 using cluster::config::Properties;
 
-IpAddress address_of(std::string_view text) {
-  return IpAddress::parse(text).value_or(IpAddress());
+os::IpAddress address_of(std::string_view text) {
+  return os::IpAddress::parse(text).value_or(os::IpAddress());
 }
 
 // What the system says now.
-NetworkFacts facts_now;
+os::NetworkFacts facts_now;
 int name_lookups = 0;
 
 std::string find_full_name() {
@@ -29,7 +29,7 @@ class AdvertisedAddressesTest : public testing::Test {
     name_lookups = 0;
     facts_now = {};
     facts_now.own_names = {"kafka-1"};
-    facts_now.place = Place::kContainer;
+    facts_now.place = os::Place::kContainer;
     facts_now.interfaces = {{address_of("172.18.0.2"), 16}};
     facts_now.gateways = {address_of("172.18.0.1")};
   }
@@ -58,12 +58,12 @@ class AdvertisedAddressesTest : public testing::Test {
     EXPECT_EQ(view->listener, listener);
     if (!view->own) return "as registered";
     EXPECT_EQ(view->own->node_id, 1);
-    return host_and_port(view->own->host, view->own->port);
+    return os::host_and_port(view->own->host, view->own->port);
   }
   std::string registered() {
     std::string all;
     for (const auto& endpoint : addresses_->registered()) {
-      all += endpoint.name + "://" + host_and_port(endpoint.host, endpoint.port) + " ";
+      all += endpoint.name + "://" + os::host_and_port(endpoint.host, endpoint.port) + " ";
     }
     return all;
   }
@@ -90,7 +90,7 @@ TEST_F(AdvertisedAddressesTest, AnotherPortWithoutAHostIsThatOfASidecarInAPod) {
   const Properties behind_sidecar = {{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
                                      {"advertised.listeners", "PLAINTEXT://:19092"}};
   EXPECT_EQ(with(behind_sidecar).registered().at(0).port, 9092);
-  facts_now.place = Place::kPod;
+  facts_now.place = os::Place::kPod;
   const auto registered = with(behind_sidecar).registered().at(0);
   EXPECT_EQ(registered.host, "kafka-1.shop.svc");
   EXPECT_EQ(registered.port, 19092);
@@ -98,7 +98,7 @@ TEST_F(AdvertisedAddressesTest, AnotherPortWithoutAHostIsThatOfASidecarInAPod) {
 }
 
 TEST_F(AdvertisedAddressesTest, APodOfAClusterHasOneNameForAllButPortForwards) {
-  facts_now.place = Place::kPod;
+  facts_now.place = os::Place::kPod;
   with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
         {"controller.quorum.voters", "1@kafka-1:9093,2@kafka-2:9093"}});
   EXPECT_EQ(told("172.18.0.2", "172.18.0.7"), "as registered");

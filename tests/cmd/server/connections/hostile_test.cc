@@ -10,7 +10,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/sanitized.h"
 #include "wire/api/fetch.h"
@@ -86,17 +87,17 @@ class HostileTest : public testing::Test {
   // A well-behaved client gets its answer, soon.
   void expect_others_served() {
     const auto begin = std::chrono::steady_clock::now();
-    auto client = cli::Client::connect(broker_.bootstrap());
+    auto client = client::connect_for_test(broker_.bootstrap());
     ASSERT_TRUE(client.ok()) << client.error().detail;
-    const auto places = (*client)->partitions("tweets", cli::Client::Create::kYes);
+    const auto places = (*client)->partitions("tweets", client::Client::Create::kYes);
     EXPECT_TRUE(places.ok()) << places.error().detail;
     EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(20));
   }
   // A topic of one partition with ten batches of 900 KB.
   void fill_topic(const std::string& topic) {
-    auto client = cli::Client::connect(broker_.bootstrap());
+    auto client = client::connect_for_test(broker_.bootstrap());
     ASSERT_TRUE(client.ok()) << client.error().detail;
-    ASSERT_TRUE((*client)->partitions(topic, cli::Client::Create::kYes).ok());
+    ASSERT_TRUE((*client)->partitions(topic, client::Client::Create::kYes).ok());
     for (int i = 0; i < 10; ++i) {
       wire::RecordBatchBuilder batch;
       batch.append(1'700'000'000'000, "key", std::string(900'000, 'v'));
@@ -215,7 +216,7 @@ TEST_F(HostileTest, FetchersThatNeverRead) {
   expect_memory_bounded();
 
   // Who reads still gets everything, one batch at a time if need be.
-  auto client = cli::Client::connect(broker_.bootstrap());
+  auto client = client::connect_for_test(broker_.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   wire::FetchRequest request;
   request.max_wait_ms = 1'000;
@@ -243,13 +244,13 @@ TEST_F(HostileTest, ManyConnections) {
 TEST_F(HostileTest, FloodBeyondTheConnectionLimit) {
   BrokerThread small(cluster::config::Properties{{"max.connections", "100"}});
   ASSERT_EQ(small.failure(), "");
-  auto worker = cli::Client::connect(small.bootstrap());
+  auto worker = client::connect_for_test(small.bootstrap());
   ASSERT_TRUE(worker.ok());
   for (size_t i = 0; i < 1'000; ++i) connect(small.port());
-  const auto places = (*worker)->partitions("tweets", cli::Client::Create::kYes);
+  const auto places = (*worker)->partitions("tweets", client::Client::Create::kYes);
   EXPECT_TRUE(places.ok()) << places.error().detail;  // who is at work is left alone
   for (const int socket : std::exchange(sockets_, {})) ::close(socket);
-  EXPECT_TRUE(cli::Client::connect(small.bootstrap()).ok());  // it waits behind them
+  EXPECT_TRUE(client::connect_for_test(small.bootstrap()).ok());  // it waits behind them
 }
 
 }  // namespace

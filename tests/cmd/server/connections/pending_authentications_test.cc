@@ -8,18 +8,18 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/text_file.h"
+#include "cmd/os/text_file.h"
 #include "cmd/security/listener_security.h"
-#include "cmd/security/tls_stream.h"
 #include "cmd/server/connections/client_connections.h"
 #include "cmd/server/connections/listener.h"
+#include "cmd/tls/tls_stream.h"
 #include "tests/source_folder.h"
 
 namespace server {
 namespace {
 
 std::string path_of(const char* name) {
-  return source_folder() + "/tests/cmd/security/stores/" + name;
+  return source_folder() + "/tests/cmd/tls/stores/" + name;
 }
 
 class PendingAuthenticationsTest : public testing::Test {
@@ -29,11 +29,11 @@ class PendingAuthenticationsTest : public testing::Test {
   }
 
   void start(ConnectionLimits limits) {
-    security::TlsSettings settings;
+    tls::TlsSettings settings;
     settings.key_store.location = path_of("broker.jks");
     settings.key_store.password = "secret1";
     settings.key_password = "secret2";
-    auto tls = security::TlsContext::for_server(settings, cli::read_bytes);
+    auto tls = tls::TlsContext::for_server(settings, os::read_bytes);
     ASSERT_TRUE(tls.ok()) << tls.error().detail;
     auto security = std::make_shared<security::ListenerSecurity>();
     security->tls = *tls;
@@ -69,14 +69,14 @@ class PendingAuthenticationsTest : public testing::Test {
   }
   // Whether a client comes to the end of it.
   bool shake_hands() {
-    security::TlsSettings settings;
+    tls::TlsSettings settings;
     settings.trust_store.location = path_of("ca.pem");
-    const auto tls = security::TlsContext::for_client(settings, cli::read_bytes);
+    const auto tls = tls::TlsContext::for_client(settings, os::read_bytes);
     EXPECT_TRUE(tls.ok());
     const int socket = connect();
     std::atomic<int> result = -1;
     std::thread client([&] {
-      security::TlsStream stream(*tls, socket, security::TlsStream::Side::kClient, "localhost");
+      tls::TlsStream stream(*tls, socket, tls::TlsStream::Side::kClient, "localhost");
       result = stream.shake_hands() ? 1 : 0;
     });
     const bool is_over = eventually([&] { return result >= 0; });

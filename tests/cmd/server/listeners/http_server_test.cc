@@ -11,7 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/metadata.h"
 
@@ -349,7 +350,7 @@ TEST(Http, CountsWhatClientsDo) {
   EXPECT_THAT(http_get(broker.http_port(), "/readyz"), StartsWith("HTTP/1.1 200 "));
   EXPECT_THAT(http_get(broker.http_port(), "/nothing"), StartsWith("HTTP/1.1 404 "));
 
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   wire::MetadataRequest request;
   request.topics->emplace_back().name = "tweets";

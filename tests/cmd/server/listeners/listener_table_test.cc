@@ -9,10 +9,11 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-NetworkFacts bridged_container() {
-  NetworkFacts facts;
-  facts.place = Place::kContainer;
-  facts.interfaces = {{*IpAddress::parse("172.18.0.2"), 16}, {*IpAddress::parse("fe80::2"), 64}};
+os::NetworkFacts bridged_container() {
+  os::NetworkFacts facts;
+  facts.place = os::Place::kContainer;
+  facts.interfaces = {{*os::IpAddress::parse("172.18.0.2"), 16},
+                      {*os::IpAddress::parse("fe80::2"), 64}};
   facts.own_names = {"f00dcafe"};
   return facts;
 }
@@ -32,13 +33,13 @@ ListenerRow told_as(std::string host) {
 
 TEST(ListenerTable, SaysWhatClientsAreTold) {
   const std::string bound = "Listener PLAINTEXT on [::]:9092, advertised ";
-  EXPECT_EQ(describe_listener(row({.automatic = true}), NetworkFacts()),
+  EXPECT_EQ(describe_listener(row({.automatic = true}), os::NetworkFacts()),
             bound + "auto: each client is told the address that it dialled");
   EXPECT_EQ(describe_listener(row({.automatic = true, .port = 29092}), bridged_container()),
             bound +
                 "auto: beside this container 172.18.0.2:9092; through its host's port "
                 "127.0.0.1:29092");
-  EXPECT_EQ(describe_listener(told_as("localhost"), NetworkFacts()),
+  EXPECT_EQ(describe_listener(told_as("localhost"), os::NetworkFacts()),
             bound + "localhost:29092: for this machine");
   EXPECT_EQ(
       describe_listener(told_as("localhost"), bridged_container()),
@@ -52,18 +53,18 @@ TEST(ListenerTable, SaysWhatClientsAreTold) {
 TEST(ListenerTable, ListenersOfControllersAreNotForClients) {
   ListenerRow controller = row({});
   controller.is_controller = true;
-  EXPECT_THAT(describe_listener(controller, NetworkFacts()), HasSubstr("for controllers"));
+  EXPECT_THAT(describe_listener(controller, os::NetworkFacts()), HasSubstr("for controllers"));
   ListenerRow hidden = row({});
   hidden.is_advertised = false;
-  EXPECT_THAT(describe_listener(hidden, NetworkFacts()), HasSubstr("not advertised"));
+  EXPECT_THAT(describe_listener(hidden, os::NetworkFacts()), HasSubstr("not advertised"));
 }
 
 TEST(ListenerTable, DoubtsNamesThatResolveToNothingOrToIpv6Alone) {
   const std::vector<ListenerRow> rows = {told_as("kafka"), told_as("kafka6"), told_as("well"),
                                          row({.automatic = true})};
   const auto doubts = doubts_about(rows, {{"kafka", {}, "Name or service not known"},
-                                          {"kafka6", {*IpAddress::parse("fd00::2")}, ""},
-                                          {"well", {*IpAddress::parse("10.0.0.1")}, ""}});
+                                          {"kafka6", {*os::IpAddress::parse("fd00::2")}, ""},
+                                          {"well", {*os::IpAddress::parse("10.0.0.1")}, ""}});
   EXPECT_THAT(doubts, ElementsAre(HasSubstr("PLAINTEXT://kafka does not resolve here (Name or"),
                                   HasSubstr("PLAINTEXT://kafka6 resolves to IPv6 alone")));
   EXPECT_THAT(doubts_about(rows, {}), IsEmpty());

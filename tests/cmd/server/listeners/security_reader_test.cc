@@ -7,8 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cluster/config/unread_properties.h"
-#include "cmd/security/new_authority.h"
+#include "cluster/config/validation/unread_properties.h"
+#include "cmd/tls/new_authority.h"
 #include "tests/source_folder.h"
 
 namespace server {
@@ -33,7 +33,7 @@ Properties operator+(Properties base, const Properties& more) {
 }
 
 std::string test_store(const char* name) {
-  return source_folder() + "/tests/cmd/security/stores/" + name;
+  return source_folder() + "/tests/cmd/tls/stores/" + name;
 }
 
 class SecurityReading : public ::testing::Test {
@@ -127,7 +127,7 @@ TEST_F(SecurityReading, ReadsTheRulesOfTokensInEveryForm) {
 
 TEST_F(SecurityReading, ReadsARenewedKeyFromAFileOfItsOwn) {
   const auto issue = [this](const std::string& host) {
-    const security::NewAuthority made = security::make_authority(host).value();
+    const tls::NewAuthority made = tls::make_authority(host).value();
     return Properties{{"ssl.keystore.location", write("node.pem", made.broker_chain)},
                       {"odradek.ssl.key.location", write("node.key", made.broker_key)}};
   };
@@ -250,16 +250,16 @@ TEST_F(SecurityReading, AListenersOwnTrustStoreOverridesTheGeneralOneOfTheOtherF
                                        {"ssl.client.auth", "required"}};
   EXPECT_THAT(start(wide), HasSubstr("remove one of them"));
   wide.erase("ssl.truststore.location");
-  security::TlsSettings anna;
+  tls::TlsSettings anna;
   anna.key_store.location = test_store("client.pem");
   anna.trust_store.location = test_store("ca.pem");
-  const auto of_anna = *security::TlsContext::for_client(
+  const auto of_anna = *tls::TlsContext::for_client(
       anna, [](const std::string& path) { return SecurityFiles().read(path); });
   ASSERT_EQ(start(wide), "");
-  EXPECT_TRUE(security::try_handshake(of_anna, client().security->tls).ok());
-  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  EXPECT_TRUE(tls::try_handshake(of_anna, client().security->tls).ok());
+  const std::string other = write("other.pem", tls::make_authority("other")->authority);
   ASSERT_EQ(start(wide, {{kOwn + "ssl.truststore.location", other}}), "");
-  EXPECT_FALSE(security::try_handshake(of_anna, client().security->tls).ok());
+  EXPECT_FALSE(tls::try_handshake(of_anna, client().security->tls).ok());
 }
 
 TEST_F(SecurityReading, TakesNoVariableForAPassword) {
@@ -301,7 +301,7 @@ TEST_F(SecurityReading, KeepsTheNameInACertificateUnlessChangesAreAllowed) {
 
 TEST_F(SecurityReading, RefusesAStoreWithWhichBrokersWouldRefuseEachOther) {
   ASSERT_EQ(start(tls(), {{"inter.broker.listener.name", "CLIENT"}}), "");
-  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  const std::string other = write("other.pem", tls::make_authority("other")->authority);
   EXPECT_THAT(refusal({{kOwn + "ssl.truststore.location", other}}), HasSubstr("refuse each other"));
 }
 
@@ -309,7 +309,7 @@ TEST_F(SecurityReading, RefusesAStoreWithWhichABrokerWouldLoseItsControllers) {
   ASSERT_EQ(start(tls() + mere_broker(), {{"listener.security.protocol.map",
                                            "PLAINTEXT:PLAINTEXT,CLIENT:SSL,CONTROLLER:SSL"}}),
             "");
-  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  const std::string other = write("other.pem", tls::make_authority("other")->authority);
   EXPECT_THAT(refusal({{"listener.name.controller.ssl.truststore.location", other}}),
               HasSubstr("refuse each other"));
 }
@@ -319,7 +319,7 @@ TEST_F(SecurityReading, StopsABrokerThatOtherBrokersWouldRefuse) {
       tls() + mere_broker() + Properties{{"inter.broker.listener.name", "CLIENT"}};
   ASSERT_EQ(start(broker), "");
   EXPECT_TRUE(reader_->check_own_connections().ok());
-  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  const std::string other = write("other.pem", tls::make_authority("other")->authority);
   ASSERT_EQ(start(broker, {{"ssl.truststore.location", other}}), "");
   EXPECT_FALSE(reader_->check_own_connections().ok());
   // A node that is alone connects to nobody.
@@ -331,7 +331,7 @@ TEST_F(SecurityReading, StopsABrokerThatOtherBrokersWouldRefuse) {
 
 TEST_F(SecurityReading, AStoredConfigNeverStopsTheStart) {
   ASSERT_EQ(start(tls() + mere_broker(), {{"inter.broker.listener.name", "CLIENT"}}), "");
-  const std::string other = write("other.pem", security::make_authority("other")->authority);
+  const std::string other = write("other.pem", tls::make_authority("other")->authority);
   update({{kOwn + "ssl.truststore.location", other}}, SecurityReader::Stage::kStarting);
   EXPECT_TRUE(reader_->check_own_connections().ok());
 }

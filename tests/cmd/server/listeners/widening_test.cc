@@ -19,7 +19,7 @@ std::string why_on_loopback(cluster::config::Properties properties, const Wideni
 
 TEST(Widening, IsForPlainContainers) {
   EXPECT_EQ(why_on_loopback({}, {}), "");
-  EXPECT_EQ(why_on_loopback({}, {.place = Place::kPod}), "this is a pod");
+  EXPECT_EQ(why_on_loopback({}, {.place = os::Place::kPod}), "this is a pod");
   EXPECT_NE(why_on_loopback({}, {.is_in_host_network = true}), "");
   EXPECT_EQ(why_on_loopback({}, {.has_secured_listener = true}), "this node has TLS or logins");
   EXPECT_EQ(why_on_loopback(
@@ -32,7 +32,7 @@ TEST(Widening, IsForPlainContainers) {
 
 TEST(Widening, IsWhatTheOperatorAsksFor) {
   EXPECT_EQ(why_on_loopback({{"odradek.advertised.rescue", "True"}},
-                            {.place = Place::kPod, .has_secured_listener = true}),
+                            {.place = os::Place::kPod, .has_secured_listener = true}),
             "");
   EXPECT_NE(why_on_loopback({{"odradek.advertised.rescue", "false"}}, {}), "");
 }

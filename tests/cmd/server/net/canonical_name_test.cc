@@ -11,19 +11,19 @@ namespace {
 using NameRecords = std::multimap<std::string, std::string>;
 
 Resolver resolver_of(const NameRecords& addresses, const NameRecords& names) {
-  return {
-      .addresses_of = [addresses](const std::string& name) -> wire::Result<std::vector<IpAddress>> {
-        std::vector<IpAddress> found;
-        for (const auto& [key, address] : addresses) {
-          if (key == name) found.push_back(*IpAddress::parse(address));
-        }
-        if (found.empty()) return wire::Error{wire::ErrorCode::kNetworkException, "unknown"};
-        return found;
-      },
-      .name_of = [names](const IpAddress& address) -> std::optional<std::string> {
-        const auto found = names.find(address.text());
-        return found == names.end() ? std::nullopt : std::optional(found->second);
-      }};
+  return {.addresses_of =
+              [addresses](const std::string& name) -> wire::Result<std::vector<os::IpAddress>> {
+            std::vector<os::IpAddress> found;
+            for (const auto& [key, address] : addresses) {
+              if (key == name) found.push_back(*os::IpAddress::parse(address));
+            }
+            if (found.empty()) return wire::Error{wire::ErrorCode::kNetworkException, "unknown"};
+            return found;
+          },
+          .name_of = [names](const os::IpAddress& address) -> std::optional<std::string> {
+            const auto found = names.find(address.text());
+            return found == names.end() ? std::nullopt : std::optional(found->second);
+          }};
 }
 
 std::string name_of_kafka(const NameRecords& addresses, const NameRecords& names) {
@@ -69,7 +69,7 @@ TEST(CanonicalName, IsTheHostNameIfThatDoesNotResolve) {
 TEST(CanonicalName, IsTheHostNameIfTheResolverHangs) {
   std::promise<void> release;
   Resolver resolver = resolver_of({{"kafka", "10.0.0.7"}}, {});
-  resolver.name_of = [released = release.get_future().share()](const IpAddress&) {
+  resolver.name_of = [released = release.get_future().share()](const os::IpAddress&) {
     released.wait();
     return std::optional<std::string>();
   };
@@ -80,7 +80,7 @@ TEST(CanonicalName, IsTheHostNameIfTheResolverHangs) {
 TEST(CanonicalName, TheSystemsResolverKnowsLoopback) {
   const Resolver resolver = system_resolver();
   EXPECT_TRUE(resolver.addresses_of("localhost").ok());
-  EXPECT_TRUE(resolver.name_of(*IpAddress::parse("127.0.0.1")).has_value());
+  EXPECT_TRUE(resolver.name_of(*os::IpAddress::parse("127.0.0.1")).has_value());
 }
 
 }  // namespace

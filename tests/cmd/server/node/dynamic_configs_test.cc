@@ -12,16 +12,17 @@
 #include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/options/config_validator.h"
-#include "cluster/replica/replica_fetchers.h"
+#include "cluster/replica/follower/replica_fetchers.h"
 #include "cluster/replica/replica_set.h"
 #include "cluster/telemetry/client_instances.h"
-#include "cmd/cli/admin/configs.h"
-#include "cmd/cli/client.h"
-#include "cmd/cli/text_file.h"
-#include "cmd/security/gssapi_server.h"
-#include "cmd/security/new_authority.h"
+#include "cmd/client/admin/configs.h"
+#include "cmd/client/client.h"
+#include "cmd/os/text_file.h"
+#include "cmd/security/kerberos/gssapi_server.h"
 #include "cmd/server/node/node_broker.h"
+#include "cmd/tls/new_authority.h"
 #include "storage/log_directories.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/source_folder.h"
 #include "wire/api/metadata.h"
@@ -42,7 +43,7 @@ struct Change {
 };
 
 std::string store_path(const char* name) {
-  return source_folder() + "/tests/cmd/security/stores/" + name;
+  return source_folder() + "/tests/cmd/tls/stores/" + name;
 }
 
 cluster::replica::Partition& tweets_of(const Node& node) {
@@ -256,12 +257,12 @@ const security::ListenerSecurity& secure_listener_of(const Node& node) {
 // Whether a client with these settings completes a handshake with the listener TLS.
 Probe admits(const Properties& client, bool expected = true) {
   return [=](const Node& node) {
-    const auto settings = security::read_tls_settings([&](const std::string& name) {
+    const auto settings = tls::read_tls_settings([&](const std::string& name) {
       return client.contains(name) ? std::optional(client.at(name)) : std::nullopt;
     });
-    const auto context = security::TlsContext::for_client(settings, cli::read_bytes);
+    const auto context = tls::TlsContext::for_client(settings, os::read_bytes);
     const auto& server = sockets_of(node).keys().find("TLS")->security->tls;
-    return security::try_handshake(*context, server).ok() == expected;
+    return tls::try_handshake(*context, server).ok() == expected;
   };
 }
 
@@ -274,7 +275,7 @@ std::vector<Change> changes_of_tls() {
   };
   const Properties certified =
       and_also(trusting, "ssl.keystore.location", store_path("client.pem"));
-  const security::NewAuthority other = *security::make_authority("");
+  const tls::NewAuthority other = *tls::make_authority("");
   const Properties other_key = {{own + "keystore.key", other.broker_key},
                                 {own + "keystore.certificate.chain", other.broker_chain}};
   const Properties client_key = {{own + "keystore.location", store_path("client.pem")}};
@@ -283,8 +284,8 @@ std::vector<Change> changes_of_tls() {
                                    {own + "truststore.password", "secret3"}};
   const Probe shows_broker = [](const Node& node) {
     const auto& listeners = sockets_of(node).keys();
-    return security::check_same_identity(*listeners.find("TLS")->security->tls,
-                                         *secure_listener_of(node).tls, {})
+    return tls::check_same_identity(*listeners.find("TLS")->security->tls,
+                                    *secure_listener_of(node).tls, {})
         .ok();
   };
   return {
@@ -305,7 +306,7 @@ std::vector<Change> changes_of_tls() {
         {own + "truststore.password", "secret1"}},
        admits(certified),
        trusts_other},
-      {{{own + "truststore.certificates", *cli::read_bytes(store_path("ca.pem"))}},
+      {{{own + "truststore.certificates", *os::read_bytes(store_path("ca.pem"))}},
        admits(certified),
        trusts_other},
       {{{"listener.name.secure.ssl.endpoint.identification.algorithm", ""}}, [](const Node& node) {
@@ -463,14 +464,14 @@ class DynamicConfigs : public ::testing::Test {
     return file(std::move(properties));
   }
 
-  static wire::Status alter(BrokerThread& broker, cli::ConfigResourceType type,
+  static wire::Status alter(BrokerThread& broker, client::ConfigResourceType type,
                             const std::string& resource, const Properties& configs,
-                            cli::ConfigChange::Operation operation = {}) {
-    const auto client = cli::Client::connect(broker.bootstrap());
+                            client::ConfigChange::Operation operation = {}) {
+    const auto client = client::connect_for_test(broker.bootstrap());
     if (!client.ok()) return client.error();
-    std::vector<cli::ConfigChange> changes;
+    std::vector<client::ConfigChange> changes;
     for (const auto& [name, value] : configs) changes.push_back({name, operation, value});
-    return cli::alter_configs(**client, type, resource, changes);
+    return client::alter_configs(**client, type, resource, changes);
   }
 
   // Another thread applies some changes, and no request tells when.
@@ -484,7 +485,7 @@ class DynamicConfigs : public ::testing::Test {
   }
 
   void expect_effect(const Change& change, const Properties& properties,
-                     cli::ConfigResourceType type, const std::string& resource) const {
+                     client::ConfigResourceType type, const std::string& resource) const {
     SCOPED_TRACE(change.configs.begin()->first);
     std::filesystem::remove_all(folder_ / "logs");
     {
@@ -525,40 +526,40 @@ TEST_F(DynamicConfigs, EveryRowThatClaimsAnEffectIsTried) {
 }
 
 TEST_F(DynamicConfigs, OfClientMetricsTakeEffect) {
-  expect_effect(change_of_client_metrics(), file(), cli::ConfigResourceType::kClientMetrics,
+  expect_effect(change_of_client_metrics(), file(), client::ConfigResourceType::kClientMetrics,
                 "apps");
 }
 
 TEST_F(DynamicConfigs, OfATopicTakeEffect) {
   for (const Change& change : changes_of_topics())
-    expect_effect(change, file(), cli::ConfigResourceType::kTopic, "tweets");
+    expect_effect(change, file(), client::ConfigResourceType::kTopic, "tweets");
 }
 
 TEST_F(DynamicConfigs, OfAGroupTakeEffect) {
   for (const Change& change : changes_of_groups())
-    expect_effect(change, file(), cli::ConfigResourceType::kGroup, "readers");
+    expect_effect(change, file(), client::ConfigResourceType::kGroup, "readers");
 }
 
 TEST_F(DynamicConfigs, DefaultsOfTopicsTakeEffect) {
   for (const Change& change : defaults_of_topics())
-    expect_effect(change, file(), cli::ConfigResourceType::kBroker, "");
+    expect_effect(change, file(), client::ConfigResourceType::kBroker, "");
 }
 
 TEST_F(DynamicConfigs, OfAllBrokersTakeEffectForAllAndForOne) {
   for (const Change& change : changes_of_all_brokers()) {
     for (const char* resource : {"", "1"})
-      expect_effect(change, file(change.in_file), cli::ConfigResourceType::kBroker, resource);
+      expect_effect(change, file(change.in_file), client::ConfigResourceType::kBroker, resource);
   }
 }
 
 TEST_F(DynamicConfigs, OfOneBrokerTakeEffect) {
   for (const Change& change : changes_of_one_broker(folder_))
-    expect_effect(change, secured_file(change.in_file), cli::ConfigResourceType::kBroker, "1");
+    expect_effect(change, secured_file(change.in_file), client::ConfigResourceType::kBroker, "1");
 }
 
 TEST_F(DynamicConfigs, AStoreThatDoesNotOpenIsNotStored) {
   BrokerThread broker(secured_file({}));
-  const auto altered = alter(broker, cli::ConfigResourceType::kBroker, "1",
+  const auto altered = alter(broker, client::ConfigResourceType::kBroker, "1",
                              {{"listener.name.tls.ssl.keystore.location", folder_ / "none"}});
   ASSERT_FALSE(altered.ok());
   EXPECT_EQ(altered.error().code, wire::ErrorCode::kInvalidRequest);
@@ -570,7 +571,7 @@ TEST_F(DynamicConfigs, AListenerIsNotAddedOnAPortThatIsTaken) {
   BrokerThread broker(secured_file({}));
   Properties configs = new_listener().configs;
   configs["listeners"] = std::string(kListeners) + ",NEW://" + broker.bootstrap();
-  const auto altered = alter(broker, cli::ConfigResourceType::kBroker, "1", configs);
+  const auto altered = alter(broker, client::ConfigResourceType::kBroker, "1", configs);
   ASSERT_FALSE(altered.ok());
   EXPECT_THAT(altered.error().detail, ::testing::HasSubstr("is in use"));
 }
@@ -578,14 +579,15 @@ TEST_F(DynamicConfigs, AListenerIsNotAddedOnAPortThatIsTaken) {
 TEST_F(DynamicConfigs, ARemovedListenerClosesItsConnections) {
   BrokerThread broker(secured_file({}));
   const Change added = new_listener();
-  ASSERT_TRUE(alter(broker, cli::ConfigResourceType::kBroker, "1", added.configs).ok());
+  ASSERT_TRUE(alter(broker, client::ConfigResourceType::kBroker, "1", added.configs).ok());
   ASSERT_TRUE(becomes_true(broker, added.is_in_force));
   const uint16_t port = broker.inspect(
       [](const Node& node) { return sockets_of(node).listeners().find("NEW")->port(); });
-  const auto connection = cli::BrokerConnection::open("127.0.0.1", port, {});
+  const auto connection =
+      client::BrokerConnection::open({"127.0.0.1", port}, {}, client::test_caller());
   ASSERT_TRUE(connection.ok());
-  ASSERT_TRUE(alter(broker, cli::ConfigResourceType::kBroker, "1", added.configs,
-                    cli::ConfigChange::Operation::kDelete)
+  ASSERT_TRUE(alter(broker, client::ConfigResourceType::kBroker, "1", added.configs,
+                    client::ConfigChange::Operation::kDelete)
                   .ok());
   ASSERT_TRUE(becomes_true(broker, [](const Node& node) {
     return sockets_of(node).listeners().find("NEW") == nullptr &&

@@ -5,9 +5,10 @@
 #include <gtest/gtest.h>
 
 #include "cluster/membership/formatter.h"
-#include "cmd/cli/client.h"
-#include "cmd/server/runtime/system_random.h"
+#include "cmd/client/client.h"
+#include "cmd/os/system_random.h"
 #include "storage/fs/posix_file_system.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 
 namespace server {
@@ -37,7 +38,7 @@ class NodeRoles : public testing::Test {
           {{.key = {id, {}}, .endpoints = {{"CONTROLLER", "127.0.0.1", 1}}}});
     }
     storage::PosixFileSystem files;
-    SystemRandom random;
+    os::SystemRandom random;
     const auto lines = cluster::format_directories(files, options, random, 0);
     EXPECT_TRUE(lines.ok()) << lines.error().detail;
     const std::string listener = role == "controller" ? "CONTROLLER" : "PLAINTEXT";
@@ -69,7 +70,7 @@ TEST_F(NodeRoles, BrokersRegisterWithAControllerOfAnotherProcess) {
   ASSERT_EQ(second.failure(), "");
 
   // Who is unfenced has read the metadata up to its own registration, and the first came before.
-  auto client = cli::Client::connect(second.bootstrap());
+  auto client = client::connect_for_test(second.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   const auto metadata = (*client)->metadata(std::vector<std::string>());
   ASSERT_TRUE(metadata.ok()) << metadata.error().detail;

@@ -7,7 +7,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cmd/cli/client.h"
+#include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/fetch.h"
@@ -22,7 +23,7 @@ namespace {
 
 using wire::ErrorCode;
 
-wire::ErrorCode produce(cli::BrokerConnection& broker, const std::string& topic,
+wire::ErrorCode produce(client::BrokerConnection& broker, const std::string& topic,
                         std::string_view value) {
   wire::RecordBatchBuilder batch;
   batch.append(1'700'000'000'000, "key", value);
@@ -37,7 +38,7 @@ wire::ErrorCode produce(cli::BrokerConnection& broker, const std::string& topic,
   return response->responses.at(0).partition_responses.at(0).error_code;
 }
 
-std::vector<std::string> consume(cli::BrokerConnection& broker, const std::string& topic) {
+std::vector<std::string> consume(client::BrokerConnection& broker, const std::string& topic) {
   wire::FetchRequest request;
   request.max_wait_ms = 10'000;  // right after a start the records are still being synced
   request.min_bytes = 1;
@@ -60,7 +61,7 @@ std::vector<std::string> consume(cli::BrokerConnection& broker, const std::strin
 }
 
 // Asking for a topic makes it.
-wire::Result<wire::MetadataResponse> ask_for(cli::BrokerConnection& broker,
+wire::Result<wire::MetadataResponse> ask_for(client::BrokerConnection& broker,
                                              const std::string& topic) {
   wire::MetadataRequest request;
   request.topics->emplace_back().name = topic;
@@ -70,7 +71,7 @@ wire::Result<wire::MetadataResponse> ask_for(cli::BrokerConnection& broker,
 TEST(Node, CreatesATopicInTheMetadataAnswerAndServesIt) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   const auto metadata = ask_for((*client)->any(), "tweets");
   ASSERT_TRUE(metadata.ok()) << metadata.error().detail;
@@ -88,7 +89,7 @@ TEST(Node, CreatesATopicInTheMetadataAnswerAndServesIt) {
 TEST(Node, ServesLargeBatchesAsTheyWereProduced) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   ASSERT_TRUE(ask_for((*client)->any(), "tweets").ok());
   std::vector<std::string> values;
@@ -119,7 +120,7 @@ TEST(Node, OpensNoSecureListenerWithoutKeysOrMechanism) {
 TEST(Node, RefusesTopicNamesThatKafkaRefuses) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok());
   const auto metadata = ask_for((*client)->any(), "a/b");
   ASSERT_TRUE(metadata.ok());
@@ -129,7 +130,7 @@ TEST(Node, RefusesTopicNamesThatKafkaRefuses) {
 TEST(Node, DoesNotCreateTopicsIfToldSo) {
   BrokerThread broker(cluster::config::Properties{{"auto.create.topics.enable", "false"}});
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok());
   const auto metadata = ask_for((*client)->any(), "tweets");
   ASSERT_TRUE(metadata.ok());
@@ -140,7 +141,7 @@ TEST(Node, HasTheTopicsOfItsConfigurationBeforeItServes) {
   BrokerThread broker({{"odradek.create.topics", "tweets:3:1, compacted:2:1:compact, no such name"},
                        {"auto.create.topics.enable", "false"}});
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   wire::MetadataRequest request;
   request.topics.reset();
@@ -159,10 +160,10 @@ TEST(Node, HasGroupsOnFewerBrokersThanTheirTopicWantsIfToldSo) {
                        {"transaction.state.log.min.isr", "2"},
                        {"odradek.internal.topics.wait.ms", "0"}});
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   for (const auto type :
-       {cli::Client::CoordinatorType::kGroup, cli::Client::CoordinatorType::kTransaction}) {
+       {client::Client::CoordinatorType::kGroup, client::Client::CoordinatorType::kTransaction}) {
     const auto coordinator = (*client)->find_coordinator("readers", type);
     ASSERT_TRUE(coordinator.ok()) << coordinator.error().detail;
     EXPECT_EQ(*coordinator, 1);
@@ -172,7 +173,7 @@ TEST(Node, HasGroupsOnFewerBrokersThanTheirTopicWantsIfToldSo) {
 TEST(Node, GivesEachProducerItsOwnId) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok());
   wire::InitProducerIdRequest request;
   request.transactional_id = std::nullopt;
@@ -206,17 +207,17 @@ TEST_F(NodeOnDisk, KeepsAcknowledgedRecordsOverARestart) {
   {
     BrokerThread broker(properties());
     ASSERT_EQ(broker.failure(), "");
-    auto client = cli::Client::connect(broker.bootstrap());
+    auto client = client::connect_for_test(broker.bootstrap());
     ASSERT_TRUE(client.ok());
-    ASSERT_TRUE((*client)->partitions("tweets", cli::Client::Create::kYes).ok());
+    ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
     ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
   }
   EXPECT_TRUE(std::filesystem::exists(directory_ + "/logs/.kafka_cleanshutdown"));
   BrokerThread broker(properties());
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok());
-  ASSERT_TRUE((*client)->partitions("tweets", cli::Client::Create::kNo).ok());
+  ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kNo).ok());
   ASSERT_EQ(produce((*client)->any(), "tweets", "two"), ErrorCode::kNone);
   EXPECT_THAT(consume((*client)->any(), "tweets"), testing::ElementsAre("one", "two"));
 }
@@ -229,9 +230,9 @@ TEST_F(NodeOnDisk, EndsWhenItsOnlyLogDirectoryVanishesAndMakesNoOther) {
     settings["log.dirs"] += '/';
     BrokerThread broker(settings);
     ASSERT_EQ(broker.failure(), "");
-    auto client = cli::Client::connect(broker.bootstrap());
+    auto client = client::connect_for_test(broker.bootstrap());
     ASSERT_TRUE(client.ok());
-    ASSERT_TRUE((*client)->partitions("tweets", cli::Client::Create::kYes).ok());
+    ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
     ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
     std::filesystem::rename(directory_ + "/logs", directory_ + "/moved");
     EXPECT_THAT(broker.wait_for_failure(),
@@ -242,9 +243,9 @@ TEST_F(NodeOnDisk, EndsWhenItsOnlyLogDirectoryVanishesAndMakesNoOther) {
   }
   BrokerThread broker(properties());
   ASSERT_EQ(broker.failure(), "");
-  auto client = cli::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok());
-  ASSERT_TRUE((*client)->partitions("tweets", cli::Client::Create::kNo).ok());
+  ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kNo).ok());
   EXPECT_THAT(consume((*client)->any(), "tweets"), testing::ElementsAre("one", "one"));
 }
 

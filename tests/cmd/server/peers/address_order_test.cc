@@ -5,15 +5,15 @@
 namespace server {
 namespace {
 
-SocketAddress numbered_address(uint32_t number) {
-  return {IpAddress::of_v4(number), 9093};
+os::SocketAddress numbered_address(uint32_t number) {
+  return {os::IpAddress::of_v4(number), 9093};
 }
 
 class AddressOrderTest : public testing::Test {
  protected:
-  const SocketAddress a_ = numbered_address(1);
-  const SocketAddress b_ = numbered_address(2);
-  const SocketAddress c_ = numbered_address(3);
+  const os::SocketAddress a_ = numbered_address(1);
+  const os::SocketAddress b_ = numbered_address(2);
+  const os::SocketAddress c_ = numbered_address(3);
   AddressOrder order_;
 };
 

@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "cmd/security/sasl_server.h"
+#include "cmd/security/sasl/sasl_server.h"
 #include "tests/cmd/server/peers/fake_node.h"
 #include "wire/api/metadata.h"
 #include "wire/api/sasl_authenticate.h"

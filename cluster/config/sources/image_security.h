@@ -1,0 +1,39 @@
+// Users and certificates as the images have them, in variables that are no properties:
+//
+//   KAFKA_OPTS=-Djava.security.auth.login.config=FILE      odradek.jaas.file (all images)
+//   KAFKA_SSL_KEYSTORE_FILENAME, _CREDENTIALS and so on    files in /etc/kafka/secrets (Apache's, Confluent's)
+//   KAFKA_CLIENT_USERS and _PASSWORDS, KAFKA_INTER_BROKER_USER and _PASSWORD, KAFKA_CONTROLLER_*:
+//                                                          logins of the listeners with SASL (bitnami's)
+//   KAFKA_TLS_TYPE, KAFKA_CERTIFICATE_PASSWORD and so on   the key and trust store in config/certs (bitnami's)
+//   KAFKA_TLS_<LISTENER>_CLIENT_AUTH                       ssl.client.auth of one listener (bitnami's)
+//   KAFKA_EXTRA_FLAGS=--override name=value                that property (bitnami's)
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/config/sources/environment.h"
+#include "cluster/config/sources/properties.h"
+
+namespace cluster::config {
+
+// Whether the variable is one of those, and of use.
+bool is_of_image_security(std::string_view variable, std::string_view value);
+
+// The properties that they stand for.  `told`: what other variables say; it tells the listeners apart.
+// Adds to `ignored` those that are for a listener which the node does not have.
+wire::Result<Properties> read_image_security(const Environment& environment,
+                                             const ReadFile& read_file, const Properties& told,
+                                             std::vector<IgnoredVariable>* ignored = nullptr);
+
+// Those that Bitnami's image applies beside a mounted server.properties, which has the properties `file`:
+// the JAAS file, the first SCRAM users and KAFKA_EXTRA_FLAGS.
+wire::Result<Properties> read_security_beside_file(const Environment& environment,
+                                                   const ReadFile& read_file,
+                                                   const Properties& file);
+
+// As the value of an option in JAAS.
+std::string quote_jaas(std::string_view text);
+
+}  // namespace cluster::config

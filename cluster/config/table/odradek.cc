@@ -1,0 +1,150 @@
+// Odradek's own broker properties.
+#include "cluster/config/table/config_rows.h"
+
+namespace cluster::config {
+namespace {
+
+constexpr ConfigDef kOdradekRows[] = {
+    {"odradek.durability", Type::kString, "fsync", one_of("fsync, relaxed, memory"),
+     Update::kReadOnly, Effect::kYes,
+     "What acks=all promises: the records are on disk (fsync), in the kernel's memory as with "
+     "Apache Kafka (relaxed), or in this process alone (memory)."},
+    {"odradek.state.dir", Type::kString, kNull, any(), Update::kReadOnly, Effect::kYes,
+     "Directory of the database of offsets and groups, which is made anew from the logs if it is "
+     "missing. If not set, __cluster_metadata-0/coordinators in metadata.log.dir; if there is a "
+     "directory named as the first of log.dirs with .odradek behind it, that one."},
+    {"odradek.cluster.id", Type::kString, kNull, valid(Valid::Kind::kNotEmpty), Update::kReadOnly,
+     Effect::kYes,
+     "Id of the cluster that a node which is alone founds on empty log directories. If not set, a "
+     "random one. Directories that have an id keep it."},
+    {"odradek.create.topics", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "Topics to create at the start unless they exist: "
+     "name[:partitions[:replicas[:cleanup.policy]]], separated by commas, semicolons or line "
+     "breaks. A topic that needs more brokers is created when they are there."},
+    {"odradek.create.topics.min.brokers", Type::kInt, "1", at_least(1), Update::kReadOnly,
+     Effect::kYes,
+     "The topics of odradek.create.topics are created when so many brokers are unfenced, so that "
+     "their partitions are spread over all of them."},
+    {"odradek.internal.topics.wait.ms", Type::kLong, "-1", at_least(-1), Update::kReadOnly,
+     Effect::kYes,
+     "How long after the start of the last broker the topics of offsets and transactions wait for "
+     "as many brokers as they are to have replicas. Then they are created with a replica on each "
+     "broker that there is. -1: for ever, as with Apache Kafka."},
+    {"odradek.internal.topics.grow", Type::kBoolean, "false", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Whether the internal topics whose replication factor is not set do without three brokers. A "
+     "broker creates them with a replica on each broker that there is. The controller adds "
+     "replicas when more brokers join, up to three."},
+    {"odradek.fast.fencing.enable", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
+     "Whether a controller fences a broker at once when its port is refused and the connection of "
+     "its heartbeats is closed. If false, only after broker.session.timeout.ms."},
+    {"odradek.raise.group.features", Type::kBoolean, "false", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Whether a node that is alone raises group.version, share.version and streams.version at its "
+     "start to the levels that a new cluster with its metadata.version has."},
+    {"odradek.advertised.host", Type::kString, kNull, valid(Valid::Kind::kNotEmpty),
+     Update::kReadOnly, Effect::kYes,
+     "What clients outside call the machine that publishes this container's ports; they are told "
+     "it "
+     "where advertised.listeners is auto. If not set, they are told its loopback address, which is "
+     "right for clients on that machine."},
+    {"odradek.advertised.rescue", Type::kString, "false", one_of_any_case("false, auto, true"),
+     Update::kReadOnly, Effect::kYes,
+     "Correct a listener that cannot be right. auto: a client that cannot reach the advertised "
+     "loopback address or container name is told an address that it can reach, unless the listener "
+     "has TLS. A listener on loopback in a container listens on every address, but not in a pod, "
+     "in the host's network, or on a node with TLS, logins or ACLs. true: there, too."},
+    {"odradek.http.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "HOST:PORT of /healthz, /readyz and /metrics (Prometheus) over HTTP; port 0: any free one. If "
+     "empty, there is none. These paths ask for no login: give it an address that only the "
+     "right people reach."},
+    {"odradek.http.console", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether odradek.http.listener also has the web console and its JSON API, which read and "
+     "write records and reset offsets. It asks for a login if a listener does, in plain HTTP."},
+    {"odradek.http.hosts", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
+     "Names by which odradek.http.listener is called, beside the advertised ones and the "
+     "machine's: "
+     "a request for another may come from a foreign web page. Health and metrics need only public "
+     "names here. *: any name."},
+    {"odradek.http.remote.logins", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether odradek.http.listener takes passwords from other addresses than the machine's own. "
+     "It has no TLS: set this behind a proxy with TLS, or for a container on your own machine."},
+    {"odradek.http.max.connections", Type::kInt, "32", at_least(1), Update::kReadOnly, Effect::kYes,
+     "Connections to odradek.http.listener; those beyond are answered 503."},
+    {"odradek.http.timeout.ms", Type::kInt, "15000", at_least(100), Update::kReadOnly, Effect::kYes,
+     "How long a connection to odradek.http.listener may go without a whole request, or without "
+     "reading more of its answer."},
+    {"odradek.http.metrics.max.series", Type::kInt, "50000", at_least(0), Update::kReadOnly,
+     Effect::kYes,
+     "Series of topics, partitions and groups in one answer of /metrics; "
+     "odradek_metrics_omitted_series says how many there are beyond."},
+    {"odradek.telemetry.max.series", Type::kInt, "100000", at_least(0), Update::kReadOnly,
+     Effect::kYes,
+     "Series on /metrics that clients have pushed (KIP-714). With 0, or without "
+     "odradek.http.listener, the broker does not offer telemetry to clients."},
+    {"odradek.test.control", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether the HTTP port can advance the broker's clock and reset the cluster (odradek clock, "
+     "odradek reset). Both delete data. odradek dev --test and odradek up --test set it."},
+    {"odradek.test.faults", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether the HTTP port accepts faults and taps (odradek fault, odradek tap). They make "
+     "requests fail, and show the requests of all clients. odradek dev and odradek up set it."},
+    {"odradek.as.version", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "The release of Apache Kafka whose APIs, versions, features and defaults clients get, such as "
+     "2.8. For tests of applications. If empty, nothing is hidden."},
+    {"odradek.test.reset.topics", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "The topics that a reset creates, in the form of odradek.create.topics. If empty, those of "
+     "odradek.create.topics."},
+    {"odradek.jaas.file", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "A file of logins in the form of JAAS, with a context KafkaServer: what "
+     "-Djava.security.auth.login.config in KAFKA_OPTS names. Properties like "
+     "listener.name.NAME.plain.sasl.jaas.config count first."},
+    {"odradek.ssl.key.location", Type::kString, kNull, any(), Update::kReadOnly, Effect::kYes,
+     "A PEM file with the private key, for a ssl.keystore.location that is a PEM file with only "
+     "the certificates. Both are read again when they change."},
+    {"odradek.scram.users", Type::kPassword, "", any(), Update::kReadOnly, Effect::kYes,
+     "Users that a new cluster begins with, one a line, as --add-scram of kafka-storage has them: "
+     "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and odradek user change "
+     "them."},
+    {"odradek.shards", Type::kInt, "1", between(1, 64), Update::kReadOnly, Effect::kYes,
+     "Threads that serve clients. 1: one has everything, and a request never changes threads. With "
+     "more, one has the partitions and the others the connections: for machines with a busy core "
+     "beside idle ones."},
+    {"odradek.max.inflight.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
+     Effect::kYes,
+     "Bytes that requests received in part or not yet answered may hold, of all connections; "
+     "beyond that large requests are received one after the other. If not set, a quarter of the "
+     "memory that this process may use. queued.max.request.bytes, if set, takes its place."},
+    {"odradek.connection.max.inflight.bytes", Type::kLong, "8388608", at_least(65536),
+     Update::kReadOnly, Effect::kYes,
+     "Bytes of requests and answers that one connection may hold before it is no longer read. One "
+     "request may be larger."},
+    {"odradek.max.unsent.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
+     Effect::kYes,
+     "Bytes of memory that responses may hold until their clients have read them, of all "
+     "connections; records that are sent from the log's file hold none. Beyond that a fetch gets "
+     "one batch, and a client that reads nothing for long is disconnected. If not set, an eighth "
+     "of the memory that this process may use."},
+    {"odradek.quota.max.clients", Type::kInt, "20000", at_least(1), Update::kReadOnly, Effect::kYes,
+     "Users and client ids whose use is remembered, of each kind of quota; beyond that those not "
+     "heard of for longest start anew."},
+    {"odradek.tcp.congestion.control", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "TCP congestion control of the listeners' connections, by its name in Linux (bbr, cubic). If "
+     "empty, the system's, but cubic for clients on this machine, where bbr costs half of the "
+     "throughput."},
+    {"odradek.decompression.max.bytes", Type::kLong, "268435456", at_least(1048576),
+     Update::kReadOnly, Effect::kYes,
+     "What one compressed batch may inflate to; a larger one is refused."},
+    {"odradek.downconversion.max.bytes", Type::kLong, "33554432", at_least(1048576),
+     Update::kReadOnly, Effect::kYes,
+     "Bytes that records converted for consumers older than 0.11 may hold until they are sent, of "
+     "all such consumers; beyond that they get their records later. A batch that becomes larger "
+     "than this is refused to them."},
+};
+
+}  // namespace
+
+std::span<const ConfigDef> odradek_rows() {
+  return kOdradekRows;
+}
+
+}  // namespace cluster::config

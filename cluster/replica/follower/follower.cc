@@ -1,0 +1,107 @@
+#include "cluster/replica/follower/follower.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace cluster::replica {
+
+using wire::Offset;
+using wire::Result;
+
+wire::Status Follower::start() {
+  is_caught_up_ = false;
+  epoch_search_.reset();
+  const auto started = change_log([](LogFollower& log) -> Result<Progress> {
+    if (auto status = log.start(); !status) return status.error();
+    return Progress{};
+  });
+  return started ? wire::Status() : started.error();
+}
+
+FetchPosition Follower::position() const {
+  return {epoch_search_ ? EpochSearch::kFetchOffset : log_.log().log_end_offset(),
+          partition_.leader_epoch()};
+}
+
+FetchPartition Follower::request(int32_t max_bytes) const {
+  const LogFollower log(log_.log());
+  FetchPartition request;
+  request.target.topic_id = partition_.topic_id();
+  request.target.partition = partition_.name().partition;
+  request.fetch_offset = epoch_search_ ? EpochSearch::kFetchOffset : log.fetch_offset();
+  request.current_leader_epoch = partition_.leader_epoch();
+  request.last_fetched_epoch =
+      epoch_search_ ? epoch_search_->last_fetched_epoch() : log.last_fetched_epoch();
+  request.log_start_offset = log_.durable_log_start();
+  request.max_bytes = max_bytes;
+  return request;
+}
+
+Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData data) {
+  SourceResponse response{.topic_id = partition_.topic_id(),
+                          .high_watermark = data.high_watermark,
+                          .log_start_offset = data.log_start_offset,
+                          .leader_epoch = partition_.leader_epoch()};
+  if (data.diverging_epoch.epoch != wire::kNoEpoch)
+    response.diverging = {data.diverging_epoch.epoch, data.diverging_epoch.end_offset};
+  if (data.records) response.records = *std::move(data.records);
+  Result<Progress> progress = Progress{};
+  if (epoch_search_) {
+    if (!response.diverging || !epoch_search_->advance(*response.diverging)) end_epoch_search();
+  } else if (!begin_epoch_search(response)) {
+    progress = apply(std::move(response));
+  }
+  lag_ = std::max<Offset>(0, data.high_watermark - log_.log().log_end_offset());
+  is_caught_up_ = lag_ == 0;
+  return progress;
+}
+
+bool Follower::begin_epoch_search(const SourceResponse& response) {
+  const LogFollower log(log_.log());
+  if (std::max(log.last_fetched_epoch(), 0) >= response.leader_epoch) return false;
+  if (!log.needs_source_epochs(response.records)) return false;
+  epoch_search_.emplace(response.leader_epoch, log.fetch_offset());
+  return true;
+}
+
+void Follower::end_epoch_search() {
+  log_.log().set_source_epochs(epoch_search_->result());
+  epoch_search_.reset();
+}
+
+Result<Follower::Progress> Follower::apply(SourceResponse response) {
+  return change_log([&response](LogFollower& log) { return log.apply(std::move(response)); });
+}
+
+Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_end) {
+  // The leader does not know the epoch that was asked for.  The next fetch is at the log end again.
+  if (epoch_search_) {
+    end_epoch_search();
+    return Progress{.truncated = true};
+  }
+  return change_log([=](LogFollower& log) { return log.reset(leader_start, leader_end); });
+}
+
+Result<Follower::Progress> Follower::change_log(
+    absl::FunctionRef<Result<Progress>(LogFollower&)> step) {
+  LogFollower log(log_.log());
+  auto progress = step(log);
+  PartitionObserver* const observer = services_.observer;
+  if (const auto offset = log.truncated_to()) {
+    log_.note_truncated();
+    if (observer != nullptr) observer->on_truncated(partition_, *offset);
+    partition_.parked_fetches().wake_all();
+    return progress;
+  }
+  if (progress && progress->appended_bytes > 0) log_.note_appended(progress->appended_bytes);
+  const Offset committed = log_.log().noted_high_watermark();
+  if (committed <= log_.high_watermark()) return progress;
+  const ReplicaLog::Visible visible = log_.raise_high_watermark(committed);
+  if (observer != nullptr) observer->on_high_watermark(partition_);
+  ParkedFetches& parked = partition_.parked_fetches();
+  if (parked.has_consumers())
+    parked.notify_consumers(partition_, visible.bytes, visible.may_pass_segment);
+  return progress;
+}
+
+}  // namespace cluster::replica

@@ -1,0 +1,73 @@
+// The role of a replica that copies another broker's log: what to fetch next, and what the response
+// does to the log, the high watermark and the consumers that read here (KIP-392).
+//
+// LogFollower has the rules for the log; ReplicaFetcher and TailFetcher send the requests.  Exists
+// for one leader epoch while its Partition is in kFollower or kTakingOver; get it from
+// Partition::as_follower() on each turn.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "absl/functional/function_ref.h"
+#include "cluster/replica/fetch/fetch_session.h"
+#include "cluster/replica/follower/epoch_search.h"
+#include "cluster/replica/follower/fetch_session_handler.h"
+#include "cluster/replica/follower/log_follower.h"
+#include "cluster/replica/partition.h"
+#include "cluster/replica/partition_services.h"
+#include "cluster/replica/replica_log.h"
+#include "wire/api/fetch.h"
+
+namespace cluster::replica {
+
+class Follower {
+ public:
+  using Progress = LogFollower::Progress;
+
+  // REQUIRES: all of them outlive this.
+  Follower(Partition& partition, const PartitionServices& services, ReplicaLog& log)
+      : partition_(partition), services_(services), log_(log) {}
+
+  // Before the first fetch from the leader: see LogFollower::start().
+  wire::Status start();
+
+  FetchPosition position() const;
+  FetchPartition request(int32_t max_bytes) const;
+  // Applies a response without an error to a fetch at position().
+  wire::Result<Progress> receive(wire::FetchResponse::PartitionData data);
+  wire::Result<Progress> apply(SourceResponse response);
+  // After OFFSET_OUT_OF_RANGE, with the offsets of the leader's log.
+  wire::Result<Progress> reset(wire::Offset leader_start, wire::Offset leader_end);
+
+  // A fetch tells the leader that this replica has all records below the fetch offset, so none may
+  // be sent before sync() is done.  Nor may one bring records before the disk has their epochs.
+  bool needs_sync() const { return log_.needs_sync() || log_.needs_epochs_sync(); }
+  void sync(ReplicaLog::Done done) { log_.sync(std::move(done)); }
+  bool is_sync_held() const { return log_.is_sync_held(); }
+  // Fetches tell the leader of a new log start offset only once checkpoint() is done.
+  bool needs_checkpoint() const { return log_.durable_log_start() < log_.log().log_start_offset(); }
+  void checkpoint(ReplicaLog::Done done) { log_.checkpoint_log_start(std::move(done)); }
+
+  // How many committed records were missing here at the last response.
+  wire::Offset lag() const { return lag_; }
+  // Whether it pauses while the quota of followers is used up.  One that is caught up never does.
+  bool is_throttled() const { return !is_caught_up_ && partition_.is_throttled_as_follower(); }
+
+ private:
+  // Begins a search if the response needs one.  Its records are then fetched again.
+  bool begin_epoch_search(const SourceResponse& response);
+  void end_epoch_search();
+  // Runs `step` on the log, and passes on what that changed.
+  wire::Result<Progress> change_log(absl::FunctionRef<wire::Result<Progress>(LogFollower&)> step);
+
+  Partition& partition_;
+  const PartitionServices& services_;
+  ReplicaLog& log_;
+  std::optional<EpochSearch> epoch_search_;  // while there is one, the fetches are its own
+  wire::Offset lag_ = 0;
+  bool is_caught_up_ = false;
+};
+
+}  // namespace cluster::replica

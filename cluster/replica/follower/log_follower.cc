@@ -1,0 +1,135 @@
+#include "cluster/replica/follower/log_follower.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "storage/log.h"
+#include "wire/base/log.h"
+#include "wire/records/record_batch.h"
+
+namespace cluster::replica {
+
+using wire::Offset;
+using wire::Result;
+using wire::Status;
+
+std::optional<storage::EpochEndOffset> find_divergence(const storage::Log& source,
+                                                       Offset fetch_offset,
+                                                       wire::Epoch last_fetched_epoch) {
+  if (last_fetched_epoch < 0) return std::nullopt;
+  const storage::EpochEndOffset end =
+      source.leader_epochs().end_offset_for(last_fetched_epoch, source.log_end_offset());
+  if (end.epoch == wire::kNoEpoch || end.end_offset == wire::kNoOffset)
+    return storage::EpochEndOffset{};
+  const bool diverges = end.epoch < last_fetched_epoch || end.end_offset < fetch_offset;
+  return diverges ? std::optional(end) : std::nullopt;
+}
+
+// A truncation to the log end drops an epoch that this broker began as a leader and never appended
+// to.  Without epochs (old message formats) only committed records are known to be in the source.
+Status LogFollower::start() {
+  log_.set_source_epochs(std::nullopt);
+  const Offset committed = std::max(log_.noted_high_watermark(), log_.log_start_offset());
+  return truncate_to(log_.leader_epochs().empty() ? committed : log_.log_end_offset());
+}
+
+Offset LogFollower::fetch_offset() const {
+  return log_.log_end_offset();
+}
+
+wire::Epoch LogFollower::last_fetched_epoch() const {
+  return log_.leader_epochs().latest_epoch().value_or(wire::kNoEpoch);
+}
+
+bool LogFollower::needs_source_epochs(const wire::Bytes& records) const {
+  if (log_.has_source_epochs()) return false;
+  // Nothing precedes epoch 0, so its start does not matter.
+  wire::Epoch epoch = std::max(last_fetched_epoch(), 0);
+  Offset next = log_.log_end_offset();
+  for (wire::BatchIterator batches(records); batches.next();) {
+    const wire::RecordBatchView& batch = batches.batch();
+    if (batch.base_offset() > next && batch.partition_leader_epoch() > epoch) return true;
+    epoch = std::max(epoch, batch.partition_leader_epoch());
+    next = batch.next_offset();
+  }
+  return false;
+}
+
+Result<LogFollower::Progress> LogFollower::apply(SourceResponse response) {
+  if (response.topic_id != wire::kZeroUuid && response.topic_id != log_.topic_id()) {
+    return wire::Error{wire::ErrorCode::kInconsistentTopicId,
+                       fmt::format("{} has topic id {}, but its source has {}", log_.path(),
+                                   log_.topic_id().to_string(), response.topic_id.to_string())};
+  }
+  if (response.diverging) {
+    const Offset end = log_.log_end_offset();
+    if (auto status = truncate_diverging(*response.diverging); !status) return status.error();
+    return Progress{.truncated = log_.log_end_offset() < end};
+  }
+  Progress progress;
+  if (!response.records.empty()) {
+    const auto appended =
+        log_.append_as_follower(std::move(response.records), response.leader_epoch);
+    if (!appended) return appended.error();
+    progress.appended_bytes = static_cast<size_t>(appended->size_bytes);
+  }
+  if (auto status = follow_offsets(response.high_watermark, response.log_start_offset); !status)
+    return status.error();
+  return progress;
+}
+
+Result<LogFollower::Progress> LogFollower::reset(Offset source_start, Offset source_end) {
+  const Offset end = log_.log_end_offset();
+  if (source_end < end) {
+    if (auto status = truncate_to(source_end); !status) return status.error();
+    return Progress{.truncated = true};
+  }
+  if (source_start <= end) return Progress{};
+  wire::log::info("{} starts again at offset {}, where its source starts; it ended at {}",
+                  log_.path(), source_start, end);
+  if (auto status = log_.truncate_fully_and_start_at(source_start); !status) return status.error();
+  truncated_to_ = source_start;
+  return Progress{.truncated = true};
+}
+
+Status LogFollower::truncate_to(Offset offset) {
+  const Offset high_watermark = log_.noted_high_watermark();
+  if (offset < high_watermark && high_watermark > log_.log_start_offset()) {
+    // Only an unclean election brings a leader that lacks committed records.
+    wire::log::warn("{} is truncated to offset {}, below its high watermark {}", log_.path(),
+                    offset, high_watermark);
+  }
+  const auto truncated = log_.truncate_to(offset);
+  if (!truncated) return truncated.error();
+  if (!*truncated) return {};
+  truncated_to_ = log_.log_end_offset();
+  // They were searched only down to the old log end.
+  log_.set_source_epochs(std::nullopt);
+  return {};
+}
+
+Status LogFollower::truncate_diverging(const storage::EpochEndOffset& diverging) {
+  const Offset end = log_.log_end_offset();
+  const storage::EpochEndOffset own = log_.leader_epochs().end_offset_for(diverging.epoch, end);
+  // If this log lacks the source's epoch, it drops its later epochs, and the next fetch compares
+  // the one before.
+  Offset target = std::min(diverging.end_offset, end);
+  if (own.end_offset != wire::kNoOffset)
+    target = std::min(own.end_offset, own.epoch == diverging.epoch ? target : end);
+  wire::log::info("{} is truncated from offset {} to {}: epoch {} ends at {} in its source",
+                  log_.path(), end, target, diverging.epoch, diverging.end_offset);
+  return truncate_to(target);
+}
+
+Status LogFollower::follow_offsets(Offset high_watermark, Offset log_start_offset) {
+  const Offset committed = std::min(high_watermark, log_.log_end_offset());
+  if (committed > log_.noted_high_watermark()) log_.note_high_watermark(committed);
+  const Offset start = std::min(log_start_offset, log_.noted_high_watermark());
+  if (start <= log_.log_start_offset()) return {};
+  const auto moved = log_.increment_log_start_offset(start);
+  return moved ? Status() : moved.error();
+}
+
+}  // namespace cluster::replica

@@ -1,0 +1,329 @@
+#include "cluster/replica/follower/replica_fetcher.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "cluster/replica/follower/follower.h"
+#include "wire/api/list_offsets.h"
+#include "wire/base/log.h"
+
+namespace cluster::replica {
+namespace {
+
+using wire::Error;
+using wire::ErrorCode;
+
+// A leader that has just been elected, or a process that has just ended: either is soon known.
+constexpr wire::DurationMs kFirstRetryMs = 10;
+// Until the controller has registered this process.
+constexpr wire::DurationMs kUnregisteredMs = 10;
+// With the default backoff, about three seconds: the brokers' metadata should agree by then.
+constexpr int kRoutineFailuresMax = 10;
+// One cause often fails all partitions of a leader.
+constexpr size_t kLoggedPartitionsMax = 10;
+// Of a fetch while the disk writes a checkpoint, or is overdue: the next request tells of its end.
+constexpr int32_t kShortWaitMs = 20;
+
+FetchSessionHandler::Key key_of(const Partition& partition) {
+  return {partition.topic_id(), partition.name().partition};
+}
+
+bool is_routine_error(ErrorCode code) {
+  return code == ErrorCode::kNotLeaderOrFollower || code == ErrorCode::kFencedLeaderEpoch ||
+         code == ErrorCode::kUnknownLeaderEpoch || code == ErrorCode::kUnknownTopicId ||
+         code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kInconsistentTopicId;
+}
+
+// The leader has evicted the session, or has restarted.  The next request begins a new one.
+bool is_session_error(ErrorCode code) {
+  return code == ErrorCode::kFetchSessionIdNotFound ||
+         code == ErrorCode::kInvalidFetchSessionEpoch ||
+         code == ErrorCode::kFetchSessionTopicIdError;
+}
+
+Error refused(ErrorCode code) {
+  return {code, fmt::format("the leader responds with {}", wire::error_name(code))};
+}
+
+wire::Result<wire::Offset> offset_of(const wire::Result<PeerResponse>& result) {
+  if (!result.ok()) return result.error();
+  const auto* response = std::get_if<wire::ListOffsetsResponse>(&*result);
+  if (response == nullptr || response->topics.size() != 1 ||
+      response->topics[0].partitions.size() != 1) {
+    return Error{ErrorCode::kUnknownServerError, "the ListOffsets response lacks the partition"};
+  }
+  const auto& partition = response->topics[0].partitions[0];
+  if (partition.error_code != ErrorCode::kNone) return refused(partition.error_code);
+  return partition.offset;
+}
+
+}  // namespace
+
+ReplicaFetcher::ReplicaFetcher(const Ports& ports, const ReplicaFetchOptions& options,
+                               wire::NodeId leader, FetchSessionHandler::Kind kind,
+                               wire::Callback<void()> before_request)
+    : ports_(ports),
+      options_(options),
+      leader_(leader),
+      session_(kind),
+      before_request_(std::move(before_request)),
+      backoff_(kFirstRetryMs, options.backoff_max_ms) {}
+
+ReplicaFetcher::~ReplicaFetcher() {
+  ports_.timers.cancel(timer_);
+  ports_.timers.cancel(sync_timer_);
+  ports_.timers.cancel(disks_timer_);
+  for (auto& [key, followed] : followers_) ports_.timers.cancel(followed.timer);
+}
+
+void ReplicaFetcher::add(const std::shared_ptr<Partition>& partition) {
+  const Key key = key_of(*partition);
+  remove(*partition);
+  if (partition->state() != ReplicaState::kFollower) return;
+  Followed& followed = followers_.emplace(key, Followed{.partition = partition}).first->second;
+  if (const auto status = partition->as_follower()->start(); !status)
+    return on_failed(key, followed, status.error(), false);
+  resume(key, followed);
+  fetch_soon(0);
+}
+
+void ReplicaFetcher::remove(const Partition& partition) {
+  const auto found = followers_.find(key_of(partition));
+  if (found == followers_.end()) return;
+  Followed& followed = found->second;
+  ports_.timers.cancel(followed.timer);
+  if (followed.logged) --logged_partitions_;
+  stop_blocking(followed);
+  session_.forget(found->first);
+  followers_.erase(found);
+}
+
+bool ReplicaFetcher::absorb(ReplicaFetcher& other) {
+  if (other.blocking_syncs_ > 0) return false;
+  for (auto& [key, followed] : std::exchange(other.followers_, {})) {
+    ports_.timers.cancel(followed.timer);
+    remove(*followed.partition);
+    followers_.emplace(key, Followed{.partition = std::move(followed.partition)});
+    if (Followed* const added = find(key)) resume(key, *added, Blocking::kNo);
+  }
+  return true;
+}
+
+wire::Offset ReplicaFetcher::lag_max() const {
+  wire::Offset lag = 0;
+  for (const auto& [key, followed] : followers_) {
+    if (const Follower* const follower = followed.partition->as_follower())
+      lag = std::max(lag, follower->lag());
+  }
+  return lag;
+}
+
+ReplicaFetcher::Followed* ReplicaFetcher::find(const Key& key) {
+  const auto found = followers_.find(key);
+  if (found == followers_.end()) return nullptr;
+  if (found->second.partition->state() == ReplicaState::kFollower) return &found->second;
+  session_.forget(key);
+  return nullptr;
+}
+
+void ReplicaFetcher::fetch_soon(wire::DurationMs delay_ms) {
+  if (timer_ != kNoTimer || !may_fetch()) return;
+  timer_ = ports_.timers.schedule(delay_ms, [this] {
+    timer_ = kNoTimer;
+    fetch();
+  });
+}
+
+wire::FetchRequest ReplicaFetcher::request(const Ports& ports, const ReplicaFetchOptions& options) {
+  wire::FetchRequest request;
+  request.replica_id = ports.node_id;
+  request.replica_state.replica_id = ports.node_id;
+  request.replica_state.replica_epoch = ports.broker_epoch();
+  request.max_wait_ms = options.max_wait_ms;
+  request.min_bytes = options.min_bytes;
+  request.max_bytes = options.response_max_bytes;
+  return request;
+}
+
+void ReplicaFetcher::fetch() {
+  if (!may_fetch()) return;
+  // A request without the epoch could come in when this process has ended, and count for the next one.
+  if (ports_.broker_epoch() < 0) return fetch_soon(kUnregisteredMs);
+  before_request_();
+  pause_throttled();
+  may_overtake_syncs_ = false;
+  if (blocking_syncs_ > 0) leave_out_blocking();
+  if (session_.empty()) return;
+  wire::FetchRequest request = ReplicaFetcher::request(ports_, options_);
+  // The end of the next sync must not wait behind it.
+  if (blocking_syncs_ > 0) request.max_wait_ms = 0;
+  if (checkpoints_ > 0 || disks_timer_ != kNoTimer)
+    request.max_wait_ms = std::min(request.max_wait_ms, kShortWaitMs);
+  session_.next(request);
+  requested_ms_ = ports_.clock.monotonic_ms();
+  in_flight_ = true;
+  ++requests_;
+  ports_.transport.send(broker_peer(leader_), std::move(request),
+                        [this, alive = std::weak_ptr(alive_)](wire::Result<PeerResponse> result) {
+                          if (!alive.expired()) receive(std::move(result));
+                        });
+}
+
+void ReplicaFetcher::pause_throttled() {
+  const wire::DurationMs wait_ms = ports_.quota == nullptr ? 0 : ports_.quota->wait_ms();
+  if (wait_ms == 0) return;
+  for (auto& [key, followed] : followers_) {
+    const Follower* const follower = followed.partition->as_follower();
+    if (follower != nullptr && follower->is_throttled() && session_.asks_for(key))
+      pause(key, followed, std::min(wait_ms, options_.backoff_max_ms));
+  }
+}
+
+void ReplicaFetcher::receive(wire::Result<PeerResponse> result) {
+  in_flight_ = false;
+  round_trip_ms_ = ports_.clock.monotonic_ms() - requested_ms_;
+  auto* response = result.ok() ? std::get_if<wire::FetchResponse>(&*result) : nullptr;
+  if (response == nullptr) {
+    session_.on_failure();
+    return on_request_failed(
+        result.ok() ? Error{ErrorCode::kUnknownServerError, "the response is not a Fetch response"}
+                    : result.error());
+  }
+  session_.on_response(*response);
+  if (response->error_code != ErrorCode::kNone)
+    return on_request_failed(refused(response->error_code));
+  backoff_.on_success();
+  if (std::exchange(has_logged_failure_, false))
+    wire::log::info("fetches from broker {} succeed again", leader_);
+  const storage::SyncQueue::Gathering one_sync(ports_.sync_queue);
+  for (auto& topic : response->responses) {
+    for (auto& data : topic.partitions) {
+      const Key key{topic.topic_id, data.partition_index};
+      if (Followed* const followed = find(key)) {
+        receive(key, *followed, std::move(data));
+      } else {
+        session_.on_ignored(key);
+      }
+    }
+  }
+  fetch_soon(0);
+}
+
+void ReplicaFetcher::on_request_failed(const Error& why) {
+  if (backoff_.on_failure(why.code) && !is_session_error(why.code)) {
+    has_logged_failure_ = true;
+    wire::log::warn("cannot fetch from broker {}: {}. Retrying with a backoff of up to {} ms",
+                    leader_, why.detail, options_.backoff_max_ms);
+  }
+  fetch_soon(backoff_.delay_ms());
+}
+
+void ReplicaFetcher::receive(const Key& key, Followed& followed,
+                             wire::FetchResponse::PartitionData data) {
+  const auto asked = session_.sent(key);
+  if (!asked) return session_.on_ignored(key);
+  Follower& follower = *followed.partition->as_follower();
+  // The log or the leader epoch has changed since the request, so the records would not fit.
+  if (*asked != follower.position()) {
+    session_.on_ignored(key);
+    return resume(key, followed);
+  }
+  if (data.error_code == ErrorCode::kOffsetOutOfRange) {
+    session_.forget(key);
+    return list_offset(key, followed, kLatestTimestamp);
+  }
+  if (data.error_code != ErrorCode::kNone)
+    return on_failed(key, followed, refused(data.error_code), is_routine_error(data.error_code));
+  const size_t received_bytes = data.records ? data.records->size() : 0;
+  const auto progress = follower.receive(std::move(data));
+  if (!progress) return on_failed(key, followed, progress.error(), false);
+  if (ports_.quota != nullptr && followed.partition->is_throttled_as_follower())
+    ports_.quota->record(received_bytes);
+  forget_failure(followed);
+  resume(key, followed);
+}
+
+void ReplicaFetcher::on_failed(const Key& key, Followed& followed, const Error& why,
+                               bool is_routine) {
+  followed.failures = std::min(followed.failures + 1, kRoutineFailuresMax);
+  if (!is_routine || followed.failures == kRoutineFailuresMax) log_failure(followed, why);
+  pause(key, followed,
+        followed.failures == kRoutineFailuresMax
+            ? options_.backoff_max_ms
+            : exponential_backoff(followed.failures, kFirstRetryMs, options_.backoff_max_ms));
+}
+
+void ReplicaFetcher::log_failure(Followed& followed, const Error& why) {
+  if (followed.logged == why.code) return;
+  if (!followed.logged) {
+    if (logged_partitions_ == kLoggedPartitionsMax) return;
+    ++logged_partitions_;
+  }
+  followed.logged = why.code;
+  const bool is_last = logged_partitions_ == kLoggedPartitionsMax;
+  wire::log::warn("{} cannot follow broker {} at offset {}: {}. It keeps trying{}",
+                  followed.partition->name().to_string(), leader_,
+                  followed.partition->log()->log_end_offset(), why.detail,
+                  is_last ? "; further partitions that fail are not logged" : "");
+}
+
+void ReplicaFetcher::forget_failure(Followed& followed) {
+  followed.failures = 0;
+  if (!std::exchange(followed.logged, std::nullopt)) return;
+  --logged_partitions_;
+  wire::log::info("{} follows broker {} again", followed.partition->name().to_string(), leader_);
+}
+
+void ReplicaFetcher::pause(const Key& key, Followed& followed, wire::DurationMs delay_ms) {
+  session_.forget(key);
+  ports_.timers.cancel(followed.timer);
+  followed.timer = ports_.timers.schedule(delay_ms, [this, key] {
+    Followed* const again = find(key);
+    if (again == nullptr) return;
+    again->timer = kNoTimer;
+    resume(key, *again, Blocking::kNo);
+    fetch_soon(0);
+  });
+}
+
+void ReplicaFetcher::list_offset(const Key& key, const Followed& followed,
+                                 wire::TimestampMs timestamp) {
+  const FetchPosition position = followed.partition->as_follower()->position();
+  wire::ListOffsetsRequest request;
+  request.replica_id = ports_.node_id;
+  auto& topic = request.topics.emplace_back();
+  topic.name = followed.partition->name().topic;
+  auto& partition = topic.partitions.emplace_back();
+  partition.partition_index = key.second;
+  partition.current_leader_epoch = position.leader_epoch;
+  partition.timestamp = timestamp;
+  ports_.transport.send(
+      broker_peer(leader_), std::move(request),
+      [this, key, timestamp, position,
+       alive = std::weak_ptr(alive_)](const wire::Result<PeerResponse>& result) {
+        Followed* const asker = alive.expired() ? nullptr : find(key);
+        // If it has moved on, it was added again and is fetching.  An old end must not truncate it.
+        if (asker != nullptr && asker->partition->as_follower()->position() == position)
+          on_offset(key, *asker, timestamp, result);
+      });
+}
+
+void ReplicaFetcher::on_offset(const Key& key, Followed& followed, wire::TimestampMs timestamp,
+                               const wire::Result<PeerResponse>& result) {
+  const auto offset = offset_of(result);
+  if (!offset) return on_failed(key, followed, offset.error(), true);
+  Follower& follower = *followed.partition->as_follower();
+  const bool is_end = timestamp == kLatestTimestamp;
+  if (is_end && *offset >= follower.position().offset)
+    return list_offset(key, followed, kEarliestTimestamp);
+  const auto progress = is_end ? follower.reset(0, *offset) : follower.reset(*offset, INT64_MAX);
+  if (!progress) return on_failed(key, followed, progress.error(), false);
+  // The leader's log has changed since, or it does not know the epoch of the last record here.
+  if (!progress->truncated)
+    return on_failed(key, followed, refused(ErrorCode::kOffsetOutOfRange), true);
+  resume(key, followed);
+  fetch_soon(0);
+}
+
+}  // namespace cluster::replica

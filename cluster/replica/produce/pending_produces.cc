@@ -1,0 +1,95 @@
+#include "cluster/replica/produce/pending_produces.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "cluster/replica/replica_log.h"
+
+namespace cluster::replica {
+
+void PendingProduces::complete_written(const wire::Status& written, ReplicaLog& log) {
+  if (unwritten_.empty()) return;
+  auto produces = std::exchange(unwritten_, {});
+  if (written.ok() && log.must_flush()) {
+    return log.sync([weak = weak_from_this(),
+                     produces = std::move(produces)](const wire::Status& flushed) mutable {
+      if (const auto self = weak.lock()) self->complete(produces, flushed);
+    });
+  }
+  complete(produces, written);
+  produces.clear();
+  if (unwritten_.empty()) unwritten_ = std::move(produces);  // keeps its capacity
+}
+
+void PendingProduces::complete(std::vector<Unwritten>& produces, const wire::Status& written) {
+  for (auto& [outcome, done] : produces) {
+    if (!written.ok()) {
+      traffic_.count_failed_produce();
+      outcome.error = written.error().code;
+      outcome.message = written.error().detail;
+    }
+    done(std::move(outcome));
+  }
+}
+
+void PendingProduces::await_commit(wire::DurationMs timeout_ms, AppendOutcome&& outcome,
+                                   AppendDone&& done) {
+  const wire::TimestampMs deadline_ms =
+      services_.clock.monotonic_ms() + std::max<wire::DurationMs>(timeout_ms, 0);
+  // A retry of an older batch has a lower offset than the requests before it.
+  auto at = uncommitted_.end();
+  while (at != uncommitted_.begin() && std::prev(at)->outcome.last_offset > outcome.last_offset)
+    --at;
+  uncommitted_.insert(at, {deadline_ms, std::move(outcome), std::move(done)});
+  if (timer_ == kNoTimer || deadline_ms < timer_due_ms_) expire_at(deadline_ms);
+}
+
+void PendingProduces::complete_committed(wire::Offset high_watermark) {
+  while (!uncommitted_.empty() && uncommitted_.front().outcome.last_offset < high_watermark) {
+    Uncommitted produce = uncommitted_.take_front();
+    produce.done(std::move(produce.outcome));
+  }
+}
+
+void PendingProduces::fail_all(wire::ErrorCode error) {
+  services_.timers.cancel(std::exchange(timer_, kNoTimer));
+  auto uncommitted = std::exchange(uncommitted_, {});
+  auto unwritten = std::exchange(unwritten_, {});
+  for (Uncommitted& produce : uncommitted) {
+    produce.outcome.error = error;
+    produce.done(std::move(produce.outcome));
+  }
+  complete(unwritten, wire::Error{error, {}});
+}
+
+void PendingProduces::expire_at(wire::TimestampMs deadline_ms) {
+  services_.timers.cancel(timer_);
+  timer_due_ms_ = deadline_ms;
+  const wire::DurationMs delay_ms = deadline_ms - services_.clock.monotonic_ms();
+  timer_ = services_.timers.schedule(std::max<wire::DurationMs>(delay_ms, 0), [this] {
+    timer_ = kNoTimer;
+    expire();
+  });
+}
+
+void PendingProduces::expire() {
+  const wire::TimestampMs now_ms = services_.clock.monotonic_ms();
+  wire::TimestampMs next_ms = INT64_MAX;
+  std::vector<Uncommitted> expired;
+  for (auto at = uncommitted_.begin(); at != uncommitted_.end();) {
+    if (at->deadline_ms > now_ms) {
+      next_ms = std::min(next_ms, at->deadline_ms);
+      ++at;
+      continue;
+    }
+    expired.push_back(std::move(*at));
+    at = uncommitted_.erase(at);
+  }
+  if (!uncommitted_.empty()) expire_at(next_ms);
+  for (Uncommitted& produce : expired) {
+    produce.outcome.error = wire::ErrorCode::kRequestTimedOut;
+    produce.done(std::move(produce.outcome));
+  }
+}
+
+}  // namespace cluster::replica

@@ -1,0 +1,126 @@
+// `odradek compose`: print, convert.
+#include <cstdio>
+#include <filesystem>
+#include <iostream>
+#include <iterator>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+#include "cmd/cli/broker/broker_options.h"
+#include "cmd/cli/cli.h"
+#include "cmd/cli/compose/compose_file.h"
+#include "cmd/cli/compose/conversion.h"
+#include "cmd/os/text_file.h"
+
+namespace cli {
+namespace {
+
+struct ConvertOptions {
+  std::string file;
+  std::string image = "odradek";
+  std::string env_file;
+  bool keeps_zookeepers = false;
+};
+
+// The variables that Docker Compose would replace: those of .env beside the file, and over them those of
+// the shell.
+wire::Result<compose::Variables> variables_near(const std::filesystem::path& folder,
+                                                const std::string& env_file) {
+  const compose::Variables shell = os::process_environment();
+  const std::string path = env_file.empty() ? (folder / ".env").string() : env_file;
+  const auto text = os::read_text(path);
+  if (text.ok()) return compose::parse_env_file(*text, shell);
+  if (!env_file.empty()) return text.error();
+  return shell;
+}
+
+int convert_file(const ConvertOptions& options) {
+  std::string text;
+  std::filesystem::path folder = ".";
+  if (options.file == "-") {
+    text.assign(std::istreambuf_iterator<char>(std::cin), {});
+    auto decoded = wire::decode_text(text, wire::LegacyLines::kRefuse);
+    if (!decoded.ok()) return fail("standard input: " + decoded.error().detail);
+    text = *std::move(decoded);
+  } else {
+    auto read = os::read_text(options.file);
+    if (!read.ok()) return fail(read.error().detail);
+    text = *std::move(read);
+    folder = std::filesystem::path(options.file).parent_path();
+  }
+  auto variables = variables_near(folder, options.env_file);
+  if (!variables.ok()) return fail(variables.error().detail);
+  const auto converted = compose::convert(
+      text, {options.image, *std::move(variables),
+             [&folder](const std::string& path) { return os::read_text((folder / path).string()); },
+             options.keeps_zookeepers});
+  if (!converted.ok()) return fail(options.file + ": " + converted.error().detail);
+  for (const std::string& change : converted->changes) std::fprintf(stderr, "%s\n", change.c_str());
+  for (const std::string& warning : converted->warnings)
+    std::fprintf(stderr, "warning: %s\n", warning.c_str());
+  std::printf("%s", converted->text.c_str());
+  for (const std::string& refusal : converted->refusals)
+    fail("the converted broker does not start: " + refusal);
+  return converted->refusals.empty() ? kDone : 1;
+}
+
+}  // namespace
+
+void add_compose(CLI::App& app, int& exit_code) {
+  auto* command = app.add_subcommand("compose", "Print or convert compose files");
+  command->require_subcommand(1);
+  command->footer(R"(
+Examples:
+  odradek compose print > docker-compose.yml
+  odradek compose convert old/docker-compose.yml > docker-compose.yml
+)");
+  auto printed = std::make_shared<compose::ServiceOptions>();
+  auto* print = command->add_subcommand(
+      "print", "Print a file with a broker, or three, reached from everywhere");
+  print->footer(
+      "\nExamples:\n  odradek compose print\n  odradek compose print --port 19092 --service "
+      "broker\n  odradek compose print --brokers 3\n");
+  print->add_option("--service", printed->service, "Its name, by which other containers reach it")
+      ->capture_default_str();
+  print->add_option("--image", printed->image, "The image")->capture_default_str();
+  print
+      ->add_option("--brokers", printed->brokers,
+                   "How many, 3 or 5 in one cluster; each has the next port")
+      ->check(CLI::IsMember({1, 3, 5}))
+      ->capture_default_str();
+  print->add_option("--port", printed->port, "Port on the host")
+      ->check(CLI::Range(1, 65535))
+      ->capture_default_str();
+  print->callback([printed, &exit_code] {
+    if (printed->port + printed->brokers - 1 > UINT16_MAX) {
+      exit_code = fail("--port leaves no ports for the other brokers");
+      return;
+    }
+    std::printf("%s", compose::compose_file(*printed).c_str());
+    exit_code = kDone;
+  });
+  auto told = std::make_shared<ConvertOptions>();
+  auto* convert = command->add_subcommand(
+      "convert", "Print a file with this broker in the place of Kafka and its ZooKeeper");
+  convert->footer(R"(
+Several brokers stay one cluster; if they have a ZooKeeper, its container becomes their controller.
+A ZooKeeper that other services use stays as it is, and several brokers get a new service instead.
+What was changed is told on the standard error, and what the broker would warn of. If it would not
+start with the variables of the file, because of a listener without a port for one, the file is
+printed all the same and the exit code is 1. Variables like ${VERSION:-7.4.0} stay; their values
+are looked up in the shell and in .env beside the file. Comments are not kept, anchors are written
+out.
+
+Examples:
+  odradek compose convert docker-compose.yml > docker-compose.odradek.yml
+)");
+  convert->add_option("file", told->file, "A compose file; - is the standard input")->required();
+  convert->add_option("--image", told->image, "The image")->capture_default_str();
+  convert->add_option("--env-file", told->env_file, "Instead of .env beside the file");
+  convert->add_flag("--keep-zookeeper", told->keeps_zookeepers,
+                    "Leave ZooKeeper as it is, for users that the file does not show");
+  convert->callback([told, &exit_code] { exit_code = convert_file(*told); });
+}
+
+}  // namespace cli

@@ -1,0 +1,289 @@
+// `odradek consume`: prints the records of topics, alone or as a member of a group.
+#include <cstdio>
+#include <memory>
+#include <set>
+
+#include <CLI/CLI.hpp>
+
+#include "cmd/cli/cli.h"
+#include "cmd/cli/records/format.h"
+#include "cmd/cli/records/print_records.h"
+#include "cmd/cli/records/record_properties.h"
+#include "cmd/cli/surface.h"
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/records/group_reader.h"
+
+namespace cli {
+namespace {
+
+struct ConsumeOptions {
+  Surface surface;
+  std::vector<std::string> topics;
+  std::string group;
+  std::string offset;
+  std::string format;
+  std::string isolation;
+  int32_t partition = -1;
+  int64_t count = -1;
+  bool from_beginning = false;
+  bool exit_at_end = false;
+  bool keys = false;
+  bool offsets = false;
+};
+
+// Prints records until there have been enough of them, or the end that was there at the start.
+class Printer final : public RecordPrinter {
+ public:
+  static wire::Result<Printer> create(const ConsumeOptions& options) {
+    Printer printer(options);
+    if (options.format == "json") {
+      printer.json_ = true;
+      return printer;
+    }
+    if (!options.format.empty() && (options.keys || options.offsets)) {
+      warn_once("--keys and --offsets have no effect with -f; its format has %k, %p and %o");
+    }
+    std::string format = options.format;
+    if (format.empty()) {
+      if (options.offsets) format += "%p:%o\\t";
+      if (options.keys) format += "%k\\t";
+      format += "%s\\n";
+    }
+    auto parsed = RecordFormat::parse(format);
+    if (!parsed) {
+      return client::wrong(
+          "-f takes json, or text with %t %p %o %T %k %K %s %S %h and \\n \\t in it");
+    }
+    printer.format_ = std::move(*parsed);
+    if (options.format.empty()) printer.format_.set_null_text("null");
+    return printer;
+  }
+
+  void set_ends(client::Positions ends) { ends_ = std::move(ends); }
+  // In a group everything that is read is committed, so everything is shown.
+  void show_beyond_ends() { hides_beyond_ends_ = false; }
+
+  bool append(const client::FetchedRecord& fetched, std::string& to) override {
+    const auto end = ends_.find(fetched.partition);
+    if (hides_beyond_ends_ && end != ends_.end() && fetched.record.offset >= end->second)
+      return true;
+    if (json_) {
+      append_json(fetched, to);
+    } else {
+      format_.append(fetched, to);
+    }
+    ++printed_;
+    return true;
+  }
+  bool has_enough() const override { return options_.count >= 0 && printed_ >= options_.count; }
+  wire::Result<bool> is_at_end(const client::Positions& positions) override {
+    return options_.exit_at_end && has_reached(positions, ends_);
+  }
+
+ private:
+  explicit Printer(const ConsumeOptions& options) : options_(options) {}
+
+  const ConsumeOptions& options_;
+  RecordFormat format_;
+  bool json_ = false;
+  bool hides_beyond_ends_ = true;
+  client::Positions ends_;
+  int64_t printed_ = 0;
+};
+
+wire::Result<std::set<client::TopicPartition>> asked_partitions(client::Client& client,
+                                                                const ConsumeOptions& options) {
+  std::set<client::TopicPartition> partitions;
+  for (const std::string& topic : options.topics) {
+    const auto all = client::partitions_of(client, topic, client::Client::Leaders::kOptional);
+    if (!all.ok()) return all.error();
+    if (options.partition < 0) {
+      partitions.insert(all->begin(), all->end());
+    } else if (all->contains({topic, options.partition})) {
+      partitions.insert({topic, options.partition});
+    } else {
+      return wire::Error{
+          wire::ErrorCode::kUnknownTopicOrPartition,
+          "topic \"" + topic + "\" has no partition " + std::to_string(options.partition)};
+    }
+  }
+  return partitions;
+}
+
+// What the options and, below them, the properties say.
+struct ConsumePlan {
+  std::string group;
+  client::GroupReaderOptions reading;
+  client::StartPosition start;
+};
+
+wire::Result<ConsumePlan> plan_consume(const ConsumeOptions& options,
+                                       const client::ClientProperties& properties) {
+  using Kind = client::StartPosition::Kind;
+  ConsumePlan plan;
+  if (auto read = read_consumer_properties(properties, plan.group, plan.reading); !read.ok()) {
+    return read.error();
+  }
+  client::ReaderOptions& reader = plan.reading.reader;
+  if (!options.group.empty()) plan.group = options.group;
+  if (!plan.group.empty() && options.partition >= 0) {
+    return client::wrong("-p does not go with group.id=" + plan.group +
+                         ": the group assigns partitions");
+  }
+  if (!options.isolation.empty()) {
+    reader.isolation = options.isolation == "read_committed" ? client::Isolation::kReadCommitted
+                                                             : client::Isolation::kReadUncommitted;
+  }
+  reader.is_bounded = options.exit_at_end;
+  reader.reads_whole_topics = plan.group.empty() && options.partition < 0;
+  plan.start = reader.reset;
+  if (options.offset == "stored") {
+    if (plan.group.empty()) return client::wrong("-o stored needs a group: -g");
+  } else if (options.from_beginning || !options.offset.empty()) {
+    const auto start = client::parse_start(options.from_beginning ? "start" : options.offset);
+    if (!start) {
+      return client::wrong(
+          "-o takes start, end, stored, an offset, -N (before the end) or @time, not \"" +
+          options.offset + "\"");
+    }
+    plan.start = *start;
+    // In a group -o takes the place of auto.offset.reset.
+    if (!plan.group.empty()) reader.may_reset = true;
+  }
+  const bool is_reset = !plan.group.empty() || plan.start.kind == Kind::kLatest;
+  reader.reset = is_reset ? plan.start : client::StartPosition{.kind = Kind::kEarliest};
+  return plan;
+}
+
+// Committed offsets win over -o, so that the same command goes on where it stopped.
+wire::Status warn_of_committed(client::Client& client, const ConsumeOptions& options,
+                               const ConsumePlan& plan,
+                               const std::set<client::TopicPartition>& partitions) {
+  if (options.offset.empty() || options.offset == "stored" ||
+      plan.start.kind == client::StartPosition::Kind::kEarliest) {
+    return {};
+  }
+  const auto committed = committed_offsets(client, plan.group);
+  if (!committed.ok()) return committed.error();
+  for (const auto& [partition, offset] : *committed) {
+    if (!partitions.contains(partition)) continue;
+    warn_once("-o " + options.offset + " has no effect where group \"" + plan.group +
+              "\" has committed, as in " + partition.to_string() +
+              "; `odradek group reset` moves its offsets");
+    break;
+  }
+  return {};
+}
+
+// Where -e ends.  With read_committed that is the last stable offset, so a copy may lack records.
+wire::Result<client::Positions> ends_to_reach(client::Client& client,
+                                              const std::set<client::TopicPartition>& partitions,
+                                              client::Isolation isolation) {
+  const client::StartPosition latest{.kind = client::StartPosition::Kind::kLatest};
+  // These first, so that a record that arrives between the two requests causes no warning.
+  auto watermarks =
+      awaited_offsets(client, partitions, latest, client::Isolation::kReadUncommitted);
+  if (!watermarks.ok() || isolation == client::Isolation::kReadUncommitted) return watermarks;
+  auto stable = awaited_offsets(client, partitions, latest, isolation);
+  if (!stable.ok()) return stable;
+  for (const auto& [partition, end] : *stable) {
+    const wire::Offset watermark = (*watermarks)[partition];
+    if (end >= watermark) continue;
+    warn_once(partition.to_string() + ": -e ends at offset " + std::to_string(end) + " of " +
+              std::to_string(watermark) +
+              ", where a transaction is open; `odradek txn list` shows it. Later records are left "
+              "out, also committed ones");
+  }
+  return stable;
+}
+
+int print_from(client::RecordSource& source, Printer& printer, const ConsumeOptions& options) {
+  const auto done =
+      print_records(source, printer, options.exit_at_end ? Outage::kFail : Outage::kWait);
+  if (!done.ok()) return fail(done.error());
+  const bool has_goal = options.exit_at_end || options.count >= 0;
+  return *done || !has_goal ? kDone : unfinished_exit_code();
+}
+
+int consume(client::Client& client, const ConsumeOptions& options,
+            const client::ClientProperties& properties) {
+  auto printer = Printer::create(options);
+  if (!printer.ok()) return fail(printer.error());
+  const auto plan = plan_consume(options, properties);
+  if (!plan.ok()) return fail(plan.error());
+  const auto partitions = asked_partitions(client, options);
+  if (!partitions.ok()) return fail(partitions.error());
+  const client::ReaderOptions& reading = plan->reading.reader;
+  if (options.exit_at_end) {
+    auto ends = ends_to_reach(client, *partitions, reading.isolation);
+    if (!ends.ok()) return fail(ends.error());
+    printer->set_ends(std::move(*ends));
+  }
+  if (!plan->group.empty()) {
+    if (auto asked = warn_of_committed(client, options, *plan, *partitions); !asked.ok())
+      return fail(asked.error());
+    printer->show_beyond_ends();
+    client::GroupReader reader(client, plan->group, options.topics, plan->reading);
+    return print_from(reader, *printer, options);
+  }
+  const auto positions = available_offsets(client, *partitions, plan->start, reading.isolation);
+  if (!positions.ok()) return fail(positions.error());
+  client::RecordReader reader(client, reading);
+  reader.assign(*positions, plan->start);
+  return print_from(reader, *printer, options);
+}
+
+}  // namespace
+
+void add_consume(CLI::App& app, int& exit_code) {
+  auto* command = app.add_subcommand("consume", "Print the records of topics, one a line");
+  command->footer(R"(
+Formats: %t topic, %p partition, %o offset, %T timestamp, %k key, %K its length, %s value, %S its
+length, %h headers; \n and \t.
+In JSON, a key or value that is not UTF-8 is in base64, and "key_encoding" or "value_encoding" says so.
+
+A group goes on where it has committed; -o says where its other partitions begin. It commits only
+records that were written. Without -e, the command waits for brokers that are down, however long.
+
+Examples:
+  odradek consume tweets                          # what comes from now on
+  odradek consume tweets -o start -e              # everything there is, then exit
+  odradek consume tweets -o -10 -e                # the last ten of each partition
+  odradek consume tweets -o @2026-01-31T12:00:00Z -n 5 -f json
+  odradek consume tweets -p 0 -o 2 -n 10 -f '%o %k %s\n'
+  odradek consume tweets -g analytics             # as a member of a group
+)");
+  auto options = std::make_shared<ConsumeOptions>();
+  add_connection(*command, options->surface);
+  command->add_option("topic", options->topics, "Topics")->required();
+  auto* group = command->add_option("-g,--group", options->group,
+                                    "Join this group: read on where it has committed, and commit");
+  command->add_option("-p,--partition", options->partition, "Only this partition")
+      ->check(check_not_negative)
+      ->excludes(group);
+  auto* beginning =
+      command->add_flag("--from-beginning", options->from_beginning, "The same as -o start");
+  command
+      ->add_option("-o,--offset", options->offset,
+                   "start, end (the default), an offset, -N (before the end), @time, stored")
+      ->excludes(beginning);
+  command->add_option("-n,--count", options->count, "Exit after so many records")
+      ->check(check_not_negative);
+  command->add_flag("-e,--exit", options->exit_at_end, "Exit at the end of what is there");
+  command->add_option("-f,--format", options->format, "json, or a format as below");
+  command->add_flag("--keys", options->keys, "Print key, tab, value");
+  command->add_flag("--offsets", options->offsets, "Print partition:offset first");
+  command->add_option("--isolation-level", options->isolation, "read_uncommitted or read_committed")
+      ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
+      ->default_str("read_uncommitted");
+  command->callback([options, &exit_code] {
+    exit_code =
+        with_client(options->surface, kConsumerProperties,
+                    [&](client::Client& client, const client::ClientProperties& properties) {
+                      return consume(client, *options, properties);
+                    });
+  });
+}
+
+}  // namespace cli

@@ -1,0 +1,36 @@
+#include "cmd/client/caller.h"
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "wire/base/check.h"
+
+namespace client {
+
+Caller::Caller(Hooks hooks) : hooks_(std::move(hooks)) {
+  CHECK(hooks_.cancellation != nullptr);
+  CHECK(hooks_.warn != nullptr);
+}
+
+wire::DurationMs Caller::awake_ms() const {
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count() - stopped_ms_;
+}
+
+void Caller::sleep(wire::DurationMs duration_ms) {
+  for (auto left_ms = duration_ms; left_ms > 0; left_ms -= kWaitSliceMs) {
+    const WaitSlice slice(*this);
+    std::this_thread::sleep_for(std::chrono::milliseconds(std::min(left_ms, kWaitSliceMs)));
+    if (has_cancelled()) return;
+  }
+}
+
+WaitSlice::~WaitSlice() {
+  constexpr wire::DurationMs kStoppedAfterMs = 2'000;
+  const wire::DurationMs taken_ms = caller_.awake_ms() - begin_ms_;
+  if (taken_ms > kStoppedAfterMs) caller_.stopped_ms_ += taken_ms - kWaitSliceMs;
+}
+
+}  // namespace client

@@ -1,0 +1,15 @@
+#include "cmd/os/worker_thread.h"
+
+#include <pthread.h>
+#include <signal.h>
+
+namespace os {
+
+void begin_worker_thread(const char* name) {
+  sigset_t all;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, nullptr);
+  pthread_setname_np(pthread_self(), name);
+}
+
+}  // namespace os

@@ -1,0 +1,28 @@
+// The brokers that run on this machine from this very program, as `ps` shows Kafka's scripts theirs.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include <sys/types.h>
+
+#include "cluster/config/sources/properties.h"
+#include "cmd/shims/shims.h"
+
+namespace cli::shims {
+
+struct ServerProcess {
+  pid_t pid = 0;
+  Words words;            // its command line
+  std::string directory;  // in which it was started
+};
+
+// Whose command line starts a broker (or what stands in for ZooKeeper).  Those in other containers are not seen.
+enum class ServerKind : bool { kBroker, kZookeeper };
+std::vector<ServerProcess> running_servers(ServerKind kind);
+bool starts_server(const Words& words, ServerKind kind);
+
+// The properties that its command line names, files and single ones; what cannot be read is left out.
+cluster::config::Properties properties_of(const ServerProcess& server);
+
+}  // namespace cli::shims

@@ -1,0 +1,341 @@
+// rpk: Redpanda's topic, group and cluster verbs, as far as scripts, health checks and init containers call them.
+#include "cmd/shims/rpk/rpk.h"
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cstdio>
+#include <cstdlib>
+
+#include <fmt/core.h>
+#include <nlohmann/json.hpp>
+#include <re2/re2.h>
+#include <yaml-cpp/yaml.h>
+
+#include "cmd/cli/broker/broker_options.h"
+#include "cmd/cli/broker/own_broker.h"
+#include "cmd/cli/cli.h"
+#include "cmd/cli/surface.h"
+#include "cmd/cli/terminal/output.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/os/text_file.h"
+#include "cmd/shims/rpk/redpanda_start.h"
+#include "cmd/shims/rpk/rpk_connection.h"
+#include "cmd/shims/tool.h"
+#include "cmd/version/version.h"
+#include "wire/base/text.h"
+#include "wire/json/json_text.h"
+
+namespace cli::shims {
+namespace {
+
+using RpkJson = nlohmann::ordered_json;
+
+constexpr OptionRow kRpkRows[] = {
+    {"config", Takes::kText, "rpk.yaml or redpanda.yaml, which name brokers."},
+    {"v|verbose", Takes::kNothing, "Say which broker is asked."},
+    {"h|help", Takes::kNothing, "Print usage information."},
+};
+
+std::vector<RpkVerb> all_verbs() {
+  std::vector<RpkVerb> verbs;
+  for (const auto some :
+       {rpk_topic_verbs(), rpk_record_verbs(), rpk_group_verbs(), rpk_cluster_verbs(),
+        rpk_config_verbs(), rpk_user_verbs(), rpk_acl_verbs()}) {
+    verbs.insert(verbs.end(), some.begin(), some.end());
+  }
+  return verbs;
+}
+
+std::string verb_list() {
+  std::string text = "rpk redpanda start\nrpk version\n";
+  for (const RpkVerb& verb : all_verbs()) text += fmt::format("rpk {} {}\n", verb.noun, verb.name);
+  return text;
+}
+
+// Whether the next word is the value of this option of all verbs.
+bool takes_next(const std::string& word) {
+  const std::string name = word.substr(std::min(word.find_first_not_of('-'), word.size()));
+  for (const std::span<const OptionRow> rows :
+       {rpk_connection_rows(), std::span<const OptionRow>(kRpkRows)}) {
+    for (const OptionRow& row : rows) {
+      const auto names = wire::split(row.names, '|');
+      if (row.takes == Takes::kText && std::find(names.begin(), names.end(), name) != names.end())
+        return true;
+    }
+  }
+  return false;
+}
+
+// Where the first three words are that are no options.  Those of all verbs may stand before and between them.
+std::vector<size_t> command_places(const Words& words) {
+  std::vector<size_t> places;
+  for (size_t at = 0; at < words.size() && places.size() < 3; ++at) {
+    if (!words[at].starts_with('-')) {
+      places.push_back(at);
+    } else if (takes_next(words[at])) {
+      ++at;
+    }
+  }
+  return places;
+}
+
+std::optional<RpkVerb> find_verb(const Words& words) {
+  const std::vector<size_t> places = command_places(words);
+  if (places.size() < 2) return std::nullopt;
+  const std::string& name = words[places[1]];
+  const std::string long_name = places.size() > 2 ? name + " " + words[places[2]] : name;
+  for (const RpkVerb& verb : all_verbs()) {
+    const auto aliases = wire::split(verb.aliases, ' ');
+    const bool named = verb.name == name || verb.name == long_name ||
+                       std::find(aliases.begin(), aliases.end(), name) != aliases.end();
+    if (verb.noun == words[places[0]] && named) return verb;
+  }
+  return std::nullopt;
+}
+
+wire::Result<RpkConnection> connection_of(const ToolOptions& options) {
+  auto environment = os::process_environment();
+  const std::string& folder = environment["XDG_CONFIG_HOME"];
+  const std::string usual =
+      (folder.empty() ? environment["HOME"] + "/.config" : folder) + "/rpk/rpk.yaml";
+  std::string file;
+  if (options.has("config") || options.has("profile") || os::read_bytes(usual).ok()) {
+    auto text = os::read_text(options.value_or("config", usual));
+    if (!text.ok()) return text.error();
+    file = *std::move(text);
+  }
+  return find_rpk_connection(options, environment, file);
+}
+
+// Redpanda's tool asks the admin port for these, which wants no login.  Here that is for who can read the broker's configuration:
+// in its container the variable names the file.
+std::optional<OwnBroker> own_broker_for(const RpkVerb& verb, const RpkConnection& connection) {
+  const char* const path = std::getenv("ODRADEK_SERVER_PROPERTIES");
+  const bool is_of_admin = verb.noun == "user" || (verb.noun == "cluster" && verb.name != "info");
+  if (path == nullptr || !is_of_admin || !connection.brokers.empty() || !connection.configs.empty())
+    return std::nullopt;
+  const auto properties = read_property_file(path);
+  if (!properties.ok()) return std::nullopt;
+  auto broker = find_own_broker(*properties);
+  return broker.ok() ? std::optional(*std::move(broker)) : std::nullopt;
+}
+
+wire::Result<std::unique_ptr<client::Client>> connect_for(const RpkVerb& verb,
+                                                          const ToolOptions& options) {
+  auto connection = connection_of(options);
+  if (!connection.ok()) return connection.error();
+  const auto own = own_broker_for(verb, *connection);
+  for (const std::string& warning : connection->warnings) warn_once(warning);
+  if (connection->brokers.empty() && !own) connection->brokers = connection->implied_brokers;
+  if (connection->brokers.empty()) {
+    const char* const told = std::getenv("ODRADEK_BOOTSTRAP");
+    connection->brokers = own ? own->address : told == nullptr ? "127.0.0.1:9092" : told;
+  }
+  if (options.has("v")) std::fprintf(stderr, "DEBUG brokers: %s\n", connection->brokers.c_str());
+  // A health check asks once.
+  const wire::DurationMs patience_ms =
+      verb.noun == "cluster" && !verb.name.starts_with("config") ? 0 : 10'000;
+  auto client = own ? client::Client::connect({.bootstrap = own->address,
+                                               .client_id = "rpk",
+                                               .wait_ms = patience_ms,
+                                               .security = own->security},
+                                              terminal_caller())
+                    : connect(connection->brokers, connection->configs, "rpk", patience_ms);
+  if (client.ok()) return client;
+  return wire::Error{client.error().code, "unable to dial: " + client.error().detail};
+}
+
+// `rpk security user` is `rpk acl user`, and `rpk security acl` is `rpk acl`.
+Words without_family(Words words) {
+  const std::vector<size_t> places = command_places(words);
+  if (places.size() < 2) return words;
+  const std::string& first = words[places[0]];
+  const std::string& second = words[places[1]];
+  if (first != "security" && (first != "acl" || second != "user")) return words;
+  if (second != "user" && second != "acl") return words;
+  words.erase(words.begin() + static_cast<ptrdiff_t>(places[0]));
+  return without_family(std::move(words));
+}
+
+std::vector<OptionRow> with_common_rows(std::span<const OptionRow> own) {
+  std::vector<OptionRow> rows(own.begin(), own.end());
+  for (const std::span<const OptionRow> some :
+       {rpk_connection_rows(), std::span<const OptionRow>(kRpkRows)})
+    rows.insert(rows.end(), some.begin(), some.end());
+  return rows;
+}
+
+// As rpk, it succeeds without a cluster.  Kafka's protocol does not tell the release of a broker.
+int print_rpk_version(const Words& words) {
+  const std::vector<OptionRow> rows = with_common_rows({});
+  const auto options = ToolOptions::parse(rows, words, Style::kPosix);
+  if (!options.ok()) return usage(options.error().detail, rows);
+  if (options->has("h")) {
+    std::printf("rpk version\n%s", help_text(rows).c_str());
+    return 0;
+  }
+#ifdef __aarch64__
+  const char* const architecture = "arm64";
+#else
+  const char* const architecture = "amd64";
+#endif
+  std::printf(
+      "Version:     v%s (Odradek)\nGit ref:     -\nBuild date:  -\nOS/Arch:     linux/%s\n"
+      "Go version:  -\n\nRedpanda Cluster\n",
+      version::number(), architecture);
+  auto client = connect_for({"cluster", "version", "", {}, nullptr}, *options);
+  if (!client.ok() && client.error().code == wire::ErrorCode::kInvalidRequest)
+    return rpk_failed(client.error());
+  const auto brokers = client.ok() ? (*client)->brokers() : client.error();
+  if (!brokers.ok()) {
+    std::printf("  Unreachable: %s\n", brokers.error().detail.c_str());
+    return 0;
+  }
+  for (const wire::NodeId id : *brokers) std::printf("  node-%d  -\n", id);
+  return 0;
+}
+
+void emit_yaml(const RpkJson& document, YAML::Emitter& out) {
+  if (document.is_object()) {
+    out << YAML::BeginMap;
+    for (const auto& [name, value] : document.items()) {
+      out << YAML::Key << name << YAML::Value;
+      emit_yaml(value, out);
+    }
+    out << YAML::EndMap;
+  } else if (document.is_array()) {
+    if (document.empty() || !document.front().is_structured()) out << YAML::Flow;
+    out << YAML::BeginSeq;
+    for (const RpkJson& element : document) emit_yaml(element, out);
+    out << YAML::EndSeq;
+  } else if (document.is_string()) {
+    const auto text = document.get<std::string>();
+    // What reads as something else is quoted.
+    const bool is_word = !text.empty() && std::isalpha(static_cast<unsigned char>(text[0])) != 0 &&
+                         text != "true" && text != "false" && text != "null";
+    out << (is_word ? YAML::Auto : YAML::DoubleQuoted) << text;
+  } else {
+    out << wire::json_text(document);
+  }
+}
+
+}  // namespace
+
+std::optional<int> print_formatted(const ToolOptions& options, const RpkJson& document) {
+  const std::string format = options.value_or("format", "text");
+  if (format == "text" || format == "wide") return std::nullopt;
+  if (format == "json") {
+    std::printf("%s\n", wire::json_text(document).c_str());
+    return 0;
+  }
+  if (format == "yaml") {
+    YAML::Emitter out;
+    emit_yaml(document, out);
+    std::printf("%s\n", out.c_str());
+    return 0;
+  }
+  return failed("--format takes text, json or yaml, not " + format);
+}
+
+int rpk_failed(const wire::Error& error) {
+  return failed(error.detail);
+}
+
+std::string status_text(const client::Outcome& outcome) {
+  return outcome.ok() ? "OK" : client::describe(outcome.code, outcome.message);
+}
+
+wire::Result<std::vector<std::pair<std::string, std::string>>> parse_key_values(
+    const std::vector<std::string>& words) {
+  std::vector<std::pair<std::string, std::string>> pairs;
+  for (const std::string& word : words) {
+    const size_t divider = word.find_first_of("=:");
+    if (divider == std::string::npos || divider == 0) {
+      return client::wrong("unable to find key=value pair in \"" + word + "\"");
+    }
+    pairs.emplace_back(word.substr(0, divider), word.substr(divider + 1));
+  }
+  return pairs;
+}
+
+wire::Result<std::set<wire::PartitionIndex>> parse_indexes(const std::vector<std::string>& lists) {
+  std::set<wire::PartitionIndex> indexes;
+  for (const std::string& list : lists) {
+    for (const std::string& text : wire::split(list, ',')) {
+      wire::PartitionIndex index = 0;
+      const auto parsed = std::from_chars(text.data(), text.data() + text.size(), index);
+      if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) {
+        return client::wrong("\"" + text +
+                             "\" is no partition: they are numbers, divided by commas");
+      }
+      indexes.insert(index);
+    }
+  }
+  return indexes;
+}
+
+wire::Result<std::vector<std::string>> chosen_names(const RpkCall& call,
+                                                    const std::vector<std::string>& all) {
+  if (!call.options.has("regex")) return call.names;
+  std::vector<std::string> chosen;
+  for (const std::string& text : call.names) {
+    const re2::RE2 expression(text, re2::RE2::Quiet);  // Go's are RE2's
+    if (!expression.ok()) {
+      return client::wrong(
+          fmt::format("unable to compile regex \"{}\": {}", text, expression.error()));
+    }
+    for (const std::string& name : all) {
+      const bool is_new = std::find(chosen.begin(), chosen.end(), name) == chosen.end();
+      if (is_new && re2::RE2::FullMatch(name, expression)) chosen.push_back(name);
+    }
+  }
+  return chosen;
+}
+
+void print_section(const std::string& title) {
+  std::printf("%s\n%s\n", title.c_str(), std::string(title.size(), '=').c_str());
+}
+
+int rpk(const Words& given) {
+  const Words words = without_family(given);
+  // Its words are Redpanda's own, and may be several in one.
+  if (words.size() > 1 && words[0] == "redpanda" && words[1].starts_with("start")) {
+    Words rest(words.begin() + 1, words.end());
+    rest[0].erase(0, std::string_view("start").size());
+    return redpanda_start(rest);
+  }
+  if (words == Words{"--version"}) {
+    std::printf("rpk version v%s (Odradek)\n", version::number());
+    return 0;
+  }
+  const std::vector<size_t> places = command_places(words);
+  if (places.size() == 1 && words[places[0]] == "version") return print_rpk_version(words);
+  const auto verb = find_verb(words);
+  if (!verb) {
+    const bool asks = std::find(words.begin(), words.end(), "--help") != words.end() ||
+                      std::find(words.begin(), words.end(), "-h") != words.end();
+    std::printf("Of rpk there is here:\n%s%s", verb_list().c_str(),
+                help_text(rpk_connection_rows()).c_str());
+    if (asks || places.empty()) return asks ? 0 : 1;
+    Words named;
+    for (const size_t place : places) named.push_back(words[place]);
+    return failed(fmt::format("this rpk has no command \"{}\"", wire::join(named, " ")));
+  }
+  const std::vector<OptionRow> rows = with_common_rows(verb->options);
+  const auto options = ToolOptions::parse(rows, words, Style::kPosix);
+  if (!options.ok()) return usage(options.error().detail, rows);
+  if (options->has("h")) {
+    std::printf("rpk %s %s\n%s", std::string(verb->noun).c_str(), std::string(verb->name).c_str(),
+                help_text(rows).c_str());
+    return 0;
+  }
+  auto client = connect_for(*verb, *options);
+  if (!client.ok()) return rpk_failed(client.error());
+  const Words& rest = options->rest();
+  const size_t length = std::min(rest.size(), 1 + wire::split(verb->name, ' ').size());
+  return verb->run(
+      {**client, *options, {rest.begin() + static_cast<ptrdiff_t>(length), rest.end()}});
+}
+
+}  // namespace cli::shims

@@ -1,0 +1,192 @@
+#include "cmd/shims/tool.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+
+#include <fmt/core.h>
+
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/output.h"
+#include "cmd/cli/terminal/warnings.h"
+#include "cmd/os/text_file.h"
+#include "wire/base/text.h"
+
+namespace cli::shims {
+namespace {
+
+wire::Error refuse_as(wire::ErrorCode code, std::string why) {
+  return {code, std::move(why)};
+}
+
+// In the words of Java's clients, and then why: without the hint that is for the verbs.
+wire::Error timed_out(const wire::Error& last) {
+  const size_t hint = last.detail.find("): ");
+  return {wire::ErrorCode::kRequestTimedOut,
+          (interrupted() ? "Interrupted while waiting for a broker. "
+                         : "Timed out waiting for a node assignment. ") +
+              (hint == std::string::npos ? last.detail : last.detail.substr(0, hint + 1))};
+}
+
+}  // namespace
+
+int failed(const std::string& why) {
+  std::fflush(stdout);
+  std::fprintf(stderr, "%s\n", why.c_str());
+  return 1;
+}
+
+int lenient_exit_code(wire::ErrorCode code) {
+  switch (code) {
+    case wire::ErrorCode::kNone:
+    case wire::ErrorCode::kGroupIdNotFound:
+    case wire::ErrorCode::kNonEmptyGroup:
+    case wire::ErrorCode::kUnknownMemberId:  // a commit to a group that has members
+    case wire::ErrorCode::kGroupSubscribedToTopic:
+    case wire::ErrorCode::kUnknownTopicOrPartition:
+    case wire::ErrorCode::kOffsetOutOfRange:
+      return 0;
+    default:
+      return 1;
+  }
+}
+
+wire::TimestampMs now_ms() {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(
+             std::chrono::system_clock::now().time_since_epoch())
+      .count();
+}
+
+int usage(std::string_view text, std::span<const OptionRow> rows) {
+  std::fprintf(stderr, "%s\n%s", std::string(text).c_str(), help_text(rows).c_str());
+  return 1;
+}
+
+Parsed parse_tool(std::span<const OptionRow> rows, const Words& words, std::string_view about,
+                  OtherWords other_words) {
+  auto parsed = ToolOptions::parse(rows, words);
+  if (!parsed.ok()) return {ToolOptions(), usage(parsed.error().detail, rows)};
+  if (words.empty() || parsed->has("help")) return {*parsed, usage(about, rows)};
+  if (parsed->has("version")) {
+    std::printf("%s\n", std::string(kToolsVersion).c_str());
+    return {*parsed, 0};
+  }
+  for (const std::string& word : other_words == OtherWords::kRead ? Words() : parsed->rest()) {
+    // Not the value of name=value, which may be a secret.
+    warn_once(fmt::format(
+        "\"{}\" belongs to no option and has no effect: each value needs its option before it",
+        word.substr(0, word.find('='))));
+  }
+  return {std::move(*parsed), std::nullopt};
+}
+
+std::optional<std::string> bootstrap_of(const ToolOptions& options) {
+  if (auto given = options.value("bootstrap-server")) return given;
+  if (!options.has("zookeeper")) return std::nullopt;
+  const char* const environment = std::getenv("ODRADEK_BOOTSTRAP");
+  std::string bootstrap = environment != nullptr ? environment : "localhost:9092";
+  // The tool reports a file that it cannot read when it reads the other properties.
+  if (const auto configs = gather_properties(options, "command-config", "command-property");
+      configs.ok() && configs->contains("bootstrap.servers")) {
+    bootstrap = configs->at("bootstrap.servers");
+  }
+  std::fprintf(
+      stderr,
+      "Warning: --zookeeper is of an earlier release, and there is no ZooKeeper: the broker "
+      "at %s is asked. Use --bootstrap-server instead.\n",
+      bootstrap.c_str());
+  return bootstrap;
+}
+
+std::string refused_bootstrap(const ToolOptions& options) {
+  const auto& order = options.order();
+  const auto first = std::find_if(order.begin(), order.end(), [](const std::string& option) {
+    return option.starts_with("bootstrap-");
+  });
+  const bool is_server_first = first != order.end() && *first == "bootstrap-server";
+  return fmt::format("argument --{}: not allowed with argument --{}",
+                     is_server_first ? "bootstrap-controller" : "bootstrap-server",
+                     is_server_first ? "bootstrap-server" : "bootstrap-controller");
+}
+
+PropertyFile parse_pairs(const std::vector<std::string>& words) {
+  PropertyFile pairs;
+  for (const std::string& word : words) {
+    const size_t equals = word.find('=');
+    pairs[word.substr(0, equals)] = equals == std::string::npos ? "" : word.substr(equals + 1);
+  }
+  return pairs;
+}
+
+wire::Result<PropertyFile> read_property_file(const std::string& path) {
+  const auto bytes = os::read_bytes(path);
+  if (!bytes.ok()) {
+    return refuse_as(wire::ErrorCode::kInvalidConfig,
+                     fmt::format("{} ({})", path, bytes.error().detail));
+  }
+  auto properties = cluster::config::parse_properties(*bytes);
+  if (!properties.ok()) {
+    return refuse_as(wire::ErrorCode::kInvalidConfig, path + ": " + properties.error().detail);
+  }
+  return properties;
+}
+
+wire::Result<PropertyFile> gather_properties(const ToolOptions& options, std::string_view file,
+                                             std::string_view pairs) {
+  PropertyFile properties;
+  const auto add = [&](const PropertyFile& source) {
+    if (file == "command-config") return client::overlay_properties(properties, source);
+    for (const auto& [name, value] : source) properties.insert_or_assign(name, value);
+  };
+  if (const auto path = options.value(file)) {
+    const auto read = read_property_file(*path);
+    if (!read.ok()) return read;
+    add(*read);
+  }
+  for (const std::string& pair : options.values(pairs)) add(parse_pairs({pair}));
+  return properties;
+}
+
+bool is_true(std::string_view text) {
+  return wire::equals_ignore_case(wire::trim(text, " \t\r\n\f"), "true");
+}
+
+wire::Result<std::unique_ptr<client::Client>> connect(const std::string& bootstrap,
+                                                      const PropertyFile& configs,
+                                                      std::string_view client_id,
+                                                      wire::DurationMs timeout_ms,
+                                                      client::Endpoints endpoints) {
+  client::ClientProperties properties;
+  client::overlay_properties(properties, configs);
+  warn_of_other_bootstrap(properties, bootstrap);
+  client::ConnectOptions options{.bootstrap = bootstrap,
+                                 .client_id = std::string(client_id),
+                                 .api_timeout_ms = timeout_ms,
+                                 .endpoints = endpoints};
+  if (auto read = client::read_connection_properties(properties, options); !read.ok())
+    return read.error();
+  // An init container starts beside the broker: Java's clients ask again, too.
+  options.first_broker_wait_ms = options.api_timeout_ms;
+  auto client = client::Client::connect(options, terminal_caller());
+  if (client.ok() || client.error().code != wire::ErrorCode::kNetworkException) return client;
+  return timed_out(client.error());
+}
+
+wire::Result<std::unique_ptr<client::Client>> connect(const ToolOptions& options,
+                                                      std::string_view client_id,
+                                                      wire::DurationMs timeout_ms) {
+  const auto read = gather_properties(options, "command-config", "");
+  if (!read.ok()) return read.error();
+  const PropertyFile& configs = *read;
+  warn_of_unread(configs, {});
+  if (const auto controller = options.value("bootstrap-controller"))
+    return connect(*controller, configs, client_id, timeout_ms, client::Endpoints::kControllers);
+  const auto bootstrap = bootstrap_of(options);
+  if (!bootstrap) {
+    return refuse_as(wire::ErrorCode::kInvalidRequest, "--bootstrap-server must be specified");
+  }
+  return connect(*bootstrap, configs, client_id, timeout_ms);
+}
+
+}  // namespace cli::shims

@@ -1,0 +1,107 @@
+// A leader is replaced on purpose: what it has acknowledged with acks=1 alone goes on to its successor.
+#include "cluster/replica/follower/tail_fetcher.h"
+
+#include "tests/cluster/replica/replication_fixture.h"
+
+namespace cluster::replica {
+namespace {
+
+using wire::ErrorCode;
+
+class HandoverTest : public ReplicationTest {
+ protected:
+  // Both brokers have one record, the leader, 1, has two more.
+  void SetUp() override {
+    ReplicationTest::SetUp();
+    append(1);
+    cut_ = {2};
+    append(1, 1);
+    append(1, 1);
+    cut_.clear();
+    image_.leader = 2;
+    ++image_.leader_epoch;
+    ++image_.partition_epoch;
+    ASSERT_EQ(broker(1).end(), 3);
+    ASSERT_EQ(broker(2).end(), 1);
+  }
+
+  // As ReplicaSet does, when broker 2 has read the metadata.
+  void take_over() {
+    broker(2).partition->prepare_to_lead(image_);
+    broker(2).fetchers.copy_tail(broker(2).partition, 1, [this] { broker(2).become(image_); });
+  }
+};
+
+TEST_F(HandoverTest, TheSuccessorHasAllRecordsBeforeItLeads) {
+  take_over();
+  settle(20);
+  // The old leader does not know yet: it may still append.
+  EXPECT_FALSE(broker(2).partition->is_leader());
+  append(1, 1);
+  broker(1).become(image_);
+  settle();
+  EXPECT_TRUE(broker(2).partition->is_leader());
+  EXPECT_EQ(broker(2).end(), 4);
+  ASSERT_TRUE(append(2).has_value());
+  EXPECT_EQ(broker(1).end(), 5);
+  EXPECT_EQ(broker(1).partition->log()->leader_epochs().entries(),
+            broker(2).partition->log()->leader_epochs().entries());
+}
+
+TEST_F(HandoverTest, ProducersWaitMeanwhile) {
+  take_over();
+  EXPECT_FALSE(append(2, 1).has_value());
+  broker(1).become(image_);
+  settle();
+  ASSERT_TRUE(outcomes_.back()->has_value());
+  EXPECT_EQ((*outcomes_.back())->error, ErrorCode::kNone);
+  EXPECT_EQ((*outcomes_.back())->base_offset, 3);
+}
+
+TEST_F(HandoverTest, ProducersLearnOfAnotherLeader) {
+  take_over();
+  append(2, 1);
+  image_.leader = 1;
+  ++image_.leader_epoch;
+  broker(2).become(image_);
+  ASSERT_TRUE(outcomes_.back()->has_value());
+  EXPECT_EQ((*outcomes_.back())->error, ErrorCode::kNotLeaderOrFollower);
+}
+
+TEST_F(HandoverTest, GoesOnWithoutAnOldLeaderThatIsSilent) {
+  cut_ = {1};
+  take_over();
+  settle(250);
+  EXPECT_TRUE(broker(2).partition->is_leader());
+  EXPECT_EQ(broker(2).end(), 1);
+}
+
+TEST_F(HandoverTest, ALeaderThatStopsBeforeItHearsOfItsSuccessorServesItsEnd) {
+  broker(1).partition->retire();
+  FetchPartition request;
+  request.fetch_offset = 1;
+  request.current_leader_epoch = image_.leader_epoch;
+  request.max_bytes = 1 << 20;
+  ReadLimits limits{.max_bytes = 1 << 20, .at_least_one_batch = true, .replica_id = 2};
+  EXPECT_FALSE(broker(1).partition->read(request, limits).records->empty());
+}
+
+TEST_F(HandoverTest, TheOldLeaderServesItsEndToNobodyElse) {
+  broker(1).partition->follow(image_);
+  broker(1).partition->retire();
+  const auto read = [&](wire::NodeId replica, wire::Epoch epoch) {
+    FetchPartition request;
+    request.fetch_offset = 1;
+    request.current_leader_epoch = epoch;
+    request.max_bytes = 1 << 20;
+    ReadLimits limits{.max_bytes = 1 << 20, .at_least_one_batch = true, .replica_id = replica};
+    return broker(1).partition->read(request, limits);
+  };
+  EXPECT_FALSE(read(2, image_.leader_epoch).records->empty());
+  EXPECT_EQ(read(3, image_.leader_epoch).error_code, ErrorCode::kNotLeaderOrFollower);
+  EXPECT_EQ(read(2, image_.leader_epoch - 1).error_code, ErrorCode::kNotLeaderOrFollower);
+  EXPECT_EQ(read(wire::kNoNode, image_.leader_epoch).error_code, ErrorCode::kNotLeaderOrFollower);
+}
+
+}  // namespace
+}  // namespace cluster::replica
