@@ -20,17 +20,35 @@ endif()
 
 cmake_minimum_required(VERSION 3.25)
 
-# The environment names the commit where the sources come without .git, as in a docker build.  git archive fills in commit.txt.
-set(commit "$ENV{ODRADEK_COMMIT}")
-if(commit AND NOT commit MATCHES "^[0-9a-f]+(-dirty)?$")
-  message(FATAL_ERROR "ODRADEK_COMMIT is '${commit}'. It must be a commit's hexadecimal name: git rev-parse HEAD")
-endif()
-if(NOT commit AND EXISTS "${ROOT}/.git")
-  execute_process(COMMAND git -C "${ROOT}" describe --always --dirty --abbrev=40 --exclude=*
+# read_head(VARIABLE): what HEAD points to, without git.  A docker build has neither the program nor the rest of .git (.dockerignore).
+function(read_head variable)
+  file(STRINGS "${ROOT}/.git/HEAD" head)
+  if(head MATCHES "^ref: (.+)")
+    set(ref "${CMAKE_MATCH_1}")
+    if(EXISTS "${ROOT}/.git/${ref}")
+      file(STRINGS "${ROOT}/.git/${ref}" head)
+    elseif(EXISTS "${ROOT}/.git/packed-refs")
+      file(STRINGS "${ROOT}/.git/packed-refs" lines)
+      foreach(line IN LISTS lines)
+        if(line MATCHES "^([0-9a-f]+) (.+)" AND CMAKE_MATCH_2 STREQUAL ref)
+          set(head "${CMAKE_MATCH_1}")
+        endif()
+      endforeach()
+    endif()
+  endif()
+  set(${variable} "${head}" PARENT_SCOPE)
+endfunction()
+
+set(commit "")
+if(EXISTS "${ROOT}/.git")
+  # With --git-dir, git does not look for a repository above the sources.
+  execute_process(COMMAND git --git-dir=.git describe --always --dirty --abbrev=40 --exclude=* WORKING_DIRECTORY "${ROOT}"
     OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-endif()
-if(NOT commit AND EXISTS "${ROOT}/cmake/commit.txt")
-  file(STRINGS "${ROOT}/cmake/commit.txt" commit REGEX "^[0-9a-f]+$")
+  if(NOT commit AND EXISTS "${ROOT}/.git/HEAD")
+    read_head(commit)
+  endif()
+elseif(EXISTS "${ROOT}/cmake/commit.txt")
+  file(STRINGS "${ROOT}/cmake/commit.txt" commit)  # git archive fills it in
 endif()
 if(commit MATCHES "^([0-9a-f]+)(-dirty)?$")
   string(SUBSTRING "${CMAKE_MATCH_1}" 0 8 digits)

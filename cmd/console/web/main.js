@@ -120,7 +120,7 @@ const frame = () => html`
         <a class="brand" href="#/"><img src="icon.svg" alt="" width="22" height="22">Odradek</a>
         <nav aria-label="Sections">${session ? SECTIONS.map(sectionLink) : nothing}</nav>
         <div class="tools">
-            ${session ? html`<span class="muted minor">${session.version} · node ${session.node_id}</span>` : nothing}
+            ${session ? html`<span class="muted minor" title="commit ${session.commit}">${session.version} · node ${session.node_id}</span>` : nothing}
             ${session?.user && session.needs_login ? html`<span>${text(session.user, 30)}</span><button class="quiet" @click=${logOut}>Log out</button>` : nothing}
             <button class="quiet" aria-label="Switch between dark and light" title="Switch between dark and light" @click=${switchTheme}>
                 <svg viewBox="0 0 16 16" width="14" height="14" aria-hidden="true">

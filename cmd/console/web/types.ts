@@ -3,7 +3,7 @@
 /** Whatever lit-html can render. */
 export type View = unknown;
 
-export interface Session { user: string | null; needs_login: boolean; version: string; node_id: number; cluster_id: string; now: number }
+export interface Session { user: string | null; needs_login: boolean; version: string; commit: string; node_id: number; cluster_id: string; now: number }
 
 export interface Listener { name: string; protocol: string; mechanisms: string[]; bootstrap: string; ca_file: string | null; note: string | null }
 export interface Client {

@@ -99,6 +99,8 @@ def check_counts(page):
                    'kafka_consumergroup_lag', 'error="INVALID_TOPIC_EXCEPTION"} 1',
                    'kafka_network_requestmetrics_totaltimems_bucket{request="Produce",le="+Inf"} '):
         expect(sample in page, 'no %s in\n%s' % (sample, page))
+    number, commit = re.match(r'odradek (\S+) .*commit (\S+)\)', run(harness.Odradek.program, 'version')[1]).groups()
+    expect('odradek_build_info{version="%s",commit="%s"} 1' % (number, commit) in page, 'no odradek_build_info of %s, %s' % (number, commit))
     lag = sum(int(value) for value in re.findall(r'^kafka_consumergroup_lag\{consumergroup="readers".*\} (\d+)$', page, re.M))
     expect(lag == 3, 'the group is %d behind, not 3' % lag)
 

@@ -64,7 +64,7 @@ int health_of(const std::string& properties) {
   std::ofstream(path) << properties;
   std::string words[] = {"odradek", "healthcheck", "-c"};
   char* arguments[] = {words[0].data(), words[1].data(), words[2].data(), path.data(), nullptr};
-  const int exit_code = run(4, arguments);
+  const int exit_code = run(4, arguments, {});
   std::remove(path.c_str());
   return exit_code;
 }
