@@ -15,7 +15,7 @@ using cluster::replica::FetchedPartition;
 using cluster::replica::Partition;
 using wire::ErrorCode;
 
-void refuse(FetchedPartition& result, ErrorCode code) {
+void refuse_partition(FetchedPartition& result, ErrorCode code) {
   const wire::PartitionIndex index = result.data.partition_index;
   result.data = {};
   result.data.partition_index = index;
@@ -59,7 +59,7 @@ void convert_for_old_consumer(FetchedPartition& result, int16_t fetch_version,
                               ConversionMemory& memory) {
   if (partition == nullptr) return;
   if (compresses_with_zstd(*partition)) {
-    return refuse(result, ErrorCode::kUnsupportedCompressionType);
+    return refuse_partition(result, ErrorCode::kUnsupportedCompressionType);
   }
   wire::Bytes& records = *result.data.records;
   if (records.empty()) return;
@@ -86,7 +86,7 @@ void convert_for_old_consumer(FetchedPartition& result, int16_t fetch_version,
                     partition->name().to_string(), fetch_offset, fetch_version,
                     converted.error().detail);
   }
-  refuse(result, code);
+  refuse_partition(result, code);
 }
 
 }  // namespace api
