@@ -42,11 +42,6 @@ wire::Result<OffsetCheckpoint> read_offset_checkpoint(FileSystem& files, const s
   return parse_offset_checkpoint(text->view(), path);
 }
 
-wire::Status write_offset_checkpoint(FileSystem& files, const std::string& path,
-                                     const OffsetCheckpoint& offsets) {
-  return replace_file(files, path, wire::Bytes::adopt(to_checkpoint_text(offsets)));
-}
-
 std::string to_clean_shutdown_text(int64_t broker_epoch) {
   return fmt::format(R"({{"version":0,"brokerEpoch":{}}})", broker_epoch);
 }

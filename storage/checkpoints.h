@@ -42,8 +42,6 @@ wire::Result<OffsetCheckpoint> parse_offset_checkpoint(std::string_view text,
                                                        const std::string& path);
 // Empty if there is no such file.
 wire::Result<OffsetCheckpoint> read_offset_checkpoint(FileSystem& files, const std::string& path);
-wire::Status write_offset_checkpoint(FileSystem& files, const std::string& path,
-                                     const OffsetCheckpoint& offsets);
 
 std::string to_clean_shutdown_text(int64_t broker_epoch);
 // -1 for a flag without an epoch.

@@ -96,7 +96,6 @@ class Compaction {
   wire::Status map_turn();
   // False if the table is full.
   wire::Result<bool> map_entry();
-  wire::Result<bool> map_keys();
   void end_mapping();
   wire::Status group_sources();
   wire::Status clean_turn();

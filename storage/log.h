@@ -309,11 +309,6 @@ class Log {
   // Whether data or index files are kept open for the next sync.
   bool has_files_to_sync() const { return !unsynced_.files.empty(); }
   bool sync_in_progress() const { return sync_in_progress_; }
-  // Called after each complete_sync(), whoever started it: the time to look at flushed_offset()
-  // and, if more was appended meanwhile, to begin the next.
-  void set_flush_listener(wire::Callback<void()> listener) {
-    flush_listener_ = std::move(listener);
-  }
   // flush.messages says that what is appended must be synced before it counts.
   bool flush_due() const { return log_end_offset_ - flushed_offset_ >= options_->flush_messages; }
 
@@ -494,7 +489,6 @@ class Log {
 
   // Renames its files and queues their removal; segments_ is the caller's.
   wire::Status delete_segment(Segment& segment);
-  size_t deletable_segments() const;
   wire::Result<bool> retention_breached(Segment& segment, int64_t excess_bytes);
   // Keeps only the snapshots in (above, up_to].
   void remove_snapshots(wire::Offset above, wire::Offset up_to);
@@ -563,7 +557,6 @@ class Log {
   wire::DurationMs synced_ms_ = 0;       // monotonic: when the last sync was complete
   wire::Offset sync_limit_ = INT64_MAX;  // a truncation since the sync began went down to here
   bool closed_ = false;
-  wire::Callback<void()> flush_listener_;
 
   std::vector<Removal> removals_;
   wire::DurationMs producers_checked_ms_ = 0;  // monotonic: when sweep() last expired them

@@ -127,7 +127,6 @@ wire::Status Log::complete_sync(const SyncWork& work) {
   } else {
     fail(status.error());
   }
-  if (flush_listener_) flush_listener_();
   return status;
 }
 

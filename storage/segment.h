@@ -190,8 +190,6 @@ class Segment {
   bool has_indexes() const;
   void start_empty_indexes();
   wire::Status load_indexes();
-  OffsetIndex& offset_index() { return offset_index_; }
-  TimeIndex& time_index() { return time_index_; }
   TransactionIndex& transaction_index() { return transaction_index_; }
 
  private:

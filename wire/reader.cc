@@ -46,23 +46,6 @@ uint32_t Reader::read_unsigned_varint() {
   return 0;
 }
 
-int32_t Reader::read_varint() {
-  const uint32_t raw = read_unsigned_varint();
-  return static_cast<int32_t>(raw >> 1 ^ (0 - (raw & 1)));
-}
-
-int64_t Reader::read_varlong() {
-  uint64_t raw = 0;
-  for (unsigned shift = 0; shift < 70; shift += 7) {
-    const uint64_t byte = read_big_endian<uint8_t>();
-    if (shift == 63 && byte > 1) break;
-    raw |= (byte & 0x7f) << shift;
-    if ((byte & 0x80) == 0) return static_cast<int64_t>(raw >> 1 ^ (0 - (raw & 1)));
-  }
-  fail("a varint is longer than 64 bits");
-  return 0;
-}
-
 Bytes Reader::read_bytes(size_t size) {
   if (remaining() < size) {
     fail("the message ends inside a field");

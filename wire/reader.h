@@ -109,10 +109,8 @@ class Reader {
     }
   }
 
-  // At most five (ten) bytes; more is an error.
+  // At most five bytes; more is an error.
   uint32_t read_unsigned_varint();
-  int32_t read_varint();   // zigzag
-  int64_t read_varlong();  // zigzag
   Bytes read_bytes(size_t size);
 
   // Passes over the tagged fields of a struct that knows none.

@@ -100,24 +100,12 @@ void Writer::write(const Uuid& value) {
   write_big_endian(value.least_significant);
 }
 
-void Writer::write_unsigned_varlong(uint64_t value) {
+void Writer::write_unsigned_varint(uint32_t value) {
   while (value >= 0x80) {
     *room(1) = static_cast<uint8_t>(value | 0x80);
     value >>= 7;
   }
   *room(1) = static_cast<uint8_t>(value);
-}
-
-void Writer::write_unsigned_varint(uint32_t value) {
-  write_unsigned_varlong(value);
-}
-
-void Writer::write_varint(int32_t value) {
-  write_unsigned_varlong(static_cast<uint32_t>(value) << 1 ^ static_cast<uint32_t>(value >> 31));
-}
-
-void Writer::write_varlong(int64_t value) {
-  write_unsigned_varlong(static_cast<uint64_t>(value) << 1 ^ static_cast<uint64_t>(value >> 63));
 }
 
 void Writer::write_length(int64_t length, size_t fixed_size) {

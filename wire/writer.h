@@ -121,8 +121,6 @@ class Writer {
   }
 
   void write_unsigned_varint(uint32_t value);
-  void write_varint(int32_t value);   // zigzag
-  void write_varlong(int64_t value);  // zigzag
   // Bytes as they are, without a length.
   void write_raw(const Bytes& value);
   void write_raw(std::string_view value) {
@@ -142,7 +140,6 @@ class Writer {
   void write_big_endian(T value) {
     store_big_endian(room(sizeof(T)), value);
   }
-  void write_unsigned_varlong(uint64_t value);
   void write_length(int64_t length, size_t fixed_size);
   void write_string(std::string_view value);
   void write_array_length(size_t length) { write_length(static_cast<int64_t>(length), 4); }

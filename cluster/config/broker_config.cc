@@ -169,10 +169,6 @@ int32_t BrokerConfig::get_int(std::string_view name) const {
   return static_cast<int32_t>(get_long(name));
 }
 
-double BrokerConfig::get_double(std::string_view name) const {
-  return to_double(get_string(name));
-}
-
 std::vector<std::string> BrokerConfig::get_list(std::string_view name) const {
   return split_list(get_string(name));
 }

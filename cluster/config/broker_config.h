@@ -36,7 +36,6 @@ class BrokerConfig {
   bool get_bool(std::string_view name) const;
   int32_t get_int(std::string_view name) const;
   int64_t get_long(std::string_view name) const;
-  double get_double(std::string_view name) const;
   std::string get_string(std::string_view name) const;
   std::vector<std::string> get_list(std::string_view name) const;
   // The canonical text, nothing if it is null.

@@ -26,8 +26,6 @@ class ClusterMetadata {
   void on_image(const metadata::ImageChanges& changes, metadata::ImagePtr image);
 
   const metadata::MetadataImage& image() const { return *image_; }
-  // For work on another thread.
-  const metadata::ImagePtr& shared_image() const { return image_; }
 
   // Rises when the hash of any topic may have changed.  A group that has seen this number need not
   // compute its hash again.  It is never 0.

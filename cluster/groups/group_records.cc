@@ -162,10 +162,6 @@ coordinator::Record group_record(std::string_view group, const wire::GroupMetada
   return record_of(group_key(group), encode_value(value, kGroupValueVersion));
 }
 
-coordinator::Record group_tombstone(std::string_view group) {
-  return record_of(group_key(group), std::nullopt);
-}
-
 std::optional<OffsetKey> parse_offset_key(std::string_view key) {
   KeyReader reader(key);
   const auto type = static_cast<RecordType>(reader.take<int16_t>());

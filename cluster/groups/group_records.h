@@ -67,7 +67,6 @@ coordinator::Record offset_record(std::string_view group, std::string_view topic
 coordinator::Record offset_tombstone(std::string_view group, std::string_view topic,
                                      wire::PartitionIndex partition);
 coordinator::Record group_record(std::string_view group, const wire::GroupMetadataValue& value);
-coordinator::Record group_tombstone(std::string_view group);
 
 // Nothing if the bytes are not of that kind, or cut off, or of a version that is not known.
 std::optional<OffsetKey> parse_offset_key(std::string_view key);

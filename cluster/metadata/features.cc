@@ -107,12 +107,6 @@ int16_t MetadataVersion::register_broker_record_version() const {
   return level >= 8 ? 2 : 1;
 }
 
-int16_t MetadataVersion::broker_registration_change_record_version() const {
-  if (cordoned_log_dirs_supported()) return 3;
-  if (directory_assignment_supported()) return 2;
-  return in_controlled_shutdown_supported() ? 1 : 0;
-}
-
 int16_t MetadataVersion::partition_record_version() const {
   if (elr_supported()) return 2;
   return directory_assignment_supported() ? 1 : 0;

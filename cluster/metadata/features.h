@@ -35,7 +35,6 @@ struct MetadataVersion {
   bool controller_unregistration_supported() const { return level >= 33; }
 
   int16_t register_broker_record_version() const;
-  int16_t broker_registration_change_record_version() const;
   int16_t partition_record_version() const;
 
   auto operator<=>(const MetadataVersion&) const = default;

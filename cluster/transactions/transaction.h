@@ -109,7 +109,6 @@ class Transaction {
   void show_fencing_epoch(wire::ProducerEpoch epoch);
   // That abort failed: the next fence uses the same epoch.
   void note_failed_fence() { has_failed_fence_ = true; }
-  bool has_failed_fence() const { return has_failed_fence_; }
   // The partition has its marker.
   void note_marker(const TopicPartition& partition) { committed_.partitions.erase(partition); }
 

@@ -154,10 +154,9 @@ TEST(Reader, DecodesIntoWhatAMessageBeforeHasLeft) {
 }
 
 TEST(Reader, ReadsVarints) {
-  Reader in = reader_of({0x96, 0x01, 0xff, 0xff, 0xff, 0xff, 0x0f, 0x01});
+  Reader in = reader_of({0x96, 0x01, 0xff, 0xff, 0xff, 0xff, 0x0f});
   EXPECT_EQ(in.read_unsigned_varint(), 150u);
   EXPECT_EQ(in.read_unsigned_varint(), UINT32_MAX);
-  EXPECT_EQ(in.read_varint(), -1);
   EXPECT_TRUE(in.ok());
 }
 
@@ -168,19 +167,6 @@ TEST(Reader, RefusesVarintsOfMoreThan32Bits) {
   Reader too_large = reader_of({0xff, 0xff, 0xff, 0xff, 0x1f});
   too_large.read_unsigned_varint();
   EXPECT_FALSE(too_large.ok());
-}
-
-TEST(Reader, ReadsAndRefusesVarlongsAtTheLimit) {
-  Reader lowest = reader_of({0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01});
-  EXPECT_EQ(lowest.read_varlong(), INT64_MIN);
-  EXPECT_TRUE(lowest.ok());
-  Reader too_large = reader_of({0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x03});
-  too_large.read_varlong();
-  EXPECT_FALSE(too_large.ok());
-  Reader eleven_bytes =
-      reader_of({0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01});
-  eleven_bytes.read_varlong();
-  EXPECT_FALSE(eleven_bytes.ok());
 }
 
 TEST(Reader, PassesOverUnknownTaggedFields) {

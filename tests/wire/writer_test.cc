@@ -103,14 +103,11 @@ TEST(Writer, TurnsMetadatasNullTopicsIntoNoneInVersionZero) {
 }
 
 TEST(Writer, WritesVarintsThatTheReaderReads) {
-  const int64_t values[] = {0,    -1,        1,         63,        -64,      64,
-                            8191, INT32_MAX, INT32_MIN, INT64_MAX, INT64_MIN};
+  const uint32_t values[] = {0, 1, 127, 128, 16383, 16384, INT32_MAX, UINT32_MAX};
   Writer out;
-  for (int64_t value : values) out.write_varlong(value);
-  for (int64_t value : values) out.write_varint(static_cast<int32_t>(value));
+  for (uint32_t value : values) out.write_unsigned_varint(value);
   Reader in(out.take_contiguous());
-  for (int64_t value : values) EXPECT_EQ(in.read_varlong(), value);
-  for (int64_t value : values) EXPECT_EQ(in.read_varint(), static_cast<int32_t>(value));
+  for (uint32_t value : values) EXPECT_EQ(in.read_unsigned_varint(), value);
   EXPECT_TRUE(in.ok());
   EXPECT_EQ(in.remaining(), 0u);
 }

@@ -99,7 +99,6 @@ class RecordBatchView {
   size_t size_bytes() const { return bytes_.size(); }
 
   Offset base_offset() const { return get<int64_t>(kBatchBaseOffsetAt); }
-  int32_t batch_length() const { return get<int32_t>(kBatchLengthAt); }
   Epoch partition_leader_epoch() const { return get<int32_t>(kBatchLeaderEpochAt); }
   int8_t magic() const { return get<int8_t>(kBatchMagicAt); }
   uint32_t crc() const { return get<uint32_t>(kBatchCrcAt); }

@@ -97,7 +97,6 @@ class ClassicGroup final : public Group {
   bool is_pending_join(std::string_view member_id) const {
     return pending_join_.contains(member_id);
   }
-  bool has_pending_joins() const { return !pending_join_.empty(); }
   // Members that were told of the generation and have not asked for their assignment yet.
   std::set<std::string, std::less<>>& pending_sync() { return pending_sync_; }
 
