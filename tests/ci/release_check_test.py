@@ -1,0 +1,44 @@
+"""./dev release-check goes on where it stopped, and counts only what has run."""
+import contextlib
+import io
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / '.ci'))
+from release_check import Results, Step, all_steps, check  # noqa: E402
+
+
+class ReleaseCheck(unittest.TestCase):
+    def setUp(self):
+        self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.enterContext(contextlib.redirect_stdout(io.StringIO()))
+        self.results = Results(self.home / 'commit')
+
+    def step(self, name, script='true'):
+        return Step(name, ['sh', '-c', f'echo {name} >>{self.home}/ran; {script}'])
+
+    def ran(self):
+        return (self.home / 'ran').read_text().split()
+
+    def test_runs_again_only_what_has_not_passed(self):
+        self.assertFalse(check([self.step('a'), self.step('b:1', 'exit 3'), self.step('c')], self.results))
+        self.assertEqual(self.results.of(self.step('b:1')), 'FAILED (3)')
+        self.assertTrue(check([self.step('a'), self.step('b:1'), self.step('c')], self.results))
+        self.assertEqual(self.ran(), ['a', 'b:1', 'c', 'b:1'])
+
+    def test_another_commit_starts_anew(self):
+        check([self.step('a')], self.results)
+        check([self.step('a')], Results(self.home / 'other'))
+        self.assertEqual(self.ran(), ['a', 'a'])
+
+    def test_a_step_that_left_a_part_out_has_not_passed(self):
+        step = self.step('a', 'echo "NOT RUN: no namespaces"')
+        self.assertFalse(check([step], self.results))
+        self.assertEqual(self.results.of(step), 'NOT RUN: no namespaces')
+
+    def test_finds_the_platforms_and_the_long_suites(self):
+        names = {step.name for step in all_steps()}
+        self.assertLessEqual({'platforms:debian13', 'platforms:arm64', 'suites:streams'}, names)
+        self.assertNotIn('suites:readme', names)
