@@ -3,6 +3,7 @@
 #   root     ./dev run and ./dev test, as root
 #   sudo     the same as a user with sudo
 #   pip      pip install from a git URL: it names the command that installs what is missing, and works after it
+#   tools    ./dev editor and ./dev lint, with the clang of that release
 #   quick    of pip only that command, after which plain CMake finds every library
 source tests/platforms/bare_root.sh
 
@@ -16,6 +17,15 @@ run_and_test() {
     fail "./dev run has installed what only tests need"
   as "$account" "$(sed 1d <<<"$commands")"
   echo "  ./dev test: $(tail -n 1 "$log")"
+}
+
+edit_and_lint() {
+  local source=cmd/client/caller.cc
+  as "$account" "./dev editor && grep -q $source build/lint/compile_commands.json && ./dev lint $source"
+  echo 'bool is_empty(const std::string& text) { return text.size() == 0; }' >>"$root$clone/$source"
+  ! succeeds "$account" "./dev lint $source" || fail "./dev lint has passed a source with a mistake"
+  grep -q readability-container-size-empty "$log" || fail "./dev lint has not named the mistake"
+  echo "  ./dev editor and ./dev lint work"
 }
 
 # Sets pip_commands to the README's commands from `pip install` on.
@@ -35,7 +45,7 @@ install_what_pip_names() {
 
 check_debian() {  # RELEASE [CASE...]
   local release=$1 name; shift
-  (($#)) || set -- root sudo pip
+  (($#)) || set -- root sudo pip tools
   for name; do
     case $name in
       root) new_root "$release" "$release-root" root; run_and_test ;;
@@ -46,12 +56,13 @@ check_debian() {  # RELEASE [CASE...]
         # For ccache: pip clones into /tmp, and would call the compiler by another name than ./dev.
         variables+=(CCACHE_BASEDIR=/tmp CXX=/usr/bin/c++)
         serve "$pip_commands" ;;
+      tools) new_root "$release" "$release-tools" root; edit_and_lint ;;
       quick)
         new_root "$release" "$release-quick" anna
         install_what_pip_names
         as "$account" 'cmake -B build && cmake --build build --target odradek_kerberos'
         echo "  plain CMake has found every library" ;;
-      *) echo "there is no case $name; there are: root sudo pip quick" >&2; exit 2 ;;
+      *) echo "there is no case $name; there are: root sudo pip tools quick" >&2; exit 2 ;;
     esac
   done
 }

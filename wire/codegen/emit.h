@@ -12,8 +12,7 @@ namespace codegen {
 std::string emit_header(const SchemaFile& file);
 std::string emit_source(const SchemaFile& file);
 
-// wire/api_json.cc and record_json.cc: write_json() of these messages.  Only tools call it, so it is
-// compiled apart from the hot path.
+// wire/api_json.cc and record_json.cc: write_json() of these messages, for the tools.
 std::string emit_json_source(const std::vector<SchemaFile>& files);
 
 // wire/error_code.h and .cc
