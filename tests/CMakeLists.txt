@@ -24,21 +24,26 @@ add_library(wire_registry STATIC)
 target_link_libraries(wire_registry PUBLIC wire)
 add_batch_of_sources(wire_registry test messages ${generated_registry})
 
+# The disk that fails on command.  It is optimised, because the crash matrix and the simulation spend their time in it.
+add_library(faulty_disk STATIC)
+target_link_libraries(faulty_disk PUBLIC storage)
+add_batch(faulty_disk catching storage/faulty)
+
 # One test program a level; tests/<level>/ mirrors the sources.
 add_test_program(wire_tests wire wire_codegen wire_registry)
 add_batch(wire_tests test wire)
 
-add_test_program(storage_tests storage)
+add_test_program(storage_tests storage faulty_disk)
 add_batch(storage_tests test storage)
 
-add_test_program(cluster_tests cluster)
+add_test_program(cluster_tests cluster faulty_disk)
 add_batch(cluster_tests test cluster/replica)
 add_batch(cluster_tests test cluster/groups)
 add_batch(cluster_tests test cluster/coordinator cluster/transactions cluster/share cluster/share_state)
 add_batch(cluster_tests test cluster/controller cluster/raft)
 add_batch(cluster_tests test cluster)
 
-add_test_program(cmd_tests cmd CLI11::CLI11)
+add_test_program(cmd_tests cmd faulty_disk CLI11::CLI11)
 add_batch(cmd_tests test cmd/api/records cmd/api/transactions cmd/api/groups)
 add_batch(cmd_tests test cmd/api)
 add_batch(cmd_tests test cmd/cli cmd/shims)
@@ -50,7 +55,7 @@ add_dependencies(cmd_tests odradek_kerberos)  # beside them, as beside odradek
 
 # The node of the program on a machine that the test drives: starts, stops and crashes.  The simulation uses its network, too.
 add_library(node_support STATIC)
-target_link_libraries(node_support PUBLIC cmd)
+target_link_libraries(node_support PUBLIC cmd faulty_disk)
 add_batch(node_support node node EXCLUDE "_test\\.cc$")
 add_test_program(node_tests cmd node_support)
 add_batch(node_tests test node)

@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "storage/fs/faulty_file_system.h"
 #include "storage/fs/posix_file_system.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace storage {
 namespace {

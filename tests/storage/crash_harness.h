@@ -16,7 +16,7 @@
 
 #include <gtest/gtest.h>
 
-#include "storage/fs/faulty_file_system.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/clock.h"
 
 namespace storage::testing {

@@ -3,9 +3,9 @@
 
 #include "storage/boot_mark.h"
 #include "storage/disk_executor.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/log_directories.h"
 #include "tests/storage/compaction_fixture.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace storage::testing {
 

@@ -6,9 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "storage/fs/faulty_file_system.h"
 #include "storage/log.h"
 #include "storage/segment.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "tests/storage/log_fixture.h"
 
 namespace storage::testing {

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "storage/fs/faulty_file_system.h"
 #include "storage/segment.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "tests/storage/log_fixture.h"
 
 namespace storage::testing {

@@ -6,12 +6,12 @@
 
 #include <gmock/gmock.h>
 
-#include "storage/fs/faulty_file_system.h"
 #include "storage/log_directories.h"
 #include "storage/recovery_markers.h"
 #include "storage/segment.h"
 #include "tests/sanitized.h"
 #include "tests/storage/compaction_fixture.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/log.h"
 
 namespace storage::testing {

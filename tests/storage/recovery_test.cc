@@ -1,9 +1,9 @@
 // What the start finds in a partition's directory, and what it makes of it.
 #include <gmock/gmock.h>
 
-#include "storage/fs/faulty_file_system.h"
 #include "storage/fs/posix_file_system.h"
 #include "storage/segment.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "tests/storage/log_fixture.h"
 
 namespace storage::testing {

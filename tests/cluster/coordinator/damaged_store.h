@@ -13,10 +13,10 @@
 #include "cluster/coordinator/gathered_rows.h"
 #include "gtest/gtest.h"
 #include "storage/disk_executor.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/kv/failed_cursor.h"
 #include "storage/kv/recovering_store.h"
 #include "tests/cluster/fake_timers.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace cluster::coordinator {
 

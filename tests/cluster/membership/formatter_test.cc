@@ -6,8 +6,8 @@
 #include "cluster/metadata/bootstrap_checkpoint.h"
 #include "cluster/metadata/features.h"
 #include "cluster/raft/snapshot_store.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/fs/memory_file_system.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/clock.h"
 
 namespace cluster {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cluster/raft/driver.h"
-#include "storage/fs/faulty_file_system.h"
 #include "tests/cluster/fake_timers.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/check.h"
 
 namespace cluster::raft {

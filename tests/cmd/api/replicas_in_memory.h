@@ -12,10 +12,10 @@
 #include "cluster/metadata/delta.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/services.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/log_directories.h"
 #include "tests/cluster/manual_timers.h"
 #include "tests/cmd/api/unused_slot.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace api {
 

@@ -11,10 +11,10 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/replica/replica_set.h"
 #include "cluster/transactions/transaction_coordinator.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/kv/rocks_store.h"
 #include "storage/log_directories.h"
 #include "tests/node/single_node.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace cluster {
 

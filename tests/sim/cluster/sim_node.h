@@ -13,8 +13,8 @@
 #include "sim/cluster/sim_loop.h"
 #include "sim/cluster/sim_store.h"
 #include "sim/cluster/world.h"
-#include "storage/fs/faulty_file_system.h"
 #include "tests/node/plain_network.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace server {
 class Node;

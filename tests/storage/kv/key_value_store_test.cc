@@ -8,9 +8,9 @@
 #include <memory>
 
 #include "gtest/gtest.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/kv/memory_store.h"
 #include "storage/kv/rocks_store.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/clock.h"
 
 namespace storage {

@@ -3,8 +3,8 @@
 #include "storage/kv/recovering_store.h"
 
 #include "gtest/gtest.h"
-#include "storage/fs/faulty_file_system.h"
 #include "storage/kv/file_checksums.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "wire/base/clock.h"
 
 namespace storage {

@@ -1,4 +1,4 @@
-#include "storage/fs/faulty_file_system.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 #include <algorithm>
 #include <string_view>
