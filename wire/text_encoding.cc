@@ -6,6 +6,8 @@
 
 #include <fmt/core.h>
 
+#include "wire/base/utf8.h"
+
 namespace wire {
 namespace {
 
@@ -19,13 +21,6 @@ void append_latin1(std::string& out, uint8_t byte) {
   const bool is_control = byte >= 0x80 && byte < 0xA0;
   const uint16_t letter = is_control ? kWindows1252[byte - 0x80] : 0;
   append_utf8(out, letter != 0 ? uint32_t{letter} : uint32_t{byte});
-}
-
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    if (!take_utf8(text)) return false;
-  }
-  return true;
 }
 
 int line_at(std::string_view text, size_t at) {
@@ -63,47 +58,6 @@ Result<std::string> decode_lines(std::string_view text, LegacyLines legacy) {
 }
 
 }  // namespace
-
-void append_utf8(std::string& out, uint32_t code) {
-  const auto add_tail = [&](int shift) {
-    out.push_back(static_cast<char>(0x80 | (code >> shift & 0x3F)));
-  };
-  if (code < 0x80) {
-    out.push_back(static_cast<char>(code));
-  } else if (code < 0x800) {
-    out.push_back(static_cast<char>(0xC0 | code >> 6));
-    add_tail(0);
-  } else if (code < 0x10000) {
-    out.push_back(static_cast<char>(0xE0 | code >> 12));
-    add_tail(6);
-    add_tail(0);
-  } else {
-    out.push_back(static_cast<char>(0xF0 | code >> 18));
-    add_tail(12);
-    add_tail(6);
-    add_tail(0);
-  }
-}
-
-std::optional<uint32_t> take_utf8(std::string_view& text) {
-  const uint32_t first = static_cast<uint8_t>(text.front());
-  const size_t width = first < 0x80 ? 1 : first >> 5 == 6 ? 2 : first >> 4 == 14 ? 3 : 4;
-  constexpr std::array<uint32_t, 5> kLeast = {0, 0, 0x80, 0x800, 0x10000};
-  uint32_t code = width == 1 ? first : first & (0x7F >> width);
-  bool valid = width <= text.size() && (width < 4 || first >> 3 == 30);
-  for (size_t i = 1; valid && i < width; ++i) {
-    const uint32_t next = static_cast<uint8_t>(text[i]);
-    valid = next >> 6 == 2;
-    code = code << 6 | (next & 0x3F);
-  }
-  const bool is_surrogate = code >= 0xD800 && code < 0xE000;
-  if (!valid || code < kLeast[width] || is_surrogate || code > 0x10FFFF) {
-    text.remove_prefix(1);
-    return std::nullopt;
-  }
-  text.remove_prefix(width);
-  return code;
-}
 
 void Utf16Decoder::append(std::string_view bytes, std::string& out) {
   for (const char c : bytes) {

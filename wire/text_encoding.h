@@ -22,15 +22,6 @@ enum class LegacyLines : uint8_t {
 // INVALID_CONFIG names the line that cannot be read, and what to do.
 Result<std::string> decode_text(std::string_view bytes, LegacyLines legacy);
 
-// Stands for what is no character: half a surrogate pair.
-inline constexpr uint32_t kReplacement = 0xFFFD;
-
-// REQUIRES: a code point below 0x110000.
-void append_utf8(std::string& out, uint32_t code);
-
-// Takes a character off the text; nothing, and a byte less, if there is none that is valid.
-std::optional<uint32_t> take_utf8(std::string_view& text);
-
 // Makes UTF-8 of UTF-16 that arrives in pieces.
 class Utf16Decoder {
  public:

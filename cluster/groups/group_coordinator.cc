@@ -101,9 +101,9 @@ void GroupCoordinator::on_topics_deleted(std::span<const DeletedTopic> topics) {
 // Earlier releases chose the partition by the bytes of the id, even where they were no UTF-8: such a
 // group stays where it is.
 wire::PartitionIndex GroupCoordinator::partition_for(std::string_view group_id) const {
-  constexpr std::string_view kReplacement = "\xEF\xBF\xBD";
   const wire::PartitionIndex own = partition_for_group(group_id, partition_count_);
-  if (wire::is_ascii(group_id) || group_id.find(kReplacement) == std::string_view::npos) return own;
+  if (wire::is_ascii(group_id) || group_id.find(wire::kReplacementUtf8) == std::string_view::npos)
+    return own;
   const auto found = shards_.find(own);
   if (found != shards_.end() && found->second->has_group(group_id)) return own;
   for (const auto& [partition, shard] : shards_) {

@@ -8,6 +8,7 @@
 #include "cluster/groups/group_records.h"
 #include "wire/base/elapsed.h"
 #include "wire/base/log.h"
+#include "wire/base/utf8.h"
 
 namespace cluster::groups {
 namespace {
@@ -23,18 +24,6 @@ constexpr wire::TimestampMs kDefaultRetention = -1;
 constexpr int16_t kGroupIdNotFoundVersion = 9;
 // Of TxnOffsetCommit: producers before it know only ILLEGAL_GENERATION for an unknown group or a stale epoch.
 constexpr int16_t kTxnGroupErrorsVersion = 6;
-
-// Java's String.length(): UTF-16 units.  Only bytes that begin a character count, and those of four
-// bytes count twice.
-size_t utf16_length(std::string_view text) {
-  size_t units = 0;
-  for (const char c : text) {
-    const auto byte = static_cast<uint8_t>(c);
-    if ((byte & 0xC0) != 0x80) ++units;
-    if (byte >= 0xF0) ++units;
-  }
-  return units;
-}
 
 Partitions unknown_offset(wire::PartitionIndex partition, ErrorCode error = ErrorCode::kNone) {
   Partitions answer;
@@ -176,7 +165,7 @@ void GroupOffsets::commit_in_transaction(wire::TxnOffsetCommitRequest request, i
 
 bool GroupOffsets::is_metadata_too_large(const std::optional<std::string>& metadata) const {
   const auto limit = static_cast<size_t>(std::max(parts_.options.offset_metadata_max_bytes, 0));
-  return metadata && metadata->size() > limit && utf16_length(*metadata) > limit;
+  return metadata && metadata->size() > limit && wire::utf16_length(*metadata) > limit;
 }
 
 void GroupOffsets::settle_group(const std::string& group_id, ErrorCode result) {

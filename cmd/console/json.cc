@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace console {
@@ -29,21 +30,6 @@ bool is_small_json(std::string_view text) {
     if (c == ',' && ++values > kJsonValuesMax) return false;
   }
   return true;
-}
-
-// Of the character at the start; 0 if there is none (RFC 3629).
-size_t character_bytes(std::string_view text) {
-  const auto first = static_cast<uint8_t>(text[0]);
-  if (first < 0x80) return 1;
-  const size_t size = first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4;
-  if (first < 0xC2 || first > 0xF4 || size > text.size()) return 0;
-  for (size_t i = 1; i < size; ++i) {
-    if ((static_cast<uint8_t>(text[i]) & 0xC0) != 0x80) return 0;
-  }
-  const auto second = static_cast<uint8_t>(text[1]);
-  const bool is_overlong = (first == 0xE0 && second < 0xA0) || (first == 0xF0 && second < 0x90);
-  const bool is_no_letter = (first == 0xED && second > 0x9F) || (first == 0xF4 && second > 0x8F);
-  return is_overlong || is_no_letter ? 0 : size;
 }
 
 int http_status_of(wire::ErrorCode code) {
@@ -92,16 +78,6 @@ http::ServerResponse error_response(const wire::Error& error) {
                         error.detail.empty() ? wire::error_message(error.code) : error.detail);
 }
 
-size_t utf8_prefix(std::string_view text) {
-  size_t at = 0;
-  while (at < text.size()) {
-    const size_t size = character_bytes(text.substr(at));
-    if (size == 0) break;
-    at += size;
-  }
-  return at;
-}
-
 JsonWriter& JsonWriter::raw(std::string_view json) {
   if (std::exchange(needs_comma_, true)) text_ += ',';
   text_ += json;
@@ -132,7 +108,8 @@ JsonWriter& JsonWriter::key(std::string_view name) {
 JsonWriter& JsonWriter::value(std::string_view text) {
   raw("\"");
   while (!text.empty()) {
-    const size_t size = character_bytes(text);
+    const wire::Utf8Character character = wire::first_character(text);
+    const size_t size = character.is_valid ? character.size : 0;
     const auto first = static_cast<uint8_t>(text[0]);
     if (size == 0) {
       text_ += "\\ufffd";

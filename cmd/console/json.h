@@ -23,9 +23,6 @@ http::ServerResponse error_response(int status, std::string_view name, std::stri
 // With the status that fits Kafka's error code.
 http::ServerResponse error_response(const wire::Error& error);
 
-// How many of the first bytes are whole characters of UTF-8.
-size_t utf8_prefix(std::string_view text);
-
 // Writes JSON text without building a tree.  Bytes that are not UTF-8 become U+FFFD.
 class JsonWriter {
  public:

@@ -7,6 +7,7 @@
 #include <openssl/err.h>
 
 #include "cluster/config/config_text.h"
+#include "wire/base/utf8.h"
 
 namespace tls {
 namespace {
@@ -87,11 +88,7 @@ wire::Result<Openssl<EVP_PKEY>> decode_key(std::string_view der, const std::stri
 
 std::vector<std::string> spellings_of(const std::string& password) {
   std::string as_latin1;
-  for (const char c : password) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte >= 0x80) as_latin1 += static_cast<char>(0xc0 | byte >> 6);
-    as_latin1 += static_cast<char>(byte >= 0x80 ? byte & 0xbf : byte);
-  }
+  for (const char c : password) wire::append_utf8(as_latin1, static_cast<uint8_t>(c));
   if (as_latin1 == password) return {password};
   return {password, as_latin1};
 }

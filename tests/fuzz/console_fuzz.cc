@@ -1,6 +1,7 @@
 // What the console reads of an HTTP request: its query, login, body and cursor.  Whatever it writes is JSON.
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include <nlohmann/json.hpp>
@@ -10,7 +11,28 @@
 #include "cmd/console/json.h"
 #include "cmd/http/server.h"
 #include "wire/base/check.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
+
+namespace {
+
+// The JSON library has a decoder of its own, and refuses a string that is not UTF-8.
+void check_utf8(std::string_view bytes) {
+  std::string quoted = "\"";
+  for (const char c : bytes) quoted += (c & 0x80) != 0 ? c : 'a';
+  CHECK(wire::is_utf8(bytes) == wire::is_json(quoted + '"'));
+  const std::string valid = wire::decode_utf8(bytes, 3 * bytes.size());
+  CHECK(wire::is_utf8(bytes) == (valid == bytes));
+  std::string again;
+  for (std::string_view rest = valid; !rest.empty();) {
+    const auto code = wire::take_utf8(rest);
+    CHECK(code.has_value());
+    wire::append_utf8(again, *code);
+  }
+  CHECK(again == valid);
+}
+
+}  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
@@ -24,6 +46,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const auto body = console::parse_body(request); body.ok()) CHECK(body->is_object());
   const auto written = wire::parse_json(console::JsonWriter().value(text).take());
   CHECK(written.is_string());
-  CHECK(console::utf8_prefix(text) < size || written.get_ref<const std::string&>() == text);
+  CHECK(!wire::is_utf8(text) || written.get_ref<const std::string&>() == text);
+  check_utf8(text);
   return 0;
 }

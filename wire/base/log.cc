@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include "wire/base/log_sink.h"
+#include "wire/base/utf8.h"
 
 namespace wire::log {
 
@@ -42,7 +43,7 @@ std::string printable(std::string_view text) {
   std::string out;
   // Characters of several bytes stay whole.
   size_t shown = std::min(text.size(), kPrintableBytesMax);
-  while (shown > 0 && shown < text.size() && (text[shown] & 0xC0) == 0x80) --shown;
+  while (shown > 0 && shown < text.size() && is_utf8_continuation(text[shown])) --shown;
   for (const char c : text.substr(0, shown)) {
     const auto byte = static_cast<unsigned char>(c);
     if (byte < 0x20 || byte == 0x7F || byte == '\\') {

@@ -5,8 +5,6 @@
 namespace wire {
 namespace {
 
-constexpr std::string_view kReplacementBytes = "\xEF\xBF\xBD";
-
 // How many bytes a character takes that begins with `lead`; 0 if none does.
 size_t character_size(uint8_t lead) {
   if (lead < 0x80) return 1;
@@ -23,27 +21,87 @@ bool is_second(uint8_t lead, uint8_t byte) {
 
 }  // namespace
 
+Utf8Character first_character(std::string_view bytes) {
+  const auto lead = static_cast<uint8_t>(bytes.front());
+  const size_t size = character_size(lead);
+  if (size == 1) return {.code = lead, .size = 1, .is_valid = true};
+  uint32_t code = lead & (0x7FU >> size);
+  size_t found = 1;
+  for (; found < size && found < bytes.size(); ++found) {
+    const auto byte = static_cast<uint8_t>(bytes[found]);
+    if (!(found == 1 ? is_second(lead, byte) : is_utf8_continuation(bytes[found]))) break;
+    code = code << 6 | (byte & 0x3FU);
+  }
+  // Java reads all three bytes of a surrogate before it refuses them.
+  const bool is_surrogate = code >= 0xD800 && code < 0xE000;
+  if (found != size || is_surrogate) return {.size = found};
+  return {.code = code, .size = size, .is_valid = true};
+}
+
+std::optional<uint32_t> take_utf8(std::string_view& text) {
+  const Utf8Character character = first_character(text);
+  text.remove_prefix(character.is_valid ? character.size : 1);
+  return character.is_valid ? std::optional(character.code) : std::nullopt;
+}
+
+size_t utf8_prefix(std::string_view bytes) {
+  size_t at = 0;
+  while (at < bytes.size()) {
+    const Utf8Character character = first_character(bytes.substr(at));
+    if (!character.is_valid) break;
+    at += character.size;
+  }
+  return at;
+}
+
+bool is_utf8(std::string_view bytes) {
+  return is_ascii(bytes) || utf8_prefix(bytes) == bytes.size();
+}
+
 std::string decode_utf8(std::string_view bytes, size_t size_max) {
   std::string text;
-  text.reserve(std::min(bytes.size() + kReplacementBytes.size(), size_max));
-  const auto at = [&bytes](size_t index) { return static_cast<uint8_t>(bytes[index]); };
-  for (size_t i = 0; i < bytes.size();) {
-    const uint8_t lead = at(i);
-    const size_t size = character_size(lead);
-    // The bytes that could be a character's: Java replaces them by one.
-    size_t found = 1;
-    while (found < size && i + found < bytes.size() &&
-           (found == 1 ? is_second(lead, at(i + 1)) : (at(i + found) & 0xC0) == 0x80)) {
-      ++found;
-    }
-    const bool is_surrogate = lead == 0xED && found == 3 && at(i + 1) >= 0xA0;
-    const std::string_view character =
-        found == size && !is_surrogate ? bytes.substr(i, size) : kReplacementBytes;
-    if (text.size() + character.size() > size_max) break;
-    text += character;
-    i += found;
+  text.reserve(std::min(bytes.size() + kReplacementUtf8.size(), size_max));
+  while (!bytes.empty()) {
+    const Utf8Character character = first_character(bytes);
+    const std::string_view valid =
+        character.is_valid ? bytes.substr(0, character.size) : kReplacementUtf8;
+    if (text.size() + valid.size() > size_max) break;
+    text += valid;
+    bytes.remove_prefix(character.size);
   }
   return text;
+}
+
+size_t count_characters(std::string_view text) {
+  return text.size() -
+         static_cast<size_t>(std::count_if(text.begin(), text.end(), is_utf8_continuation));
+}
+
+size_t utf16_length(std::string_view text) {
+  const auto begins_pair = [](char byte) { return static_cast<uint8_t>(byte) >= 0xF0; };
+  return count_characters(text) +
+         static_cast<size_t>(std::count_if(text.begin(), text.end(), begins_pair));
+}
+
+void append_utf8(std::string& out, uint32_t code) {
+  const auto add_tail = [&](int shift) {
+    out.push_back(static_cast<char>(0x80 | (code >> shift & 0x3F)));
+  };
+  if (code < 0x80) {
+    out.push_back(static_cast<char>(code));
+  } else if (code < 0x800) {
+    out.push_back(static_cast<char>(0xC0 | code >> 6));
+    add_tail(0);
+  } else if (code < 0x10000) {
+    out.push_back(static_cast<char>(0xE0 | code >> 12));
+    add_tail(6);
+    add_tail(0);
+  } else {
+    out.push_back(static_cast<char>(0xF0 | code >> 18));
+    add_tail(12);
+    add_tail(6);
+    add_tail(0);
+  }
 }
 
 }  // namespace wire

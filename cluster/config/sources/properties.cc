@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 
+#include "wire/base/utf8.h"
 #include "wire/text_encoding.h"
 
 namespace cluster::config {

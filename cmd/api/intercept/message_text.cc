@@ -252,22 +252,18 @@ struct MessageDescriber {
 }  // namespace
 
 std::string escape_controls(std::string_view text) {
-  const std::string valid = wire::decode_utf8(text, 3 * text.size());
   std::string out;
-  for (size_t i = 0; i < valid.size();) {
-    const auto lead = static_cast<uint8_t>(valid[i]);
-    const size_t size = lead < 0x80 ? 1 : lead < 0xE0 ? 2 : lead < 0xF0 ? 3 : 4;
-    uint32_t code = size == 1 ? lead : lead & (0x7FU >> size);
-    for (size_t k = 1; k < size; ++k)
-      code = code << 6 | (static_cast<uint8_t>(valid[i + k]) & 0x3FU);
+  while (!text.empty()) {
+    const wire::Utf8Character character = wire::first_character(text);
+    const uint32_t code = character.code;
     const bool is_obeyed = code < 0x20 || (code >= 0x7F && code < 0xA0) ||
                            (code >= 0x2028 && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
     if (is_obeyed) {
       out += fmt::format("\\u{:04x}", code);
     } else {
-      out.append(valid, i, size);
+      wire::append_utf8(out, code);
     }
-    i += size;
+    text.remove_prefix(character.size);
   }
   return out;
 }

@@ -10,6 +10,7 @@
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/share/group_handlers.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace api {
 namespace {
@@ -31,10 +32,8 @@ const char* why_invalid_share_heartbeat(const wire::ShareGroupHeartbeatRequest& 
 }  // namespace
 
 bool has_valid_member_id(const wire::ShareGroupHeartbeatRequest& request) {
-  constexpr int kCharactersMax = 36;
-  const auto begins_character = [](char byte) { return (byte & 0xC0) != 0x80; };
-  const std::string& id = request.member_id;
-  return !id.empty() && std::count_if(id.begin(), id.end(), begins_character) <= kCharactersMax;
+  constexpr size_t kCharactersMax = 36;
+  return !request.member_id.empty() && wire::count_characters(request.member_id) <= kCharactersMax;
 }
 
 void handle_share_group_heartbeat(RequestContext& context, wire::ShareGroupHeartbeatRequest request,

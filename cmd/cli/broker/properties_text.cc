@@ -5,18 +5,18 @@
 
 #include <fmt/core.h>
 
-#include "wire/text_encoding.h"
+#include "wire/base/utf8.h"
 
 namespace cli {
 namespace {
 
 // As the units of UTF-16 that Java's escapes stand for.
 void append_unicode(std::string& out, uint32_t code) {
-  if (code >= 0x10000) {
-    out += fmt::format("\\u{:04x}", 0xD800 + ((code - 0x10000) >> 10));
-    code = 0xDC00 + ((code - 0x10000) & 0x3FF);
+  if (code <= 0xFFFF) {
+    out += fmt::format("\\u{:04x}", code);
+    return;
   }
-  out += fmt::format("\\u{:04x}", code);
+  for (const uint32_t unit : wire::surrogate_pair(code)) append_unicode(out, unit);
 }
 
 // What a reader would take for an end, a separator or an escape; and what is not ASCII, which Java would read as

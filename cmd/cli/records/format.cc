@@ -8,7 +8,6 @@
 #include "wire/base/big_endian.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
-#include "wire/text_encoding.h"
 
 namespace cli {
 namespace {
@@ -21,17 +20,9 @@ Json text_or_null(std::optional<std::string_view> text) {
   return text ? Json(std::string(*text)) : Json(nullptr);
 }
 
-bool is_valid_utf8(std::string_view bytes) {
-  if (wire::is_ascii(bytes)) return true;
-  while (!bytes.empty()) {
-    if (!wire::take_utf8(bytes)) return false;
-  }
-  return true;
-}
-
 // A JSON string holds only Unicode text.
 void set_bytes(Json& object, const std::string& name, std::optional<std::string_view> bytes) {
-  if (!bytes || is_valid_utf8(*bytes)) {
+  if (!bytes || wire::is_utf8(*bytes)) {
     object[name] = text_or_null(bytes);
     return;
   }

@@ -9,6 +9,7 @@
 #include "cmd/console/json.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace console {
 namespace {
@@ -51,8 +52,8 @@ void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::str
   const bool is_cut = shown.size() < bytes->size();
   json.object(name).field("size", bytes->size());
   // The cut may fall into a character.
-  if (utf8_prefix(bytes->substr(0, limit + 3)) >= shown.size()) {
-    json.field("text", shown.substr(0, utf8_prefix(shown)));
+  if (wire::utf8_prefix(bytes->substr(0, limit + 3)) >= shown.size()) {
+    json.field("text", shown.substr(0, wire::utf8_prefix(shown)));
   } else {
     json.field("base64", wire::encode_base64(shown));
   }

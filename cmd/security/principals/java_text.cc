@@ -1,12 +1,10 @@
 #include "cmd/security/principals/java_text.h"
 
 #include <algorithm>
-#include <array>
 #include <span>
 
-#include <openssl/asn1.h>
-
 #include "cmd/security/principals/case_tables.h"
+#include "wire/base/utf8.h"
 
 namespace security {
 namespace {
@@ -17,17 +15,16 @@ struct Letter {
 };
 
 Letter first_letter(std::string_view text) {
-  unsigned long code = 0;
-  const int size = UTF8_getc(reinterpret_cast<const unsigned char*>(text.data()),
-                             static_cast<int>(text.size()), &code);
-  return size > 0 ? Letter{static_cast<int32_t>(code), static_cast<size_t>(size)} : Letter();
+  if (text.empty()) return {};
+  const wire::Utf8Character character = wire::first_character(text);
+  return character.is_valid ? Letter{static_cast<int32_t>(character.code), character.size}
+                            : Letter();
 }
 
 std::string to_utf8(int32_t code) {
-  std::array<unsigned char, 6> bytes{};
-  const int size =
-      UTF8_putc(bytes.data(), static_cast<int>(bytes.size()), static_cast<unsigned long>(code));
-  return {bytes.begin(), bytes.begin() + std::max(size, 0)};
+  std::string bytes;
+  wire::append_utf8(bytes, static_cast<uint32_t>(code));
+  return bytes;
 }
 
 int32_t map_letter(std::span<const CaseRange> ranges, int32_t code) {

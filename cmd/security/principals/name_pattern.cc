@@ -13,6 +13,7 @@
 #include "cluster/config/config_text.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace security {
 namespace {
@@ -214,7 +215,7 @@ wire::Result<std::string> NamePattern::replace(const std::string& name,
     if (matcher.begin(0) != from) continue;
     // Behind an empty match the search goes on a character later.
     ++from;
-    while (from < name.size() && (name[from] & 0xc0) == 0x80) ++from;
+    while (from < name.size() && wire::is_utf8_continuation(name[from])) ++from;
   }
   return text + name.substr(copied);
 }

@@ -10,6 +10,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/properties.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli::shims {
@@ -60,14 +61,11 @@ class Scanner {
   std::string location(size_t at) const {
     const std::string_view before = text_.substr(0, at);
     const size_t line_begin = before.rfind('\n') + 1;  // 0 in the first line
-    const auto is_first_byte = [](char byte) { return (byte & 0xC0) != 0x80; };
     return fmt::format(
         "[Source: REDACTED (`StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION` disabled); line: {}, "
         "column: {}]",
         std::count(before.begin(), before.end(), '\n') + 1,
-        std::count_if(before.begin() + static_cast<ptrdiff_t>(line_begin), before.end(),
-                      is_first_byte) +
-            1);
+        wire::count_characters(before.substr(line_begin)) + 1);
   }
   wire::Error refuse(const std::string& why, size_t at) const {
     return client::wrong(fmt::format("{}\n at {}", why, location(at)));

@@ -14,11 +14,6 @@ TEST(ConsoleJson, WritesNestedValuesAndClosesThem) {
 
 TEST(ConsoleJson, EscapesTextAndReplacesWhatIsNotUtf8) {
   EXPECT_EQ(JsonWriter().value("\"\\\n\xc3\xbc\xc3").take(), "\"\\\"\\\\\\u000a\xc3\xbc\\ufffd\"");
-  // Overlong, a surrogate, beyond U+10FFFF, cut short.
-  for (const char* text :
-       {"\xc0\x80", "\xe0\x80\x80", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\xe2\x82"})
-    EXPECT_EQ(utf8_prefix(text), 0u);
-  EXPECT_EQ(utf8_prefix("a\xf0\x9f\x98\x80\xff"), 5u);
 }
 
 }  // namespace
