@@ -7,6 +7,7 @@
 #include "storage/checkpoint_text.h"
 #include "wire/base/text.h"
 #include "wire/json/json_object.h"
+#include "wire/json/json_writer.h"
 
 namespace storage {
 
@@ -43,7 +44,7 @@ wire::Result<OffsetCheckpoint> read_offset_checkpoint(FileSystem& files, const s
 }
 
 std::string to_clean_shutdown_text(int64_t broker_epoch) {
-  return fmt::format(R"({{"version":0,"brokerEpoch":{}}})", broker_epoch);
+  return wire::JsonWriter().object().field("version", 0).field("brokerEpoch", broker_epoch).take();
 }
 
 wire::Result<int64_t> parse_clean_shutdown(std::string_view text, const std::string& path) {

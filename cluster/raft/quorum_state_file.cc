@@ -1,29 +1,26 @@
 #include "cluster/raft/quorum_state_file.h"
 
-#include <fmt/core.h>
-
-#include "wire/base/text.h"
 #include "wire/base/uuid.h"
 #include "wire/json/json_object.h"
+#include "wire/json/json_writer.h"
 
 namespace cluster::raft {
 
 std::string quorum_state_text(const Election& election, int16_t kraft_version,
                               const VoterSet& voters) {
-  const std::string vote = fmt::format(R"("leaderId":{},"leaderEpoch":{},"votedId":{})",
-                                       election.leader.value_or(wire::kNoNode), election.epoch,
-                                       election.voted ? election.voted->id : wire::kNoNode);
+  wire::JsonWriter json;
+  json.object();
+  if (kraft_version < 1) json.field("clusterId", "");
+  json.field("leaderId", election.leader.value_or(wire::kNoNode));
+  json.field("leaderEpoch", election.epoch);
+  json.field("votedId", election.voted ? election.voted->id : wire::kNoNode);
   if (kraft_version >= 1) {
-    const wire::Uuid directory = election.voted ? election.voted->directory_id : wire::kZeroUuid;
-    return fmt::format(R"({{{},"votedDirectoryId":"{}","data_version":1}})", vote,
-                       directory.to_string());
+    json.field("votedDirectoryId", election.voted ? election.voted->directory_id : wire::kZeroUuid);
+    return json.field("data_version", 1).take();
   }
-  std::vector<std::string> entries;
-  for (const Voter& voter : voters)
-    entries.push_back(fmt::format(R"({{"voterId":{}}})", voter.key.id));
-  return fmt::format(
-      R"({{"clusterId":"",{},"appliedOffset":0,"currentVoters":[{}],"data_version":0}})", vote,
-      wire::join(entries, ","));
+  json.field("appliedOffset", 0).array("currentVoters");
+  for (const Voter& voter : voters) json.object().field("voterId", voter.key.id).end();
+  return json.end().field("data_version", 0).take();
 }
 
 wire::Result<Election> parse_quorum_state(std::string_view text, const std::string& path) {

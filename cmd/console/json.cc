@@ -1,12 +1,10 @@
 #include "cmd/console/json.h"
 
-#include <cmath>
 #include <utility>
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace console {
@@ -70,96 +68,13 @@ http::ServerResponse json_response(std::string text, int status) {
 }
 
 http::ServerResponse error_response(int status, std::string_view name, std::string_view message) {
-  return JsonWriter().object().field("error", name).field("message", message).response(status);
+  return json_response(JsonWriter().object().field("error", name).field("message", message).take(),
+                       status);
 }
 
 http::ServerResponse error_response(const wire::Error& error) {
   return error_response(http_status_of(error.code), wire::error_name(error.code),
                         error.detail.empty() ? wire::error_message(error.code) : error.detail);
-}
-
-JsonWriter& JsonWriter::raw(std::string_view json) {
-  if (std::exchange(needs_comma_, true)) text_ += ',';
-  text_ += json;
-  return *this;
-}
-
-JsonWriter& JsonWriter::open(char opening, char closing) {
-  raw({&opening, 1});
-  closings_ += closing;
-  needs_comma_ = false;
-  return *this;
-}
-
-JsonWriter& JsonWriter::end() {
-  text_ += closings_.back();
-  closings_.pop_back();
-  needs_comma_ = true;
-  return *this;
-}
-
-JsonWriter& JsonWriter::key(std::string_view name) {
-  value(name);
-  text_ += ':';
-  needs_comma_ = false;
-  return *this;
-}
-
-JsonWriter& JsonWriter::value(std::string_view text) {
-  raw("\"");
-  while (!text.empty()) {
-    const wire::Utf8Character character = wire::first_character(text);
-    const size_t size = character.is_valid ? character.size : 0;
-    const auto first = static_cast<uint8_t>(text[0]);
-    if (size == 0) {
-      text_ += "\\ufffd";
-    } else if (first < ' ') {
-      text_ += fmt::format("\\u{:04x}", int{first});
-    } else {
-      if (first == '"' || first == '\\') text_ += '\\';
-      text_.append(text.data(), size);
-    }
-    text.remove_prefix(size == 0 ? 1 : size);
-  }
-  text_ += '"';
-  return *this;
-}
-
-JsonWriter& JsonWriter::integer(int64_t number) {
-  return raw(std::to_string(number));
-}
-
-JsonWriter& JsonWriter::value(double number) {
-  return std::isfinite(number) ? raw(fmt::format("{}", number)) : null();
-}
-
-JsonWriter& JsonWriter::value(const std::vector<std::string>& texts) {
-  array();
-  for (const std::string& text : texts) value(text);
-  return end();
-}
-
-JsonWriter& JsonWriter::value(const std::vector<int32_t>& numbers) {
-  array();
-  for (const int32_t number : numbers) integer(number);
-  return end();
-}
-
-JsonWriter& JsonWriter::known(std::string_view name, int64_t number) {
-  return number < 0 ? key(name).null() : key(name).integer(number);
-}
-
-JsonWriter& JsonWriter::known(std::string_view name, std::string_view text) {
-  return text.empty() ? key(name).null() : key(name).value(text);
-}
-
-std::string JsonWriter::take() {
-  while (!closings_.empty()) end();
-  return std::move(text_);
-}
-
-http::ServerResponse JsonWriter::response(int status) {
-  return json_response(take(), status);
 }
 
 }  // namespace console

@@ -13,6 +13,7 @@
 #include "wire/base/check.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
+#include "wire/json/json_writer.h"
 
 namespace {
 
@@ -44,7 +45,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   http::ServerRequest request;
   request.body = text;
   if (const auto body = console::parse_body(request); body.ok()) CHECK(body->is_object());
-  const auto written = wire::parse_json(console::JsonWriter().value(text).take());
+  const auto written = wire::parse_json(wire::JsonWriter().value(text).take());
   CHECK(written.is_string());
   CHECK(!wire::is_utf8(text) || written.get_ref<const std::string&>() == text);
   check_utf8(text);

@@ -7,7 +7,7 @@
 #include <cstdint>
 
 #include "wire/base/check.h"
-#include "wire/json_writer.h"
+#include "wire/json/json_writer.h"
 #include "wire/message_registry.h"
 #include "wire/reader.h"
 #include "wire/writer.h"

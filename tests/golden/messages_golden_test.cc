@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/golden/golden_file.h"
-#include "wire/json_writer.h"
+#include "wire/json/json_writer.h"
 #include "wire/message_registry.h"
 #include "wire/reader.h"
 #include "wire/writer.h"

@@ -130,13 +130,13 @@ class StructEmitter {
   }
 
   std::string json_body() const {
-    std::string text = "  json.begin_object();\n";
+    std::string text = "  json.object();\n";
     for (const Field& field : fields_) {
       std::string condition = presence(field);
       if (field.tag) condition = join_conditions(condition, differs_from_default(field));
       text += guarded(condition, json_statement(field));
     }
-    return text + "  json.end_object();\n";
+    return text + "  json.end();\n";
   }
 
   std::string json_statement(const Field& field) const {
@@ -144,6 +144,7 @@ class StructEmitter {
     if (field.kind == Kind::kStruct) return "json.field(" + key + ", " + field.name + ", v);";
     // As Kafka does: records are only counted.
     if (field.kind == Kind::kRecords) return "json.records_field(" + key + ", " + field.name + ");";
+    if (field.kind == Kind::kFloat64) return "json.key(" + key + ").float64(" + field.name + ");";
     return "json.field(" + key + ", " + field.name + ");";
   }
 
@@ -192,7 +193,7 @@ std::string emit_source(const SchemaFile& file) {
 std::string emit_json_source(const std::vector<SchemaFile>& files) {
   std::string text = "// Generated from wire/schema: change that, not this.\n";
   for (const SchemaFile& file : files) text += include_header(file);
-  text += "#include \"wire/json_writer.h\"\n\nnamespace wire {\n\n";
+  text += "#include \"wire/json/json_writer.h\"\n\nnamespace wire {\n\n";
   for (const SchemaFile& file : files) {
     for (const StructEmitter& emitter : struct_emitters(file)) text += emitter.emit_json();
   }

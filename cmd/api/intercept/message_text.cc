@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <optional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -12,6 +13,7 @@
 #include "cmd/api/intercept/selector.h"
 #include "cmd/api/services.h"
 #include "wire/base/utf8.h"
+#include "wire/json/json_writer.h"
 #include "wire/records/compression.h"
 #include "wire/records/record_batch.h"
 
@@ -44,7 +46,8 @@ std::string camel_case(std::string_view name) {
 
 // Records that are sent from the log's file are not read for this.
 std::string describe_records(const wire::Bytes& records, bool as_json) {
-  std::string batches;
+  wire::JsonWriter batches;
+  batches.array();
   std::string sequence;
   int64_t count = 0;
   int seen = 0;
@@ -57,20 +60,23 @@ std::string describe_records(const wire::Bytes& records, bool as_json) {
                              batch.producer_epoch(), batch.base_sequence());
     }
     if (++seen > kBatchesShownMax || !as_json) continue;
-    batches += fmt::format(
-        R"({}{{"baseOffset":{},"count":{},"producerId":{},"producerEpoch":{},"baseSequence":{},)"
-        R"("compression":"{}","isTransactional":{},"isControl":{}}})",
-        seen > 1 ? "," : "", batch.base_offset(), batch.record_count(), batch.producer_id(),
-        batch.producer_epoch(), batch.base_sequence(),
-        batch.has_known_codec() ? wire::compression_name(batch.compression()) : "unknown",
-        batch.is_transactional(), batch.is_control());
+    batches.object().field("baseOffset", batch.base_offset()).field("count", batch.record_count());
+    batches.field("producerId", batch.producer_id()).field("producerEpoch", batch.producer_epoch());
+    batches.field("baseSequence", batch.base_sequence());
+    batches.field("compression", batch.has_known_codec()
+                                     ? wire::compression_name(batch.compression())
+                                     : "unknown");
+    batches.field("isTransactional", batch.is_transactional());
+    batches.field("isControl", batch.is_control()).end();
   }
   const bool is_counted = seen > 0 || records.empty();
   if (!as_json)
     return fmt::format("{} bytes={}{}", is_counted ? std::to_string(count) : "?", records.size(),
                        sequence);
-  return fmt::format(R"({{"bytes":{},"count":{},"batches":[{}]}})", records.size(),
-                     is_counted ? std::to_string(count) : "null", batches);
+  wire::JsonWriter json;
+  json.object().field("bytes", records.size());
+  json.field("count", is_counted ? std::optional(count) : std::nullopt);
+  return json.key("batches").raw(batches.take()).take();
 }
 
 bool is_worth_showing(const Value& field) {
@@ -128,7 +134,7 @@ struct MessageDescriber {
       case FieldKind::kString:
         return text(value.bytes.view());
       case FieldKind::kBytes:
-        return as_json ? fmt::format(R"({{"bytes":{}}})", value.bytes.size())
+        return as_json ? wire::JsonWriter().object().field("bytes", value.bytes.size()).take()
                        : fmt::format("({} bytes)", value.bytes.size());
       case FieldKind::kRecords:
         return describe_records(value.bytes, as_json);
@@ -149,26 +155,24 @@ struct MessageDescriber {
     }
   }
 
-  void write_json(const Value& value) {
-    std::string& out = result.json;
+  void write_json(const Value& value, wire::JsonWriter& json) const {
     if (value.is_null || (!value.is_array && !value.is_struct())) {
-      out += scalar(value, true);
+      json.raw(scalar(value, true));
       return;
     }
-    out += value.is_array ? '[' : '{';
+    value.is_array ? json.array() : json.object();
     for (const Value& item : value.items) {
-      if (out.size() > kJsonBytesMax) return;
-      if (&item != value.items.data()) out += ',';
+      if (json.size() > kJsonBytesMax) return;
       if (value.is_array) {
-        write_json(item);
+        write_json(item, json);
         continue;
       }
       if (item.name() == "topic_id" && !name_of_topic(item).empty() && !value.find("topic"))
-        out += R"("topic":)" + json_string(name_of_topic(item)) + ",";
-      out += '"' + camel_case(item.name()) + "\":";
-      is_secret(value, item) ? void(out += R"*("(hidden)")*") : write_json(item);
+        json.key("topic").raw(json_string(name_of_topic(item)));
+      json.key(camel_case(item.name()));
+      is_secret(value, item) ? void(json.value("(hidden)")) : write_json(item, json);
     }
-    out += value.is_array ? ']' : '}';
+    json.end();
   }
 
   void add_to_summary(std::string_view text) {
@@ -269,12 +273,9 @@ std::string escape_controls(std::string_view text) {
 }
 
 std::string json_string(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text.substr(0, kStringBytesMax)) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    quoted += c;
-  }
-  return escape_controls(quoted) + (text.size() > kStringBytesMax ? "...\"" : "\"");
+  std::string shown = wire::decode_utf8(text.substr(0, kStringBytesMax), 3 * kStringBytesMax);
+  if (text.size() > kStringBytesMax) shown += "...";
+  return escape_controls(wire::JsonWriter().value(shown).take());
 }
 
 std::string word(std::string_view text) {
@@ -291,8 +292,9 @@ MessageText describe_message(const Value& message, const Services& services,
   MessageDescriber describer{services, hides_error_messages};
   MessageText& text = describer.result;
   describer.note_errors_and_secrets(message);
-  describer.write_json(message);
-  if (text.json.size() > kJsonBytesMax) text.json = "null";
+  wire::JsonWriter json;
+  describer.write_json(message, json);
+  text.json = json.size() > kJsonBytesMax ? "null" : json.take();
   describer.summarize_fields(message, "");
   if (text.summary.size() > kSummaryBytesMax)
     text.summary = wire::decode_utf8(text.summary, kSummaryBytesMax) + "...";

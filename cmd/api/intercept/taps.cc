@@ -1,6 +1,7 @@
 #include "cmd/api/intercept/taps.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <fmt/core.h>
@@ -8,6 +9,7 @@
 #include "cmd/api/intercept/message_text.h"
 #include "wire/api_key.h"
 #include "wire/base/clock.h"
+#include "wire/json/json_writer.h"
 
 namespace api {
 namespace {
@@ -46,7 +48,11 @@ struct Taps::Exchange {
   int16_t version;
   bool is_known_version;
   int64_t begun_ns;
-  std::string members;  // of JSON, that both events have
+  uint64_t connection_id;
+  std::string client_id_json;
+  std::string host_json;
+  uint16_t port;
+  int32_t correlation_id;
   std::string fault = {};
   bool has_secret = false;
   // Those that have got the request, and those that want a response that names their topic: a Fetch
@@ -57,21 +63,23 @@ struct Taps::Exchange {
 
   std::string event(const Services& services, const char* direction, size_t bytes,
                     const tree::MessageText& text) const {
-    std::string errors;
-    for (const std::string& name : text.errors)
-      errors += (errors.empty() ? "\"" : ",\"") + name + '"';
     const std::string& struck_by = request != nullptr ? request->fault : fault;
     const double elapsed_ms = static_cast<double>(services.clock->precise_ns() - begun_ns) / 1e6;
     // The size of a login tells the length of its password.
     const bool hides_size = key == wire::ApiKey::kSaslAuthenticate;
-    return fmt::format(
-        R"({{"time":{},"direction":"{}",{},"bytes":{},{}"errors":[{}],"fault":{},"summary":{},"body":{}}})",
-        services.clock->wall_ms(), direction, members, hides_size ? "null" : std::to_string(bytes),
-        direction == std::string_view("request")
-            ? ""
-            : fmt::format(R"("elapsed_ms":{:.3f},)", elapsed_ms),
-        errors, struck_by.empty() ? "null" : tree::json_string(struck_by),
-        tree::json_string(text.summary), text.json);
+    wire::JsonWriter json;
+    json.object().field("time", services.clock->wall_ms()).field("direction", direction);
+    json.field("node_id", services.node_id).field("connection", connection_id);
+    json.key("client_id").raw(client_id_json).key("host").raw(host_json).field("port", port);
+    json.field("api", wire::api_name(key)).field("version", version);
+    json.field("correlation_id", correlation_id);
+    json.field("bytes", hides_size ? std::nullopt : std::optional(bytes));
+    if (direction != std::string_view("request"))
+      json.key("elapsed_ms").raw(fmt::format("{:.3f}", elapsed_ms));
+    json.field("errors", text.errors);
+    json.key("fault").raw(struck_by.empty() ? "null" : tree::json_string(struck_by));
+    json.key("summary").raw(tree::json_string(text.summary));
+    return json.key("body").raw(text.json).take();
   }
 };
 
@@ -133,13 +141,13 @@ void Taps::respond_in(Tap& tap, wire::DurationMs delay_ms) {
 void Taps::respond(Tap& tap) {
   if (!tap.reader) return;
   services_.timers->cancel(std::exchange(tap.reader_timer, cluster::kNoTimer));
-  std::string json = R"({"events":[)";
-  for (const std::string& event : tap.events) json.append(event).append(",");
-  if (!tap.events.empty()) json.pop_back();
-  json += fmt::format(R"(],"dropped":{}}})", std::exchange(tap.dropped, 0));
+  wire::JsonWriter json;
+  json.object().array("events");
+  for (const std::string& event : tap.events) json.raw(event);
+  json.end().field("dropped", std::exchange(tap.dropped, 0));
   tap.events.clear();
   tap.bytes = 0;
-  std::exchange(tap.reader, nullptr)(std::move(json));
+  std::exchange(tap.reader, nullptr)(json.take());
 }
 
 void Taps::add_event(Tap& tap, const std::string& event) {
@@ -155,16 +163,16 @@ void Taps::take(Intercepted& request, ResponseSlot& slot) {
   const auto is_wanted = [&request](const Tap& tap) { return passes_header(tap.options, request); };
   if (std::none_of(taps_.begin(), taps_.end(), is_wanted)) return request.pass_on(slot);
   const ConnectionInfo& connection = request.connection;
-  const auto exchange = std::make_shared<Exchange>(Exchange{
-      .key = request.key,
-      .version = request.version,
-      .is_known_version = request.body_position > 0,
-      .begun_ns = services_.clock->precise_ns(),
-      .members = fmt::format(
-          R"("node_id":{},"connection":{},"client_id":{},"host":{},"port":{},"api":"{}","version":{},"correlation_id":{})",
-          services_.node_id, connection.id, tree::json_string(request.client_id),
-          tree::json_string(connection.client_host), connection.client_port,
-          wire::api_name(request.key), request.version, request.correlation_id)});
+  const auto exchange =
+      std::make_shared<Exchange>(Exchange{.key = request.key,
+                                          .version = request.version,
+                                          .is_known_version = request.body_position > 0,
+                                          .begun_ns = services_.clock->precise_ns(),
+                                          .connection_id = connection.id,
+                                          .client_id_json = tree::json_string(request.client_id),
+                                          .host_json = tree::json_string(connection.client_host),
+                                          .port = connection.client_port,
+                                          .correlation_id = request.correlation_id});
   tree::Value decoded;
   const bool is_decoded =
       exchange->is_known_version &&

@@ -24,7 +24,7 @@ int advance_clocks(const ControlOptions& options, const std::string& duration) {
   if (!ports.ok()) return fail(ports.error());
   for (const ControlPort& port : *ports) {
     const auto done =
-        port.call("POST", "/api/v1/clock", fmt::format(R"({{"advance_ms": {}}})", *duration_ms));
+        port.call("POST", "/api/v1/clock", wire::json_text({{"advance_ms", *duration_ms}}));
     if (done.ok()) continue;
     if (&port != &ports->front())
       print_error("WARN only the brokers before {} have advanced\n", port.node_id);
@@ -47,7 +47,7 @@ wire::Status reset_brokers(const std::vector<ControlPort>& ports) {
     if (!done.ok() && done.error().code == wire::ErrorCode::kNotController) continue;
     if (!done.ok()) return done.error();
     const std::string body =
-        fmt::format(R"({{"offset": {}}})", wire::parse_json(*done).at("offset").get<int64_t>());
+        wire::json_text({{"offset", wire::parse_json(*done).at("offset").get<int64_t>()}});
     for (const ControlPort& other : ports) {
       if (&other == &first) continue;
       if (const auto waited = other.call("POST", kRoute, body); !waited.ok()) return waited.error();

@@ -12,7 +12,7 @@
 #include "wire/base/big_endian.h"
 #include "wire/base/text.h"
 #include "wire/base/varint.h"
-#include "wire/json_writer.h"
+#include "wire/json/json_writer.h"
 #include "wire/message_registry.h"
 #include "wire/reader.h"
 #include "wire/records/control_record.h"

@@ -126,7 +126,7 @@ http::ServerResponse get_session(Call& call, History&) {
     json.field("node_id", services.node_id).field("cluster_id", services.cluster_id);
     json.field("now", services.clock->wall_ms());
   });
-  return has_run ? json.response() : stopping_response();
+  return has_run ? json_response(json.take()) : stopping_response();
 }
 
 http::ServerResponse get_connect(Call& call, History&) {
@@ -153,7 +153,7 @@ http::ServerResponse get_connect(Call& call, History&) {
       json.known("ca_file", offer.ca_file).known("note", offer.note).end();
     }
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse get_clients(Call& call, History&) {
@@ -177,7 +177,7 @@ http::ServerResponse get_clients(Call& call, History&) {
   }
   const wire::Status written =
       write_missing(call.client, missing, json.end().array("missing_topics"));
-  return written.ok() ? json.response() : error_response(written.error());
+  return written.ok() ? json_response(json.take()) : error_response(written.error());
 }
 
 }  // namespace console

@@ -85,7 +85,7 @@ http::ServerResponse get_cluster(Call& call, History&) {
     if (quorum.error().code != wire::ErrorCode::kClusterAuthorizationFailed)
       problems.push_back("the metadata quorum does not respond: " + quorum.error().detail);
   }
-  return json.field("problems", problems).response();
+  return json_response(json.field("problems", problems).take());
 }
 
 }  // namespace console

@@ -168,7 +168,7 @@ http::ServerResponse get_groups(Call& call, History&) {
     json.field("state", described.state).field("members", described.members.size());
     json.field("topics", group.topics).known("lag", total_lag(group, *extents)).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse get_group(Call& call, History& history) {
@@ -203,7 +203,7 @@ http::ServerResponse get_group(Call& call, History& history) {
     json.known("topic", finding.topic).known("member", finding.member);
     json.known("similar", finding.similar).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse post_reset(Call& call, History&) {
@@ -235,7 +235,7 @@ http::ServerResponse post_reset(Call& call, History&) {
     write_committed(*group, partition, json).field("target", target);
     json.known("lag", extents->at(partition).end - target).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse remove_group(Call& call, History&) {
@@ -245,7 +245,7 @@ http::ServerResponse remove_group(Call& call, History&) {
   const auto outcome = client::delete_group(call.client, id);
   if (!outcome.ok()) return error_response(outcome.error());
   if (!outcome->ok()) return error_response({outcome->code, outcome->message});
-  return JsonWriter().object().field("id", id).response();
+  return json_response(JsonWriter().object().field("id", id).take());
 }
 
 }  // namespace console

@@ -131,7 +131,7 @@ http::ServerResponse get_records(Call& call, History&) {
   json.field("after", cursor_text(options.is_backwards ? first : step->positions));
   json.array("records");
   for (const std::string& record : step->records) json.raw(record);
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse get_record(Call& call, History&) {
@@ -189,7 +189,7 @@ http::ServerResponse post_record(Call& call, History&) {
   if (!producer.ok()) return error_response(producer.error());
   wire::Status sent = (*producer)->add(record);
   if (sent.ok()) sent = (*producer)->flush();
-  return sent.ok() ? json.response() : error_response(sent.error());
+  return sent.ok() ? json_response(json.take()) : error_response(sent.error());
 }
 
 http::ServerResponse remove_records(Call& call, History&) {
@@ -219,7 +219,7 @@ http::ServerResponse remove_records(Call& call, History&) {
           {result.error, name.to_string() + ": " + client::describe(result.error)});
     json.object().field("partition", name.partition).field("start", result.low_watermark).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 }  // namespace console

@@ -69,7 +69,7 @@ http::ServerResponse topic_outcome(const wire::Result<std::vector<client::Outcom
   if (!outcomes.ok()) return error_response(outcomes.error());
   const client::Outcome& outcome = outcomes->at(0);
   if (!outcome.ok()) return error_response({outcome.code, outcome.message});
-  return JsonWriter().object().field("name", outcome.name).response();
+  return json_response(JsonWriter().object().field("name", outcome.name).take());
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ http::ServerResponse get_topics(Call& call, History& history) {
     json.field("partitions", topic->partitions.size()).field("replication_factor", copies);
     json.field("under_replicated", under_replicated).field("offline", offline).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse get_topic(Call& call, History& history) {
@@ -142,7 +142,7 @@ http::ServerResponse get_topic(Call& call, History& history) {
   if (!configs.ok()) {
     // DescribeConfigs is a right of its own.
     const bool is_hidden = configs.error().code == wire::ErrorCode::kTopicAuthorizationFailed;
-    return is_hidden ? json.response() : error_response(configs.error());
+    return is_hidden ? json_response(json.take()) : error_response(configs.error());
   }
   for (const client::ConfigEntry& config : *configs) {
     json.object().field("name", config.name).key("value");
@@ -151,7 +151,7 @@ http::ServerResponse get_topic(Call& call, History& history) {
     json.field("source", client::config_source_name(config.source));
     json.field("documentation", config.documentation).end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse post_topic(Call& call, History&) {

@@ -221,7 +221,7 @@ http::ServerResponse get_transactions(Call& call, History&) {
     }
     json.end().end();
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse post_abort(Call& call, History&) {

@@ -213,7 +213,7 @@ http::ServerResponse serve_faults(api::Faults& faults, const api::Services& serv
   }
   JsonWriter json;
   if (request.method == "DELETE")
-    return json.object().field("cleared", faults.clear(id)).response();
+    return json_response(json.object().field("cleared", faults.clear(id)).take());
   if (request.method == "POST" && id.empty()) {
     const wire::Status added = add_fault(faults, services.config->release(), request);
     if (!added.ok()) {
@@ -232,7 +232,7 @@ http::ServerResponse serve_faults(api::Faults& faults, const api::Services& serv
     json.array("faults");
     for (const api::Fault& fault : faults.all()) write_fault(fault, json);
   }
-  return json.response();
+  return json_response(json.take());
 }
 
 http::ServerResponse open_tap(api::Taps& taps, const http::ServerRequest& request) {
@@ -246,7 +246,8 @@ http::ServerResponse open_tap(api::Taps& taps, const http::ServerRequest& reques
     options.api_keys.push_back(static_cast<int32_t>(body.api_key(name)));
   if (auto status = body.status(); !status.ok()) return error_response(status.error());
   const auto id = taps.open(std::move(options));
-  return id.ok() ? JsonWriter().object().field("id", *id).response() : error_response(id.error());
+  return id.ok() ? json_response(JsonWriter().object().field("id", *id).take())
+                 : error_response(id.error());
 }
 
 // -1 if it is none.
@@ -316,7 +317,7 @@ void add_intercept_routes(Routes& routes, api::Services& services) {
                   for (const auto& broker : services.image->cluster().brokers)
                     json.value(broker.first);
                 }
-                reply(json.response());
+                reply(json_response(json.take()));
               }});
 }
 

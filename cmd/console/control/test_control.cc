@@ -151,7 +151,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   http::ServerResponse clock_response() const {
     JsonWriter json;
     json.object().field("node_id", services_.node_id);
-    return json.field("advanced_ms", services_.test_clock->skipped_ms()).response();
+    return json_response(json.field("advanced_ms", services_.test_clock->skipped_ms()).take());
   }
 
   bool coordinators_are_settled() const {
@@ -227,10 +227,8 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     services_.quorum.raft->roll_if_large();
     if (services_.clients.registry != nullptr) services_.clients.registry->forget_missing();
     JsonWriter json;
-    finish(json.object()
-               .field("node_id", services_.node_id)
-               .field("offset", reset_offset_)
-               .response());
+    finish(json_response(
+        json.object().field("node_id", services_.node_id).field("offset", reset_offset_).take()));
     return true;
   }
 

@@ -1,4 +1,7 @@
-#include "wire/json_writer.h"
+#include "wire/json/json_writer.h"
+
+#include <cmath>
+#include <limits>
 
 #include <gtest/gtest.h>
 
@@ -13,6 +16,30 @@ std::string json_of(const Message& message, int16_t version) {
   JsonWriter json;
   message.write_json(json, version);
   return json.take();
+}
+
+TEST(JsonWriter, WritesNestedValuesAndClosesThem) {
+  JsonWriter json;
+  json.object().field("a", 1).field("b", true).field("c", "x").known("d", -1).known("e", "");
+  json.array("f").object().end().value(0.5);
+  EXPECT_EQ(json.take(), R"({"a":1,"b":true,"c":"x","d":null,"e":null,"f":[{},0.5]})");
+}
+
+TEST(JsonWriter, EscapesTextAndReplacesWhatIsNotUtf8) {
+  EXPECT_EQ(JsonWriter().value("\"\\\n\xc3\xbc\xc3").take(), "\"\\\"\\\\\\u000a\xc3\xbc\\ufffd\"");
+}
+
+TEST(JsonWriter, WritesNumbersThatAreNotFiniteAsNullOrText) {
+  constexpr double kInfinity = std::numeric_limits<double>::infinity();
+  JsonWriter json;
+  json.array().value(kInfinity).float64(kInfinity).float64(-kInfinity).float64(std::nan(""));
+  EXPECT_EQ(json.float64(1.5).take(), R"([null,"Infinity","-Infinity","NaN",1.5])");
+}
+
+TEST(JsonWriter, IsEmptyAfterTake) {
+  JsonWriter json;
+  EXPECT_EQ(json.array().value(1).take(), "[1]");
+  EXPECT_EQ(json.value(2).take(), "2");
 }
 
 TEST(JsonWriter, LeavesOutWhatTheVersionLacks) {
@@ -44,9 +71,9 @@ TEST(JsonWriter, WritesBytesAsBase64) {
   for (const auto& [bytes, text] :
        {std::pair("", ""), {"f", "Zg=="}, {"fo", "Zm8="}, {"foo", "Zm9v"}}) {
     JsonWriter json;
-    json.begin_object();
+    json.object();
     json.field("b", Bytes::copy(std::string_view(bytes)));
-    json.end_object();
+    json.end();
     EXPECT_EQ(json.take(), "{\"b\":\"" + std::string(text) + "\"}");
   }
 }
