@@ -78,7 +78,7 @@ struct Bench {
         GroupOptions(), GroupPorts{clock, random, timers, log, log, *store});
     log.coordinator = coordinator.get();
     for (wire::PartitionIndex partition = 0; partition < 50; ++partition) {
-      coordinator->on_election(partition, 1);
+      coordinator->on_elected(partition, 1);
     }
   }
   void commit(const std::string& group, int32_t partitions, wire::Offset offset) {

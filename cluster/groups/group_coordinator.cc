@@ -11,6 +11,8 @@
 #include "wire/base/log.h"
 #include "wire/base/utf8.h"
 
+template class cluster::coordinator::Leadership<cluster::groups::GroupShard>;
+
 namespace cluster::groups {
 namespace {
 
@@ -29,63 +31,31 @@ wire::PartitionIndex partition_for_group(std::string_view group_id, int32_t part
 }
 
 GroupCoordinator::GroupCoordinator(GroupOptions options, GroupPorts ports)
-    : options_(std::move(options)),
+    : Leadership({ports.clock, ports.timers, ports.reader, ports.store},
+                 coordinator::CoordinatorKind::kGroup, inspect_record),
+      options_(std::move(options)),
       ports_(ports),
       metadata_(std::make_unique<ClusterMetadata>(options_)),
-      partition_count_(options_.offsets_topic_num_partitions),
-      standby_({ports.clock, ports.timers, ports.reader, ports.store},
-               coordinator::CoordinatorKind::kGroup, inspect_record) {}
+      partition_count_(options_.offsets_topic_num_partitions) {}
 
 GroupCoordinator::~GroupCoordinator() {
   resign_all();
 }
 
-// Answers given now may bring requests: they must find no shard, not a dying one.
-void GroupCoordinator::resign_all() {
-  standby_.close();
-  const auto shards = std::exchange(shards_, {});
-  for (const auto& [partition, shard] : shards) shard->close();
-}
-
-void GroupCoordinator::on_election(wire::PartitionIndex partition, wire::Epoch leader_epoch) {
-  // A leader that stays may get a new epoch (a change of the ISR): its groups notice nothing.
-  const auto led = shards_.find(partition);
-  if (led != shards_.end() && led->second->availability() != ErrorCode::kNotCoordinator) {
-    return led->second->continue_in(leader_epoch);
-  }
-  on_resignation(partition);
-  auto shard = std::make_unique<GroupShard>(options_, ports_, *metadata_, partition, leader_epoch);
-  GroupShard& started = *shard;
-  shards_[partition] = std::move(shard);
-  started.load();
-}
-
-void GroupCoordinator::on_resignation(wire::PartitionIndex partition) {
-  standby_.release(partition);
-  auto node = shards_.extract(partition);
-  if (!node.empty()) node.mapped()->close();
+std::unique_ptr<GroupShard> GroupCoordinator::make_shard(wire::PartitionIndex partition,
+                                                         wire::Epoch leader_epoch) {
+  return std::make_unique<GroupShard>(options_, ports_, *metadata_, partition, leader_epoch);
 }
 
 void GroupCoordinator::on_time_skipped(wire::DurationMs duration_ms) {
-  for (const auto& [partition, shard] : shards_) shard->on_time_skipped(duration_ms);
+  for (const auto& [partition, shard] : shards()) shard->on_time_skipped(duration_ms);
 }
 
 bool GroupCoordinator::is_settled() const {
-  for (const auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : shards()) {
     if (!shard->is_settled()) return false;
   }
   return true;
-}
-
-void GroupCoordinator::on_removed(wire::PartitionIndex partition) {
-  on_resignation(partition);
-  standby_.on_removed(partition);
-}
-
-void GroupCoordinator::on_high_watermark(wire::PartitionIndex partition,
-                                         wire::Offset high_watermark) {
-  const auto shard = shards_.find(partition);
-  if (shard != shards_.end()) shard->second->on_high_watermark(high_watermark);
 }
 
 void GroupCoordinator::on_image(const metadata::ImageChanges& changes, metadata::ImagePtr image) {
@@ -93,7 +63,7 @@ void GroupCoordinator::on_image(const metadata::ImageChanges& changes, metadata:
 }
 
 void GroupCoordinator::on_topics_deleted(std::span<const DeletedTopic> topics) {
-  for (auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : shards()) {
     shard->on_topics_deleted({topics.begin(), topics.end()});
   }
 }
@@ -104,21 +74,20 @@ wire::PartitionIndex GroupCoordinator::partition_for(std::string_view group_id) 
   const wire::PartitionIndex own = partition_for_group(group_id, partition_count_);
   if (wire::is_ascii(group_id) || group_id.find(wire::kReplacementUtf8) == std::string_view::npos)
     return own;
-  const auto found = shards_.find(own);
-  if (found != shards_.end() && found->second->has_group(group_id)) return own;
-  for (const auto& [partition, shard] : shards_) {
+  const GroupShard* const led = find_shard(own);
+  if (led != nullptr && led->has_group(group_id)) return own;
+  for (const auto& [partition, shard] : shards()) {
     if (partition != own && (shard->has_group(group_id) || shard->is_loading())) return partition;
   }
   return own;
 }
 
 GroupCoordinator::Lookup GroupCoordinator::shard_for(std::string_view group_id, Access access) {
-  const auto found = shards_.find(partition_for(group_id));
-  if (found == shards_.end()) return {nullptr, ErrorCode::kNotCoordinator};
-  const ErrorCode error =
-      access == Access::kRead ? found->second->read_availability() : found->second->availability();
+  GroupShard* const led = find_shard(partition_for(group_id));
+  if (led == nullptr) return {nullptr, ErrorCode::kNotCoordinator};
+  const ErrorCode error = access == Access::kRead ? led->read_availability() : led->availability();
   if (error != ErrorCode::kNone) return {nullptr, error};
-  return {found->second.get(), ErrorCode::kNone};
+  return {led, ErrorCode::kNone};
 }
 
 GroupProtocol* GroupCoordinator::protocol_for(GroupType type, std::string_view group_id,
@@ -228,7 +197,7 @@ void GroupCoordinator::describe_groups(wire::DescribeGroupsRequest request,
 void GroupCoordinator::list_groups(wire::ListGroupsRequest request, const RequestIdentity&,
                                    wire::Reply<wire::ListGroupsResponse> reply) {
   wire::ListGroupsResponse response;
-  for (const auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : shards()) {
     if (shard->read_availability() == ErrorCode::kNone) shard->list(request, response);
     // Asked again, because a read may have failed.
     const ErrorCode error = shard->read_availability();
@@ -293,11 +262,11 @@ void GroupCoordinator::end_transaction(wire::PartitionIndex partition,
                                        const wire::EndTransactionMarker& marker,
                                        int16_t transaction_version,
                                        wire::Callback<void(ErrorCode)> done) {
-  const auto found = shards_.find(partition);
-  if (found == shards_.end()) return done(ErrorCode::kNotCoordinator);
-  const ErrorCode error = found->second->availability();
+  GroupShard* const led = find_shard(partition);
+  if (led == nullptr) return done(ErrorCode::kNotCoordinator);
+  const ErrorCode error = led->availability();
   if (error != ErrorCode::kNone) return done(error);
-  found->second->end_transaction(marker, transaction_version, std::move(done));
+  led->end_transaction(marker, transaction_version, std::move(done));
 }
 
 void GroupCoordinator::fetch_offsets(

@@ -17,9 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
+#include "cluster/coordinator/leadership.h"
 #include "cluster/coordinator/partition_writer.h"
-#include "cluster/coordinator/standby.h"
 #include "cluster/groups/group_options.h"
 #include "cluster/groups/group_protocol.h"
 #include "cluster/timers.h"
@@ -51,10 +50,13 @@ class Persister;
 }
 
 namespace cluster::groups {
+class GroupShard;
+}
+extern template class cluster::coordinator::Leadership<cluster::groups::GroupShard>;
+
+namespace cluster::groups {
 
 inline constexpr std::string_view kOffsetsTopic = "__consumer_offsets";
-
-class GroupShard;
 
 struct GroupPorts {
   const wire::Clock& clock;
@@ -72,11 +74,11 @@ struct GroupPorts {
 // The partition of `__consumer_offsets` that a group belongs to.
 wire::PartitionIndex partition_for_group(std::string_view group_id, int32_t partition_count);
 
-class GroupCoordinator {
+class GroupCoordinator final : public coordinator::Leadership<GroupShard> {
  public:
   // REQUIRES: every port outlives this.
   GroupCoordinator(GroupOptions options, GroupPorts ports);
-  ~GroupCoordinator();
+  ~GroupCoordinator() override;
 
   GroupCoordinator(const GroupCoordinator&) = delete;
   GroupCoordinator& operator=(const GroupCoordinator&) = delete;
@@ -85,22 +87,6 @@ class GroupCoordinator {
   void set_partition_count(int32_t count) { partition_count_ = count; }
   wire::PartitionIndex partition_for(std::string_view group_id) const;
 
-  // This node has begun to lead a partition of `__consumer_offsets`: it loads in the background.
-  // For a partition that it leads already: under a new epoch.
-  void on_election(wire::PartitionIndex partition, wire::Epoch leader_epoch);
-  // It leads it no more: everything waiting is answered NOT_COORDINATOR.
-  void on_resignation(wire::PartitionIndex partition);
-  // Another broker leads it, and more of its log may be committed here than before.
-  void on_replicated(wire::PartitionIndex partition) { standby_.on_replicated(partition); }
-  // Its replica here has lost records, or is gone.
-  void on_truncated(wire::PartitionIndex partition) { standby_.on_truncated(partition); }
-  void on_removed(wire::PartitionIndex partition);
-  // This node has opened all of its replicas.
-  void on_replicas_known() { standby_.remove_orphans_later(); }
-  // It leads none any more, before the logs are closed.
-  void resign_all();
-  // The high watermark of a led partition has moved.
-  void on_high_watermark(wire::PartitionIndex partition, wire::Offset high_watermark);
   void on_image(const metadata::ImageChanges& changes,
                 std::shared_ptr<const metadata::MetadataImage> image);
   // Forgets the offsets committed for topics that no longer exist.
@@ -160,6 +146,9 @@ class GroupCoordinator {
                       wire::Reply<wire::OffsetDeleteResponse> reply);
 
  private:
+  std::unique_ptr<GroupShard> make_shard(wire::PartitionIndex partition,
+                                         wire::Epoch leader_epoch) override;
+
   // The shard of a group, or why there is none to ask.
   struct Lookup {
     GroupShard* shard;
@@ -173,8 +162,6 @@ class GroupCoordinator {
   GroupPorts ports_;
   std::unique_ptr<ClusterMetadata> metadata_;
   int32_t partition_count_;
-  absl::flat_hash_map<wire::PartitionIndex, std::unique_ptr<GroupShard>> shards_;  // led here
-  coordinator::Standby standby_;  // of the partitions that others lead
 };
 
 }  // namespace cluster::groups

@@ -19,16 +19,18 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
+#include "cluster/coordinator/leadership_listener.h"
 #include "cluster/metadata/image.h"
 #include "cluster/replica/directories/directory_assignments.h"
 #include "cluster/replica/directories/replica_moves.h"
-#include "cluster/replica/leadership_listener.h"
 #include "cluster/replica/partition.h"
 #include "cluster/replica/partition_services.h"
 #include "cluster/replica/produce/gathered_appends.h"
 #include "storage/log_directories.h"
 
 namespace cluster::replica {
+
+using coordinator::LeadershipListener;
 
 class ReplicaFetchers;
 

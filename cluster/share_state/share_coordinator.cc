@@ -8,6 +8,8 @@
 #include "cluster/share_state/state_shard.h"
 #include "wire/base/text.h"
 
+template class cluster::coordinator::Leadership<cluster::share_state::StateShard>;
+
 namespace cluster::share_state {
 
 using coordinator::Outbox;
@@ -39,25 +41,26 @@ wire::PartitionIndex state_partition(const metadata::MetadataImage& image, const
 
 ShareCoordinator::ShareCoordinator(StateOptions options, coordinator::PartitionRuntime::Ports ports,
                                    coordinator::PartitionPruner& pruner)
-    : options_(options),
+    : Leadership({ports.clock, ports.timers, ports.reader, ports.store},
+                 coordinator::CoordinatorKind::kShare, inspect_state_record, fold_state_records),
+      options_(options),
       ports_(ports),
       pruner_(pruner),
-      image_(std::make_shared<const metadata::MetadataImage>()),
-      standby_({ports.clock, ports.timers, ports.reader, ports.store},
-               coordinator::CoordinatorKind::kShare, inspect_state_record, fold_state_records) {}
+      image_(std::make_shared<const metadata::MetadataImage>()) {}
 
 ShareCoordinator::~ShareCoordinator() {
   resign_all();
 }
 
-StateShard* ShareCoordinator::shard(wire::PartitionIndex partition) {
-  const auto found = shards_.find(partition);
-  return found == shards_.end() ? nullptr : found->second.get();
+std::unique_ptr<StateShard> ShareCoordinator::make_shard(wire::PartitionIndex partition,
+                                                         wire::Epoch leader_epoch) {
+  return std::make_unique<StateShard>(options_, StateShard::Ports{ports_, pruner_, outbox_, image_},
+                                      partition, leader_epoch);
 }
 
 void ShareCoordinator::handle(Operation operation, const ShareKey& key, const ShareState& request,
                               StateCallback done) {
-  StateShard* const led = shard(state_partition(*image_, key));
+  StateShard* const led = find_shard(state_partition(*image_, key));
   if (led == nullptr) {
     constexpr wire::ErrorCode kError = wire::ErrorCode::kNotCoordinator;
     return done(wire::Error{kError, std::string(wire::error_message(kError))});
@@ -66,55 +69,13 @@ void ShareCoordinator::handle(Operation operation, const ShareKey& key, const Sh
   led->handle(operation, key, request, std::move(done));
 }
 
-void ShareCoordinator::resign_all() {
-  standby_.close();
-  while (!shards_.empty()) on_resigned(shards_.begin()->first);
-}
-
-void ShareCoordinator::on_elected(wire::PartitionIndex partition, wire::Epoch leader_epoch) {
-  StateShard* const led = shard(partition);
-  if (led != nullptr && led->runtime().availability() != wire::ErrorCode::kNotCoordinator)
-    return led->runtime().continue_in(leader_epoch);
-  on_resigned(partition);
-  std::unique_ptr<StateShard>& elected = shards_[partition];
-  elected = std::make_unique<StateShard>(
-      options_, StateShard::Ports{ports_, pruner_, outbox_, image_}, partition, leader_epoch);
-  elected->load();
-}
-
-void ShareCoordinator::on_resigned(wire::PartitionIndex partition) {
-  standby_.release(partition);
-  const Outbox::Turn turn(outbox_);
-  if (StateShard* const led = shard(partition)) led->close();
-  shards_.erase(partition);
-}
-
-void ShareCoordinator::on_high_watermark(wire::PartitionIndex partition,
-                                         wire::Offset high_watermark) {
-  const Outbox::Turn turn(outbox_);
-  if (StateShard* const led = shard(partition)) led->runtime().on_high_watermark(high_watermark);
-}
-
-void ShareCoordinator::on_replicated(wire::PartitionIndex partition) {
-  standby_.on_replicated(partition);
-}
-
-void ShareCoordinator::on_truncated(wire::PartitionIndex partition, wire::Offset) {
-  standby_.on_truncated(partition);
-}
-
-void ShareCoordinator::on_removed(wire::PartitionIndex partition) {
-  on_resigned(partition);
-  standby_.on_removed(partition);
-}
-
 void ShareCoordinator::on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr&,
                                 const metadata::ImagePtr& image) {
   image_ = image;
   // The ReplicaSet opens its replicas in this turn, long before the search for orphans.
-  if (image->topic(kStateTopic) != nullptr) standby_.remove_orphans_later();
+  if (image->topic(kStateTopic) != nullptr) on_replicas_known();
   if (changes.deleted_topics.empty()) return;
-  for (const auto& [partition, led] : shards_) led->on_topics_deleted();
+  for (const auto& [partition, led] : shards()) led->on_topics_deleted();
 }
 
 }  // namespace cluster::share_state

@@ -42,8 +42,14 @@ void StateShard::load() {
 }
 
 void StateShard::close() {
+  const coordinator::Outbox::Turn turn(ports_.outbox);
   timers_.cancel_all();
   runtime_.close();
+}
+
+void StateShard::on_high_watermark(wire::Offset high_watermark) {
+  const coordinator::Outbox::Turn turn(ports_.outbox);
+  runtime_.on_high_watermark(high_watermark);
 }
 
 bool StateShard::exists(const ShareKey& key) const {

@@ -32,7 +32,9 @@ class StateShard {
 
   void load();
   void close();
-  coordinator::PartitionRuntime& runtime() { return runtime_; }
+  void continue_in(wire::Epoch leader_epoch) { runtime_.continue_in(leader_epoch); }
+  wire::ErrorCode availability() { return runtime_.availability(); }
+  void on_high_watermark(wire::Offset high_watermark);
 
   // Posts `done` to the outbox when all that its result depends on is committed.
   // REQUIRES: within a turn of the outbox.

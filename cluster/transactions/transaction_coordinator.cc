@@ -9,6 +9,8 @@
 #include "cluster/transactions/transaction_shard.h"
 #include "wire/base/log.h"
 
+template class cluster::coordinator::Leadership<cluster::transactions::TransactionShard>;
+
 namespace cluster::transactions {
 namespace {
 
@@ -73,22 +75,15 @@ TransactionCoordinator::AddResult as_listed(
 }  // namespace
 
 TransactionCoordinator::TransactionCoordinator(TransactionOptions options, TransactionPorts ports)
-    : options_(options),
+    : Leadership({ports.clock, ports.timers, ports.reader, ports.store},
+                 coordinator::CoordinatorKind::kTransaction, inspect_record),
+      options_(options),
       ports_(ports),
       outbox_(std::make_shared<Outbox>()),
-      markers_({ports.timers, ports.transport, ports.cluster}),
-      standby_({ports.clock, ports.timers, ports.reader, ports.store},
-               coordinator::CoordinatorKind::kTransaction, inspect_record) {}
+      markers_({ports.timers, ports.transport, ports.cluster}) {}
 
 TransactionCoordinator::~TransactionCoordinator() {
   resign_all();
-}
-
-// Answers given now may bring requests: they must find no shard, not a dying one.
-void TransactionCoordinator::resign_all() {
-  standby_.close();
-  const auto shards = std::exchange(shards_, {});
-  for (const auto& [partition, shard] : shards) shard->close();
 }
 
 wire::PartitionIndex TransactionCoordinator::partition_for(
@@ -98,56 +93,30 @@ wire::PartitionIndex TransactionCoordinator::partition_for(
       ports_.cluster.transaction_partitions().value_or(options_.state_log_num_partitions));
 }
 
-void TransactionCoordinator::on_election(wire::PartitionIndex partition, wire::Epoch leader_epoch) {
-  // A leader that stays may get a new epoch (a change of the ISR): its transactions notice nothing.
-  const auto led = shards_.find(partition);
-  if (led != shards_.end() && led->second->availability() != ErrorCode::kNotCoordinator) {
-    return led->second->continue_in(leader_epoch);
-  }
-  on_resignation(partition);
-  auto shard = std::make_unique<TransactionShard>(options_, ports_, *outbox_, markers_, partition,
-                                                  leader_epoch);
-  TransactionShard& started = *shard;
-  shards_[partition] = std::move(shard);
-  started.load();
-}
-
-void TransactionCoordinator::on_resignation(wire::PartitionIndex partition) {
-  standby_.release(partition);
-  auto node = shards_.extract(partition);
-  if (!node.empty()) node.mapped()->close();
+std::unique_ptr<TransactionShard> TransactionCoordinator::make_shard(wire::PartitionIndex partition,
+                                                                     wire::Epoch leader_epoch) {
+  return std::make_unique<TransactionShard>(options_, ports_, *outbox_, markers_, partition,
+                                            leader_epoch);
 }
 
 void TransactionCoordinator::on_time_skipped() {
-  for (const auto& [partition, shard] : shards_) shard->on_time_skipped();
+  for (const auto& [partition, shard] : shards()) shard->on_time_skipped();
 }
 
 bool TransactionCoordinator::is_settled() const {
-  for (const auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : shards()) {
     if (!shard->is_idle()) return false;
   }
   return markers_.size() == 0;
 }
 
-void TransactionCoordinator::on_removed(wire::PartitionIndex partition) {
-  on_resignation(partition);
-  standby_.on_removed(partition);
-}
-
-void TransactionCoordinator::on_high_watermark(wire::PartitionIndex partition,
-                                               wire::Offset high_watermark) {
-  const auto shard = shards_.find(partition);
-  if (shard != shards_.end()) shard->second->on_high_watermark(high_watermark);
-}
-
 TransactionCoordinator::Lookup TransactionCoordinator::shard_for(std::string_view transactional_id,
                                                                  Access access) {
-  const auto found = shards_.find(partition_for(transactional_id));
-  if (found == shards_.end()) return {nullptr, ErrorCode::kNotCoordinator};
-  const ErrorCode error =
-      access == Access::kRead ? found->second->read_availability() : found->second->availability();
+  TransactionShard* const led = find_shard(partition_for(transactional_id));
+  if (led == nullptr) return {nullptr, ErrorCode::kNotCoordinator};
+  const ErrorCode error = access == Access::kRead ? led->read_availability() : led->availability();
   if (error != ErrorCode::kNone) return {nullptr, error};
-  return {found->second.get(), ErrorCode::kNone};
+  return {led, ErrorCode::kNone};
 }
 
 ErrorCode TransactionCoordinator::check_init(const wire::InitProducerIdRequest& request) const {
@@ -261,7 +230,7 @@ void TransactionCoordinator::list(const wire::ListTransactionsRequest& request,
   const TransactionFilter filter(request, ports_.clock.wall_ms());
   response.unknown_state_filters = filter.unknown_states();
   if (!filter.is_valid()) response.error_code = ErrorCode::kInvalidRegularExpression;
-  for (const auto& [partition, shard] : shards_) {
+  for (const auto& [partition, shard] : shards()) {
     const ErrorCode error = shard->read_availability();
     if (response.error_code != ErrorCode::kNone || error == ErrorCode::kNotCoordinator) continue;
     if (error != ErrorCode::kNone) {

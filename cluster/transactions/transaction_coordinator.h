@@ -15,10 +15,9 @@
 #include <string>
 #include <string_view>
 
-#include "absl/container/flat_hash_map.h"
+#include "cluster/coordinator/leadership.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_writer.h"
-#include "cluster/coordinator/standby.h"
 #include "cluster/timers.h"
 #include "cluster/transactions/producer_id_source.h"
 #include "cluster/transactions/transaction_markers.h"
@@ -37,10 +36,13 @@
 #include "wire/base/types.h"
 
 namespace cluster::transactions {
+class TransactionShard;
+}
+extern template class cluster::coordinator::Leadership<cluster::transactions::TransactionShard>;
+
+namespace cluster::transactions {
 
 inline constexpr std::string_view kTransactionTopic = "__transaction_state";
-
-class TransactionShard;
 
 struct TransactionPorts {
   const wire::Clock& clock;
@@ -53,33 +55,17 @@ struct TransactionPorts {
   const ClusterView& cluster;
 };
 
-class TransactionCoordinator {
+class TransactionCoordinator final : public coordinator::Leadership<TransactionShard> {
  public:
   // REQUIRES: every port outlives this.
   TransactionCoordinator(TransactionOptions options, TransactionPorts ports);
-  ~TransactionCoordinator();
+  ~TransactionCoordinator() override;
 
   TransactionCoordinator(const TransactionCoordinator&) = delete;
   TransactionCoordinator& operator=(const TransactionCoordinator&) = delete;
 
   wire::PartitionIndex partition_for(std::string_view transactional_id) const;
 
-  // This node has begun to lead a partition of `__transaction_state`: it loads in the background.
-  // For a partition that it leads already: under a new epoch.
-  void on_election(wire::PartitionIndex partition, wire::Epoch leader_epoch);
-  // It leads it no more: everything waiting is answered NOT_COORDINATOR.
-  void on_resignation(wire::PartitionIndex partition);
-  // Another broker leads it, and more of its log may be committed here than before.
-  void on_replicated(wire::PartitionIndex partition) { standby_.on_replicated(partition); }
-  // Its replica here has lost records, or is gone.
-  void on_truncated(wire::PartitionIndex partition) { standby_.on_truncated(partition); }
-  void on_removed(wire::PartitionIndex partition);
-  // This node has opened all of its replicas.
-  void on_replicas_known() { standby_.remove_orphans_later(); }
-  // It leads none any more, before the logs are closed.
-  void resign_all();
-  // The high watermark of a led partition has moved.
-  void on_high_watermark(wire::PartitionIndex partition, wire::Offset high_watermark);
   // The metadata image has changed: markers that wait for a leader try again.
   void on_leaders_changed() { markers_.on_leaders_changed(); }
   // A test has skipped time: transactions and their ids expire.  That is over with is_settled().
@@ -105,6 +91,9 @@ class TransactionCoordinator {
       const std::string& transactional_id);
 
  private:
+  std::unique_ptr<TransactionShard> make_shard(wire::PartitionIndex partition,
+                                               wire::Epoch leader_epoch) override;
+
   // The shard of an id, or why there is none to ask.
   struct Lookup {
     TransactionShard* shard;
@@ -120,8 +109,6 @@ class TransactionCoordinator {
   // Shared with answers that may come after this is gone.
   std::shared_ptr<coordinator::Outbox> outbox_;
   TransactionMarkers markers_;
-  absl::flat_hash_map<wire::PartitionIndex, std::unique_ptr<TransactionShard>> shards_;  // led here
-  coordinator::Standby standby_;  // of the partitions that others lead
 };
 
 }  // namespace cluster::transactions

@@ -36,7 +36,7 @@ Coordinators::Coordinators(Ports ports, const cluster::config::BrokerConfig& con
                                                         .store = rows_,
                                                         .background = &ports.background,
                                                         .persister = &persister_}),
-      group_leadership_(groups_),
+      group_images_(groups_),
       transaction_partitions_(std::string(kTransactionTopic), ports.replicas, &ports.disk),
       transactions_(cluster::options::transaction_options(config),
                     {.clock = ports.clock,
@@ -47,15 +47,15 @@ Coordinators::Coordinators(Ports ports, const cluster::config::BrokerConfig& con
                      .producer_ids = ports.producer_ids,
                      .transport = ports.transport,
                      .cluster = cluster_view_}),
-      transaction_leadership_(transactions_) {
-  ports.replicas.listen(std::string(kOffsetsTopic), group_leadership_);
-  ports.replicas.listen(std::string(kTransactionTopic), transaction_leadership_);
+      transaction_images_(transactions_) {
+  ports.replicas.listen(std::string(kOffsetsTopic), groups_);
+  ports.replicas.listen(std::string(kTransactionTopic), transactions_);
   ports.replicas.listen(std::string(kStateTopic), share_);
 }
 
 void Coordinators::listen(cluster::metadata::ImageLoader& loader) {
-  loader.add_listener(group_leadership_);
-  loader.add_listener(transaction_leadership_);
+  loader.add_listener(group_images_);
+  loader.add_listener(transaction_images_);
 }
 
 }  // namespace server

@@ -7,7 +7,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/coordinator/gathered_rows.h"
 #include "cluster/groups/group_coordinator.h"
-#include "cluster/groups/group_leadership.h"
+#include "cluster/groups/group_image_listener.h"
 #include "cluster/metadata/image_loader.h"
 #include "cluster/replica/coordinator_partitions.h"
 #include "cluster/replica/replica_set.h"
@@ -16,7 +16,7 @@
 #include "cluster/timers.h"
 #include "cluster/transactions/producer_id_source.h"
 #include "cluster/transactions/transaction_coordinator.h"
-#include "cluster/transactions/transaction_leadership.h"
+#include "cluster/transactions/transaction_image_listener.h"
 #include "cluster/transport.h"
 #include "storage/disk_executor.h"
 #include "storage/kv/key_value_store.h"
@@ -69,12 +69,12 @@ class Coordinators {
 
   cluster::replica::CoordinatorPartitions offsets_partitions_;
   cluster::groups::GroupCoordinator groups_;
-  cluster::groups::GroupLeadership group_leadership_;
+  cluster::groups::GroupImageListener group_images_;
 
   cluster::replica::CoordinatorPartitions transaction_partitions_;
   cluster::transactions::ImageClusterView cluster_view_;
   cluster::transactions::TransactionCoordinator transactions_;
-  cluster::transactions::TransactionLeadership transaction_leadership_;
+  cluster::transactions::TransactionImageListener transaction_images_;
 };
 
 }  // namespace server

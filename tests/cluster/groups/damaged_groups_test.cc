@@ -17,8 +17,7 @@ class DamagedGroupsTest : public GroupFixture {
     coordinator_ = std::make_unique<GroupCoordinator>(
         options_, GroupPorts{clock_, random_, timers_, partitions_, partitions_, store});
     ++epoch_;
-    for (const wire::PartitionIndex partition : {0, 1})
-      coordinator_->on_election(partition, epoch_);
+    for (const wire::PartitionIndex partition : {0, 1}) coordinator_->on_elected(partition, epoch_);
     timers_.run_due();
   }
   static bool is_retried(ErrorCode error) {

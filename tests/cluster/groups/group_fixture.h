@@ -63,7 +63,7 @@ class GroupFixture : public ::testing::Test {
     };
     for (wire::PartitionIndex partition = 0; partition < options_.offsets_topic_num_partitions;
          ++partition) {
-      coordinator_->on_election(partition, epoch);
+      coordinator_->on_elected(partition, epoch);
     }
     timers_.run_due();
   }

@@ -31,7 +31,7 @@ TEST_F(GroupOffsetsTest, AFollowerThatIsElectedAnswersWithoutReading) {
   timers_.advance(1'000);
   coordinator_.reset();
   partitions_.reads = 0;
-  follower.on_election(partition, 2);
+  follower.on_elected(partition, 2);
   wire::OffsetFetchRequest::OffsetFetchRequestGroup request;
   request.group_id = "group";
   request.topics = std::nullopt;
@@ -112,7 +112,7 @@ TEST_F(GroupOffsetsTest, CommitsThatAreNotCommittedAreForgottenWithTheLeadership
   commit(commit_request(1));
   partitions_.commit_at_once = false;
   const auto lost = commit(commit_request(2));
-  coordinator_->on_resignation(partition_of());
+  coordinator_->on_resigned(partition_of());
   ASSERT_TRUE(lost.answered());
   EXPECT_EQ(error_of(lost), ErrorCode::kNotCoordinator);
   partitions_.truncate_to_high_watermark(partition_of());

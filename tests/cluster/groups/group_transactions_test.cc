@@ -187,7 +187,7 @@ TEST_F(GroupTransactions, PendingOffsetsDoNotExpire) {
 }
 
 TEST_F(GroupTransactions, AMarkerForAPartitionThatIsNotLedHereIsRefused) {
-  coordinator_->on_resignation(partition_of());
+  coordinator_->on_resigned(partition_of());
   EXPECT_EQ(end(true), ErrorCode::kNotCoordinator);
 }
 

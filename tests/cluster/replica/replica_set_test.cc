@@ -4,7 +4,6 @@
 #include <gmock/gmock.h>
 
 #include "cluster/groups/group_coordinator.h"
-#include "cluster/groups/group_leadership.h"
 #include "cluster/metadata/delta.h"
 #include "cluster/replica/coordinator_partitions.h"
 #include "cluster/replica/directories/directory_assignments.h"
@@ -211,8 +210,7 @@ TEST_F(ReplicaSetTest, AGroupCoordinatorOutlivesTheWriteThatFailsItsDirectory) {
   options.offsets_topic_num_partitions = 1;
   groups::GroupCoordinator coordinator(options,
                                        {clock_, random_, timers_, partitions, partitions, store});
-  groups::GroupLeadership leadership(coordinator);
-  replicas_->listen(std::string(groups::kOffsetsTopic), leadership);
+  replicas_->listen(std::string(groups::kOffsetsTopic), coordinator);
   publish_topic(std::string(groups::kOffsetsTopic));
   timers_.run_due();
 

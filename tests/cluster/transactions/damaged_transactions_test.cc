@@ -20,8 +20,7 @@ class DamagedTransactionsTest : public TransactionFixture {
         options_, TransactionPorts{clock_, timers_, partitions_, partitions_, store, producer_ids_,
                                    brokers_, cluster_});
     ++epoch_;
-    for (const wire::PartitionIndex partition : {0, 1})
-      coordinator_->on_election(partition, epoch_);
+    for (const wire::PartitionIndex partition : {0, 1}) coordinator_->on_elected(partition, epoch_);
     timers_.run_due();
   }
   // The next read of the rows fails, on a coordinator that has no object of a finished transaction.

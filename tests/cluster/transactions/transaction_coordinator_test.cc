@@ -282,14 +282,14 @@ TEST_F(TransactionCoordinatorTest, PartitionsNotLedAndPartitionsThatLoad) {
   const wire::PartitionIndex partition = coordinator_->partition_for("tx");
   partitions_.commit_at_once = false;
   const auto adding = add_async(first);
-  coordinator_->on_resignation(partition);
+  coordinator_->on_resigned(partition);
   EXPECT_EQ(error_of(*adding), ErrorCode::kNotCoordinator);
   EXPECT_EQ(add(first), ErrorCode::kNotCoordinator);
   EXPECT_EQ(init()->error_code, ErrorCode::kNotCoordinator);
   EXPECT_EQ(end(first, true)->error_code, ErrorCode::kNotCoordinator);
   EXPECT_EQ(describe().error_code, ErrorCode::kNotCoordinator);
   // What was appended is not committed yet, so the new term still loads.
-  coordinator_->on_election(partition, 2);
+  coordinator_->on_elected(partition, 2);
   timers_.run_due();
   EXPECT_EQ(add(first), ErrorCode::kCoordinatorLoadInProgress);
   EXPECT_EQ(describe().error_code, ErrorCode::kCoordinatorLoadInProgress);
@@ -398,7 +398,7 @@ TEST_F(TransactionRestartTest, ARetryAfterARestartIsKnownByItsEpoch) {
 TEST_F(TransactionRestartTest, ACoordinatorThatStaysUnderANewEpochKeepsItsMarkers) {
   const ProducerIdAndEpoch first = ongoing();
   EXPECT_EQ(end(first, true)->error_code, ErrorCode::kNone);
-  coordinator_->on_election(coordinator_->partition_for("tx"), 7);
+  coordinator_->on_elected(coordinator_->partition_for("tx"), 7);
   brokers_.answer();
   EXPECT_EQ(state(), "CompleteCommit");
 }
@@ -548,7 +548,7 @@ TEST_F(TransactionMarkersTest, OneRequestAtATimeGathersWhatComesMeanwhile) {
 TEST_F(TransactionMarkersTest, AResignedCoordinatorForgetsItsMarkers) {
   const ProducerIdAndEpoch first = ongoing();
   EXPECT_EQ(end(first, true)->error_code, ErrorCode::kNone);
-  coordinator_->on_resignation(coordinator_->partition_for("tx"));
+  coordinator_->on_resigned(coordinator_->partition_for("tx"));
   brokers_.answer({{kPartition, ErrorCode::kNotLeaderOrFollower}});
   timers_.advance(60'000);
   EXPECT_TRUE(brokers_.sent.empty());

@@ -135,7 +135,7 @@ class TransactionFixture : public ::testing::Test {
       if (coordinator_) coordinator_->on_high_watermark(partition, offset);
     };
     for (wire::PartitionIndex partition = 0; partition < 2; ++partition) {
-      coordinator_->on_election(partition, epoch);
+      coordinator_->on_elected(partition, epoch);
     }
     timers_.run_due();
   }

@@ -18,7 +18,7 @@ TEST_F(TransactionStandbyTest, TheNextLeaderFinishesWhatWasPreparedWithoutReadin
   coordinator_ = std::move(follower);
   brokers_.sent.clear();
   partitions_.reads = 0;
-  for (const wire::PartitionIndex partition : {0, 1}) coordinator_->on_election(partition, 2);
+  for (const wire::PartitionIndex partition : {0, 1}) coordinator_->on_elected(partition, 2);
   EXPECT_EQ(partitions_.reads, 0);
   EXPECT_EQ(state(), "PrepareCommit");
   timers_.run_due();

@@ -88,7 +88,7 @@ TEST_F(WaitingRequestsTest, AWaitEndsWithKafkasAnswer) {
 TEST_F(WaitingRequestsTest, AResignationEndsEveryWait) {
   const ProducerIdAndEpoch next = completing();
   const auto added = add_async(next, {1});
-  coordinator_->on_resignation(coordinator_->partition_for("tx"));
+  coordinator_->on_resigned(coordinator_->partition_for("tx"));
   ASSERT_TRUE(added->has_value());
   EXPECT_EQ(error_of(*added), ErrorCode::kNotCoordinator);
   timers_.advance(kWaitMs);  // no timer is left behind

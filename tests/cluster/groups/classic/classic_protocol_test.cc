@@ -328,7 +328,7 @@ TEST_F(ClassicProtocolTest, RepeatedJoinReplacesTheOneThatWaits) {
 TEST_F(ClassicProtocolTest, ResignationAnswersAllWhoWait) {
   const std::string id = member_id();
   const auto waiting = join(join_request(id));
-  coordinator_->on_resignation(partition_of());
+  coordinator_->on_resigned(partition_of());
   ASSERT_TRUE(waiting.answered());
   EXPECT_EQ(waiting->error_code, ErrorCode::kNotCoordinator);
   EXPECT_EQ(heartbeat(id, 1), ErrorCode::kNotCoordinator);
@@ -337,7 +337,7 @@ TEST_F(ClassicProtocolTest, ResignationAnswersAllWhoWait) {
 TEST_F(ClassicProtocolTest, NewEpochOfTheSameLeaderDisturbsNobody) {
   const std::string id = member_id();
   const auto waiting = join(join_request(id));
-  coordinator_->on_election(partition_of(), 2);
+  coordinator_->on_elected(partition_of(), 2);
   EXPECT_FALSE(waiting.answered());
   timers_.advance(3'000);
   EXPECT_EQ(waiting->error_code, ErrorCode::kNone);

@@ -101,7 +101,7 @@ TEST_F(ConsumerRegexes, AChangeToOneThatMatchesNothingFreesThePartitions) {
 TEST_F(ConsumerRegexes, AHeartbeatThatWaitsIsAnsweredAfterAResignation) {
   const Pending<Response> pending = send(subscription_of({"a"}, "top.*"));
   EXPECT_FALSE(pending.answered());
-  coordinator_->on_resignation(partition_of());
+  coordinator_->on_resigned(partition_of());
   timers_.run_due();
   ASSERT_TRUE(pending.answered());
   EXPECT_EQ(pending->error_code, ErrorCode::kNotCoordinator);

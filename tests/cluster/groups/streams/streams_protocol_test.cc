@@ -350,7 +350,7 @@ TEST_F(StreamsGroups, RespondsOnlyWhatIsCommitted) {
   partitions_.commit_at_once = false;
   const auto pending = submit(request_of(b_));
   EXPECT_FALSE(pending.answered());
-  coordinator_->on_resignation(partition_of());
+  coordinator_->on_resigned(partition_of());
   EXPECT_EQ(pending->error_code, ErrorCode::kNotCoordinator);
 }
 

@@ -47,7 +47,7 @@ class GroupHandlersTest : public ::testing::Test {
       coordinator_->on_high_watermark(partition, offset);
     };
     for (wire::PartitionIndex partition = 0; partition < 50; ++partition) {
-      coordinator_->on_election(partition, 1);
+      coordinator_->on_elected(partition, 1);
     }
     services_.coordinators.groups = coordinator_.get();
     connection_.view =
@@ -244,7 +244,7 @@ TEST_F(GroupHandlersTest, OlderFetchHasItsGroupAtTheTop) {
 
 TEST_F(GroupHandlersTest, ErrorOfAGroupGoesWhereTheVersionHasAPlaceForIt) {
   for (wire::PartitionIndex partition = 0; partition < 50; ++partition) {
-    coordinator_->on_resignation(partition);
+    coordinator_->on_resigned(partition);
   }
   wire::OffsetFetchRequest fetch;
   fetch.group_id = "group";

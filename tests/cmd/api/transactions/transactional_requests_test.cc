@@ -10,7 +10,6 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/groups/group_coordinator.h"
-#include "cluster/groups/group_leadership.h"
 #include "cluster/replica/coordinator_partitions.h"
 #include "cluster/replica/produce/transaction_verifier.h"
 #include "cmd/api/records/produce.h"
@@ -76,8 +75,7 @@ class TransactionalRequests : public ReplicasInMemory {
                                                    .writer = *offsets_,
                                                    .reader = *offsets_,
                                                    .store = store_});
-    leadership_ = std::make_unique<cluster::groups::GroupLeadership>(*groups_);
-    replicas_->listen("__consumer_offsets", *leadership_);
+    replicas_->listen("__consumer_offsets", *groups_);
     services_.coordinators.groups = groups_.get();
     services_.records.transaction_verifier = &verifier_;
     services_.clock = &clock_;
@@ -176,7 +174,6 @@ class TransactionalRequests : public ReplicasInMemory {
   cluster::config::BrokerConfig config_ = config();
   std::unique_ptr<cluster::replica::CoordinatorPartitions> offsets_;
   std::unique_ptr<cluster::groups::GroupCoordinator> groups_;
-  std::unique_ptr<cluster::groups::GroupLeadership> leadership_;
 };
 
 TEST_F(TransactionalRequests, RefusalsAreKafkasForEachVersionOfProduce) {
@@ -303,7 +300,7 @@ TEST_F(TransactionalRequests, MarkersAreAnsweredPartitionByPartition) {
   EXPECT_EQ(mark("unknown"), ErrorCode::kUnknownTopicOrPartition);
   EXPECT_EQ(mark("tweets", -1), ErrorCode::kUnknownServerError);
   EXPECT_EQ(mark("__consumer_offsets"), ErrorCode::kNone);
-  groups_->on_resignation(0);
+  groups_->on_resigned(0);
   // What the transaction coordinator understands.
   EXPECT_EQ(mark("__consumer_offsets"), ErrorCode::kNotLeaderOrFollower);
   EXPECT_TRUE(call(handle_write_txn_markers, wire::WriteTxnMarkersRequest(), 1).markers.empty());

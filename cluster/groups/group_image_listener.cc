@@ -1,9 +1,9 @@
-#include "cluster/groups/group_leadership.h"
+#include "cluster/groups/group_image_listener.h"
 
 namespace cluster::groups {
 
-void GroupLeadership::on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr&,
-                               const metadata::ImagePtr& image) {
+void GroupImageListener::on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr&,
+                                  const metadata::ImagePtr& image) {
   if (const metadata::TopicPtr topic = image->topics().find(kOffsetsTopic)) {
     coordinator_.set_partition_count(static_cast<int32_t>(topic->partitions.size()));
   }

@@ -3,7 +3,7 @@
 
 #include "wire/base/types.h"
 
-namespace cluster::replica {
+namespace cluster::coordinator {
 
 class LeadershipListener {
  public:
@@ -20,4 +20,4 @@ class LeadershipListener {
   virtual void on_removed(wire::PartitionIndex /*partition*/) {}
 };
 
-}  // namespace cluster::replica
+}  // namespace cluster::coordinator

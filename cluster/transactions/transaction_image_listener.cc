@@ -1,4 +1,4 @@
-#include "cluster/transactions/transaction_leadership.h"
+#include "cluster/transactions/transaction_image_listener.h"
 
 namespace cluster::transactions {
 
