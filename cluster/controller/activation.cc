@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/metadata/registration.h"
+
 namespace cluster::controller {
 
 using metadata::MetadataRecord;
@@ -130,19 +132,8 @@ std::vector<MetadataRecord> own_registration(const ControllerState& state) {
   record.controller_id = options.node_id;
   record.incarnation_id = options.local_incarnation_id ? *options.local_incarnation_id
                                                        : wire::Uuid::random(state.random);
-  for (const metadata::Endpoint& listener : options.controller_listeners) {
-    auto& endpoint = record.end_points.emplace_back();
-    endpoint.name = listener.name;
-    endpoint.host = listener.host;
-    endpoint.port = listener.port;
-    endpoint.security_protocol = static_cast<int16_t>(listener.security_protocol);
-  }
-  for (const metadata::SupportedFeature& feature : features) {
-    auto& supported = record.features.emplace_back();
-    supported.name = feature.name;
-    supported.min_supported_version = feature.min_version;
-    supported.max_supported_version = feature.max_version;
-  }
+  metadata::copy_listeners(options.controller_listeners, record.end_points);
+  metadata::list_own_features(state.features(), record.features);
   return {MetadataRecord{std::move(record), 0}};
 }
 

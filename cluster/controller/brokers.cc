@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "cluster/controller/partitions.h"
+#include "cluster/metadata/registration.h"
 #include "wire/base/log.h"
 
 namespace cluster::controller {
@@ -229,21 +230,8 @@ wire::RegisterBrokerRecord registration_record(const ControllerState& state,
                                                const wire::BrokerRegistrationRequest& request) {
   wire::RegisterBrokerRecord record;
   record.broker_id = request.broker_id;
-  record.incarnation_id = request.incarnation_id;
   record.rack = request.rack;
-  for (const auto& listener : request.listeners) {
-    auto& endpoint = record.end_points.emplace_back();
-    endpoint.name = listener.name;
-    endpoint.host = listener.host;
-    endpoint.port = listener.port;
-    endpoint.security_protocol = listener.security_protocol;
-  }
-  for (const auto& feature : request.features) {
-    auto& supported = record.features.emplace_back();
-    supported.name = feature.name;
-    supported.min_supported_version = feature.min_supported_version;
-    supported.max_supported_version = feature.max_supported_version;
-  }
+  metadata::copy_registration(request, record);
   if (state.version().directory_assignment_supported()) record.log_dirs = request.log_dirs;
   return record;
 }

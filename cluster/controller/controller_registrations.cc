@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cluster/controller/brokers.h"
+#include "cluster/metadata/registration.h"
 #include "wire/base/log.h"
 
 namespace cluster::controller {
@@ -23,20 +24,7 @@ Decision<wire::ControllerRegistrationResponse> register_controller(
   }
   wire::RegisterControllerRecord record;
   record.controller_id = request.controller_id;
-  record.incarnation_id = request.incarnation_id;
-  for (const auto& listener : request.listeners) {
-    auto& endpoint = record.end_points.emplace_back();
-    endpoint.name = listener.name;
-    endpoint.host = listener.host;
-    endpoint.port = listener.port;
-    endpoint.security_protocol = listener.security_protocol;
-  }
-  for (const auto& feature : request.features) {
-    auto& supported = record.features.emplace_back();
-    supported.name = feature.name;
-    supported.min_supported_version = feature.min_supported_version;
-    supported.max_supported_version = feature.max_supported_version;
-  }
+  metadata::copy_registration(request, record);
   decision.records.push_back({std::move(record), 0});
   return decision;
 }

@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "cluster/membership/registration.h"
+#include "cluster/metadata/registration.h"
 #include "wire/base/log.h"
 
 namespace cluster {
@@ -53,8 +53,8 @@ BrokerLifecycle::BrokerLifecycle(BrokerLifecycleOptions options, const metadata:
     : options_(std::move(options)),
       log_(log),
       loader_(loader),
-      transport_(transport),
       timers_(timers),
+      channel_(transport, timers),
       retries_(options_.retry_ms, options_.heartbeat_interval_ms) {}
 
 BrokerLifecycle::~BrokerLifecycle() {
@@ -113,7 +113,8 @@ void BrokerLifecycle::cancel_start_timers() {
 
 void BrokerLifecycle::cancel_timers() {
   cancel_start_timers();
-  for (TimerId* timer : {&timer_, &shutdown_timer_, &silence_timer_})
+  channel_.cancel_timer();
+  for (TimerId* timer : {&shutdown_timer_, &silence_timer_})
     timers_.cancel(std::exchange(*timer, kNoTimer));
   for (const auto& [directory, timer] : std::exchange(unreported_, {})) timers_.cancel(timer);
 }
@@ -202,15 +203,14 @@ void BrokerLifecycle::on_leader_change(metadata::LeaderAndEpoch leader) {
 
 void BrokerLifecycle::communicate() {
   if (!started_ || state_ == State::kStopped) return;
-  if (in_flight_) {
+  if (channel_.is_in_flight()) {
     again_ = true;
     return;
   }
-  timers_.cancel(std::exchange(timer_, kNoTimer));
+  channel_.cancel_timer();
   const wire::NodeId controller = log_.leader().leader_id;
   // on_leader_change comes back to it.
   if (controller == wire::kNoNode) return;
-  in_flight_ = true;
   again_ = false;
   if (registered_) {
     send_heartbeat(controller);
@@ -220,19 +220,14 @@ void BrokerLifecycle::communicate() {
 }
 
 void BrokerLifecycle::schedule(wire::DurationMs delay_ms) {
-  timers_.cancel(timer_);
-  timer_ = timers_.schedule(delay_ms, [this] {
-    timer_ = kNoTimer;
-    communicate();
-  });
+  channel_.schedule(delay_ms, [this] { communicate(); });
 }
 
-void BrokerLifecycle::retry(const char* request, ErrorCode code,
-                            const wire::Result<PeerResponse>& result) {
-  last_error_ = result.ok() ? std::string(wire::error_name(code)) : result.error().detail;
-  const std::string_view way_out = way_out_of(code);
+void BrokerLifecycle::retry(const char* request, Outcome outcome, bool has_response) {
+  last_error_ = outcome.error_text;
+  const std::string_view way_out = way_out_of(outcome.code);
   if (!way_out.empty()) last_error_ += fmt::format(". {}", way_out);
-  if (retries_.on_failure(code)) {
+  if (retries_.on_failure(outcome.code)) {
     if (way_out.empty()) {
       wire::log::info("{} of broker {} failed: {}", request, options_.node_id, last_error_);
     } else {
@@ -241,7 +236,7 @@ void BrokerLifecycle::retry(const char* request, ErrorCode code,
   }
   wire::DurationMs delay_ms = retries_.delay_ms();
   // The session is running out, so no long backoff may outlast the outage.
-  if (registered_ && !result.ok()) {
+  if (registered_ && !has_response) {
     delay_ms = std::min(delay_ms, std::max(options_.retry_ms, options_.heartbeat_interval_ms /
                                                                   kReconnectsPerInterval));
   }
@@ -253,21 +248,20 @@ void BrokerLifecycle::send_registration(wire::NodeId controller) {
   request.broker_id = options_.node_id;
   request.cluster_id = options_.cluster_id;
   request.incarnation_id = options_.incarnation_id;
-  describe_node(request, options_.listeners, loader_.latest()->features());
+  metadata::copy_listeners(options_.listeners, request.listeners);
+  metadata::list_own_features(loader_.latest()->features(), request.features);
   request.rack = options_.rack;
   request.log_dirs = options_.log_dirs;
   request.previous_broker_epoch = options_.previous_broker_epoch;
-  transport_.send(controller_peer(controller), std::move(request),
-                  [this, alive = std::weak_ptr<bool>(alive_)](wire::Result<PeerResponse> result) {
-                    if (!alive.expired()) on_registered(result);
-                  });
+  channel_.send<wire::BrokerRegistrationResponse>(
+      controller, std::move(request),
+      [this](const auto* response, auto outcome) { on_registered(response, outcome); });
 }
 
-void BrokerLifecycle::on_registered(const wire::Result<PeerResponse>& result) {
-  in_flight_ = false;
+void BrokerLifecycle::on_registered(const wire::BrokerRegistrationResponse* response,
+                                    Outcome outcome) {
   if (state_ == State::kStopped) return;
-  const auto* response = result ? std::get_if<wire::BrokerRegistrationResponse>(&*result) : nullptr;
-  const ErrorCode code = response != nullptr ? response->error_code : ErrorCode::kNetworkException;
+  const ErrorCode code = outcome.code;
   if (response != nullptr && code != ErrorCode::kNotController)
     is_duplicate_ = code == ErrorCode::kDuplicateBrokerRegistration;
   // It would go on leading what the metadata gives to the other process.
@@ -278,7 +272,7 @@ void BrokerLifecycle::on_registered(const wire::Result<PeerResponse>& result) {
                      "from this one. Give each process its own node.id",
                      options_.node_id)});
   }
-  if (code != ErrorCode::kNone) return retry("registration", code, result);
+  if (code != ErrorCode::kNone) return retry("registration", outcome, response != nullptr);
   timers_.cancel(std::exchange(registration_timer_, kNoTimer));
   last_error_.clear();
   retries_.on_success();
@@ -301,17 +295,14 @@ void BrokerLifecycle::send_heartbeat(wire::NodeId controller) {
       loader_.image()->features().metadata_version().cordoned_log_dirs_supported()) {
     request.cordoned_log_dirs = cordoned_;
   }
-  transport_.send(controller_peer(controller), std::move(request),
-                  [this, alive = std::weak_ptr<bool>(alive_)](wire::Result<PeerResponse> result) {
-                    if (!alive.expired()) on_heartbeat(result);
-                  });
+  channel_.send<wire::BrokerHeartbeatResponse>(
+      controller, std::move(request),
+      [this](const auto* response, auto outcome) { on_heartbeat(response, outcome); });
 }
 
-void BrokerLifecycle::on_heartbeat(const wire::Result<PeerResponse>& result) {
-  in_flight_ = false;
+void BrokerLifecycle::on_heartbeat(const wire::BrokerHeartbeatResponse* response, Outcome outcome) {
   if (state_ == State::kStopped) return;
-  const auto* response = result ? std::get_if<wire::BrokerHeartbeatResponse>(&*result) : nullptr;
-  const ErrorCode code = response != nullptr ? response->error_code : ErrorCode::kNetworkException;
+  const ErrorCode code = outcome.code;
   if (code == ErrorCode::kNone) {
     retries_.on_success();
     last_error_.clear();
@@ -323,7 +314,7 @@ void BrokerLifecycle::on_heartbeat(const wire::Result<PeerResponse>& result) {
   }
   // The controller knows another registration, or none: tell it again who this is.
   if (code == ErrorCode::kStaleBrokerEpoch && state_ != State::kLeaving) registered_ = false;
-  retry("heartbeat", code, result);
+  retry("heartbeat", outcome, response != nullptr);
 }
 
 void BrokerLifecycle::advance(const wire::BrokerHeartbeatResponse& response) {

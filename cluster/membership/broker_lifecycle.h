@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/membership/controller_channel.h"
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/image_loader.h"
 #include "cluster/retry_backoff.h"
@@ -91,9 +92,11 @@ class BrokerLifecycle final : public metadata::ImageListener {
   void on_leader_change(metadata::LeaderAndEpoch leader) override;
 
  private:
+  using Outcome = ControllerChannel::Outcome;
+
   void communicate();
   void schedule(wire::DurationMs delay_ms);
-  void retry(const char* request, wire::ErrorCode code, const wire::Result<PeerResponse>& result);
+  void retry(const char* request, Outcome outcome, bool has_response);
   // What keeps the broker from running.
   std::string awaited() const;
   void log_wait_after(wire::DurationMs delay_ms);
@@ -105,16 +108,16 @@ class BrokerLifecycle final : public metadata::ImageListener {
   void leave_unasked(const char* why);
   void send_registration(wire::NodeId controller);
   void send_heartbeat(wire::NodeId controller);
-  void on_registered(const wire::Result<PeerResponse>& result);
-  void on_heartbeat(const wire::Result<PeerResponse>& result);
+  void on_registered(const wire::BrokerRegistrationResponse* response, Outcome outcome);
+  void on_heartbeat(const wire::BrokerHeartbeatResponse* response, Outcome outcome);
   void advance(const wire::BrokerHeartbeatResponse& response);
   void stop();
 
   const BrokerLifecycleOptions options_;
   const metadata::MetadataLog& log_;
   metadata::ImageLoader& loader_;
-  Transport& transport_;
   Timers& timers_;
+  ControllerChannel channel_;
 
   State state_ = State::kStarting;
   bool started_ = false;
@@ -123,7 +126,6 @@ class BrokerLifecycle final : public metadata::ImageListener {
   bool is_duplicate_ =
       false;  // the last controller that decided said that another process has the id
   int64_t epoch_ = -1;
-  bool in_flight_ = false;
   RetryBackoff retries_;
   bool again_ = false;  // something to tell came up while a request was in flight
   std::set<wire::Uuid> offline_;
@@ -136,14 +138,11 @@ class BrokerLifecycle final : public metadata::ImageListener {
   wire::Callback<void(const wire::BrokerHeartbeatResponse&)> accepted_;
   wire::Callback<void()> running_;
   wire::Callback<void()> stopped_;
-  TimerId timer_ = kNoTimer;
   TimerId shutdown_timer_ = kNoTimer;
   TimerId silence_timer_ = kNoTimer;
   TimerId wait_timer_ = kNoTimer;
   TimerId registration_timer_ = kNoTimer;
   TimerId startup_timer_ = kNoTimer;
-  // Answers hold it weakly: one that arrives after this is gone does nothing.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace cluster

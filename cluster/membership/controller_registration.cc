@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "cluster/membership/registration.h"
+#include "cluster/metadata/registration.h"
 #include "wire/base/log.h"
 
 namespace cluster {
@@ -13,13 +13,8 @@ ControllerRegistration::ControllerRegistration(Options options, const metadata::
     : options_(std::move(options)),
       log_(log),
       loader_(loader),
-      transport_(transport),
-      timers_(timers),
+      channel_(transport, timers),
       retries_(options_.retry_ms, options_.retry_max_ms) {}
-
-ControllerRegistration::~ControllerRegistration() {
-  timers_.cancel(timer_);
-}
 
 void ControllerRegistration::on_image(const metadata::ImageChanges&, const metadata::ImagePtr&,
                                       const metadata::ImagePtr&) {
@@ -38,7 +33,8 @@ bool ControllerRegistration::is_registered(const metadata::MetadataImage& image)
 
 void ControllerRegistration::register_if_needed() {
   const wire::NodeId leader = log_.leader().leader_id;
-  if (in_flight_ || timer_ != kNoTimer || leader == wire::kNoNode || leader == options_.node_id) {
+  if (channel_.is_in_flight() || channel_.has_timer() || leader == wire::kNoNode ||
+      leader == options_.node_id) {
     return;
   }
   const metadata::MetadataImage& image = *loader_.image();
@@ -49,36 +45,25 @@ void ControllerRegistration::register_if_needed() {
   wire::ControllerRegistrationRequest request;
   request.controller_id = options_.node_id;
   request.incarnation_id = options_.incarnation_id;
-  describe_node(request, options_.listeners, image.features());
-  in_flight_ = true;
-  transport_.send(controller_peer(leader), std::move(request),
-                  [this, alive = std::weak_ptr<bool>(alive_)](wire::Result<PeerResponse> result) {
-                    if (!alive.expired()) on_response(result);
-                  });
+  metadata::copy_listeners(options_.listeners, request.listeners);
+  metadata::list_own_features(image.features(), request.features);
+  channel_.send<wire::ControllerRegistrationResponse>(
+      leader, std::move(request), [this](const auto*, auto outcome) { on_response(outcome); });
 }
 
-void ControllerRegistration::on_response(const wire::Result<PeerResponse>& result) {
-  in_flight_ = false;
-  const auto* response =
-      result ? std::get_if<wire::ControllerRegistrationResponse>(&*result) : nullptr;
-  const wire::ErrorCode code =
-      response != nullptr ? response->error_code : wire::ErrorCode::kNetworkException;
+void ControllerRegistration::on_response(ControllerChannel::Outcome outcome) {
   // After a success the metadata is about to show it; if it does not, it is told again.
   wire::DurationMs delay_ms = options_.retry_ms;
-  if (code == wire::ErrorCode::kNone) {
+  if (outcome.code == wire::ErrorCode::kNone) {
     retries_.on_success();
   } else {
-    if (retries_.on_failure(code)) {
-      wire::log::info(
-          "registration of controller {} failed: {}", options_.node_id,
-          result.ok() ? wire::error_name(code) : std::string_view(result.error().detail));
+    if (retries_.on_failure(outcome.code)) {
+      wire::log::info("registration of controller {} failed: {}", options_.node_id,
+                      outcome.error_text);
     }
     delay_ms = retries_.delay_ms();
   }
-  timer_ = timers_.schedule(delay_ms, [this] {
-    timer_ = kNoTimer;
-    register_if_needed();
-  });
+  channel_.schedule(delay_ms, [this] { register_if_needed(); });
 }
 
 }  // namespace cluster

@@ -5,9 +5,9 @@
 // theirs, until the metadata shows it as it is.  Lives on shard 0.
 #pragma once
 
-#include <memory>
 #include <vector>
 
+#include "cluster/membership/controller_channel.h"
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/image_loader.h"
 #include "cluster/retry_backoff.h"
@@ -30,9 +30,6 @@ class ControllerRegistration final : public metadata::ImageListener {
   // REQUIRES: everything referenced outlives this, which has been added to the loader's listeners.
   ControllerRegistration(Options options, const metadata::MetadataLog& log,
                          metadata::ImageLoader& loader, Transport& transport, Timers& timers);
-  ~ControllerRegistration() override;
-  ControllerRegistration(const ControllerRegistration&) = delete;
-  ControllerRegistration& operator=(const ControllerRegistration&) = delete;
 
   void on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr& previous,
                 const metadata::ImagePtr& image) override;
@@ -41,18 +38,13 @@ class ControllerRegistration final : public metadata::ImageListener {
  private:
   bool is_registered(const metadata::MetadataImage& image) const;
   void register_if_needed();
-  void on_response(const wire::Result<PeerResponse>& result);
+  void on_response(ControllerChannel::Outcome outcome);
 
   const Options options_;
   const metadata::MetadataLog& log_;
   metadata::ImageLoader& loader_;
-  Transport& transport_;
-  Timers& timers_;
-  bool in_flight_ = false;
+  ControllerChannel channel_;
   RetryBackoff retries_;
-  TimerId timer_ = kNoTimer;
-  // Responses hold it weakly: one that arrives after this is gone does nothing.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace cluster

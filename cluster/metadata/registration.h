@@ -1,0 +1,47 @@
+// The listeners and features in a node's registration, whether it is a broker's or a controller's.
+// Each request and record has structs of its own for them, with the same fields.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "cluster/metadata/features.h"
+
+namespace cluster::metadata {
+
+// `listeners` are those of a request, or Endpoints.
+template <typename From, typename To>
+void copy_listeners(const std::vector<From>& listeners, std::vector<To>& to) {
+  for (const From& listener : listeners) {
+    To& endpoint = to.emplace_back();
+    endpoint.name = listener.name;
+    endpoint.host = listener.host;
+    endpoint.port = listener.port;
+    endpoint.security_protocol = static_cast<int16_t>(listener.security_protocol);
+  }
+}
+
+// The features that this node supports.
+template <typename To>
+void list_own_features(const FeaturesImage& finalized, std::vector<To>& to) {
+  for (const FeatureRange& range : registration_features(finalized)) {
+    To& feature = to.emplace_back();
+    feature.name = range.name;
+    feature.min_supported_version = range.min_version;
+    feature.max_supported_version = range.max_version;
+  }
+}
+
+template <typename Request, typename Record>
+void copy_registration(const Request& request, Record& record) {
+  record.incarnation_id = request.incarnation_id;
+  copy_listeners(request.listeners, record.end_points);
+  for (const auto& feature : request.features) {
+    auto& supported = record.features.emplace_back();
+    supported.name = feature.name;
+    supported.min_supported_version = feature.min_supported_version;
+    supported.max_supported_version = feature.max_supported_version;
+  }
+}
+
+}  // namespace cluster::metadata
