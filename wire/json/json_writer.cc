@@ -41,12 +41,14 @@ JsonWriter& JsonWriter::value(std::string_view text) {
   raw("\"");
   while (!text.empty()) {
     const std::string_view before = text;
-    const std::optional<uint32_t> code = take_utf8(text);
-    if (!code || *code < ' ') {
-      text_ += fmt::format("\\u{:04x}", code.value_or(kReplacement));
-    } else {
-      if (*code == '"' || *code == '\\') text_ += '\\';
+    if (const char c = text.front(); c >= ' ' && c <= '~') {
+      if (c == '"' || c == '\\') text_ += '\\';
+      text_ += c;
+      text.remove_prefix(1);
+    } else if (const std::optional<uint32_t> code = take_utf8(text); code && *code >= ' ') {
       text_ += before.substr(0, before.size() - text.size());
+    } else {
+      text_ += fmt::format("\\u{:04x}", code.value_or(kReplacement));
     }
   }
   text_ += '"';
