@@ -53,7 +53,10 @@ TEST_F(GroupOffsetsTest, FindsGroupsOfTheFirstLayoutWhoseIdsAreNoUtf8) {
       "c",
       "\xFC"
       "d"};
+  // All go to partition 0, though two of the decoded ids hash to partition 1.
+  coordinator_->set_partition_count(1);
   for (const std::string& group : groups) commit(commit_request(7, group));
+  coordinator_->set_partition_count(options_.offsets_topic_num_partitions);
   commit(commit_request(8, "group"));
   storage::WriteBatch metas;
   const auto cursor = store_.cursor();
