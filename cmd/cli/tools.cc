@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cmd/cli/surface.h"
+#include "cmd/os/program.h"
 
 namespace cli {
 namespace {
@@ -18,16 +19,10 @@ std::string_view plain_name(std::string_view name) {
   return name;
 }
 
-// This program's own file, which the links point to.
-std::string own_path() {
-  std::error_code error;
-  const auto path = std::filesystem::read_symlink("/proc/self/exe", error);
-  return error ? "" : path.string();
-}
-
 int link_tools(Tools tools, const std::string& directory) {
-  const std::string program = own_path();
-  if (program.empty()) return fail("cannot tell where this program is: /proc/self/exe");
+  const auto found = os::program_path();
+  if (!found.ok()) return fail(found.error().detail);
+  const std::string& program = *found;
   const std::filesystem::path bin = std::filesystem::path(directory) / "bin";
   std::error_code error;
   std::filesystem::create_directories(bin, error);

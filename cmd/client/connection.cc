@@ -6,17 +6,16 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <unistd.h>
 
 #include "cmd/client/errors.h"
 #include "cmd/client/session.h"
 #include "cmd/client/wait.h"
+#include "cmd/os/dial.h"
+#include "cmd/os/resolve.h"
+#include "cmd/os/socket_io.h"
 #include "cmd/security/client_login.h"
 #include "cmd/tls/tls_stream.h"
 #include "wire/api/api_versions.h"
@@ -41,54 +40,12 @@ bool is_end_of_slice() {
   return errno == EAGAIN || errno == EINTR;
 }
 
-void configure_socket(int socket, const ConnectOptions& options) {
-  const timeval slice{.tv_sec = 0, .tv_usec = kWaitSliceMs * 1000};
-  setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice));
-  setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &slice, sizeof(slice));  // Linux: of connect, too
-  const int on = 1;
-  setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-  setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-  for (const auto& [name, bytes] : {std::pair(SO_SNDBUF, options.send_buffer_bytes),
-                                    std::pair(SO_RCVBUF, options.receive_buffer_bytes)}) {
-    if (bytes > 0) setsockopt(socket, SOL_SOCKET, name, &bytes, sizeof(bytes));
-  }
-}
-
-using AddressList = std::unique_ptr<addrinfo, decltype(&freeaddrinfo)>;
-
-wire::Result<AddressList> resolve_broker(const BrokerAddress& address) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const int error =
-      getaddrinfo(address.host.c_str(), std::to_string(address.port).c_str(), &hints, &found);
-  if (error != 0) return failure(fmt::format("{}: {}", address.text(), gai_strerror(error)));
-  return AddressList(found, &freeaddrinfo);
-}
-
-// All addresses of the host, in the resolver's order.
-wire::Result<std::vector<std::string>> numeric_hosts(const BrokerAddress& address) {
-  const auto found = resolve_broker(address);
-  if (!found.ok()) return found.error();
-  std::vector<std::string> hosts;
-  for (const addrinfo* entry = found->get(); entry != nullptr; entry = entry->ai_next) {
-    char host[NI_MAXHOST] = {};
-    const int error = getnameinfo(entry->ai_addr, entry->ai_addrlen, host, sizeof(host), nullptr, 0,
-                                  NI_NUMERICHOST);
-    if (error != 0) return failure(fmt::format("{}: {}", address.text(), gai_strerror(error)));
-    hosts.emplace_back(host);
-  }
-  return hosts;
-}
-
 // Waits a slice for a connect that is under way.  Returns its errno, EINPROGRESS if it goes on.
 int outcome_of_connect(Caller& caller, int socket) {
   const WaitSlice slice(caller);
   pollfd writable{.fd = socket, .events = POLLOUT, .revents = 0};
   if (::poll(&writable, 1, kWaitSliceMs) <= 0) return EINPROGRESS;
-  int error = 0;
-  socklen_t size = sizeof(error);
-  return getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno;
+  return os::dial_error(socket);
 }
 
 }  // namespace
@@ -136,19 +93,19 @@ class BrokerConnection::SocketWait {
   Wait wait_;
 };
 
-// The host of `address` is numeric.  An error has only the system's reason.
-wire::Result<int> BrokerConnection::connect_socket(const BrokerAddress& address,
+// An error has only the system's reason.
+wire::Result<int> BrokerConnection::connect_socket(const os::Endpoint& endpoint,
                                                    const ConnectOptions& options, Caller& caller,
                                                    wire::DurationMs timeout_ms) {
-  const auto found = resolve_broker(address);
-  if (!found.ok()) return found.error();
-  const addrinfo& entry = **found;
-  const int socket = ::socket(entry.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (socket < 0) return failure(std::strerror(errno));
-  configure_socket(socket, options);
-  const std::string peer = address.text();
+  const std::string peer = BrokerAddress{endpoint.host(), endpoint.port()}.text();
   SocketWait wait(caller, peer, "a TCP connect", timeout_ms);
-  int reason = ::connect(socket, entry.ai_addr, entry.ai_addrlen) == 0 ? 0 : errno;
+  auto [socket, reason] =
+      os::dial(endpoint, {.block_ms = kWaitSliceMs,
+                          .no_delay = true,
+                          .keep_alive = true,
+                          .send_buffer_bytes = options.send_buffer_bytes,
+                          .receive_buffer_bytes = options.receive_buffer_bytes});
+  if (socket < 0) return failure(std::strerror(reason));
   while (reason == EINPROGRESS || reason == EINTR) {
     reason = outcome_of_connect(caller, socket);
     if (reason == EINPROGRESS && !wait.go_on().ok()) reason = ETIMEDOUT;
@@ -174,21 +131,22 @@ wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::open(
 wire::Result<std::unique_ptr<BrokerConnection>> BrokerConnection::dial(
     const BrokerAddress& address, const ConnectOptions& options, Caller& caller,
     wire::DurationMs timeout_ms) {
-  const auto hosts = numeric_hosts(address);
-  if (!hosts.ok()) return hosts.error();
+  const os::Resolution found = os::resolve(address.host, std::to_string(address.port));
+  if (found.error != 0)
+    return failure(fmt::format("{}: {}", address.text(), os::resolve_error_text(found.error)));
   const wire::DurationMs connect_ms = std::min(timeout_ms, options.connect_timeout_ms);
   const auto* const security = options.security.get();
   // What an address did after it had accepted says more than that another refused.
   std::optional<wire::Error> not_ready;
   std::string reason;
-  for (const std::string& host : *hosts) {
-    const auto socket = connect_socket({host, address.port}, options, caller, connect_ms);
+  for (const os::Endpoint& endpoint : found.endpoints) {
+    const auto socket = connect_socket(endpoint, options, caller, connect_ms);
     if (!socket.ok()) {
       reason = socket.error().detail;
       continue;
     }
     // A proxy accepts connections while its broker is down.  The next address must not wait for it.
-    const bool is_last = &host == &hosts->back();
+    const bool is_last = &endpoint == &found.endpoints.back();
     std::unique_ptr<BrokerConnection> connection(new BrokerConnection(
         caller, *socket, address.text(), options.client_id, is_last ? timeout_ms : connect_ms));
     wire::Status ready;
@@ -329,8 +287,7 @@ wire::Error BrokerConnection::broken(wire::ApiKey key) const {
 }
 
 bool BrokerConnection::is_lost() const {
-  pollfd socket{.fd = socket_, .events = POLLRDHUP, .revents = 0};
-  return has_failed_ || ::poll(&socket, 1, 0) != 0;
+  return has_failed_ || os::has_peer_closed(socket_);
 }
 
 wire::Status BrokerConnection::send_all(const std::vector<wire::Bytes>& chunks, wire::ApiKey key) {

@@ -21,6 +21,10 @@
 #include "wire/reader.h"
 #include "wire/writer.h"
 
+namespace os {
+class Endpoint;
+}
+
 namespace security {
 struct ClientSecurity;
 }
@@ -141,7 +145,7 @@ class BrokerConnection {
                                                               const ConnectOptions& options,
                                                               Caller& caller,
                                                               wire::DurationMs timeout_ms);
-  static wire::Result<int> connect_socket(const BrokerAddress& address,
+  static wire::Result<int> connect_socket(const os::Endpoint& endpoint,
                                           const ConnectOptions& options, Caller& caller,
                                           wire::DurationMs timeout_ms);
   wire::Status start_tls(const std::string& host, const security::ClientSecurity& security);

@@ -9,12 +9,15 @@
 #include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
-#include <netdb.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#include "cmd/os/dial.h"
+#include "cmd/os/event.h"
+#include "cmd/os/resolve.h"
 
 namespace http {
 namespace {
@@ -33,26 +36,18 @@ wire::Error system_failure(int error) {
   return {wire::ErrorCode::kNetworkException, std::strerror(error)};
 }
 
-// getaddrinfo() has no timeout and cannot be cancelled.  It runs on a thread that may outlive the request.
+// A lookup has no timeout and cannot be cancelled.  It runs on a thread that may outlive the request.
 struct Lookup {
-  Lookup() = default;
-  Lookup(const Lookup&) = delete;
-  Lookup& operator=(const Lookup&) = delete;
-  ~Lookup() {
-    if (addresses != nullptr) ::freeaddrinfo(addresses);
-    if (finished >= 0) ::close(finished);
-  }
-
   void run(const Url& url) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_STREAM;
-    error = ::getaddrinfo(url.host.c_str(), url.port.c_str(), &hints, &addresses);
-    ::eventfd_write(finished, 1);
+    os::Resolution found = os::resolve(url.host, url.port);
+    endpoints = std::move(found.endpoints);
+    error = found.error;
+    finished.set();
   }
 
-  const int finished = ::eventfd(0, EFD_CLOEXEC);
-  addrinfo* addresses = nullptr;
-  std::atomic<int> error = 0;  // its store publishes `addresses`
+  os::Event finished;
+  std::vector<os::Endpoint> endpoints;
+  std::atomic<int> error = 0;  // its store publishes `endpoints`
 };
 
 }  // namespace
@@ -82,16 +77,15 @@ wire::Status ClientSocket::wait(int fd, short events, Time end) const {
 
 wire::Status ClientSocket::connect(const Url& url) {
   const auto lookup = std::make_shared<Lookup>();
-  if (lookup->finished < 0) return system_failure(errno);
+  if (lookup->finished.descriptor() < 0) return system_failure(errno);
   std::thread([lookup, url] { lookup->run(url); }).detach();
-  if (auto found = wait(lookup->finished, POLLIN, end_); !found.ok()) return found;
+  if (auto found = wait(lookup->finished.descriptor(), POLLIN, end_); !found.ok()) return found;
   if (const int error = lookup->error; error != 0)
-    return wire::Error{wire::ErrorCode::kNetworkException, ::gai_strerror(error)};
+    return wire::Error{wire::ErrorCode::kNetworkException, os::resolve_error_text(error)};
 
   wire::Status connected = system_failure(EADDRNOTAVAIL);
-  for (const addrinfo* address = lookup->addresses; address != nullptr;
-       address = address->ai_next) {
-    connected = connect_to(*address);
+  for (const os::Endpoint& endpoint : lookup->endpoints) {
+    connected = connect_to(endpoint);
     if (connected.ok() || connected.error().code != wire::ErrorCode::kNetworkException) break;
   }
   if (connected.ok() && url.has_tls)
@@ -99,18 +93,15 @@ wire::Status ClientSocket::connect(const Url& url) {
   return connected;
 }
 
-wire::Status ClientSocket::connect_to(const addrinfo& address) {
+wire::Status ClientSocket::connect_to(const os::Endpoint& endpoint) {
   close();
-  socket_ = ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-  if (socket_ < 0) return system_failure(errno);
-  if (::connect(socket_, address.ai_addr, address.ai_addrlen) == 0) return {};
-  if (errno != EINPROGRESS) return system_failure(errno);
+  const os::Dialed dialed = os::dial(endpoint, {});
+  socket_ = dialed.socket;
+  if (dialed.error == 0) return {};
+  if (!dialed.is_under_way()) return system_failure(dialed.error);
   const Time end = std::min(end_, time_after(options_.connect_timeout_ms));
   if (auto ready = wait(socket_, POLLOUT, end); !ready.ok()) return ready;
-  int error = 0;
-  socklen_t size = sizeof(error);
-  ::getsockopt(socket_, SOL_SOCKET, SO_ERROR, &error, &size);
-  if (error != 0) return system_failure(error);
+  if (const int error = os::dial_error(socket_); error != 0) return system_failure(error);
   return {};
 }
 

@@ -10,10 +10,9 @@
 #include <string_view>
 
 #include "cmd/http/client.h"
+#include "cmd/os/endpoint.h"
 #include "cmd/tls/tls_stream.h"
 #include "wire/base/result.h"
-
-struct addrinfo;
 
 namespace http {
 
@@ -34,7 +33,7 @@ class ClientSocket {
   using Time = std::chrono::steady_clock::time_point;
 
   wire::Status wait(int fd, short events, Time end) const;
-  wire::Status connect_to(const addrinfo& address);
+  wire::Status connect_to(const os::Endpoint& endpoint);
   wire::Error failure(int error) const;
   void close();
 

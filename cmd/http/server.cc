@@ -21,11 +21,12 @@
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <boost/beast/http/write.hpp>
-#include <pthread.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/os/ip_address.h"
+#include "cmd/os/listen.h"
+#include "cmd/os/worker_thread.h"
 #include "wire/base/log.h"
 
 namespace http {
@@ -158,7 +159,7 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
     socket = -1;
     wait_for_clients();
     thread_ = std::thread([this] {
-      ::pthread_setname_np(::pthread_self(), "http");
+      os::name_this_thread("http");
       context_.run();
     });
   }
@@ -266,7 +267,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
                                {static_cast<const char*>(unparsed.data()), unparsed.size()}));
     }
     if (const auto refusal = refusal_of(*parser_)) return refuse(*refusal);
-    keeps_alive_ = parser_->keep_alive();
+    keeps_alive_ = loop_.options_.keeps_alive && parser_->keep_alive();
     body_left_ = parser_->content_length().value_or(0);
     if (body_left_ > loop_.options_.body_bytes_max) return refuse(status::payload_too_large);
     if (body_left_ > 0 && beast::iequals(parser_->get()[field::expect], "100-continue")) {
@@ -366,8 +367,7 @@ void Server::Loop::wait_for_clients() {
 
 // Not Asio's accept: child processes would inherit its sockets.
 void Server::Loop::accept() {
-  const int descriptor =
-      ::accept4(listener_.native_handle(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+  const int descriptor = os::accept_client(listener_.native_handle());
   if (descriptor >= 0) {
     serve(descriptor);
   } else if (errno == EMFILE || errno == ENFILE) {

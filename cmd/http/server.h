@@ -57,6 +57,7 @@ struct ServerOptions {
   // odradek.http.timeout.ms: for a whole request to arrive, and for each progress of a response.
   wire::DurationMs timeout_ms = 15'000;
   size_t body_bytes_max = size_t{64} << 10;
+  bool keeps_alive = true;  // false: a connection is closed after its first response
 };
 
 class Server {

@@ -21,10 +21,10 @@
 #include <gssapi/gssapi_krb5.h>
 #include <krb5/krb5.h>
 #include <strings.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "cmd/kerberos/message.h"
+#include "cmd/os/memory_file.h"
 
 namespace kerberos {
 namespace {
@@ -193,10 +193,10 @@ Message Credential::acquire(std::string principal, gss_cred_usage_t usage, Store
 Message Credential::open_acceptor(std::string principal, const std::string& keytab) {
   // Without a replay cache, who has recorded a login could repeat it: few clients ask for mutual authentication.  Like
   // Java's it is in memory, where no disk holds up a login and none has to be writable.
-  const int replays = ::memfd_create("replays", MFD_CLOEXEC);
-  const std::string cache = "file2:/proc/self/fd/" + std::to_string(replays);
+  const auto replays = os::create_memory_file("replays");
+  const std::string cache = "file2:" + replays.value_or("");
   Store store;
-  if (replays >= 0) store.push_back({"rcache", cache.c_str()});
+  if (replays) store.push_back({"rcache", cache.c_str()});
   if (!keytab.empty()) store.push_back({"keytab", keytab.c_str()});
   return acquire(std::move(principal), GSS_C_ACCEPT, std::move(store));
 }

@@ -5,6 +5,7 @@
 #include <sstream>
 #include <string_view>
 
+#include <malloc.h>
 #include <unistd.h>
 
 namespace os {
@@ -49,12 +50,17 @@ size_t memory_limit_of_groups(const std::string& groups, const std::string& root
   return least;
 }
 
+// Not uv_get_constrained_memory(): it does not look at the groups above the process's own.
 size_t memory_of_process() {
   const size_t of_machine =
       static_cast<size_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<size_t>(sysconf(_SC_PAGESIZE));
   std::ostringstream groups;
   groups << std::ifstream("/proc/self/cgroup").rdbuf();
   return std::min(of_machine, memory_limit_of_groups(groups.str(), "/sys/fs/cgroup"));
+}
+
+void return_free_memory() {
+  ::malloc_trim(0);
 }
 
 }  // namespace os

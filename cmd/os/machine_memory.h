@@ -9,6 +9,9 @@ namespace os {
 
 size_t memory_of_process();
 
+// Gives the system the free memory that the allocator would keep.
+void return_free_memory();
+
 // The least limit of the control groups that /proc/self/cgroup names, with the files of groups below
 // `root`; SIZE_MAX if there is none.
 size_t memory_limit_of_groups(const std::string& groups, const std::string& root);

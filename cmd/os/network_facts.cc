@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <climits>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -15,7 +14,9 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <unistd.h>
+#include <uv.h>
 
+#include "cmd/os/mounts.h"
 #include "wire/base/text.h"
 
 namespace os {
@@ -52,6 +53,7 @@ int prefix_bits_of(const sockaddr* mask) {
   return bits;
 }
 
+// Not uv_interface_addresses(): it leaves out the interfaces that have no carrier yet.
 std::vector<NetworkFacts::Interface> read_interfaces() {
   ifaddrs* list = nullptr;
   if (::getifaddrs(&list) != 0) return {};
@@ -74,8 +76,7 @@ bool exists(const char* path) {
 Place read_place() {
   if (std::getenv("KUBERNETES_SERVICE_HOST") != nullptr) return Place::kPod;
   if (exists("/run/.containerenv")) return Place::kContainer;
-  if (exists("/.dockerenv") && !has_own_disk(text_of("/proc/self/mountinfo")))
-    return Place::kContainer;
+  if (exists("/.dockerenv") && !has_own_disk(read_mount_table())) return Place::kContainer;
   if (const char* engine = std::getenv("container"); engine != nullptr && *engine != '\0')
     return Place::kContainer;
   const std::string groups = text_of("/proc/1/cgroup");
@@ -132,9 +133,10 @@ bool has_own_disk(std::string_view mounts) {
 }
 
 std::string machine_name() {
-  char name[HOST_NAME_MAX + 1] = {};
-  if (::gethostname(name, sizeof(name) - 1) != 0 || name[0] == '\0') return "localhost";
-  return name;
+  std::array<char, UV_MAXHOSTNAMESIZE> name{};
+  size_t size = name.size();
+  if (uv_os_gethostname(name.data(), &size) != 0 || size == 0) return "localhost";
+  return name.data();
 }
 
 bool NetworkFacts::has(const IpAddress& address) const {

@@ -63,15 +63,21 @@ std::optional<ProcessFacts> parse_process_stat(std::string_view stat, std::strin
   return facts;
 }
 
-std::optional<ProcessFacts> read_process_facts() {
-  auto facts = parse_process_stat(read_all("/proc/self/stat"), read_all("/proc/stat"),
-                                  sysconf(_SC_CLK_TCK), static_cast<uint64_t>(getpagesize()));
-  if (!facts) return std::nullopt;
+uint64_t count_open_descriptors() {
+  uint64_t count = 0;
   std::error_code error;
   std::filesystem::directory_iterator descriptors("/proc/self/fd", error);
   for (; !error && descriptors != std::filesystem::directory_iterator();
        descriptors.increment(error))
-    ++facts->open_descriptors;
+    ++count;
+  return count;
+}
+
+std::optional<ProcessFacts> read_process_facts() {
+  auto facts = parse_process_stat(read_all("/proc/self/stat"), read_all("/proc/stat"),
+                                  sysconf(_SC_CLK_TCK), static_cast<uint64_t>(getpagesize()));
+  if (!facts) return std::nullopt;
+  facts->open_descriptors = count_open_descriptors();
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) == 0) facts->descriptors_max = limit.rlim_cur;
   return facts;

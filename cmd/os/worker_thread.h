@@ -3,7 +3,9 @@
 
 namespace os {
 
-// Names this thread (at most 15 characters count) and leaves signals to the broker's shard.
+// At most 15 characters count.
+void name_this_thread(const char* name);
+// Names this thread and leaves signals to the broker's shard.
 void begin_worker_thread(const char* name);
 
 }  // namespace os

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include "cmd/os/system_random.h"
 #include "cmd/os/worker_thread.h"
@@ -55,11 +53,7 @@ wire::TimestampMs renewal_time(const Credential& credential, const RenewalRules&
 }
 
 CredentialCache::CredentialCache(std::string what, Fetch fetch, const RenewalRules& rules, Now now)
-    : what_(std::move(what)),
-      fetch_(std::move(fetch)),
-      rules_(rules),
-      now_(std::move(now)),
-      cancelled_(::eventfd(0, EFD_CLOEXEC)) {}
+    : what_(std::move(what)), fetch_(std::move(fetch)), rules_(rules), now_(std::move(now)) {}
 
 CredentialCache::~CredentialCache() {
   {
@@ -67,9 +61,8 @@ CredentialCache::~CredentialCache() {
     is_closing_ = true;
   }
   changed_.notify_all();
-  ::eventfd_write(cancelled_, 1);
+  cancelled_.set();
   if (renewer_.joinable()) renewer_.join();
-  ::close(cancelled_);
 }
 
 wire::Result<std::string> CredentialCache::get(const std::string& key) {
@@ -104,7 +97,7 @@ void CredentialCache::fetch(std::unique_lock<std::mutex>& lock, const std::strin
                             Entry& entry) {
   entry.is_fetching = true;
   lock.unlock();
-  auto fetched = fetch_(key, cancelled_);
+  auto fetched = fetch_(key, cancelled_.descriptor());
   lock.lock();
   entry.is_fetching = false;
   changed_.notify_all();

@@ -12,6 +12,7 @@
 #include <string>
 #include <thread>
 
+#include "cmd/os/event.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
@@ -76,7 +77,7 @@ class CredentialCache {
   const Fetch fetch_;
   const RenewalRules rules_;
   const Now now_;
-  const int cancelled_;  // an eventfd
+  os::Event cancelled_;
 
   std::mutex mutex_;
   std::condition_variable changed_;

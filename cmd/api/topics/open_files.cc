@@ -1,9 +1,6 @@
 #include "cmd/api/topics/open_files.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <iterator>
-#include <system_error>
 
 #include <fmt/core.h>
 #include <sys/resource.h>
@@ -11,6 +8,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cmd/api/services.h"
+#include "cmd/os/process_facts.h"
 
 namespace api {
 namespace {
@@ -23,12 +21,6 @@ constexpr size_t kKeptFree = 64;
 bool is_in_memory(const Services& services) {
   return services.config != nullptr &&
          services.config->durability() == cluster::config::Durability::kMemory;
-}
-
-size_t open_descriptors() {
-  std::error_code error;
-  const std::filesystem::directory_iterator all("/proc/self/fd", error);
-  return error ? 0 : static_cast<size_t>(std::distance(begin(all), end(all)));
 }
 
 }  // namespace
@@ -61,7 +53,7 @@ std::optional<std::string> why_too_many_partitions(const Services& services, siz
   }
   // All of them are open until their first sync.
   if (partitions <= kFewPartitions) return std::nullopt;
-  const size_t taken = open_descriptors() + kKeptFree;
+  const size_t taken = os::count_open_descriptors() + kKeptFree;
   const size_t free = limit.rlim_cur > taken ? limit.rlim_cur - taken : 0;
   if (partitions <= free) return std::nullopt;
   return fmt::format(

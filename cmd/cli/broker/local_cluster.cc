@@ -9,19 +9,18 @@
 #include <cstring>
 #include <utility>
 
-#include <fcntl.h>
 #include <fmt/core.h>
 #include <poll.h>
-#include <sys/prctl.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cmd/cli/cli.h"
 #include "cmd/cli/surface.h"
+#include "cmd/os/child_process.h"
+#include "cmd/os/local_socket.h"
 #include "cmd/os/process_watch.h"
+#include "cmd/os/signal_queue.h"
 #include "cmd/server/runtime/signals.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
@@ -46,20 +45,8 @@ sigset_t stop_and_child_signals() {
   return set;
 }
 
-// In the abstract namespace of Linux: it leaves no file behind.
-std::pair<sockaddr_un, socklen_t> control_address(uint16_t port) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  const std::string name = fmt::format("odradek/up/{}", port);
-  std::copy(name.begin(), name.end(), address.sun_path + 1);
-  return {address, static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size())};
-}
-
-bool is_same_user(int connection) {
-  ucred peer{};
-  socklen_t size = sizeof(peer);
-  return ::getsockopt(connection, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 &&
-         (peer.uid == ::geteuid() || peer.uid == 0);
+std::string control_name(uint16_t port) {
+  return fmt::format("odradek/up/{}", port);
 }
 
 std::string receive(int connection) {
@@ -112,12 +99,11 @@ void LocalCluster::close_descriptors() {
 wire::Status LocalCluster::open() {
   const sigset_t set = stop_and_child_signals();
   sigprocmask(SIG_BLOCK, &set, nullptr);
-  signals_ = ::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
-  control_ = ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
-  if (signals_ < 0 || control_ < 0 || ::pipe2(progress_, O_CLOEXEC) != 0)
+  signals_ = os::open_signal_queue(set);
+  control_ = os::open_local_socket();
+  if (signals_ < 0 || control_ < 0 || !os::open_pipe(progress_))
     return system_error("cannot start a cluster");
-  const auto [address, size] = control_address(port_);
-  if (::bind(control_, reinterpret_cast<const sockaddr*>(&address), size) != 0) {
+  if (!os::bind_local(control_, control_name(port_))) {
     return wire::Error{wire::ErrorCode::kInvalidRequest,
                        fmt::format("a cluster of `odradek up` runs on port {} already: stop it, or "
                                    "take another --port",
@@ -148,14 +134,14 @@ bool LocalCluster::has_quorum() const {
 
 void LocalCluster::begin(Process& process) {
   int output[2];
-  CHECK(::pipe2(output, O_CLOEXEC) == 0);
+  CHECK(os::open_pipe(output));
   std::fflush(nullptr);
   const pid_t supervisor = ::getpid();
   process.pid = ::fork();
   CHECK(process.pid >= 0);
   if (process.pid == 0) {
     // Before the check, so that the end of the supervisor is noticed in either case.
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    os::end_with_parent();
     if (::getppid() != supervisor) std::_Exit(kFailed);
     be_node(process, output[1]);
   }
@@ -246,13 +232,12 @@ void LocalCluster::take_progress() {
 }
 
 void LocalCluster::take_signals() {
-  signalfd_siginfo signal{};
-  while (::read(signals_, &signal, sizeof(signal)) == sizeof(signal)) {
-    if (signal.ssi_signo == SIGCHLD) {
+  while (const auto signal = os::next_signal(signals_)) {
+    if (*signal == SIGCHLD) {
       take_ended();
     } else if (!is_stopping_) {
       stop_all(SIGTERM);
-    } else if (signal.ssi_signo != SIGHUP) {
+    } else if (*signal != SIGHUP) {
       // Somebody does not want to wait.  A terminal that closes may send two SIGHUP.
       stop_all(SIGKILL);
     }
@@ -294,11 +279,11 @@ void LocalCluster::on_ended(Process& process, int status) {
 }
 
 void LocalCluster::take_command() {
-  const int connection = ::accept4(control_, nullptr, nullptr, SOCK_CLOEXEC);
+  const int connection = os::accept_local(control_);
   if (connection < 0) return;
   const timeval patience{.tv_sec = 1, .tv_usec = 0};
   ::setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
-  if (!is_same_user(connection))
+  if (!os::is_same_user(connection))
     return answer(connection, refuse_cluster("the cluster belongs to another user"));
   const std::string said = obey(receive(connection), connection);
   if (!said.empty()) answer(connection, said);
@@ -400,11 +385,10 @@ std::string LocalCluster::outcome_of_start(const PendingCommand& command) const 
 }
 
 wire::Result<std::string> command_local_cluster(uint16_t port, const std::string& command) {
-  const int connection = ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
+  const int connection = os::open_local_socket();
   if (connection < 0) return system_error("cannot ask the cluster");
-  const auto [address, size] = control_address(port);
   std::string said;
-  if (::connect(connection, reinterpret_cast<const sockaddr*>(&address), size) == 0 &&
+  if (os::connect_local(connection, control_name(port)) &&
       ::send(connection, command.data(), command.size(), MSG_NOSIGNAL) > 0) {
     said = receive(connection);
   }

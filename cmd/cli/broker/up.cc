@@ -8,9 +8,7 @@
 #include <utility>
 
 #include <CLI/CLI.hpp>
-#include <arpa/inet.h>
 #include <fmt/core.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "cluster/membership/formatter.h"
@@ -23,6 +21,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/standard_streams.h"
+#include "cmd/os/listen.h"
 #include "cmd/os/system_random.h"
 #include "cmd/server/connections/listener.h"
 #include "cmd/server/runtime/signals.h"
@@ -59,21 +58,8 @@ struct Layout {
   int nodes() const { return std::max(brokers, controllers); }
 };
 
-// Held all at once, so that they differ; free again when this returns.
 wire::Result<std::vector<uint16_t>> free_ports(size_t count) {
-  std::vector<int> sockets;
-  std::vector<uint16_t> ports;
-  for (size_t i = 0; i < count; ++i) {
-    sockets.push_back(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    auto* const any = reinterpret_cast<sockaddr*>(&address);
-    if (::bind(sockets.back(), any, size) == 0 && ::getsockname(sockets.back(), any, &size) == 0)
-      ports.push_back(ntohs(address.sin_port));
-  }
-  for (const int socket : sockets) ::close(socket);
+  std::vector<uint16_t> ports = os::free_loopback_ports(count);
   if (ports.size() == count) return ports;
   return wire::Error{wire::ErrorCode::kUnknownServerError, "there are no free ports on 127.0.0.1"};
 }

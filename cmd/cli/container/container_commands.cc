@@ -12,6 +12,7 @@
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/written_file.h"
 #include "cmd/cli/surface.h"
+#include "cmd/os/mounts.h"
 #include "cmd/os/network_facts.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -42,8 +43,7 @@ container::Findings findings_of(const ContainerFlags& flags, const CLI::App& com
 
 int configure_container(const ContainerFlags& flags, const CLI::App& command) {
   const container::Container facts = container::this_container();
-  if (facts.mounts.empty())
-    return fail("cannot read /proc/self/mountinfo, which tells where the volumes are: mount /proc");
+  if (facts.mounts.empty()) return fail(std::string(os::kNoMountTable));
   container::Request request;
   request.file = flags.file;
   request.findings = findings_of(flags, command);

@@ -19,6 +19,7 @@
 #include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/written_file.h"
+#include "cmd/os/mounts.h"
 #include "cmd/os/network_facts.h"
 #include "cmd/os/process_environment.h"
 #include "cmd/os/system_random.h"
@@ -87,12 +88,10 @@ Resolution resolve_host(const std::string& host) {
 // Where a read-only root is writable.  Containers may share these folders, but not a mount namespace.
 // Liveness probes look for "kafka" in the broker's command line.
 std::array<std::string, 2> private_paths(const std::string& usual) {
-  struct stat info {};
-  const auto id = ::stat("/proc/self/ns/mnt", &info) == 0 ? info.st_ino : 0;
   std::string path = real_path(usual);
   std::replace(path.begin(), path.end(), '/', '-');
-  const std::string name = fmt::format("kafka-{}{}", id, path);
-  return {"/dev/shm/" + name, "/tmp/" + name};
+  const std::string name = fmt::format("kafka-{}{}", os::mount_namespace_id(), path);
+  return {fmt::format("{}/{}", os::kSharedMemoryFolder, name), "/tmp/" + name};
 }
 
 wire::Status write_text(const std::string& path, std::string_view text, int flags, mode_t mode) {
@@ -139,8 +138,7 @@ bool is_in_image() {
 Container this_container() {
   Container container;
   container.environment = os::process_environment();
-  if (const auto mounts = os::read_bytes("/proc/self/mountinfo"); mounts.ok())
-    container.mounts = parse_mounts(*mounts);
+  container.mounts = parse_mounts(os::read_mount_table());
   container.host_name = os::machine_name();
   container.is_pod = container.environment.contains("KUBERNETES_SERVICE_HOST");
   os::SystemRandom random;

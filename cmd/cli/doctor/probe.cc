@@ -5,32 +5,24 @@
 #include <cstring>
 #include <set>
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fmt/core.h>
-#include <netdb.h>
-#include <netinet/in.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <unistd.h>
 
+#include "cmd/os/dial.h"
 #include "cmd/os/network_facts.h"
+#include "cmd/os/resolve.h"
 #include "wire/api/api_versions.h"
 #include "wire/frame.h"
 
 namespace cli::doctor {
 namespace {
 
-constexpr int kConnectSeconds = 3;
+constexpr wire::DurationMs kConnectMs = 3'000;
 constexpr int kAnswerMs = 3'000;
 constexpr size_t kSniffedBytes = 16;
-
-std::string address_text(const addrinfo& entry) {
-  char text[NI_MAXHOST] = "";
-  getnameinfo(entry.ai_addr, entry.ai_addrlen, text, sizeof(text), nullptr, 0, NI_NUMERICHOST);
-  return text;
-}
 
 std::string printable(std::string_view bytes) {
   std::string text;
@@ -43,16 +35,12 @@ std::string printable(std::string_view bytes) {
 }
 
 // A web server waits for the end of what it takes for a request line.
-void ask_for_web_page(const addrinfo& entry, Attempt& attempt) {
-  const int socket = ::socket(entry.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+void ask_for_web_page(const os::Endpoint& endpoint, Attempt& attempt) {
+  const auto [socket, error] = os::dial(endpoint, {.block_ms = kConnectMs});
   if (socket < 0) return;
-  const timeval timeout{.tv_sec = kConnectSeconds, .tv_usec = 0};
-  setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
-  setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
   constexpr std::string_view kRequest = "HEAD / HTTP/1.0\r\n\r\n";
   char answer[kSniffedBytes];
-  if (::connect(socket, entry.ai_addr, entry.ai_addrlen) == 0 &&
-      ::send(socket, kRequest.data(), kRequest.size(), MSG_NOSIGNAL) > 0) {
+  if (error == 0 && ::send(socket, kRequest.data(), kRequest.size(), MSG_NOSIGNAL) > 0) {
     const ssize_t count = ::recv(socket, answer, sizeof(answer), 0);
     if (count > 0 && sniff({answer, static_cast<size_t>(count)}) == Reply::kHttp) {
       attempt.reply = Reply::kHttp;
@@ -101,25 +89,18 @@ void listen_to(int socket, Attempt& attempt) {
   if (attempt.reply != Reply::kKafka) attempt.detail = printable(bytes);
 }
 
-Attempt try_address(const addrinfo& entry) {
-  Attempt attempt{.ip = address_text(entry), .reply = Reply::kUnreachable, .detail = ""};
-  const int socket = ::socket(entry.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (socket < 0) {
-    attempt.detail = std::strerror(errno);
-    return attempt;
-  }
-  const timeval timeout{.tv_sec = kConnectSeconds, .tv_usec = 0};
-  setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout));
-  if (::connect(socket, entry.ai_addr, entry.ai_addrlen) == 0) {
+Attempt try_address(const os::Endpoint& endpoint) {
+  Attempt attempt{.ip = endpoint.host(), .reply = Reply::kUnreachable, .detail = ""};
+  const auto [socket, error] = os::dial(endpoint, {.block_ms = kConnectMs});
+  if (error == 0) {
     listen_to(socket, attempt);
-    if (attempt.reply == Reply::kSilence) ask_for_web_page(entry, attempt);
+    if (attempt.reply == Reply::kSilence) ask_for_web_page(endpoint, attempt);
   } else {
-    const int error = errno;
     attempt.reply = error == ECONNREFUSED ? Reply::kRefused : Reply::kUnreachable;
     const bool timed_out = error == EINPROGRESS || error == EAGAIN || error == ETIMEDOUT;
     attempt.detail = timed_out ? "no answer" : std::strerror(error);
   }
-  ::close(socket);
+  if (socket >= 0) ::close(socket);
   return attempt;
 }
 
@@ -139,19 +120,15 @@ Reply sniff(std::string_view bytes) {
 
 AddressFinding probe(const std::string& host, int32_t port) {
   AddressFinding finding{.host = host, .port = port, .resolve_error = "", .attempts = {}};
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  const std::string service = std::to_string(port);
-  if (const int error = getaddrinfo(host.c_str(), service.c_str(), &hints, &found); error != 0) {
-    finding.resolve_error = gai_strerror(error);
+  const os::Resolution found = os::resolve(host, std::to_string(port));
+  if (found.error != 0) {
+    finding.resolve_error = os::resolve_error_text(found.error);
     return finding;
   }
   std::set<std::string> seen;
-  for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
-    if (seen.insert(address_text(*entry)).second) finding.attempts.push_back(try_address(*entry));
+  for (const os::Endpoint& endpoint : found.endpoints) {
+    if (seen.insert(endpoint.host()).second) finding.attempts.push_back(try_address(endpoint));
   }
-  freeaddrinfo(found);
   return finding;
 }
 

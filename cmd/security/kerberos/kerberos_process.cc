@@ -13,12 +13,14 @@
 #include <poll.h>
 #include <spawn.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "cluster/config/config_text.h"
+#include "cmd/os/child_process.h"
 #include "cmd/os/process_environment.h"
+#include "cmd/os/program.h"
+#include "cmd/os/socket_io.h"
 #include "cmd/security/broker_jaas.h"
 
 namespace security {
@@ -33,16 +35,9 @@ constexpr int kNoLibrary = 127;  // the exit code of the dynamic linker
 
 // Beside this program, as every package has it.
 std::string path_of_program() {
-  std::error_code error;
-  const auto self = std::filesystem::read_symlink("/proc/self/exe", error);
+  const auto found = os::program_path();
+  const std::filesystem::path self = found.ok() ? *found : "";
   return (self.parent_path() / "odradek-kerberos").string();
-}
-
-void limit_time(int socket, wire::DurationMs limit_ms) {
-  const timeval limit{static_cast<time_t>(limit_ms / 1000),
-                      static_cast<suseconds_t>(limit_ms % 1000 * 1000)};
-  ::setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
-  ::setsockopt(socket, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
 }
 
 // With `socket` as its standard input.  Returns the system's error.
@@ -104,7 +99,7 @@ bool KerberosProcess::await_response() const {
 
 wire::Result<std::string> KerberosProcess::run() {
   std::array<int, 2> sockets{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets.data()) != 0)
+  if (!os::open_socket_pair(sockets))
     return invalid_config(fmt::format("no socket for Kerberos: {}", std::strerror(errno)));
   const std::string path = path_of_program();
   const int error = spawn(path, arguments_, sockets[1], pid_);
@@ -118,7 +113,7 @@ wire::Result<std::string> KerberosProcess::run() {
                     "and glibc: {}",
                     path, std::strerror(error)));
   }
-  limit_time(socket_, timeout_ms_);
+  os::limit_blocking(socket_, timeout_ms_);
   if (!await_response()) {
     stop();
     return invalid_config(fmt::format(

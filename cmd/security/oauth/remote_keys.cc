@@ -6,8 +6,6 @@
 
 #include <fmt/core.h>
 #include <poll.h>
-#include <sys/eventfd.h>
-#include <unistd.h>
 
 #include "wire/base/log.h"
 
@@ -47,7 +45,6 @@ RemoteKeys::RemoteKeys(http::Url url, std::shared_ptr<const tls::TlsContext> tls
                        const KeySchedule::Options& options)
     : url_(std::move(url)),
       first_wait_ms_(std::min(options.backoff_max_ms, kFirstWaitMsMax)),
-      cancelled_(::eventfd(0, EFD_CLOEXEC)),
       tls_(std::move(tls)),
       schedule_(options) {}
 
@@ -57,9 +54,8 @@ RemoteKeys::~RemoteKeys() {
     is_closing_ = true;
   }
   changed_.notify_all();
-  ::eventfd_write(cancelled_, 1);
+  cancelled_.set();
   if (thread_.joinable()) thread_.join();
-  ::close(cancelled_);
 }
 
 wire::Status RemoteKeys::open() {
@@ -82,7 +78,7 @@ wire::Status RemoteKeys::fetch() {
     const std::lock_guard lock(mutex_);
     tls = tls_;
   }
-  const auto document = fetch_document(url_, {.tls = tls, .cancelled = cancelled_});
+  const auto document = fetch_document(url_, {.tls = tls, .cancelled = cancelled_.descriptor()});
   auto keys = document.ok() ? TokenKeys::parse(*document) : document.error();
   const std::lock_guard lock(mutex_);
   if (!keys.ok()) {

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "cmd/http/client.h"
+#include "cmd/os/event.h"
 #include "cmd/security/oauth/key_schedule.h"
 #include "cmd/security/oauth/token_keys.h"
 #include "cmd/tls/tls_context.h"
@@ -44,7 +45,7 @@ class RemoteKeys {
 
   const http::Url url_;
   const wire::DurationMs first_wait_ms_;
-  const int cancelled_;  // an eventfd
+  os::Event cancelled_;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;

@@ -6,7 +6,6 @@
 
 #include <errno.h>
 #include <fmt/core.h>
-#include <linux/sockios.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -15,6 +14,7 @@
 #include "cmd/api/request_metrics.h"
 #include "cmd/api/test_clock.h"
 #include "cmd/os/ip_address.h"
+#include "cmd/os/socket_io.h"
 #include "cmd/security/listener_security.h"
 #include "cmd/server/connections/request_hop.h"
 #include "wire/base/check.h"
@@ -569,9 +569,10 @@ void Connection::consume(size_t written) {
 
 // The socket takes more only when much of what it has is gone: a slow reader takes minutes for that.
 bool Connection::still_reads() {
-  int unacknowledged = 0;
-  if (!write_blocked_ || ::ioctl(socket_, SIOCOUTQ, &unacknowledged) != 0) return false;
-  if (std::exchange(unacknowledged_, unacknowledged) == unacknowledged) return false;
+  if (!write_blocked_) return false;
+  const std::optional<int> unacknowledged = os::unacknowledged_bytes(socket_);
+  if (!unacknowledged) return false;
+  if (std::exchange(unacknowledged_, *unacknowledged) == *unacknowledged) return false;
   last_write_ms_ = owner_.shard_.clock().monotonic_ms();
   return true;
 }

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <malloc.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cmd/os/machine_memory.h"
 #include "cmd/server/connections/connection.h"
 #include "cmd/server/connections/request_hop.h"
 #include "wire/base/log.h"
@@ -325,7 +325,7 @@ void Connections::return_memory() {
   flood_bytes_ = std::max(flood_bytes_, held);
   if (flood_bytes_ < kFloodBytes || held > flood_bytes_ / 4) return;
   flood_bytes_ = held;
-  malloc_trim(0);
+  os::return_free_memory();
 }
 
 void Connections::drain(wire::Callback<void()> done) {

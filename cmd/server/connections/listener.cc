@@ -1,19 +1,20 @@
 #include "cmd/server/connections/listener.h"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
+#include <vector>
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fmt/core.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/os/ip_address.h"
+#include "cmd/os/listen.h"
+#include "cmd/os/resolve.h"
+#include "cmd/os/socket_io.h"
 #include "cmd/server/net/host_name_wait.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
@@ -23,13 +24,6 @@ namespace {
 
 constexpr int kAcceptsPerTurn = 64;
 constexpr wire::DurationMs kDescriptorsWaitMs = 1'000;
-
-struct Address {
-  sockaddr_storage storage{};
-  socklen_t size = 0;
-
-  const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage); }
-};
 
 wire::Error failure(std::string detail) {
   return {wire::ErrorCode::kUnknownServerError, std::move(detail)};
@@ -41,86 +35,35 @@ bool is_every_host(const std::string& host) {
 }
 
 // With a clock it waits for a name that does not resolve yet.
-wire::Result<Address> resolve(const ListenerOptions& options, const wire::Clock* clock) {
-  Address address;
-  if (is_every_host(options.host)) {
-    auto* any = reinterpret_cast<sockaddr_in6*>(&address.storage);
-    any->sin6_family = AF_INET6;
-    any->sin6_port = htons(options.port);
-    any->sin6_addr = in6addr_any;
-    address.size = sizeof(sockaddr_in6);
-    return address;
-  }
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_flags = AI_PASSIVE;
-  addrinfo* found = nullptr;
-  const auto look_up = [&] { return getaddrinfo(options.host.c_str(), nullptr, &hints, &found); };
+wire::Result<os::Endpoint> resolve(const ListenerOptions& options, const wire::Clock* clock) {
+  if (is_every_host(options.host)) return os::every_address(options.port);
+  std::vector<os::Endpoint> found;
+  const auto look_up = [&] {
+    os::Resolution resolution = os::resolve(options.host);
+    found = std::move(resolution.endpoints);
+    return resolution.error;
+  };
   const auto sleep = [](wire::DurationMs ms) { ::usleep(static_cast<useconds_t>(ms * 1'000)); };
   const int error = clock == nullptr ? look_up()
                                      : wait_for_host_name(
                                            fmt::format("{}: \"{}\"", options.setting, options.host),
                                            {.look_up = look_up, .sleep = sleep, .clock = *clock});
-  if (error != 0 || found == nullptr) {
+  if (error != 0 || found.empty()) {
     return failure(fmt::format(
         "{}: \"{}\" is not an address of this machine ({}); use an IP address, "
         "or nothing for every interface",
-        options.setting, options.host, error != 0 ? gai_strerror(error) : "no address"));
+        options.setting, options.host, error != 0 ? os::resolve_error_text(error) : "no address"));
   }
   // IPv4 first, as Java resolves "localhost".
-  const addrinfo* chosen = found;
-  for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
-    if (entry->ai_family == AF_INET) {
-      chosen = entry;
-      break;
-    }
-  }
-  std::memcpy(&address.storage, chosen->ai_addr, chosen->ai_addrlen);
-  address.size = chosen->ai_addrlen;
-  freeaddrinfo(found);
-  if (address.storage.ss_family == AF_INET) {
-    reinterpret_cast<sockaddr_in*>(&address.storage)->sin_port = htons(options.port);
-  } else {
-    reinterpret_cast<sockaddr_in6*>(&address.storage)->sin6_port = htons(options.port);
-  }
-  return address;
-}
-
-Address any_ipv4(uint16_t port) {
-  Address address;
-  auto* any = reinterpret_cast<sockaddr_in*>(&address.storage);
-  any->sin_family = AF_INET;
-  any->sin_port = htons(port);
-  address.size = sizeof(sockaddr_in);
-  return address;
-}
-
-bool is_every_address(const Address& address) {
-  return address.storage.ss_family == AF_INET6 &&
-         IN6_IS_ADDR_UNSPECIFIED(
-             &reinterpret_cast<const sockaddr_in6*>(&address.storage)->sin6_addr);
-}
-
-void set_options(int socket, const Address& address) {
-  const int on = 1;
-  const int off = 0;
-  setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  // Accepted sockets inherit it.  As in Apache Kafka, the system's tcp_keepalive_* settings give the times.
-  setsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-  if (address.storage.ss_family == AF_INET6)
-    setsockopt(socket, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof(off));
-}
-
-bool set_congestion_control(int socket, std::string_view name) {
-  return setsockopt(socket, IPPROTO_TCP, TCP_CONGESTION, name.data(),
-                    static_cast<socklen_t>(name.size())) == 0;
+  const auto v4 = std::find_if(found.begin(), found.end(),
+                               [](const os::Endpoint& each) { return each.family() == AF_INET; });
+  return (v4 == found.end() ? found.front() : *v4).with_port(options.port);
 }
 
 // On loopback the default of many systems, bbr, halves the throughput.  Where there is no cubic the
 // default stays.
-void spare_loopback(int socket, const sockaddr_storage& peer) {
-  const auto ip = os::IpAddress::of(reinterpret_cast<const sockaddr*>(&peer));
-  if (ip && ip->is_loopback()) set_congestion_control(socket, "cubic");
+void spare_loopback(int socket, const os::IpAddress& peer) {
+  if (peer.is_loopback()) os::set_congestion_control(socket, "cubic");
 }
 
 wire::Error cannot_listen(const ListenerOptions& options, int error) {
@@ -138,27 +81,19 @@ wire::Error cannot_listen(const ListenerOptions& options, int error) {
 wire::Result<int> bind_socket(const ListenerOptions& options, const wire::Clock* clock) {
   auto address = resolve(options, clock);
   if (!address.ok()) return address.error();
-  int socket = ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  if (socket < 0 && errno == EAFNOSUPPORT && is_every_address(*address)) {
-    address = any_ipv4(options.port);  // a machine without IPv6
-    socket = ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  }
+  const int socket = os::open_listener(*address);
   if (socket < 0)
     return failure(
         fmt::format("no socket for listener {}: {}", options.name, std::strerror(errno)));
-  set_options(socket, *address);
-  // Accepted sockets inherit it.
   if (!options.congestion_control.empty() &&
-      !set_congestion_control(socket, options.congestion_control)) {
+      !os::set_congestion_control(socket, options.congestion_control)) {
     const int error = errno;
     ::close(socket);
-    return failure(fmt::format(
-        "odradek.tcp.congestion.control: \"{}\": {}; /proc/sys/net/ipv4/ has those that there are "
-        "(tcp_available_congestion_control) and those that everyone may use "
-        "(tcp_allowed_congestion_control)",
-        options.congestion_control, std::strerror(error)));
+    return failure(fmt::format("odradek.tcp.congestion.control: \"{}\": {}; {}",
+                               options.congestion_control, std::strerror(error),
+                               os::kCongestionControlHint));
   }
-  if (::bind(socket, address->get(), address->size) != 0) {
+  if (::bind(socket, address->get(), address->size()) != 0) {
     const int error = errno;
     ::close(socket);
     return cannot_listen(options, error);
@@ -172,8 +107,7 @@ wire::Result<std::string> numeric_host(const std::string& host) {
   if (is_every_host(host)) return host;
   const auto address = resolve({.host = host}, nullptr);
   if (!address.ok()) return address.error();
-  const auto ip = os::IpAddress::of(address->get());
-  return ip ? ip->text() : host;
+  return address->ip().text();
 }
 
 wire::Status check_port_is_free(const std::string& name, const std::string& host, uint16_t port) {
@@ -249,10 +183,8 @@ void Listener::resume() {
 
 void Listener::accept_waiting() {
   for (int i = 0; i < kAcceptsPerTurn && !paused_; ++i) {
-    sockaddr_storage peer{};
-    socklen_t size = sizeof(peer);
-    const int accepted =
-        ::accept4(socket_, reinterpret_cast<sockaddr*>(&peer), &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    os::IpAddress peer;
+    const int accepted = os::accept_client(socket_, &peer);
     if (accepted >= 0) {
       if (options_.congestion_control.empty()) spare_loopback(accepted, peer);
       take_(accepted);

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/os/host_network.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/server/listeners/widening.h"
 #include "wire/base/log.h"
@@ -156,7 +157,7 @@ std::string_view Listeners::why_on_loopback() const {
   });
   return why_not_widened(config_, {.place = addresses_.facts().place,
                                    .has_secured_listener = has_secured_listener,
-                                   .is_in_host_network = is_in_host_network()});
+                                   .is_in_host_network = os::is_in_host_network()});
 }
 
 ListenerOptions Listeners::options_of(const SecuredListener& secured) const {

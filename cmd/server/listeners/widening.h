@@ -21,7 +21,4 @@ struct WideningFacts {
 std::string_view why_not_widened(const cluster::config::BrokerConfig& config,
                                  const WideningFacts& facts);
 
-// Whether this process sees a network card or a bridge.  A container with its own network has neither.
-bool is_in_host_network();
-
 }  // namespace server

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include <fmt/core.h>
-#include <netdb.h>
 
+#include "cmd/os/resolve.h"
 #include "cmd/os/worker_thread.h"
 #include "cmd/server/net/name_lookup.h"
 #include "wire/base/log.h"
@@ -22,19 +22,6 @@ wire::Result<std::vector<os::IpAddress>> system_addresses_of(const std::string& 
   if (found.addresses.empty())
     return wire::Error{wire::ErrorCode::kNetworkException, std::move(found.failure)};
   return std::move(found.addresses);
-}
-
-std::optional<std::string> system_name_of(const os::IpAddress& address) {
-  addrinfo hints{};
-  hints.ai_flags = AI_NUMERICHOST;
-  addrinfo* numeric = nullptr;
-  if (::getaddrinfo(address.text().c_str(), nullptr, &hints, &numeric) != 0) return std::nullopt;
-  char name[NI_MAXHOST] = {};
-  const int error = ::getnameinfo(numeric->ai_addr, numeric->ai_addrlen, name, sizeof(name),
-                                  nullptr, 0, NI_NAMEREQD);
-  ::freeaddrinfo(numeric);
-  if (error != 0) return std::nullopt;
-  return name;
 }
 
 // Hosts files also have localhost.localdomain, localhost4 and ip6-localhost.
@@ -62,7 +49,7 @@ std::string keep_host_name(const std::string& host_name, std::string_view why) {
 }  // namespace
 
 Resolver system_resolver() {
-  return {.addresses_of = system_addresses_of, .name_of = system_name_of};
+  return {.addresses_of = system_addresses_of, .name_of = os::host_name_of};
 }
 
 wire::Result<std::string> find_canonical_name(const std::string& host_name,

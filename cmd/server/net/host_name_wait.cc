@@ -1,7 +1,6 @@
 #include "cmd/server/net/host_name_wait.h"
 
-#include <netdb.h>
-
+#include "cmd/os/resolve.h"
 #include "wire/base/log.h"
 
 namespace server {
@@ -16,8 +15,8 @@ int wait_for_host_name(const std::string& what, HostNameWait wait) {
   const int64_t end_ns = wait.clock.precise_ns() + kLimitNs;
   int error = wait.look_up();
   if (error == 0) return 0;
-  wire::log::info("{} does not resolve ({}); trying again for {} s", what, gai_strerror(error),
-                  kLimitNs / 1'000'000'000);
+  wire::log::info("{} does not resolve ({}); trying again for {} s", what,
+                  os::resolve_error_text(error), kLimitNs / 1'000'000'000);
   while (error != 0 && wait.clock.precise_ns() < end_ns) {
     wait.sleep(kPauseMs);
     error = wait.look_up();

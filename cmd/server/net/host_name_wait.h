@@ -12,7 +12,7 @@
 namespace server {
 
 struct HostNameWait {
-  wire::Callback<int()> look_up;  // getaddrinfo()'s result
+  wire::Callback<int()> look_up;  // returns os::Resolution::error
   wire::Callback<void(wire::DurationMs)> sleep;
   const wire::Clock& clock;
 };

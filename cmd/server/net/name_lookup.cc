@@ -5,26 +5,18 @@
 #include <thread>
 #include <utility>
 
-#include <netdb.h>
+#include "cmd/os/resolve.h"
 
 namespace server {
 
 NameLookup::Result look_up_name(std::string host) {
   NameLookup::Result result{.host = std::move(host), .addresses = {}, .failure = {}};
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* list = nullptr;
-  const int error = ::getaddrinfo(result.host.c_str(), nullptr, &hints, &list);
-  if (error != 0) {
-    result.failure = ::gai_strerror(error);
-    result.is_temporary = error == EAI_AGAIN;
-    return result;
+  const os::Resolution found = os::resolve(result.host);
+  if (found.error != 0) {
+    result.failure = os::resolve_error_text(found.error);
+    result.is_temporary = os::is_temporary_resolve_error(found.error);
   }
-  for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
-    if (const auto address = os::IpAddress::of(entry->ai_addr))
-      result.addresses.push_back(*address);
-  }
-  ::freeaddrinfo(list);
+  for (const os::Endpoint& endpoint : found.endpoints) result.addresses.push_back(endpoint.ip());
   return result;
 }
 

@@ -2,24 +2,20 @@
 
 #include <cerrno>
 
-#include <sys/sendfile.h>
-#include <sys/socket.h>
+#include "cmd/os/socket_io.h"
 
 namespace server {
 
 ssize_t Outgoing::send(int socket) const {
   if (file_ != nullptr) {
-    off_t position = file_position_;
-    const ssize_t sent = ::sendfile(socket, file_->descriptor, &position, size_);
+    const ssize_t sent = os::send_file(socket, file_->descriptor, file_position_, size_);
     if (sent != 0) return sent;
     errno = ENODATA;
     return -1;
   }
-  msghdr message{};
-  message.msg_iov = const_cast<iovec*>(pieces_.data());
-  message.msg_iovlen = count_;
   // The head of a fetch response leaves in one packet with its records.
-  return ::sendmsg(socket, &message, MSG_NOSIGNAL | (file_follows_ ? MSG_MORE : 0));
+  return os::send_pieces(socket, {pieces_.data(), count_},
+                         file_follows_ ? os::Follows::kMore : os::Follows::kNothing);
 }
 
 }  // namespace server

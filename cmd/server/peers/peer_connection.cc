@@ -7,11 +7,10 @@
 
 #include <fmt/core.h>
 #include <fmt/format.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cmd/os/dial.h"
 #include "cmd/server/net/outgoing.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/sasl_authenticate.h"
@@ -43,19 +42,6 @@ std::string system_error_text(int system_error) {
   return uv_strerror(uv_translate_sys_error(system_error));
 }
 
-sockaddr_storage to_sockaddr(const os::SocketAddress& address, socklen_t& size) {
-  sockaddr_storage storage{};
-  const std::string host = address.ip.text();
-  if (address.ip.is_v4()) {
-    CHECK(uv_ip4_addr(host.c_str(), address.port, reinterpret_cast<sockaddr_in*>(&storage)) == 0);
-    size = sizeof(sockaddr_in);
-  } else {
-    CHECK(uv_ip6_addr(host.c_str(), address.port, reinterpret_cast<sockaddr_in6*>(&storage)) == 0);
-    size = sizeof(sockaddr_in6);
-  }
-  return storage;
-}
-
 }  // namespace
 
 PeerConnection::PeerConnection(Shard& shard, BufferPool& buffers, const Options& options,
@@ -79,25 +65,17 @@ const os::SocketAddress& PeerConnection::address() const {
 
 void PeerConnection::connect() {
   for (; next_address_ < target_.addresses.size(); ++next_address_) {
-    const os::SocketAddress& address = target_.addresses[next_address_];
-    socklen_t size = 0;
-    const sockaddr_storage to = to_sockaddr(address, size);
-    socket_ = ::socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    const os::Dialed dialed = os::dial(os::Endpoint::of(target_.addresses[next_address_]),
+                                       {.no_delay = true,
+                                        .keep_alive = true,
+                                        .receive_buffer_bytes = target_.receive_buffer_bytes});
+    socket_ = dialed.socket;
     if (socket_ >= 0) {
-      const int on = 1;
-      ::setsockopt(socket_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-      ::setsockopt(socket_, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
-      // Before connect(), which settles the scale of the TCP window.
-      if (const int bytes = target_.receive_buffer_bytes; bytes > 0)
-        ::setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
-      if (::connect(socket_, reinterpret_cast<const sockaddr*>(&to), size) == 0 ||
-          errno == EINPROGRESS) {
-        poll(UV_WRITABLE);
-        return set_deadline(options_.connect_timeout_ms, "no connection");
-      }
+      poll(UV_WRITABLE);
+      return set_deadline(options_.connect_timeout_ms, "no connection");
     }
-    was_refused_ = was_refused_ || errno == ECONNREFUSED;
-    last_failure_ = system_error_text(errno);
+    was_refused_ = was_refused_ || dialed.error == ECONNREFUSED;
+    last_failure_ = system_error_text(dialed.error);
     close_socket();
   }
   lose_later(was_refused_ ? PeerLoss::kRefused : PeerLoss::kUnreachable, last_failure_);
@@ -147,10 +125,7 @@ void PeerConnection::on_events(int status, int events) {
 }
 
 void PeerConnection::on_connected() {
-  int error = 0;
-  socklen_t size = sizeof(error);
-  if (::getsockopt(socket_, SOL_SOCKET, SO_ERROR, &error, &size) != 0) error = errno;
-  if (error != 0) {
+  if (const int error = os::dial_error(socket_); error != 0) {
     was_refused_ = was_refused_ || error == ECONNREFUSED;
     last_failure_ = system_error_text(error);
     close_socket();

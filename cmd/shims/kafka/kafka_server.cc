@@ -16,7 +16,7 @@
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/os/process_environment.h"
-#include "cmd/os/text_file.h"
+#include "cmd/os/program.h"
 #include "cmd/security/broker_jaas.h"
 #include "cmd/server/runtime/signals.h"
 #include "cmd/shims/shims.h"
@@ -32,8 +32,7 @@ std::vector<std::filesystem::path> output_folders() {
   if (const char* const folder = std::getenv("LOG_DIR"); folder != nullptr && *folder != '\0') {
     return {folder};
   }
-  const auto line = os::read_bytes("/proc/self/cmdline");
-  const std::filesystem::path called = line.ok() ? line->substr(0, line->find('\0')) : "";
+  const std::filesystem::path called = os::program_called_as();
   const std::filesystem::path bin = called.parent_path();
   if (bin.filename() != "bin" || find_tool(tools(), called.string()) == nullptr) return {"."};
   return {bin.parent_path() / "logs", "."};
@@ -227,8 +226,7 @@ int zookeeper_server_start(const Words& words) {
   sigaddset(&signals, SIGINT);
   sigaddset(&signals, SIGTERM);
   sigprocmask(SIG_BLOCK, &signals, nullptr);
-  StandInPorts ports(zookeeper_answer);
-  ports.open({port});
+  const ZookeeperPort stand_in(port);
   // In one line: what reads line by line, as kafka-python's fixtures do, may see no second one.
   std::printf("No ZooKeeper is started, but binding to port 0.0.0.0:%d for whoever waits\n", port);
   std::fflush(stdout);

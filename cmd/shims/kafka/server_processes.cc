@@ -1,40 +1,12 @@
 #include "cmd/shims/kafka/server_processes.h"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
-
-#include <unistd.h>
 
 #include "cmd/cli/terminal/output.h"
 #include "cmd/os/text_file.h"
-#include "wire/base/text.h"
 
 namespace cli::shims {
-namespace {
-
-std::string link_of(const std::filesystem::path& path) {
-  std::error_code error;
-  const auto target = std::filesystem::read_symlink(path, error);
-  return error ? "" : target.string();
-}
-
-// A program that was replaced while it runs is still the same one.
-std::string program_of(const std::filesystem::path& process) {
-  constexpr std::string_view kReplaced = " (deleted)";
-  std::string program = link_of(process / "exe");
-  if (program.ends_with(kReplaced)) program.resize(program.size() - kReplaced.size());
-  return program;
-}
-
-bool is_same_program(const std::filesystem::path& process) {
-  const std::filesystem::path own = "/proc/self";
-  const std::string program = program_of(process);
-  return !program.empty() && program == program_of(own) &&
-         link_of(process / "ns/mnt") == link_of(own / "ns/mnt");
-}
-
-}  // namespace
 
 bool starts_server(const Words& words, ServerKind kind) {
   for (size_t at = 0; at < std::min<size_t>(words.size(), 2); ++at) {
@@ -57,21 +29,9 @@ bool starts_server(const Words& words, ServerKind kind) {
 }
 
 std::vector<ServerProcess> running_servers(ServerKind kind) {
-  std::vector<ServerProcess> servers;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
-    const std::string name = entry.path().filename().string();
-    pid_t pid = 0;
-    const auto parsed = std::from_chars(name.data(), name.data() + name.size(), pid);
-    const bool is_process = parsed.ec == std::errc() && parsed.ptr == name.data() + name.size();
-    if (!is_process || pid == ::getpid() || !is_same_program(entry.path())) continue;
-    const auto line = os::read_bytes(entry.path() / "cmdline");
-    if (!line.ok()) continue;  // it has ended
-    ServerProcess server{.pid = pid, .words = wire::split(*line, '\0'), .directory = ""};
-    if (!starts_server(server.words, kind)) continue;
-    server.directory = link_of(entry.path() / "cwd");
-    servers.push_back(std::move(server));
-  }
+  std::vector<ServerProcess> servers = os::other_processes_of_program();
+  std::erase_if(servers,
+                [kind](const ServerProcess& each) { return !starts_server(each.words, kind); });
   return servers;
 }
 

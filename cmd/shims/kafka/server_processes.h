@@ -4,18 +4,13 @@
 #include <string_view>
 #include <vector>
 
-#include <sys/types.h>
-
 #include "cluster/config/sources/properties.h"
+#include "cmd/os/program.h"
 #include "cmd/shims/shims.h"
 
 namespace cli::shims {
 
-struct ServerProcess {
-  pid_t pid = 0;
-  Words words;            // its command line
-  std::string directory;  // in which it was started
-};
+using ServerProcess = os::ProgramProcess;
 
 // Whose command line starts a broker (or what stands in for ZooKeeper).  Those in other containers are not seen.
 enum class ServerKind : bool { kBroker, kZookeeper };

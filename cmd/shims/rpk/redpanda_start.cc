@@ -540,7 +540,7 @@ int redpanda_start(const Words& words) {
   const auto listeners = plan->properties.find("listeners");
   const std::string address =
       listeners == plan->properties.end() ? "0.0.0.0:9092" : listeners->second;
-  StandInPorts http(redpanda_http_answer);
+  RedpandaHttpPorts http;
   return run_broker(sources->properties(), [&] {
     http.open(plan->http_ports);
     // Fixtures wait for Redpanda's own lines.

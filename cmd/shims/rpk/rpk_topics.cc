@@ -2,10 +2,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include <fcntl.h>
 #include <nlohmann/json.hpp>
 #include <poll.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/cli/surface.h"
@@ -13,6 +11,7 @@
 #include "cmd/client/admin/configs.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/topics.h"
+#include "cmd/os/peek.h"
 #include "cmd/shims/rpk/rpk.h"
 #include "cmd/shims/rpk/rpk_offsets.h"
 #include "cmd/shims/tool.h"
@@ -446,16 +445,7 @@ std::string peek_at_input() {
   constexpr int kPatienceMs = 1'000;
   pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
   if (::poll(&input, 1, kPatienceMs) != 1) return {};
-  char bytes[8] = {};
-  ssize_t count = ::pread(STDIN_FILENO, bytes, sizeof bytes, ::lseek(STDIN_FILENO, 0, SEEK_CUR));
-  if (count < 0) count = ::recv(STDIN_FILENO, bytes, sizeof bytes, MSG_PEEK | MSG_DONTWAIT);
-  if (int copy[2] = {}; count < 0 && ::pipe(copy) == 0) {
-    if (::tee(STDIN_FILENO, copy[1], sizeof bytes, SPLICE_F_NONBLOCK) > 0)
-      count = ::read(copy[0], bytes, sizeof bytes);
-    ::close(copy[0]);
-    ::close(copy[1]);
-  }
-  return std::string(bytes, count < 0 ? 0 : static_cast<size_t>(count));
+  return os::peek(STDIN_FILENO, 8);
 }
 
 // Takes a line with yes or no. Other input belongs to the script, as in `while read topic`.

@@ -37,11 +37,11 @@ int connect_to_http(uint16_t port) {
 class HttpServerTest : public testing::Test {
  protected:
   void start(size_t connections_max = 32, wire::DurationMs timeout_ms = 15'000) {
+    start_with({.connections_max = connections_max, .timeout_ms = timeout_ms});
+  }
+  void start_with(const http::ServerOptions& limits) {
     server_.emplace(
-        shard_,
-        HttpOptions{.host = "127.0.0.1",
-                    .port = 0,
-                    .limits = {.connections_max = connections_max, .timeout_ms = timeout_ms}},
+        shard_, HttpOptions{.host = "127.0.0.1", .port = 0, .limits = limits},
         [this](const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
           EXPECT_TRUE(shard_.on_own_thread());
           requests_.push_back(request);
@@ -108,6 +108,15 @@ TEST_F(HttpServerTest, AnswersOneRequestAfterTheOtherOnAConnection) {
   EXPECT_THAT(answers, StartsWith("HTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answers, HasSubstr("\r\n\r\n/a\nHTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answers, EndsWith("\r\n\r\n/b\n|"));
+}
+
+TEST_F(HttpServerTest, WithoutKeepAliveClosesAfterOneResponse) {
+  start_with({.keeps_alive = false});
+  const int socket = client();
+  send(socket, "GET /a HTTP/1.1\r\n\r\n");
+  const std::string answer = receive(socket);
+  EXPECT_THAT(answer, HasSubstr("Connection: close\r\n"));
+  EXPECT_THAT(answer, EndsWith("\r\n\r\n/a\n|"));
 }
 
 TEST_F(HttpServerTest, AnswersHeadWithoutABody) {

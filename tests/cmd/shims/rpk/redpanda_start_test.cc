@@ -154,13 +154,16 @@ TEST(RedpandaStart, SaysWhatIsWrongWithAFileOrAnAddress) {
 }
 
 TEST(StandInPorts, KnowOnePathOfRedpandaAlone) {
-  EXPECT_EQ(redpanda_http_answer("GET / HTTP/1.1\r\n"), std::nullopt);
-  EXPECT_THAT(*redpanda_http_answer("GET / HTTP/1.1\r\n\r\n"),
-              StartsWith("HTTP/1.1 404 Not Found\r\n"));
-  EXPECT_THAT(*redpanda_http_answer("POST /v1/security/users HTTP/1.1\r\n\r\n{}"),
-              StartsWith("HTTP/1.1 404 "));
-  EXPECT_THAT(*redpanda_http_answer("GET /v1/status/ready HTTP/1.1\r\n\r\n"),
-              StartsWith("HTTP/1.1 200 OK\r\n"));
+  const auto status_of = [](const char* method, const char* path) {
+    http::ServerRequest request;
+    request.method = method;
+    request.path = path;
+    return redpanda_http_answer(request).status;
+  };
+  EXPECT_EQ(status_of("GET", "/"), 404);
+  EXPECT_EQ(status_of("POST", "/v1/security/users"), 404);
+  EXPECT_EQ(status_of("POST", "/v1/status/ready"), 404);
+  EXPECT_EQ(status_of("GET", "/v1/status/ready"), 200);
 }
 
 TEST(StandInPorts, SayThatTheyAreWellAsZooKeeper) {

@@ -1,0 +1,73 @@
+#include "cmd/os/program.h"
+
+#include <array>
+#include <charconv>
+#include <climits>
+#include <filesystem>
+#include <string_view>
+#include <system_error>
+
+#include <unistd.h>
+#include <uv.h>
+
+#include "cmd/os/text_file.h"
+#include "wire/base/text.h"
+
+namespace os {
+namespace {
+
+std::string link_of(const std::filesystem::path& path) {
+  std::error_code error;
+  const auto target = std::filesystem::read_symlink(path, error);
+  return error ? "" : target.string();
+}
+
+// A program that was replaced while it runs is still the same one.
+std::string program_of(const std::filesystem::path& process) {
+  constexpr std::string_view kReplaced = " (deleted)";
+  std::string program = link_of(process / "exe");
+  if (program.ends_with(kReplaced)) program.resize(program.size() - kReplaced.size());
+  return program;
+}
+
+bool is_same_program(const std::filesystem::path& process) {
+  const std::filesystem::path own = "/proc/self";
+  const std::string program = program_of(process);
+  return !program.empty() && program == program_of(own) &&
+         link_of(process / "ns/mnt") == link_of(own / "ns/mnt");
+}
+
+}  // namespace
+
+wire::Result<std::string> program_path() {
+  std::array<char, PATH_MAX> path{};
+  size_t size = path.size();
+  if (uv_exepath(path.data(), &size) == 0) return std::string(path.data(), size);
+  return wire::Error{wire::ErrorCode::kUnknownServerError,
+                     "cannot tell where this program is: /proc/self/exe"};
+}
+
+std::string program_called_as() {
+  const auto line = read_bytes("/proc/self/cmdline");
+  return line.ok() ? line->substr(0, line->find('\0')) : "";
+}
+
+std::vector<ProgramProcess> other_processes_of_program() {
+  std::vector<ProgramProcess> processes;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
+    const std::string name = entry.path().filename().string();
+    pid_t pid = 0;
+    const auto parsed = std::from_chars(name.data(), name.data() + name.size(), pid);
+    const bool is_process = parsed.ec == std::errc() && parsed.ptr == name.data() + name.size();
+    if (!is_process || pid == ::getpid() || !is_same_program(entry.path())) continue;
+    const auto line = read_bytes(entry.path() / "cmdline");
+    if (!line.ok()) continue;  // it has ended
+    processes.push_back({.pid = pid,
+                         .words = wire::split(*line, '\0'),
+                         .directory = link_of(entry.path() / "cwd")});
+  }
+  return processes;
+}
+
+}  // namespace os
