@@ -158,12 +158,63 @@ def rule_folder_order(tree: Tree) -> Iterator[str]:
 
 
 def rule_libuv(tree):
-    """libuv is for cmd/server only."""
+    """libuv is for the loops of cmd/server. The sources of cmd/os call it, too, and their headers do not spread it."""
     for path in tree.cpp():
-        if not path.startswith(('cmd/server/', 'tests/cmd/server/')):
+        is_os_source = path.startswith('cmd/os/') and path.endswith('.cc')
+        if not (is_os_source or path.startswith(('cmd/server/', 'tests/cmd/server/'))):
             for number, target in includes(tree, path):
                 if target == 'uv.h' or target.startswith('uv/'):
-                    yield '%s:%d: uv.h is for cmd/server only' % (path, number)
+                    yield '%s:%d: uv.h is for cmd/server and the sources of cmd/os only' % (path, number)
+
+
+OS_LAYER = ('cmd/os/', 'storage/fs/', 'wire/base/')
+OS_HEADER = re.compile(
+    r'(?:linux|asm|gnu)/.*|(?:netdb|ifaddrs|malloc|sched|endian|byteswap|mntent|syscall)\.h'
+    r'|sys/(?:auxv|epoll|eventfd|inotify|mount|pidfd|prctl|random|sendfile|signalfd|statfs|syscall|sysinfo|sysmacros|timerfd|vfs|xattr)\.h')
+OS_PATH = re.compile(r'(?<![\w./}-])/(?:proc|sys|dev/shm)(?![\w.-])')
+LINUX_FUNCTIONS = (
+    r'accept4|pipe2|dup3|ppoll|close_range|prctl|syscall|gettid|getauxval|getrandom|sysinfo|get_nprocs\w*|unshare|setns|mremap'
+    r'|eventfd\w*|signalfd|timerfd_\w+|inotify_\w+|epoll_\w+|io_uring_\w+|memfd_create|pidfd_\w+|sched_[gs]etaffinity|sched_getcpu'
+    r'|sendfile|(?:send|recv)mmsg|vmsplice|copy_file_range|fallocate|sync_file_range|syncfs|p(?:read|write)v2|renameat2|f?statfs|statx'
+    r'|mallopt|mallinfo2?|malloc_(?:trim|usable_size)|pthread_\w+_np')
+LINUX_CONSTANTS = (
+    r'MSG_(?:MORE|ZEROCOPY|ERRQUEUE)|TCP_(?:INFO|CONGESTION|CORK|QUICKACK|KEEPIDLE|USER_TIMEOUT|DEFER_ACCEPT)|POLLRDHUP|SIOC[A-Z]+'
+    r'|SO_(?:PEERCRED|PASSCRED|BINDTODEVICE|\w+BUFFORCE)|O_(?:DIRECT|TMPFILE|PATH|NOATIME)|F_[GS]ETPIPE_SZ|RUSAGE_THREAD'
+    r'|MAP_(?:POPULATE|HUGETLB)|MADV_(?:NO)?HUGEPAGE|CLOCK_(?:BOOTTIME|\w+_COARSE)')
+# What the code may not have, and what to do instead.
+OS_CODE = {
+    rf'(?<![\w.>])(?:{LINUX_FUNCTIONS})(?=\s*\()|\b(?:{LINUX_CONSTANTS})\b|(?<![\w>])::(?:splice|tee)\b':
+        'only Linux has it; call it from a function in cmd/os',
+    r'\b(?:uv_)?get(?:addr|name)info\b|\bgethostby\w+|\btcp::resolver\b': 'use os::resolve',
+    # No socket is opened without a SOCK_ constant, whatever the call looks like.
+    r'\bSOCK_[A-Z]+\b|(?<![\w>])::(?:socket|socketpair|connect|accept)\b|\b(?:uv_tcp|async|BIO_new|BIO_do)_connect\b':
+        'use os::dial, or cmd/os/listen.h',
+}
+
+
+def literals(text: str) -> Iterator[tuple[int, str]]:
+    """The string literals, each with the number of its first line."""
+    number, counted = 1, 0
+    for token in TOKENS.finditer(text):
+        if token.group(0).endswith('"') and not token.group(0).startswith('/'):
+            number += text.count('\n', counted, token.start())
+            counted = token.start()
+            yield number, token.group(0)
+
+
+def rule_os_layer(tree: Tree) -> Iterator[str]:
+    """What only Linux has, and all that resolves names or opens sockets, is in OS_LAYER: a port changes only that."""
+    outside = Tree({path: tree.files[path] for path in tree.cpp(*LEVELS) if not path.startswith(OS_LAYER)})
+    outside.codes = tree.codes
+    for path in outside.cpp():
+        for number, target in includes(outside, path):
+            if OS_HEADER.fullmatch(target):
+                yield f'{path}:{number}: {target}: include it in cmd/os, and call a function there'
+        for number, literal in literals(outside.files[path]):
+            if named := OS_PATH.search(literal):
+                yield f'{path}:{number}: {named.group(0)}: only Linux has it; name it in cmd/os'
+    for pattern, advice in OS_CODE.items():
+        yield from found(outside, 'os layer', pattern, advice, ())
 
 
 def rule_rocksdb(tree):

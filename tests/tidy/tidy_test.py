@@ -1,4 +1,5 @@
 """Each rule finds what it is for, and leaves alone what it is not for."""
+import itertools
 import tempfile
 import unittest
 from pathlib import Path
@@ -32,6 +33,46 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('folder order', 'cluster/options/a.h', '#include "cluster/config/a.h"\n#include "cluster/options/b.h"\n')
         self.allowed('folder order', 'cluster/raft/a.h', '#include "cluster/timers.h"\n#include "storage/log.h"\n')
 
+    def test_the_folders_of_cmd_have_an_order(self) -> None:
+        order = ['os', 'tls', 'http', 'security', 'client', 'api', 'metrics', 'console', 'cli', 'shims']
+        for lower, higher in itertools.combinations(order, 2):
+            self.planted('folder order', f'cmd/{lower}/a.cc', f'#include "cmd/{higher}/a.h"\n')
+            self.allowed('folder order', f'cmd/{higher}/a.cc', f'#include "cmd/{lower}/a.h"\n')
+        self.planted('folder order', 'cmd/console/api/a.cc', '#include "cmd/server/node/node.h"\n')
+        self.planted('folder order', 'cmd/server/node/a.cc', '#include "cmd/cli/cli.h"\n')
+        self.planted('folder order', 'cmd/registry/a.cc', '')
+        self.allowed('folder order', 'cmd/main.cc', '#include "cmd/shims/shims.h"\n')
+
+    def test_the_client_knows_no_terminal_signal_or_thread(self) -> None:
+        for line in ('thread_local int n;', 'std::fprintf(stderr, "a");', 'isatty(0);', 'write(STDOUT_FILENO, a, 1);',
+                     'raise(SIGINT);', 'sigaction(n, &a, nullptr);', 'std::exit(1);'):
+            self.planted('client', 'cmd/client/admin/a.cc', line)
+            self.allowed('client', 'cmd/cli/a.cc', line)
+        self.allowed('client', 'cmd/client/a.cc', 'caller.warn("see stderr");  // no signal\nsend(s, a, 1, MSG_NOSIGNAL);\n')
+
+    def test_the_system_stays_in_its_layer(self) -> None:
+        for line in ('#include <linux/sockios.h>', '#include <sys/epoll.h>', '#include <netdb.h>', '#include <malloc.h>',
+                     '::prctl(PR_SET_PDEATHSIG, 9);', 'malloc_trim(0);', 'int e = eventfd(0, 0);', 'pthread_setname_np(t, "a");',
+                     'sendmsg(s, &m, MSG_MORE);', 'getsockopt(s, 6, TCP_INFO, &i, &n);', '::splice(a, 0, b, 0, 1, 0);',
+                     'getaddrinfo(h, p, &a, &b);', 'uv_getaddrinfo(l, &r, f, h, p, &a);', 'socket(f, SOCK_STREAM, 0);',
+                     'if (::connect(s, a, n) == 0) {}', 'uv_tcp_connect(&r, &t, a, f);',
+                     'read("/proc/self/stat");', 'list("/proc");', 'auto a = "file2:/proc/self/fd/";', 'fail("mount /proc");',
+                     'read(R"(/sys/fs/cgroup)");', 'auto a = "/dev/shm/" + name;'):
+            for path in 'cmd/server/net/a.cc', 'cmd/cli/a.h', 'cluster/a.cc', 'storage/a.cc', 'wire/a.cc':
+                self.planted('os layer', path, line)
+            for path in 'cmd/os/a.cc', 'storage/fs/a.cc', 'wire/base/a.h', 'tests/cmd/a_test.cc', 'bench/load/a.cc':
+                self.allowed('os layer', path, line)
+
+    def test_what_only_looks_like_the_system_is_left_alone(self) -> None:
+        for line in ('#include <sys/socket.h>', '// getaddrinfo() reads "/proc"', 'fail("getaddrinfo");', 'Client::connect(options);',
+                     'connect(options);', 'Socket socket(context);', 'list.splice(at, other);', 'file.fallocate(size);',
+                     'open("/dev/null");', 'get("/api/v1/sys/a", "/processes", "{}/proc");', 'os::dial(to, {});'):
+            self.allowed('os layer', 'cmd/cli/a.cc', line)
+
+    def test_a_path_of_the_system_is_named_with_its_line(self) -> None:
+        text = 'auto a = "a";\n\nauto b = "b"\n  "/proc/stat";\n'
+        self.assertEqual(['cmd/a.cc:4: /proc: only Linux has it; name it in cmd/os'], breaches('os layer', {'cmd/a.cc': text}))
+
     def test_a_folder_has_a_place_in_the_order(self) -> None:
         self.planted('folder order', 'cluster/tiers/a.cc', '')
         self.planted('folder order', 'cmd/server/a.cc', '')
@@ -39,6 +80,8 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
     def test_libraries_stay_in_their_folder(self):
         self.planted('libuv', 'cmd/api/a.cc', '#include <uv.h>\n')
         self.allowed('libuv', 'cmd/server/runtime/shard.h', '#include <uv.h>\n')
+        self.allowed('libuv', 'cmd/os/a.cc', '#include <uv.h>\n')
+        self.planted('libuv', 'cmd/os/a.h', '#include <uv.h>\n')
         self.planted('rocksdb', 'cluster/groups/a.cc', '#include <rocksdb/db.h>\n')
         self.allowed('rocksdb', 'storage/kv/a.cc', '#include <rocksdb/db.h>\n')
         self.planted('boost', 'cmd/http/a.h', '#include <boost/beast.hpp>\n')
@@ -48,7 +91,9 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
     def test_slow_libraries_do_not_spread(self) -> None:
         self.planted('cli11', 'cmd/shims/kafka/a.cc', '#include <CLI/CLI.hpp>\n')
-        self.planted('cli11', 'cmd/cli/admin/a.cc', '#include "cmd/cli/verbs.h"\n')
+        self.planted('cli11', 'cmd/shims/a.cc', '#include "cmd/cli/verbs.h"\n')
+        self.planted('cli11', 'cmd/client/a.cc', '#include <CLI/CLI.hpp>\n')
+        self.allowed('cli11', 'cmd/cli/admin/a.cc', '#include "cmd/cli/verbs.h"\n')
         self.allowed('cli11', 'cmd/cli/a.cc', '#include <CLI/CLI.hpp>\n')
         self.planted('heavy headers', 'cmd/api/a.h', '#include <nlohmann/json.hpp>\n')
         self.allowed('heavy headers', 'cmd/api/a.h', '#include <nlohmann/json_fwd.hpp>\n')
