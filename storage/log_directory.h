@@ -30,12 +30,6 @@ struct TailCacheBudget {
   std::atomic<int64_t> used_bytes = 0;
 };
 
-// A mistake that a test plants to see that the crash matrix finds it.  Never set by the program.
-enum class PlantedBug : uint8_t {
-  kNone,
-  kRecoveryTrustsChecksums,
-};
-
 // The ports and budgets that every log needs.  All outlive the logs.
 struct StorageServices {
   FileSystem& files;
@@ -43,7 +37,6 @@ struct StorageServices {
   wire::Random& random;
   DiskExecutor& disk;
   TailCacheBudget tail_cache = {};
-  PlantedBug planted_bug = PlantedBug::kNone;
   // Where deleted files are given back, behind everything else that wants disk and processor.
   DiskExecutor* idle_disk = nullptr;
 

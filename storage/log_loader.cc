@@ -287,13 +287,12 @@ wire::Status LogLoader::release_allocated(const std::vector<Segment*>& prealloca
 wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::Offset expected,
                                       Segment::Check check) {
   Segment& segment = *log_.segments_[index];
-  const PlantedBug bug = log_.directory_.services().planted_bug;
   const auto cut = segment.recover(
       {.trusted_offset = trusted,
        .expected_offset = expected,
        .end_offset = truncated_end(index),
        .index_interval_bytes = log_.options_->index_interval_bytes,
-       .check = bug == PlantedBug::kRecoveryTrustsChecksums ? Segment::Check::kNone : check},
+       .check = check},
       [&](const wire::RecordBatchView& batch) {
         if (batch.is_control() && batch.is_transactional()) {
           first_marker_ = std::min(first_marker_.value_or(INT64_MAX), batch.base_offset());

@@ -469,7 +469,7 @@ wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery&
     if (whole) {
       auto bytes = scanner.bytes();
       if (!bytes) return bytes.error();
-      if (how.check == Check::kEveryBatch && !has_valid_crc(entry, *bytes)) break;
+      if (!has_valid_crc(entry, *bytes)) break;
       if (entry.magic == 2) visit(wire::RecordBatchView::trusted(std::move(*bytes)));
     } else if (entry.magic == 2) {
       visit(scanner.header());

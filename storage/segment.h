@@ -151,7 +151,6 @@ class Segment {
   // release_unused() must not be called.
   wire::Result<std::vector<FileEdit>> seal_truncated();
   enum class Check : uint8_t {
-    kNone,       // a planted bug
     kLastBatch,  // headers, and what the last write may not have finished
     kEveryBatch,
   };

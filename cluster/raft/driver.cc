@@ -142,7 +142,6 @@ void Driver::perform_queued() {
 }
 
 bool Driver::store_vote(const Election& election) {
-  if (options_.quorum.planted_bug == PlantedBug::kVoteNotPersisted) return true;
   const std::string path = storage::join_path(log_->path(), kQuorumStateFile);
   const wire::Bytes text =
       wire::Bytes::copy(quorum_state_text(election, core_.kraft_version(), core_.voters()));

@@ -18,7 +18,6 @@ bool can_grant(const State& state, const ReplicaKey& candidate, bool up_to_date,
     return pre_vote && up_to_date && !follower->has_fetched;
   }
   if (pre_vote) return up_to_date;
-  if (state.config.planted_bug == PlantedBug::kVoteGrantedTwice) return up_to_date;
   if (state.as<Candidate>() != nullptr || state.as<Resigned>() != nullptr) return false;
   if (state.voted) {
     return state.voted->id == candidate.id && (state.voted->directory_id.is_zero() ||
@@ -122,9 +121,7 @@ void handle_vote(State& state, CallId call, const wire::VoteRequest& request) {
                        can_grant(state, candidate, theirs >= state.log.position(), asked.pre_vote);
   if (granted && !asked.pre_vote && state.voted != candidate &&
       (state.as<Unattached>() != nullptr || state.as<Prospective>() != nullptr)) {
-    if (!state.voted || state.config.planted_bug == PlantedBug::kVoteGrantedTwice) {
-      state.grant_vote(candidate);
-    }
+    if (!state.voted) state.grant_vote(candidate);
   }
   AnswerT response = quorum_response<AnswerT>(state, wire::ErrorCode::kNone);
   response.topics[0].partitions[0].vote_granted = granted;

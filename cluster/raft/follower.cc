@@ -42,7 +42,6 @@ void truncate_log(State& state, LogPosition diverging) {
         *state.leader, state.epoch, diverging.offset, to);
     return;
   }
-  if (state.config.planted_bug == PlantedBug::kTruncationSkipped) return;
   wire::log::info("raft: truncating the metadata log from {} to {}", state.log.end(), to);
   state.log.truncate_to(to);
   state.voters.truncate_to(to);
@@ -59,16 +58,14 @@ void append_fetched(State& state, const wire::Bytes& records) {
                            batch.next_offset() > batch.base_offset() &&
                            batch.partition_leader_epoch() >= state.log.last_epoch() &&
                            batch.partition_leader_epoch() <= state.epoch;
-    if (!continues && state.config.planted_bug != PlantedBug::kTruncationSkipped) break;
-    if (batch.next_offset() <= state.log.end() || !batch.crc_is_valid()) break;
+    if (!continues || !batch.crc_is_valid()) break;
     std::vector<ControlChange> changes;
     if (batch.is_control()) {
       auto read = read_control_changes(batch);
       if (!read.ok()) break;
       changes = std::move(*read);
     }
-    state.log.append(std::max(batch.partition_leader_epoch(), state.log.last_epoch()),
-                     batch.next_offset());
+    state.log.append(batch.partition_leader_epoch(), batch.next_offset());
     apply_control_changes(state, std::move(changes));
     good_bytes = batches.position() + batch.size_bytes();
   }

@@ -162,16 +162,14 @@ std::optional<wire::Offset> majority_offset(const State& state) {
   for (const auto& [id, progress] : leading.voters) {
     if (id == state.config.node_id && progress.key.id == id &&
         state.voters.current().is_voter(state.self())) {
-      const bool careless = state.config.planted_bug == PlantedBug::kLeaderCountsUnflushed;
-      offsets.push_back(careless ? state.log.end() : state.log.flushed());
+      offsets.push_back(state.log.flushed());
     } else {
       offsets.push_back(progress.end_offset.value_or(-1));
     }
   }
   if (offsets.empty()) return std::nullopt;
   std::sort(offsets.begin(), offsets.end(), std::greater<>());
-  const size_t at =
-      state.config.planted_bug == PlantedBug::kCommitOnMinority ? 0 : offsets.size() / 2;
+  const size_t at = offsets.size() / 2;
   if (offsets[at] < 0) return std::nullopt;
   return offsets[at];
 }
@@ -254,10 +252,7 @@ void update_high_watermark(State& state) {
   if (!reached) return;
   // Nothing counts before a record of this epoch does: a majority may hold a record of an older
   // epoch that another leader can still overwrite (Raft, figure 8).
-  if (*reached <= leading->epoch_start &&
-      state.config.planted_bug != PlantedBug::kCommitEarlierEpoch) {
-    return;
-  }
+  if (*reached <= leading->epoch_start) return;
   if (leading->high_watermark && *reached <= *leading->high_watermark) return;
   if (!leading->high_watermark && state.high_watermark && *reached < *state.high_watermark) return;
   leading->high_watermark = *reached;

@@ -25,17 +25,6 @@ namespace cluster::raft {
 
 using metadata::LeaderAndEpoch;
 
-// Bugs that a test plants to see that the simulation finds them.  Never set by the program.
-enum class PlantedBug {
-  kNone,
-  kVoteNotPersisted,
-  kVoteGrantedTwice,
-  kCommitOnMinority,
-  kTruncationSkipped,
-  kCommitEarlierEpoch,
-  kLeaderCountsUnflushed,
-};
-
 struct Config {
   wire::NodeId node_id = wire::kNoNode;
   wire::Uuid directory_id;
@@ -60,7 +49,6 @@ struct Config {
   int32_t snapshot_chunk_bytes = 1 << 20;
 
   uint64_t seed = 0;  // of the election jitter
-  PlantedBug planted_bug = PlantedBug::kNone;
 };
 
 struct Instant {

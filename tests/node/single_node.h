@@ -21,7 +21,6 @@ namespace server {
 
 struct SingleNodeOptions {
   cluster::config::Properties properties = {};  // over the defaults
-  PlantedBugs planted = {};
   ManualMachine::OpenStore open_store = nullptr;
 };
 
@@ -33,7 +32,7 @@ class SingleNode {
   SingleNode(storage::FileSystem& files, wire::ManualClock& clock, uint64_t incarnation,
              SingleNodeOptions options = {})
       : machine_(files, clock, incarnation, std::move(options.open_store)),
-        node_(machine_, config_with(std::move(options.properties)), options.planted) {}
+        node_(machine_, config_with(std::move(options.properties))) {}
 
   // Opens the directories.  The rest of the start happens as the machine runs.
   void begin_start() {

@@ -37,8 +37,6 @@ struct NamedFault {
 };
 constexpr NamedFault kFaults[] = {
     {"none", PlantedFault::kNone},
-    {"vote-not-synced", PlantedFault::kVoteNotSynced},
-    {"quorum-commits-alone", PlantedFault::kQuorumCommitsAlone},
     {"unclean-elections", PlantedFault::kUncleanElections},
     {"old-broker-epochs", PlantedFault::kOldBrokerEpochs},
     {"truncates-to-watermark", PlantedFault::kTruncatesToWatermark},

@@ -23,11 +23,8 @@ SIMULATION = BUILD / 'cluster_sim'
 SCRATCH = ROOT / 'build/sim-faults'
 
 # The failure that counts for each planted fault. A fault also changes the course of a run, which may then meet another bug.
-LOST_METADATA = r'__cluster_metadata-0: |have lost metadata'
 LOST_RECORDS = r'but \d+ was committed|were committed there|was acknowledged at|goes back from'
 PLANTED = {
-    'vote-not-synced': LOST_METADATA,
-    'quorum-commits-alone': LOST_METADATA,
     'unclean-elections': LOST_RECORDS,
     'old-broker-epochs': LOST_RECORDS,
     'truncates-to-watermark': LOST_RECORDS,

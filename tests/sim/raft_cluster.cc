@@ -101,7 +101,6 @@ raft::Config RaftCluster::config_of(const Node& node) const {
   config.fetch_max_bytes = fetch_bytes_;
   config.snapshot_chunk_bytes = 128;
   config.seed = options_.seed * 31 + static_cast<uint64_t>(node.id) + node.incarnation * 1000;
-  config.planted_bug = options_.bug;
   return config;
 }
 
@@ -250,6 +249,8 @@ void RaftCluster::step(Node& node, raft::Event event) {
       ++reached_[resigning ? Mark::kHandOver : Mark::kCheckQuorumResignation];
     }
   }
+  // The invariants read the disk, which lacks what is still queued.
+  if (node.queued.empty()) commit_early(options_.bug, node.core->state(), node.applied, actions);
   check_step(node, voters_before, led_before, actions);
   node.queued.push_back(std::move(actions));
   perform_queued(node);
@@ -260,7 +261,7 @@ void RaftCluster::perform_queued(Node& node) {
   while (!node.queued.empty() && !node.storing_vote) {
     if (node.queued.front().store_vote) {
       const raft::Election election = *std::exchange(node.queued.front().store_vote, std::nullopt);
-      if (options_.bug != raft::PlantedBug::kVoteNotPersisted) {
+      if (options_.bug != PlantedBug::kVoteNotPersisted) {
         node.storing_vote = true;
         later(node, static_cast<wire::DurationMs>(random_.below(odds_.sync_ms)) + 1,
               [this, election](Node& self) {
@@ -415,6 +416,7 @@ void RaftCluster::answer(Node& node, raft::CallId id, raft::Response response) {
   if (found == calls_.end()) return invariants_.fail("a request was answered twice");
   const Call call = found->second;
   calls_.erase(found);
+  falsify(options_.bug, node.core->state(), call.candidate.has_value(), response);
   if (call.from == kAdmin) {
     std::visit(
         [this](const auto& given) {

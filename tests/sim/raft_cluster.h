@@ -17,6 +17,7 @@
 
 #include "cluster/raft/core.h"
 #include "sim/raft_invariants.h"
+#include "sim/raft_planted_bugs.h"
 #include "sim/scheduler.h"
 #include "sim/sim_disk.h"
 
@@ -27,7 +28,7 @@ inline constexpr wire::NodeId kAdmin = -100;
 
 struct RaftSimOptions {
   uint64_t seed = 1;
-  raft::PlantedBug bug = raft::PlantedBug::kNone;
+  PlantedBug bug = PlantedBug::kNone;
   bool trace = false;
 };
 

@@ -14,7 +14,7 @@
 
 namespace {
 
-using cluster::raft::PlantedBug;
+using sim::PlantedBug;
 
 struct NamedBug {
   std::string_view name;

@@ -1,4 +1,7 @@
 // A few hundred seeds of the storm, and the proof that the storm would find a bug.
+#include <string>
+
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "sim/raft_cluster.h"
@@ -6,8 +9,6 @@
 
 namespace sim {
 namespace {
-
-using cluster::raft::PlantedBug;
 
 inline constexpr uint64_t kSeeds = 200;
 // Each planted bug must show within so many seeds.
@@ -39,12 +40,32 @@ TEST_F(RaftSim, TheSameSeedGivesTheSameTrace) {
   }
 }
 
+// A double that only upsets the simulation would fail it, too.
+const char* failure_of(PlantedBug bug) {
+  switch (bug) {
+    case PlantedBug::kVoteNotPersisted:
+    case PlantedBug::kVoteGrantedTwice:
+      return "voted for|two leaders";
+    case PlantedBug::kCommitOnMinority:
+    case PlantedBug::kLeaderCountsUnflushed:
+      return "voters have on disk";
+    case PlantedBug::kTruncationSkipped:
+      return "no agreement";
+    case PlantedBug::kCommitEarlierEpoch:
+      return "without the record committed";
+    case PlantedBug::kNone:
+      break;
+  }
+  return "^$";
+}
+
 class PlantedRaftBug : public ::testing::TestWithParam<PlantedBug> {};
 
 TEST_P(PlantedRaftBug, IsFound) {
   wire::log::set_level(wire::log::Level::kOff);
   for (uint64_t seed = 1; seed <= kSeedsToFindABug; ++seed) {
-    if (!simulate_raft(RaftSimOptions{.seed = seed, .bug = GetParam()}).failure.empty()) {
+    const std::string failure = simulate_raft({.seed = seed, .bug = GetParam()}).failure;
+    if (::testing::Value(failure, ::testing::ContainsRegex(failure_of(GetParam())))) {
       RecordProperty("seeds", static_cast<int>(seed));
       return;
     }

@@ -66,11 +66,10 @@ bool changes_broker_configs(const cluster::metadata::ImageChanges& changes) {
 
 }  // namespace
 
-Node::Node(Machine& machine, BrokerConfig config, PlantedBugs planted)
+Node::Node(Machine& machine, BrokerConfig config)
     : machine_(machine),
       timers_(machine.timers()),
       config_(std::move(config)),
-      planted_(planted),
       incarnation_id_(wire::Uuid::random(machine.random())),
       threads_(machine, config_.log_dirs().size()),
       test_clock_(config_.get_bool("odradek.test.control")
@@ -92,10 +91,8 @@ Node::Node(Machine& machine, BrokerConfig config, PlantedBugs planted)
                                   PeerLoss loss) { quorum_->on_peer_lost(peer, loss); }})),
       access_({config_, services_, *network_, incarnation_id_}),
       image_watch_(timers_, machine.clock(), config_.get_int("broker.session.timeout.ms")),
-      storage_(std::make_unique<NodeStorage>(
-          NodeStorage::Ports{config_, machine, threads_, services_,
-                             test_clock_ ? *test_clock_ : machine.clock()},
-          planted.storage)) {
+      storage_(std::make_unique<NodeStorage>(NodeStorage::Ports{
+          config_, machine, threads_, services_, test_clock_ ? *test_clock_ : machine.clock()})) {
   fill_services();
 }
 
@@ -193,20 +190,18 @@ wire::Status Node::open_http() {
 }
 
 wire::Status Node::open_quorum() {
-  quorum_ = std::make_unique<NodeQuorum>(
-      NodeQuorum::Ports{
-          .config = config_,
-          .machine = machine_,
-          .services = services_,
-          .network = *network_,
-          .local_transport = local_transport_,
-          .addresses = peer_addresses_,
-          .storage = *storage_,
-          .incarnation_id = incarnation_id_,
-          .on_failure = [this](wire::Error error) { fail(std::move(error)); },
-          .on_caught_up = [this] { access_.update(false, false); },
-          .on_metadata_fault = [this](const wire::Error& why) { on_metadata_fault(why); }},
-      planted_.quorum);
+  quorum_ = std::make_unique<NodeQuorum>(NodeQuorum::Ports{
+      .config = config_,
+      .machine = machine_,
+      .services = services_,
+      .network = *network_,
+      .local_transport = local_transport_,
+      .addresses = peer_addresses_,
+      .storage = *storage_,
+      .incarnation_id = incarnation_id_,
+      .on_failure = [this](wire::Error error) { fail(std::move(error)); },
+      .on_caught_up = [this] { access_.update(false, false); },
+      .on_metadata_fault = [this](const wire::Error& why) { on_metadata_fault(why); }});
   return quorum_->open();
 }
 

@@ -28,7 +28,6 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cluster/quota/client_quotas.h"
-#include "cluster/raft/state.h"
 #include "cmd/api/address_watch.h"
 #include "cmd/api/records/fetch_conversion.h"
 #include "cmd/api/request_metrics.h"
@@ -42,7 +41,6 @@
 #include "cmd/server/node/node_threads.h"
 #include "cmd/server/peers/local_transport.h"
 #include "cmd/server/peers/peer_addresses.h"
-#include "storage/log_directory.h"
 
 namespace console {
 enum class Readiness : uint8_t;
@@ -53,12 +51,6 @@ namespace server {
 class NodeBroker;
 class NodeQuorum;
 class NodeStorage;
-
-// Mistakes below the node that the simulation and the crash tests must find.  The program sets none.
-struct PlantedBugs {
-  cluster::raft::PlantedBug quorum = cluster::raft::PlantedBug::kNone;
-  storage::PlantedBug storage = storage::PlantedBug::kNone;
-};
 
 class Node final : private cluster::metadata::ImageListener {
  public:
@@ -75,7 +67,7 @@ class Node final : private cluster::metadata::ImageListener {
   };
 
   // REQUIRES: machine outlives this.
-  Node(Machine& machine, cluster::config::BrokerConfig config, PlantedBugs planted = {});
+  Node(Machine& machine, cluster::config::BrokerConfig config);
   // Without close() before, the disks are left as by kill -9.
   ~Node() override;
   Node(const Node&) = delete;
@@ -130,7 +122,6 @@ class Node final : private cluster::metadata::ImageListener {
   Machine& machine_;
   cluster::Timers& timers_;
   const cluster::config::BrokerConfig config_;
-  const PlantedBugs planted_;
   const wire::Uuid incarnation_id_;
   const NodeThreads threads_;
   const std::unique_ptr<api::TestClock> test_clock_;  // null without odradek.test.control

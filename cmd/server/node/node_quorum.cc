@@ -43,12 +43,11 @@ void set_quorum_times(const BrokerConfig& config, cluster::raft::Config& quorum)
 
 }  // namespace
 
-NodeQuorum::NodeQuorum(Ports ports, cluster::raft::PlantedBug planted_bug)
+NodeQuorum::NodeQuorum(Ports ports)
     : ports_(std::move(ports)),
       config_(ports_.config),
       timers_(ports_.machine.timers()),
       transport_(ports_.network.transport()),
-      planted_bug_(planted_bug),
       validator_(config_) {}
 
 NodeQuorum::~NodeQuorum() {
@@ -133,7 +132,6 @@ cluster::raft::DriverOptions NodeQuorum::driver_options() {
   }
   set_quorum_times(config_, quorum);
   quorum.seed = ports_.machine.random().next();
-  quorum.planted_bug = planted_bug_;
   name_voters(quorum);
   return options;
 }

@@ -47,7 +47,7 @@ class NodeQuorum {
     wire::Callback<void(const wire::Error&)> on_metadata_fault;
   };
 
-  NodeQuorum(Ports ports, cluster::raft::PlantedBug planted_bug);
+  explicit NodeQuorum(Ports ports);
   ~NodeQuorum();
   NodeQuorum(const NodeQuorum&) = delete;
   NodeQuorum& operator=(const NodeQuorum&) = delete;
@@ -89,7 +89,6 @@ class NodeQuorum {
   const cluster::config::BrokerConfig& config_;
   cluster::Timers& timers_;
   cluster::Transport& transport_;
-  const cluster::raft::PlantedBug planted_bug_;
   const cluster::options::TableConfigValidator validator_;
   std::vector<cluster::metadata::MetadataRecord> bootstrap_records_;
 

@@ -22,7 +22,7 @@ constexpr int64_t kRecoveryThreadsMax = 256;
 
 }  // namespace
 
-NodeStorage::NodeStorage(Ports ports, storage::PlantedBug planted_bug)
+NodeStorage::NodeStorage(Ports ports)
     : ports_(ports),
       config_(ports.config),
       timers_(ports.machine.timers()),
@@ -30,7 +30,6 @@ NodeStorage::NodeStorage(Ports ports, storage::PlantedBug planted_bug)
                .clock = ports.clock,
                .random = ports.machine.random(),
                .disk = *ports.threads.disk} {
-  storage_.planted_bug = planted_bug;
   storage_.idle_disk = ports.threads.removal.get();
 }
 

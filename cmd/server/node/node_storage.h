@@ -32,7 +32,7 @@ class NodeStorage {
     const wire::Clock& clock;  // the machine's, or the test clock
   };
 
-  NodeStorage(Ports ports, storage::PlantedBug planted_bug);
+  explicit NodeStorage(Ports ports);
   ~NodeStorage();
   NodeStorage(const NodeStorage&) = delete;
   NodeStorage& operator=(const NodeStorage&) = delete;

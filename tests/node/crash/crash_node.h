@@ -23,12 +23,10 @@ class CrashNode final : public server::SingleNode {
   // For topics: broker properties allow no segments this small.
   static constexpr const char* kSegmentBytes = "1200";
 
-  // `incarnation`: a new one for each start.  `bug`: a mistake for the test to find.
-  CrashNode(storage::FaultyFileSystem& files, wire::ManualClock& clock, uint64_t incarnation,
-            storage::PlantedBug bug = storage::PlantedBug::kNone)
+  // `incarnation`: a new one for each start.
+  CrashNode(storage::FaultyFileSystem& files, wire::ManualClock& clock, uint64_t incarnation)
       : SingleNode(files, clock, incarnation,
                    {.properties = properties(),
-                    .planted = {.storage = bug},
                     .open_store = [this](const std::string& path) { return open_store(path); }}),
         files_(files) {
     start();

@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/node/crash/crash_node.h"
+#include "tests/node/crash/forged_checksums.h"
 #include "tests/storage/crash_harness.h"
 #include "tests/storage/log_fixture.h"
 
@@ -38,6 +39,7 @@ class NodeWorkload final : public storage::testing::CrashWorkload {
 
   void check(FaultyFileSystem& files) override {
     if (fault_ == Fault::kNoReplay) (void)files.remove("/logs/sync-journal");
+    if (fault_ == Fault::kTrustedChecksums) forge_checksums(files, "/logs");
     start(files);
     ASSERT_TRUE(ok()) << node_->failure();
     check_topics();
@@ -82,10 +84,7 @@ class NodeWorkload final : public storage::testing::CrashWorkload {
   bool ok() const { return node_ != nullptr && node_->ok(); }
 
   void start(FaultyFileSystem& files) {
-    const auto bug = fault_ == Fault::kTrustedChecksums
-                         ? storage::PlantedBug::kRecoveryTrustsChecksums
-                         : storage::PlantedBug::kNone;
-    node_ = std::make_unique<CrashNode>(files, clock_, ++incarnation_, bug);
+    node_ = std::make_unique<CrashNode>(files, clock_, ++incarnation_);
   }
   void kill(FaultyFileSystem& files) {
     files.stop();

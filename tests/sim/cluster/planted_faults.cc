@@ -15,13 +15,6 @@ cluster::config::Properties planted_properties(PlantedFault fault, wire::NodeId 
   return {};
 }
 
-server::PlantedBugs planted_bugs(PlantedFault fault) {
-  using cluster::raft::PlantedBug;
-  if (fault == PlantedFault::kVoteNotSynced) return {.quorum = PlantedBug::kVoteNotPersisted};
-  if (fault == PlantedFault::kQuorumCommitsAlone) return {.quorum = PlantedBug::kCommitOnMinority};
-  return {};
-}
-
 void tamper(PlantedFault fault, cluster::PeerRequest& request) {
   if (fault != PlantedFault::kOldBrokerEpochs) return;
   if (auto* const fetch = std::get_if<wire::FetchRequest>(&request))

@@ -14,7 +14,6 @@
 namespace sim {
 
 cluster::config::Properties planted_properties(PlantedFault fault, wire::NodeId node);
-server::PlantedBugs planted_bugs(PlantedFault fault);
 
 // Changes a request that a node sends.
 void tamper(PlantedFault fault, cluster::PeerRequest& request);

@@ -41,7 +41,7 @@ cluster::raft::VoterSet initial_controllers(const SimWorld& world) {
 struct SimNode::Process {
   Process(SimWorld& world, SimNode& owner, BrokerConfig config)
       : machine(world, owner),
-        node(machine, std::move(config), planted_bugs(world.settings.fault)),
+        node(machine, std::move(config)),
         meddler(world.settings.fault, node.services()) {}
 
   SimMachine machine;
