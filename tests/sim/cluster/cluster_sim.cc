@@ -131,6 +131,7 @@ void ClusterSim::add_operations(const RunOptions& options) {
 
 bool ClusterSim::is_turned_on(const OperationKind& kind, uint64_t fault_percent) {
   const bool is_calm = world_.settings.one_by_one;
+  if (!is_calm && kind.suits != nullptr && kind.suits(world_.settings)) return true;
   switch (kind.use) {
     case OperationKind::Use::kAlways:
       return true;

@@ -257,6 +257,8 @@ void ShareConsumer::take_records(const PartitionKey& key,
       if (ledger_->read_committed && committed.front().kind == CommittedEntry::Kind::kAborted &&
           std::ranges::any_of(entries, has_offset) && !log.is_compacted())
         world_.history.fail("{}: a share group gets the aborted offset {}", log.name(), offset);
+      // Until its lock expires, the stored state has accepted records behind one that is not.
+      if (!world_.is_healed && range.delivery_count < 4 && world_.chance(2)) continue;
       const uint64_t draw = world_.random.below(100);
       due_[key][offset] = draw < 5 && range.delivery_count < 4 ? kRelease
                           : draw < 10                          ? kReject

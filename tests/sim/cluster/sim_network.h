@@ -37,6 +37,7 @@ class SimNetwork {
   const Odds& odds() const { return odds_; }
   // One way.
   void cut(wire::NodeId from, wire::NodeId to) { cut_.emplace(from, to); }
+  void mend(wire::NodeId from, wire::NodeId to) { cut_.erase({from, to}); }
   void heal() { cut_.clear(); }
   size_t cuts() const { return cut_.size(); }
   bool connects(wire::NodeId from, wire::NodeId to) const { return !cut_.contains({from, to}); }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "sim/cluster/coverage.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/sim_network.h"
+#include "sim/cluster/topics.h"
 #include "sim/scheduler.h"
 #include "wire/api/alter_partition.h"
 #include "wire/base/random.h"
@@ -29,8 +31,6 @@ class SimNode;
 // What is wrong on purpose, for the simulation to find.
 enum class PlantedFault : uint8_t {
   kNone,
-  kVoteNotSynced,         // a controller forgets in a power cut whom it has voted for
-  kQuorumCommitsAlone,    // the metadata log counts as committed what the leader alone has
   kUncleanElections,      // leaders that were not in sync, with nobody asking for them
   kOldBrokerEpochs,       // a process that has ended comes back into the in-sync replicas
   kTruncatesToWatermark,  // a follower cuts its log to its own high watermark
@@ -83,6 +83,12 @@ struct SimSettings {
   int replication_factor() const { return std::min(replicas_max, brokers); }
 };
 
+// A leader that no other node hears. What it appends will be truncated.
+struct CutOffLeader {
+  wire::NodeId node = wire::kNoNode;
+  ChosenPartition partition;
+};
+
 struct SimWorld {
   explicit SimWorld(const SimSettings& drawn) : settings(drawn), random(drawn.seed) {}
 
@@ -132,6 +138,7 @@ struct SimWorld {
   std::string reserved_topic;
   // Who has just voted, begun to lead or proposed who is in sync: the worst moment to end.  kNoNode if nobody has.
   wire::NodeId exposed = wire::kNoNode;
+  std::optional<CutOffLeader> cut_off_leader;
   // When a paused process last went on.
   wire::DurationMs resumed_at_ms = std::numeric_limits<wire::DurationMs>::min() / 2;
   // Is told of each proposal of a leader who is in sync: by how much it comes later.

@@ -1,12 +1,27 @@
 #include "sim/cluster/operations/kinds.h"
 
+#include "cluster/groups/group_coordinator.h"
+
 namespace sim {
+namespace {
+
+// Tombstones of the favourite topic are removed several times in a run.
+bool loses_tombstones(const SimSettings& settings) {
+  return is_compacted(settings.favourite_topic) && settings.delete_retention_ms < 1'000;
+}
+
+bool loses_tombstones_of_groups(const SimSettings& settings) {
+  return loses_tombstones(settings) && settings.favourite_topic == cluster::groups::kOffsetsTopic;
+}
+
+}  // namespace
 
 std::span<const OperationKind> operation_kinds() {
   using Use = OperationKind::Use;
   static constexpr OperationKind kKinds[] = {
       {"first-topics", make_first_topics, Use::kAlways, 0},
       {"network-faults", make_network_faults, Use::kFault, 10},
+      {"leader-cut-off", make_leader_cut_off, Use::kFault, 20},
       {"kill", make_kill, Use::kFault, 12},
       {"kill-exposed", make_kill_exposed, Use::kFault, 40},
       {"lose-newcomer", make_lose_newcomer, Use::kFault, 20},
@@ -22,10 +37,11 @@ std::span<const OperationKind> operation_kinds() {
       {"broker-outage", make_broker_outage, Use::kFault, 1},
       {"topic-churn", make_topic_churn, Use::kStormyWork, 15},
       {"reassignment", make_reassignment, Use::kStormyWork, 15},
+      {"replica-return", make_replica_return, Use::kRareWork, 40, loses_tombstones},
       {"preferred-election", make_preferred_election, Use::kStormyWork, 10},
       {"log-dir-move", make_log_dir_move, Use::kWork, 25},
       {"delete-records", make_delete_records, Use::kWork, 15},
-      {"group-deletion", make_group_deletion, Use::kWork, 40},
+      {"group-deletion", make_group_deletion, Use::kWork, 40, loses_tombstones_of_groups},
       {"config-change", make_config_change, Use::kStormyWork, 10},
       {"replication-throttle", make_replication_throttle, Use::kStormyWork, 8},
       {"acl-change", make_acl_change, Use::kWork, 30},

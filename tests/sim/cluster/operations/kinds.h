@@ -26,12 +26,15 @@ struct OperationKind {
   Use use = Use::kFault;
   // A seed draws OperationContext::percent up to this. Of a calm step: in so many runs it is on.
   uint64_t percent_max = 0;
+  // True for the few clusters in which it has most to show. There it is not left to chance.
+  bool (*suits)(const SimSettings& settings) = nullptr;
 };
 
 std::span<const OperationKind> operation_kinds();
 
 std::unique_ptr<Operation> make_first_topics(const OperationContext& context);
 std::unique_ptr<Operation> make_network_faults(const OperationContext& context);
+std::unique_ptr<Operation> make_leader_cut_off(const OperationContext& context);
 std::unique_ptr<Operation> make_kill(const OperationContext& context);
 std::unique_ptr<Operation> make_kill_exposed(const OperationContext& context);
 std::unique_ptr<Operation> make_lose_newcomer(const OperationContext& context);
@@ -47,6 +50,7 @@ std::unique_ptr<Operation> make_state_damage(const OperationContext& context);
 std::unique_ptr<Operation> make_broker_outage(const OperationContext& context);
 std::unique_ptr<Operation> make_topic_churn(const OperationContext& context);
 std::unique_ptr<Operation> make_reassignment(const OperationContext& context);
+std::unique_ptr<Operation> make_replica_return(const OperationContext& context);
 std::unique_ptr<Operation> make_preferred_election(const OperationContext& context);
 std::unique_ptr<Operation> make_log_dir_move(const OperationContext& context);
 std::unique_ptr<Operation> make_delete_records(const OperationContext& context);

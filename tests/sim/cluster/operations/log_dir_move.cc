@@ -22,13 +22,19 @@ class LogDirMove final : public Operation {
 
   void act() override {
     const auto image = metadata();
-    const auto chosen = any_partition(image.get());
+    // Such a move cannot end without the controller, so it lasts until the log is truncated.
+    const auto cut_off = world_.chance(70) ? world_.cut_off_leader : std::nullopt;
+    const auto chosen = cut_off ? cut_off->partition : any_partition(image.get());
     if (!chosen || world_.settings.log_directories == 1) return;
+    if (image == nullptr || image->topic(chosen->key.topic) == nullptr ||
+        image->topic(chosen->key.topic)->partition(chosen->key.index) == nullptr)
+      return;
     if (bytes_per_second_ > 0 && !image->configs().cluster_default().contains(kThrottle))
       alter_configs("", {{kThrottle, std::to_string(bytes_per_second_)}}, throttles_);
     const auto& partition = *image->topic(chosen->key.topic)->partition(chosen->key.index);
     const bool of_leader = partition.has_leader() && world_.chance(40);
-    SimNode& broker = *world_.node(of_leader ? partition.leader : world_.pick(partition.replicas));
+    const wire::NodeId replica = of_leader ? partition.leader : world_.pick(partition.replicas);
+    SimNode& broker = *world_.node(cut_off ? cut_off->node : replica);
     const storage::Log* const log = online_log(broker, chosen->key);
     const std::string source = log != nullptr ? log->directory().path() : std::string();
     const std::string target = world_.pick(disks_.log_directories());
