@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/produce.h"
 #include "wire/base/log.h"
@@ -91,7 +92,7 @@ TEST(Allocations, AProduceNeedsNoneOnceTheFirstAreDone) {
   server::BrokerThread broker(
       cluster::config::Properties{{"num.partitions", "1"}, {"odradek.shards", "1"}});
   ASSERT_EQ(broker.failure(), "");
-  auto client = client::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   ASSERT_TRUE((*client)->partitions(std::string(kTopic), client::Client::Create::kYes).ok());
   Producer producer(broker.port());

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "cmd/client/client.h"
+#include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/malformed/allocations.h"
 #include "tests/malformed/malformed_requests.h"
@@ -109,7 +110,7 @@ TEST(MalformedNode, AnswersOrClosesAndGoesOn) {
   EXPECT_GT(outcomes[0], outcomes[1] / 10);
   EXPECT_LT(outcomes[2], (outcomes[0] + outcomes[1]) / 20);
 
-  auto client = client::Client::connect(broker.bootstrap());
+  auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
   const auto places = (*client)->partitions("tweets", client::Client::Create::kYes);
   EXPECT_TRUE(places.ok()) << places.error().detail;
