@@ -44,7 +44,7 @@ class Contestant:
                                        dict.fromkeys(range(1, nodes + 1), harness.BOTH))
         self.topics: set[str] = set()
         for node in self.cluster.nodes.values():
-            if not is_apache:
+            if isinstance(node, harness.Odradek):
                 node.program = program
             if name in SYNCING:
                 node.environment.update(disk.environment)

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import itertools
+import os
 import re
 import subprocess
 from pathlib import Path
@@ -16,8 +17,8 @@ def is_shell_script(root: Path, path: str) -> bool:
         return path.endswith('.sh') or SHELL.match(file.readline(80)) is not None
 
 
-def passes(root: Path, *command: str) -> bool:
-    return subprocess.run(command, cwd=root, check=False).returncode == 0
+def passes(root: Path, *command: str, **variables: str) -> bool:
+    return subprocess.run(command, cwd=root, env={**os.environ, **variables}, check=False).returncode == 0
 
 
 def check_python(root: Path, python: Path, files: list[str]) -> bool:
@@ -29,8 +30,10 @@ def check_python(root: Path, python: Path, files: list[str]) -> bool:
     results = [passes(root, str(python.with_name('ruff')), 'check', '--quiet', *files)]
     # Folder by folder, because several folders have a program of the same name.
     for folder, rows in itertools.groupby(typed, key=lambda row: row[0]):
-        paths = [folder] if folder in PACKAGES else [path for _, path in rows]
-        results.append(passes(root, str(python), '-m', 'mypy', *paths))
+        if folder in PACKAGES:
+            results.append(passes(root, str(python), '-m', 'mypy', folder))
+        else:  # as Python does, mypy looks beside the script first
+            results.append(passes(root, str(python), '-m', 'mypy', *(path for _, path in rows), MYPYPATH=folder))
     return all(results)
 
 

@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 import time
+from collections.abc import Mapping
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
@@ -33,6 +34,7 @@ class Node(harness.Odradek):
 class Cluster(harness.Cluster):
     """Nodes 1, 2 and so on, each with its roles."""
     node_type = Node
+    nodes: Mapping[int, Node]
 
     def __init__(self, name, roles=(BOTH, BOTH, BOTH), quorum='static', addresses=(), properties=()):
         replicas = min(3, sum('broker' in role for role in roles))

@@ -6,7 +6,7 @@ source compat/lib/venv.sh
 ((EUID == 0)) || { echo "the platforms are tried in a chroot, which needs root: sudo ./dev platforms" >&2; exit 1; }
 
 clone=/srv/odradek  # in the root
-root= running=
+root='' running=''
 trap leave_root EXIT
 
 fail() {
@@ -33,7 +33,7 @@ new_root() {
   cp /etc/resolv.conf "$root/etc"
   printf '127.0.0.1 localhost %s\n' "$HOSTNAME" >"$root/etc/hosts"
   cp /etc/ssl/certs/ca-certificates.crt "$root/authorities.crt"
-  variables=({SSL_CERT_FILE,PIP_CERT,CONDA_SSL_VERIFY,MAMBA_SSL_VERIFY}=/authorities.crt)
+  variables=({SSL_CERT_FILE,PIP_CERT,CONDA_SSL_VERIFY,MAMBA_SSL_VERIFY}'=/authorities.crt')
 
   mkdir "$root/ccache"
   ccache_dir=$root/ccache

@@ -48,10 +48,11 @@ class Cluster:
         addresses = addresses or [Address(*(f'127.0.0.1:{port}' for port in free_ports(2))) for _ in roles]
         self.addresses = dict(zip(roles, addresses))
         common = {**dict(properties), **self._quorum_properties(quorum)}
-        self.nodes: dict[int, Node] = {}
+        nodes: dict[int, Node] = {}
+        self.nodes: Mapping[int, Node] = nodes
         for number, address in self.addresses.items():
             listeners = {'broker': 'PLAINTEXT://' + address.broker, 'controller': 'CONTROLLER://' + address.controller}
-            node = self.nodes[number] = kind(os.path.join(home, str(number)), self.of_node(number, {
+            node = nodes[number] = kind(os.path.join(home, str(number)), self.of_node(number, {
                 **common, 'node.id': number, 'process.roles': roles[number],
                 'listeners': ','.join(listeners[role] for role in roles[number].split(',')),
                 'advertised.listeners': listeners['broker'] if number in self.brokers else None}))

@@ -75,6 +75,13 @@ class Node(abc.ABC):
         return f'{self.host}:{self.port}'
 
     @property
+    def launched(self) -> subprocess.Popen[bytes]:
+        """The process of the last start, which may have ended."""
+        if self.process is None:
+            raise BrokerError(f'the node in {self.home} was not started')
+        return self.process
+
+    @property
     def pids(self) -> list[int]:
         return [self.process.pid] if self.process else []
 
@@ -139,10 +146,8 @@ class Node(abc.ABC):
             end_program(self.process)
 
     def check_alive(self) -> None:
-        if self.process is None:
-            raise BrokerError(f'the node in {self.home} was not started')
-        if self.process.poll() is not None:
-            raise BrokerError(f'the broker ended with {self.process.returncode}; see {self.log}')
+        if self.launched.poll() is not None:
+            raise BrokerError(f'the broker ended with {self.launched.returncode}; see {self.log}')
 
 
 class Odradek(Node):

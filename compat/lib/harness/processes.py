@@ -9,9 +9,9 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
-from typing import IO, NoReturn
+from typing import IO, Any, NoReturn
 
-STARTED: list[subprocess.Popen[bytes]] = []
+STARTED: list[subprocess.Popen[Any]] = []
 _given_ports: set[int] = set()
 _locks: dict[str, IO[str]] = {}
 

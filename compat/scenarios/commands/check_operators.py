@@ -39,7 +39,7 @@ def until(what: str, condition: Callable[[], object]) -> None:
         time.sleep(0.1)
 
 
-class Operated(harness.Cluster):  # type: ignore[misc]  # checked without compat/lib
+class Operated(harness.Cluster):  # checked without compat/lib
     """Brokers with odd and with even ids are in two racks. Commands go to the first broker, which every story keeps running."""
 
     def __init__(self, name: str, controllers: int, brokers: int, properties: harness.Properties = ()) -> None:

@@ -12,7 +12,7 @@ import traceback
 from collections.abc import Callable, Mapping
 
 import harness
-from wire import Client, array, int16, int32, int64, string  # type: ignore[attr-defined]  # mypy takes it for the folder wire/
+from wire import Client, array, int16, int32, int64, string  # mypy takes it for the folder wire/
 
 HOME = pathlib.Path(harness.ROOT, 'build', 'compat', 'commands', 'tools')
 PROGRAM = os.path.abspath(harness.Odradek.program)

@@ -4,7 +4,7 @@ import sys
 import time
 
 from raw_client import crc32c, record_batch
-from wire import Client, array, data, int16, int32, int64, string  # type: ignore[attr-defined]  # mypy takes it for the folder wire/
+from wire import Client, array, data, int16, int32, int64, string  # mypy takes it for the folder wire/
 
 # COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
 RETRIABLE = (14, 15, 16)

@@ -136,7 +136,7 @@ def main() -> int:
     if set(clients) - set(CLIENTS):
         sys.exit('the clients are: ' + ' '.join(CLIENTS))
     harness.end_all_on_signals()
-    kinds = [harness.Apache] if options.record else [harness.Apache, harness.Odradek] if options.long else \
+    kinds: list[type[harness.Node]] = [harness.Apache] if options.record else [harness.Apache, harness.Odradek] if options.long else \
         [harness.KINDS[os.environ.get('BROKER', 'odradek')]]
     for kind in kinds:
         kind.prepare()

@@ -40,7 +40,7 @@ def until(what: str, condition: Callable[[], bool]) -> None:
         time.sleep(0.2)
 
 
-class Cluster(SecureCluster):  # type: ignore[misc]
+class Cluster(SecureCluster):
     def of_node(self, number: int, properties: dict[str, object]) -> dict[str, object]:
         return {**super().of_node(number, properties), **group_readers.QUICK_GROUPS, 'share.coordinator.state.topic.num.partitions': 3,
                 'broker.session.timeout.ms': 4000, 'broker.heartbeat.interval.ms': 500}
@@ -60,7 +60,7 @@ class Cluster(SecureCluster):  # type: ignore[misc]
         self.nodes[number].start()
 
 
-class Pair(Reader):  # type: ignore[misc]
+class Pair(Reader):
     """A member of the consumer group, and the member of the share group beside it."""
 
     def __init__(self, home: str, name: str, clients: tuple[str, str], bootstrap: str) -> None:
@@ -74,7 +74,7 @@ class Pair(Reader):  # type: ignore[misc]
             self.shared.stop()
 
 
-class Story(story.Story):  # type: ignore[misc]
+class Story(story.Story):
     def __init__(self, cluster: Cluster, home: str, tweets: int, clients: Clients) -> None:
         super().__init__(check_story.CLIENT._replace(tweets=tweets), cluster, home, dict.fromkeys(('create', 'produce'), check_story.login('writer')))
         self.clients = itertools.cycle(clients)

@@ -44,7 +44,7 @@ def apache(*arguments: object, heap: str = '-Xmx384m') -> list[str]:
     return harness.apache_java(*arguments, log_level='warn', options=[heap])
 
 
-class EitherNode(Node):  # type: ignore[misc]
+class EitherNode(Node):
     """Either program, with the same server.properties, ports and directory."""
     program_name = ODRADEK
     start_timeout_seconds = PATIENCE_SECONDS
@@ -60,8 +60,9 @@ class EitherNode(Node):  # type: ignore[misc]
             return next(line.partition('=')[2].strip() for line in file if line.startswith('directory.id='))
 
 
-class Mixed(Cluster):  # type: ignore[misc]
+class Mixed(Cluster):
     node_type = EitherNode
+    nodes: Mapping[int, EitherNode]
 
     def __init__(self, name: str, nodes: dict[int, tuple[str, str]], quorum: str = 'static', properties: Mapping[str, object] = MappingProxyType({})):
         """nodes: the roles and the program of each, from 1 on."""
@@ -69,7 +70,7 @@ class Mixed(Cluster):  # type: ignore[misc]
         self.clients: list[Traffic] = []
         for number, (_, program_name) in nodes.items():
             node = self.nodes[number]
-            node.program_name, node.format_options = program_name, [*node.format_options, '--release-version', '%d.%d' % RELEASE]
+            node.program_name, node.format_options = program_name, [*(node.format_options or ()), '--release-version', '%d.%d' % RELEASE]
 
     def until(self, what: str, condition: Callable[[], object], patience: float = PATIENCE_SECONDS) -> float:
         return super().until(what, condition, patience)

@@ -18,7 +18,7 @@ PORT = 6443
 CONTROLLERS = 'statefulset,endpointslice,disruption,serviceaccount'
 
 
-class ApiError(harness.BrokerError):  # type: ignore[misc]
+class ApiError(harness.BrokerError):
     def __init__(self, status: int, text: str) -> None:
         super().__init__(text)
         self.status = status

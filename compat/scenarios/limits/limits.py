@@ -21,11 +21,11 @@ HOME = os.path.join(ROOT, 'build', 'compat', 'limits')
 CONNECTIONS, MEMBERS, PARTITIONS, MB = 100, 50, 50, 1_000_000
 EMPTY = 'wide-%d' % PARTITIONS  # a topic without records
 ONE_ADDRESS = '127.0.0.9'
-PROPERTIES = {'group.max.size': MEMBERS, 'group.initial.rebalance.delay.ms': 500, 'fetch.max.bytes': 5 * MB, 'max.request.partition.size.limit': PARTITIONS,
+PROPERTIES: dict[str, object] = {'group.max.size': MEMBERS, 'group.initial.rebalance.delay.ms': 500, 'fetch.max.bytes': 5 * MB, 'max.request.partition.size.limit': PARTITIONS,
               'max.connections.per.ip.overrides': '%s:%d' % (ONE_ADDRESS, CONNECTIONS), 'offsets.topic.num.partitions': 3, 'transaction.state.log.num.partitions': 3,
               'log.retention.ms': -1, 'odradek.durability': 'relaxed'}
 # A broker of its own has the limit that all other connections would count for.
-FEW_CONNECTIONS = {'max.connections': CONNECTIONS}
+FEW_CONNECTIONS: dict[str, object] = {'max.connections': CONNECTIONS}
 
 
 def name_of(code: int) -> str:

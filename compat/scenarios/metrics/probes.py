@@ -10,7 +10,7 @@ CONTROLLER, LEADER, FOLLOWER = 1, 2, 3
 THROTTLE = 'follower.replication.throttled.rate'
 
 
-class Cluster(harness.Cluster):  # type: ignore[misc]
+class Cluster(harness.Cluster):
     """A controller and two brokers."""
 
     def __init__(self, home: str) -> None:

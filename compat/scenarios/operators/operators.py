@@ -108,7 +108,7 @@ def slow_readers(broker: harness.Node) -> None:
 def reset_clients(broker: harness.Node) -> None:
     """Data, then a reset: the sockets must not stay."""
     Client(broker.port).create_topic('lines')
-    folder = '/proc/%d/fd' % broker.process.pid
+    folder = '/proc/%d/fd' % broker.launched.pid
     before = len(os.listdir(folder))
     clients = [Client(broker.port) for _ in range(200)]
     for client in clients:
@@ -196,7 +196,7 @@ def min_bytes_at_segment_ends(broker: harness.Node) -> None:
 
 def expect_end(broker: harness.Node) -> None:
     try:
-        broker.process.wait(END_SECONDS)
+        broker.launched.wait(END_SECONDS)
     except subprocess.TimeoutExpired:
         state = 'responds' if listens(broker) else 'does not respond'
         raise AssertionError('after %d s the process is there, and %s' % (END_SECONDS, state)) from None
@@ -315,7 +315,7 @@ def unknown_directories(broker: harness.Node) -> None:
             if name == 'unchanged':
                 expect(wait_for(lambda: listens(other), END_SECONDS), 'a copy without damage does not start')
                 return None
-            code = other.process.wait(END_SECONDS)
+            code = other.launched.wait(END_SECONDS)
         except subprocess.TimeoutExpired:
             return '%s: %s' % (name, 'it starts' if listens(other) else 'it neither serves nor ends')
         finally:

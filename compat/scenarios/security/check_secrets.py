@@ -214,15 +214,15 @@ def main() -> int:
     # The variables of a container, which stay in its environment.
     broker.environment = {'KAFKA_SSL_KEYSTORE_PASSWORD': str(settings['ssl.key.password']), 'KAFKA_SSL_KEY_PASWORD': planted['a misspelt variable']}
     command = [*broker.command(), '--log-level', 'trace']  # which has all that the other levels have
-    broker.command = lambda: command
+    broker.command = lambda: command  # type: ignore[method-assign]
     broker.start()
     log_in_wrongly(ports['SASL_PLAINTEXT'], planted)
     outputs.texts['DescribeConfigs'] = ask_for_configs(broker.port, planted)
     command_line(outputs, planted, ports, broker.config)
     for path in ('/', '/metrics', '/healthz', '/readyz'):
         outputs.get(numbers[-2], path)
-    broker.process.send_signal(signal.SIGABRT)
-    broker.process.wait(30)
+    broker.launched.send_signal(signal.SIGABRT)
+    broker.launched.wait(30)
     refused_starts(outputs, planted, broker.config, broker.environment)
     wrong = ['%s prints %s' % (name, place) for name, text in outputs.texts.items() for place in planted.found_in(text)]
     wrong += files_with_secrets(planted)

@@ -28,7 +28,7 @@ case $client in
     module=github.com/twmb/franz-go
     [[ $client == franz-go ]] || module=github.com/IBM/sarama
     golang compat/scenarios/security/golang "$module" "$version"
-    program=("$program" "$client")
+    program=("${program[0]}" "$client")
     ;;
   kafkajs)
     compat/clients/kafkajs/run.sh "$version" setup

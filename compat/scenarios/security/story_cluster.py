@@ -23,7 +23,7 @@ def password(user: str) -> str:
     return user + '-secret'
 
 
-class SecureCluster(harness.Cluster):  # type: ignore[misc]
+class SecureCluster(harness.Cluster):
     """For story.Story it is one broker, whose kill() ends two nodes."""
 
     def __init__(self, kind: str, home: str, users: list[str], topic: str) -> None:

@@ -41,7 +41,8 @@ class Cluster:
     def start(self) -> None:
         self.alone.start()
         for member in self.members:
-            member.storage_verb = 'kafka-storage'
+            if isinstance(member, harness.Odradek):
+                member.storage_verb = 'kafka-storage'
             member.start()
         with open(os.path.join(self.members[1].data, 'meta.properties')) as file:
             self.directory_id = find(r'^directory\.id=(.*)$', file.read())

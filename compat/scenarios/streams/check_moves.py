@@ -35,7 +35,7 @@ PROPERTIES = {
 }
 
 
-class TwoDisks(harness.Cluster):  # type: ignore[misc]  # checked without compat/lib
+class TwoDisks(harness.Cluster):  # checked without compat/lib
     def disks(self, node: int) -> list[str]:
         return [os.path.join(self.home, str(node), disk) for disk in DISKS]
 

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable
 
 import harness
 from check_upgrade import expect, group_features
-from cluster import HOME, Cluster, Node  # type: ignore[attr-defined]
+from cluster import HOME, Cluster, Node
 from confluent_kafka import Consumer, Message, ShareConsumer
 from stories import run_stories
 from traffic import Traffic
@@ -108,7 +108,7 @@ def rolling() -> None:
     cluster.until('all brokers have the features', lambda: all(all(group_features(CURRENT, node.bootstrap)) for node in cluster.nodes.values()))
     wait_for_records(cluster, traffic)
     expect('what the clients have found', traffic.finish()[:3], [])
-    read_in_new_groups(cluster.bootstrap, traffic.topic, traffic.sent)
+    read_in_new_groups(cluster.bootstrap, traffic.topic, traffic.sent or 0)
     cluster.stop_cleanly()
 
 

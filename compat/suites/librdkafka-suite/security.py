@@ -20,7 +20,7 @@ LOGINS = {
 }
 
 
-class Three(harness.Replicated):  # type: ignore[misc]
+class Three(harness.Replicated):
     """Three nodes, each with a listener for logins, too."""
 
     def __init__(self, kind: type[harness.Node], home: str, more: dict[str, object]):
@@ -47,7 +47,7 @@ def new_broker(make_broker: type[harness.Node], home: str, mode: str, more: dict
         'controller.quorum.voters': '1@127.0.0.1:%d' % controller,
         **LOGINS,
     })
-    broker.test_address = addresses[LISTENERS[mode]]
+    broker.test_address = addresses[LISTENERS[mode]]  # type: ignore[attr-defined]  # as Three has it
     return broker
 
 

@@ -35,7 +35,7 @@ PROPERTIES: dict[str, object] = {
 }
 
 
-class Proxied(harness.Cluster):  # type: ignore[misc]
+class Proxied(harness.Cluster):
     """Each node has a second listener, whose clients come through Toxiproxy."""
 
     def of_node(self, number: int, properties: dict[str, object]) -> dict[str, object]:
@@ -59,7 +59,7 @@ class Proxied(harness.Cluster):  # type: ignore[misc]
                 return file.read()
         if verb == 'stop':
             node.stop()
-        elif node.process.poll() is not None:
+        elif node.launched.poll() is not None:
             node.start()
         return ''
 

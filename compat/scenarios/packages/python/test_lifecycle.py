@@ -19,7 +19,7 @@ SECONDS = 60
 
 
 def command(broker: Broker | Cluster, *words: str, text: str = '') -> str:
-    return subprocess.run([odradek.PROGRAM, *words, '-b', broker.bootstrap_servers], input=text, stdout=subprocess.PIPE, text=True, check=True,
+    return subprocess.run([odradek.PROGRAM, *words, '-b', str(broker.bootstrap_servers)], input=text, stdout=subprocess.PIPE, text=True, check=True,
                           timeout=SECONDS).stdout
 
 
@@ -65,7 +65,7 @@ def test_restart_keeps_the_login() -> None:
 def test_restart_keeps_listeners_of_its_own() -> None:
     settings = {'listeners': ['HOST://127.0.0.2:0', 'OTHER://127.0.0.1:0'], 'listener.security.protocol.map': 'HOST:PLAINTEXT,OTHER:PLAINTEXT'}
     with Broker(settings, topics='orders', memory=True) as broker:
-        assert broker.restart().bootstrap_servers.startswith('127.0.0.2:')
+        assert str(broker.restart().bootstrap_servers).startswith('127.0.0.2:')
         assert len(set(re.findall(r'Listener (?:HOST|OTHER) on \S+', broker.log()))) == 2
         assert records(broker) == []
 
