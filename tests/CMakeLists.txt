@@ -79,4 +79,6 @@ target_link_libraries(synced PRIVATE ${CMAKE_DL_LIBS})
 add_subdirectory(sim)
 if(ODRADEK_FUZZ)
   add_subdirectory(fuzz)
+elseif(NOT ODRADEK_BATCHES)
+  add_subdirectory(fuzz EXCLUDE_FROM_ALL)  # for their compile commands, which clang-tidy and clangd read
 endif()
