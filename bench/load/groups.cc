@@ -199,7 +199,7 @@ wire::Status SharePass::run(Measurement& measured) {
       return wire::Error{ErrorCode::kRequestTimedOut, "the share group does not get all records"};
     for (const epoll_event& event : poller_.wait(kNsPerSecond)) {
       Consumer& consumer = *consumers_[event.data.u64];
-      const wire::Status received = consumer.connection.receive_some(
+      wire::Status received = consumer.connection.receive_some(
           [&](const Sending& sent, std::string_view frame, size_t) {
             measured.latency.record(monotonic_ns() - sent.started_ns);
             if (status.ok()) status = on_response(consumer, frame, measured);
@@ -246,7 +246,8 @@ wire::Result<Workload> heartbeat_workload(const Options& options) {
       is_stable = is_stable && *is_steady && member.partitions > 0;
       assigned += member.partitions;
     }
-    is_stable = is_stable && assigned == static_cast<size_t>(options.groups * options.partitions);
+    is_stable = is_stable && assigned == static_cast<size_t>(options.groups) *
+                                             static_cast<size_t>(options.partitions);
   }
   Workload workload;
   for (const HeartbeatMember& member : members)

@@ -78,7 +78,8 @@ bool evict_read_pages(const std::string& path, std::span<const size_t> sizes, si
   if (last_read + 1 == sizes.size()) return evict_from_page_cache(path, 0);
   const auto earlier = sizes.first(last_read);
   return earlier.empty() ||
-         evict_from_page_cache(path, std::accumulate(earlier.begin(), earlier.end(), int64_t{0}));
+         evict_from_page_cache(path, static_cast<int64_t>(std::accumulate(
+                                         earlier.begin(), earlier.end(), size_t{0})));
 }
 
 // Reads the log once to learn where each fetch begins and how large its answer is; the measured

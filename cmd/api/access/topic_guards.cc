@@ -237,8 +237,9 @@ Ruling<wire::DeleteTopicsResponse> guard(const Access& access, wire::DeleteTopic
   const auto is_refused = [&](const std::optional<std::string>& name, const wire::Uuid& id) {
     auto refusal =
         id.is_zero() ? refuse_deletion(access, name.value_or("")) : refuse_deletion(access, id);
-    if (refusal) refusals.push_back(*std::move(refusal));
-    return refusal.has_value();
+    if (!refusal) return false;
+    refusals.push_back(*std::move(refusal));
+    return true;
   };
   const auto is_repeated =
       is_repeated_in(request.topic_names, [](const std::string& name) { return name; });

@@ -33,7 +33,7 @@ void restore_min_isr(const StaticMinIsr& min_isr, tree::Value& resource) {
       if (is_stored(synonyms->items[k], "source")) drop_tree_item(*synonyms, k);
     }
     if (!is_stored(config, "config_source")) return;
-    config.find("config_source")->number = min_isr.source;
+    config.find("config_source")->number = static_cast<uint8_t>(min_isr.source);
     // The defaults of the cluster have no name, and list only what is dynamic.
     const tree::Value* const name = resource.find("resource_name");
     if (name != nullptr && name->bytes.view().empty()) drop_tree_item(*configs, i);

@@ -101,7 +101,7 @@ wire::Result<bool> print_until_done(client::RecordSource& source, RecordPrinter&
   std::optional<client::Wait> wait;
   while (!printer.has_enough()) {
     if (interrupted()) return false;
-    const auto done = print_one_poll(source, printer);
+    auto done = print_one_poll(source, printer);
     if (done.ok()) {
       if (*done) return true;
       wait.reset();
@@ -120,7 +120,7 @@ wire::Result<bool> print_until_done(client::RecordSource& source, RecordPrinter&
 wire::Result<bool> print_records(client::RecordSource& source, RecordPrinter& printer,
                                  Outage outage) {
   watch_for_interrupt();
-  const auto done = print_until_done(source, printer, outage);
+  auto done = print_until_done(source, printer, outage);
   const auto closed = source.close();
   if (done.ok() && !closed.ok()) return closed.error();
   return done;

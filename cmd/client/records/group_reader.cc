@@ -96,8 +96,8 @@ wire::Result<Positions> GroupReader::resume_positions(const CommittedOffsets& st
       fresh.insert(partition);
     }
   }
-  const auto starts = available_offsets(
-      client_, fresh, options_.start.value_or(options_.reader.reset), options_.reader.isolation);
+  auto starts = available_offsets(client_, fresh, options_.start.value_or(options_.reader.reset),
+                                  options_.reader.isolation);
   if (!starts.ok()) return starts;
   positions.insert(starts->begin(), starts->end());
   return positions;

@@ -59,8 +59,8 @@ wire::Result<ListedOffsets> list_starts(Client& client, const std::set<TopicPart
   // a record that arrives between the two requests must not be skipped or deleted.
   const bool is_from_end = start.kind == Kind::kFromEnd;
   const bool needs_ends = is_from_end || start.kind == Kind::kTimestamp;
-  const auto ends = list_offsets(client, needs_ends ? partitions : std::set<TopicPartition>(),
-                                 is_from_end ? kEarliestTime : kLatestTime, isolation);
+  auto ends = list_offsets(client, needs_ends ? partitions : std::set<TopicPartition>(),
+                           is_from_end ? kEarliestTime : kLatestTime, isolation);
   if (!ends.ok()) return ends;
   auto listed = list_offsets(client, partitions, asked, isolation);
   if (!listed.ok()) return listed;

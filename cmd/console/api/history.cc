@@ -53,7 +53,8 @@ History::Rate History::rate_of(const std::string& topic, wire::DurationMs now, i
   if (last.time >= 0 && passed <= kRateMaxMs) {
     // Retention and a new topic of the same name make the numbers smaller.
     const auto per_second = [passed](int64_t growth) {
-      return static_cast<double>(std::max<int64_t>(growth, 0) * 100'000 / passed) / 100;
+      const int64_t hundredths = std::max<int64_t>(growth, 0) * 100'000 / passed;
+      return static_cast<double>(hundredths) / 100;
     };
     rate.records = per_second(written - last.written);
     if (bytes >= 0 && last.bytes >= 0) rate.bytes = per_second(bytes - last.bytes);

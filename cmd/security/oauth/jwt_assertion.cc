@@ -49,7 +49,7 @@ struct Settings {
 int copy_passphrase(char* into, int size, int /*writing*/, void* passphrase) {
   const auto& text = *static_cast<const std::string*>(passphrase);
   if (text.empty() || text.size() > static_cast<size_t>(size)) return -1;
-  std::memcpy(into, text.data(), text.size());
+  text.copy(into, text.size());
   return static_cast<int>(text.size());
 }
 

@@ -12,7 +12,6 @@
 namespace server {
 namespace {
 
-using cluster::config::kListenerPrefix;
 using cluster::metadata::ConfigMap;
 
 constexpr std::string_view kProviders = "config.providers";

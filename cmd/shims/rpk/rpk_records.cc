@@ -329,7 +329,7 @@ wire::Result<client::Positions> rpk_starts(client::Client& client,
   for (const auto& [partition, offset] : *starts) {
     if (offset != wire::kNoOffset) led.insert(partition);
   }
-  const auto found = offsets_of(client, led, range.from, isolation);
+  auto found = offsets_of(client, led, range.from, isolation);
   if (!found.ok()) return found;
   for (const auto& [partition, offset] : *found) (*starts)[partition] = offset;
   return starts;

@@ -100,9 +100,9 @@ class ClientTls : public testing::Test {
     });
     auto tls = std::make_shared<security::ClientSecurity>();
     tls->tls = *tls::TlsContext::for_client(client_, no_file);
-    const wire::Error error = BrokerConnection::open({"127.0.0.1", ntohs(address.sin_port)},
-                                                     {.security = tls}, test_caller())
-                                  .error();
+    wire::Error error = BrokerConnection::open({"127.0.0.1", ntohs(address.sin_port)},
+                                               {.security = tls}, test_caller())
+                            .error();
     server.join();
     ::close(listener);
     return error;

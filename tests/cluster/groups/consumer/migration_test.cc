@@ -77,7 +77,7 @@ class GroupMigration : public GroupFixture {
   }
   // A consumer group at epoch 2, in which the classic member has 0 and "new" has 1.
   std::string mixed_group(const Instance& consumer_instance = {}) {
-    const std::string id = classic_member();
+    std::string id = classic_member();
     consume(0, consumer_instance);
     join(classic_request(id));
     EXPECT_EQ(synced(id, 2), Partitions{0});

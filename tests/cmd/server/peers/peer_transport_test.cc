@@ -249,7 +249,8 @@ TEST_F(PeerTransportTest, ADeclaredLengthBeyondTheLimitIsRefused) {
 }
 
 TEST_F(PeerTransportTest, ALargeResponseComesWhole) {
-  const std::string records(20'000'000, 'r');  // above the limit for a handshake
+  // NOLINTNEXTLINE(bugprone-string-constructor): above the limit for a handshake
+  const std::string records(20'000'000, 'r');
   FakeNode node([&records](const wire::RequestHeader& header, wire::Reader&) {
     if (header.request_api_key == static_cast<int16_t>(ApiKey::kApiVersions))
       return std::optional(FakeNode::versions(header, ApiKey::kFetch, 4, 17));
