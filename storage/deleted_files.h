@@ -3,7 +3,6 @@
 
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "storage/fs/file_system.h"
@@ -16,9 +15,8 @@ struct DeletedFiles {
 
   // Blocks.  What cannot be removed is found, and removed, at the next start.
   void remove(FileSystem& files) {
-    for (const std::string& path : paths) {
-      (void)remove_in_steps(files, path, std::exchange(data, nullptr));
-    }
+    for (const std::string& path : paths) (void)files.remove(path);
+    data.reset();  // its last close frees the blocks
   }
 };
 

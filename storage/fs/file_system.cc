@@ -10,10 +10,6 @@ namespace storage {
 
 namespace {
 
-// A file system that discards what it frees waits for the disk at each step.  With 4 MiB a busy one
-// removed less than was written, and deleted segments piled up.
-constexpr int64_t kRemovedPerStep = int64_t{16} << 20;
-
 wire::Result<std::shared_ptr<File>> write_temporary(FileSystem& files, const std::string& path,
                                                     const wire::Bytes& content) {
   auto file = files.open(path, OpenMode::kCreate);
@@ -76,22 +72,6 @@ wire::Status make_durable_directory(FileSystem& files, const std::string& path) 
   return files.sync_directory(parent);
 }
 
-wire::Status remove_in_steps(FileSystem& files, const std::string& path,
-                             std::shared_ptr<File> open_file) {
-  const auto info = files.info(path);
-  const int64_t size = info ? info->size : 0;
-  if (size > kRemovedPerStep && !open_file) {
-    if (auto opened = files.open(path, OpenMode::kUpdate)) open_file = std::move(*opened);
-  }
-  // The name goes first, so that nobody can link or open the file after the check.
-  if (auto status = files.remove(path); !status) return status;
-  if (size <= kRemovedPerStep || open_file.use_count() != 1 || !open_file->is_orphan()) return {};
-  // After a failure, closing the file frees the rest.
-  int64_t left = size - kRemovedPerStep;
-  while (left > 0 && open_file->truncate(left).ok()) left -= kRemovedPerStep;
-  return {};
-}
-
 wire::Status remove_tree(FileSystem& files, const std::string& path) {
   // This fails for a directory, and succeeds for a symbolic link to one.
   if (files.remove(path).ok()) {
@@ -104,7 +84,7 @@ wire::Status remove_tree(FileSystem& files, const std::string& path) {
   for (const DirectoryEntry& entry : *entries) {
     const std::string child = join_path(path, entry.name);
     const bool descends = entry.is_directory && !entry.is_link;
-    auto status = descends ? remove_tree(files, child) : remove_in_steps(files, child);
+    auto status = descends ? remove_tree(files, child) : files.remove(child);
     if (!status) return status;
   }
   return files.remove_directory(path);

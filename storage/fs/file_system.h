@@ -59,9 +59,6 @@ class File {
   virtual void release_allocated() = 0;
   // FileInfo::modified_ms from now on, until the next write.  A hint, too.
   virtual void set_modified(wire::TimestampMs modified_ms) = 0;
-  // True if nothing but this object can reach the file: it has no link left, and no other descriptor
-  // or mapping in any process.  False where the system cannot tell.
-  virtual bool is_orphan() const { return false; }
 
   wire::Status write(int64_t position, const wire::Bytes& bytes) {
     return write(position, std::span(&bytes, 1));
@@ -109,6 +106,8 @@ class FileSystem {
   virtual wire::Result<FileInfo> info(const std::string& path) = 0;
   // Replaces `to` if it is a file.  Durable once the directory (both directories) is synced.
   virtual wire::Status rename(const std::string& from, const std::string& to) = 0;
+  // Do not truncate a file to free it sooner: sendfile(2) leaves its pages in sockets, where a
+  // truncation turns them into zeros.
   virtual wire::Status remove(const std::string& path) = 0;
 
   // Sorted by name, without "." and "..".
@@ -147,13 +146,7 @@ wire::Result<std::shared_ptr<File>> replace_file_unsynced(FileSystem& files,
                                                           const wire::Bytes& content);
 // Creates the directory and the parents that are missing; they are there after a power cut.
 wire::Status make_durable_directory(FileSystem& files, const std::string& path);
-// As FileSystem::remove(), then frees the blocks of a large file a few MiB at a time: a file system
-// that frees (and discards) hundreds of MiB in one call holds up everybody else's.  A file that has
-// another link or reader, such as a backup, stays whole.  Blocks.
-// `open_file`: the file, if the caller has it open.
-wire::Status remove_in_steps(FileSystem& files, const std::string& path,
-                             std::shared_ptr<File> open_file = nullptr);
-// Removes the directory and everything in it, in such steps.  Follows no symbolic link inside it.
+// Removes the directory and everything in it.  Follows no symbolic link inside it.
 wire::Status remove_tree(FileSystem& files, const std::string& path);
 
 std::string join_path(std::string_view directory, std::string_view name);

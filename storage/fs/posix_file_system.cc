@@ -5,7 +5,6 @@
 #include <atomic>
 #include <cerrno>
 #include <chrono>
-#include <csignal>
 #include <cstdio>
 #include <fstream>
 #include <string>
@@ -85,7 +84,7 @@ int64_t cached_pages(int fd, int64_t position, int64_t size) {
   return static_cast<int64_t>(found.cached);
 }
 
-// Under a network, FUSE or overlay file system, a file may have readers and pages in memory that the
+// Under a network, FUSE or overlay file system, a file may have pages in memory that the
 // kernel does not count.
 bool is_on_local_disk(int fd) {
   struct statfs volume;
@@ -228,15 +227,6 @@ class PosixFile final : public File {
   }
   void set_modified(wire::TimestampMs modified_ms) override {
     set_modified(timespec{.tv_sec = modified_ms / 1000, .tv_nsec = modified_ms % 1000 * 1'000'000});
-  }
-
-  bool is_orphan() const override {
-    struct stat info;
-    if (::fstat(fd_, &info) != 0 || info.st_nlink != 0 || !is_on_local_disk(fd_)) return false;
-    // Linux grants a write lease only to the sole opener of a file.  A broken lease sends a signal:
-    // SIGURG is ignored by default, whereas SIGIO would end the process.
-    if (::fcntl(fd_, F_SETSIG, SIGURG) != 0 || ::fcntl(fd_, F_SETLEASE, F_WRLCK) != 0) return false;
-    return ::fcntl(fd_, F_SETLEASE, F_UNLCK) == 0;
   }
 
  private:

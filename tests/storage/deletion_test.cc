@@ -1,12 +1,14 @@
-// How deleted segments go back to the disk: in steps, never on the shard, and without harm to a backup.
+// How deleted segments go back to the disk: never on the shard, and without harm to a backup or a fetch.
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <string>
 #include <vector>
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
-#include <linux/magic.h>
-#include <sys/statfs.h>
+#include <sys/sendfile.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include "storage/fs/posix_file_system.h"
@@ -32,11 +34,11 @@ size_t nameless_files(const std::string& root) {
 }  // namespace
 
 // Real files: only the kernel knows of links and of other readers.
-class RemoveInStepsTest : public ::testing::Test {
+class RemovalTest : public ::testing::Test {
  protected:
   static constexpr int64_t kSize = 40 * kMiB;
 
-  RemoveInStepsTest() {
+  RemovalTest() {
     std::string pattern =
         (std::filesystem::temp_directory_path() / "odradek-removal-XXXXXX").string();
     EXPECT_NE(::mkdtemp(pattern.data()), nullptr);
@@ -46,7 +48,7 @@ class RemoveInStepsTest : public ::testing::Test {
     EXPECT_TRUE(files_.make_directory(topic_).ok());
     EXPECT_TRUE((*files_.open(segment_, OpenMode::kCreate))->truncate(kSize).ok());
   }
-  ~RemoveInStepsTest() override { std::filesystem::remove_all(root_); }
+  ~RemovalTest() override { std::filesystem::remove_all(root_); }
 
   PosixFileSystem files_;
   std::string root_;
@@ -54,75 +56,50 @@ class RemoveInStepsTest : public ::testing::Test {
   std::string segment_;
 };
 
-// Notes the sizes that it is truncated to.
-class OrphanFile final : public File {
- public:
-  explicit OrphanFile(std::vector<int64_t>& sizes) : sizes_(sizes) {}
-
-  wire::Status write(int64_t /*position*/, std::span<const wire::Bytes> /*chunks*/) override {
-    return {};
+// The broker has closed the file, and only the socket holds its pages.
+TEST_F(RemovalTest, LeavesWholeWhatSendfileHasPutIntoASocket) {
+  const std::string records(2000, 'x');
+  const int64_t end = kSize - 1000;
+  std::array<int, 2> sockets{};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM, 0, sockets.data()), 0);
+  {
+    const auto file = *files_.open(segment_, OpenMode::kUpdate);
+    off_t position = end - 16 * kMiB - 1000;
+    ASSERT_TRUE(file->write(position, wire::Bytes::copy(records)).ok());
+    ASSERT_TRUE(file->truncate(end).ok());
+    const int descriptor = ::open(segment_.c_str(), O_RDONLY | O_CLOEXEC);
+    EXPECT_EQ(::sendfile(sockets[0], descriptor, &position, records.size()), 2000);
+    ::close(descriptor);
   }
-  wire::Result<size_t> read(int64_t /*position*/, std::span<uint8_t> /*into*/) const override {
-    return size_t{0};
-  }
-  wire::Status sync() override { return {}; }
-  wire::Status truncate(int64_t size) override {
-    sizes_.push_back(size);
-    return {};
-  }
-  wire::Result<int64_t> size() const override { return int64_t{0}; }
-  void allocate(int64_t /*position*/, int64_t /*size*/) override {}
-  void release_allocated() override {}
-  void set_modified(wire::TimestampMs /*modified_ms*/) override {}
-  bool is_orphan() const override { return true; }
-
- private:
-  std::vector<int64_t>& sizes_;
-};
-
-TEST_F(RemoveInStepsTest, FreesALargeFileInSteps) {
-  std::vector<int64_t> sizes;
-  ASSERT_TRUE(remove_in_steps(files_, segment_, std::make_shared<OrphanFile>(sizes)).ok());
-  EXPECT_THAT(sizes, ::testing::ElementsAre(24 * kMiB, 8 * kMiB));
-  EXPECT_FALSE(files_.exists(segment_));
+  ASSERT_TRUE(remove_tree(files_, topic_).ok());
+  std::string received(records.size(), '?');
+  EXPECT_EQ(::recv(sockets[1], received.data(), received.size(), MSG_DONTWAIT), 2000);
+  EXPECT_EQ(received, records);
+  for (const int socket : sockets) ::close(socket);
 }
 
-TEST_F(RemoveInStepsTest, AFileIsAnOrphanWithoutLinksAndOtherReaders) {
-  const auto file = *files_.open(segment_, OpenMode::kUpdate);
-  EXPECT_FALSE(file->is_orphan());
-  auto reader = *files_.open(segment_, OpenMode::kRead);
-  ASSERT_TRUE(files_.remove(segment_).ok());
-  EXPECT_FALSE(file->is_orphan());
-  reader.reset();
-  struct statfs volume;
-  ASSERT_EQ(::statfs(root_.c_str(), &volume), 0);
-  if (volume.f_type == EXT4_SUPER_MAGIC) {
-    EXPECT_TRUE(file->is_orphan());
-  }
-}
-
-TEST_F(RemoveInStepsTest, LeavesWholeWhatAFetchStillSends) {
+TEST_F(RemovalTest, LeavesWholeWhatAFetchStillSends) {
   const auto shared = *files_.open(segment_, OpenMode::kUpdate);
-  ASSERT_TRUE(remove_in_steps(files_, segment_, shared).ok());
+  DeletedFiles{.paths = {segment_}, .data = shared}.remove(files_);
   EXPECT_FALSE(files_.exists(segment_));
   EXPECT_EQ(*shared->size(), kSize);
 }
 
-TEST_F(RemoveInStepsTest, LeavesWholeWhatAnotherDescriptorReads) {
+TEST_F(RemovalTest, LeavesWholeWhatAnotherDescriptorReads) {
   const auto reader = *files_.open(segment_, OpenMode::kRead);
-  ASSERT_TRUE(remove_in_steps(files_, segment_).ok());
+  DeletedFiles{.paths = {segment_}, .data = nullptr}.remove(files_);
   EXPECT_FALSE(files_.exists(segment_));
   EXPECT_EQ(*reader->size(), kSize);
 }
 
-TEST_F(RemoveInStepsTest, LeavesAHardLinkWhole) {
+TEST_F(RemovalTest, LeavesAHardLinkWhole) {
   std::filesystem::create_hard_link(segment_, root_ + "/backup");
   ASSERT_TRUE(remove_tree(files_, topic_).ok());
   EXPECT_FALSE(files_.exists(topic_));
   EXPECT_EQ(files_.info(root_ + "/backup")->size, kSize);
 }
 
-TEST_F(RemoveInStepsTest, LeavesTheTargetsOfSymbolicLinksWhole) {
+TEST_F(RemovalTest, LeavesTheTargetsOfSymbolicLinksWhole) {
   const std::string links = root_ + "/links-0";
   ASSERT_TRUE(files_.make_directory(links).ok());
   std::filesystem::create_symlink(segment_, links + "/file");
@@ -133,7 +110,7 @@ TEST_F(RemoveInStepsTest, LeavesTheTargetsOfSymbolicLinksWhole) {
   EXPECT_EQ(files_.info(segment_)->size, kSize);
 }
 
-TEST_F(RemoveInStepsTest, RemovesOnlyTheLinkIfTheDirectoryIsOne) {
+TEST_F(RemovalTest, RemovesOnlyTheLinkIfTheDirectoryIsOne) {
   const std::string link = root_ + "/link-0";
   std::filesystem::create_directory_symlink(topic_, link);
   EXPECT_TRUE(remove_tree(files_, link).ok());
