@@ -64,8 +64,8 @@ bool Journal::open() {
   StorageServices& services = directory_.services();
   for (Sync& sync : syncs_) {
     auto file = services.files.open(join_path(directory_.path(), kJournalFile), OpenMode::kCreate);
-    if (!file) {
-      directory_.fail(file.error());
+    if (const auto status = file ? (*file)->keep_open() : file.error(); !status) {
+      directory_.fail(status.error());
       return false;
     }
     sync.file = std::move(*file);

@@ -180,10 +180,8 @@ wire::Result<std::optional<FetchedRecords>> Log::read_in_file(const ReadRequest&
     return std::optional<FetchedRecords>();
   const int64_t whole = (*boundary)->position - place.position;
   if (whole < kInFileMin) return std::optional<FetchedRecords>();
-  const auto descriptor = (*file)->sendable(place.position, whole);
-  if (!descriptor) return std::optional<FetchedRecords>();
-  auto records = wire::Bytes::of_file(std::move(*file), *descriptor, place.position,
-                                      static_cast<size_t>(whole));
+  wire::Bytes records = (*file)->sendable(place.position, whole);
+  if (records.empty()) return std::optional<FetchedRecords>();
   auto fetched =
       found(request, place, std::move(records), (*boundary)->offset, static_cast<size_t>(size));
   if (!fetched) return fetched.error();
@@ -252,9 +250,7 @@ wire::Result<FetchedRecords> Log::read(const ReadRequest& request) {
         (request.max_bytes <= 0 || !tail_->holds(segment.base_offset(), (*place)->position))) {
       auto file = segment.file();
       if (!file) return file.error();
-      if (const auto descriptor = (*file)->sendable((*place)->position, size)) {
-        auto records = wire::Bytes::of_file(std::move(*file), *descriptor, (*place)->position,
-                                            static_cast<size_t>(size));
+      if (auto records = (*file)->sendable((*place)->position, size); !records.empty()) {
         return found(request, **place, std::move(records), (*first)->last_offset + 1,
                      static_cast<size_t>(size));
       }

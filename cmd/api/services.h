@@ -118,7 +118,6 @@ struct Services {
 
   // What looks at clients, their connections and requests.
   struct Clients {
-    size_t connections = 0;                          // to this node, of all shards
     RequestMetrics* request_metrics = nullptr;       // null: requests are not counted
     cluster::quota::ClientQuotas* quotas = nullptr;  // null: no client has a quota
     AddressWatch* address_watch = nullptr;           // finds those that cannot reach this node

@@ -39,6 +39,16 @@ enum Field : size_t {
   kResidentPages = 21
 };
 
+uint64_t count_open_descriptors() {
+  uint64_t count = 0;
+  std::error_code error;
+  std::filesystem::directory_iterator descriptors("/proc/self/fd", error);
+  for (; !error && descriptors != std::filesystem::directory_iterator();
+       descriptors.increment(error))
+    ++count;
+  return count;
+}
+
 }  // namespace
 
 std::optional<ProcessFacts> parse_process_stat(std::string_view stat, std::string_view system_stat,
@@ -61,16 +71,6 @@ std::optional<ProcessFacts> parse_process_stat(std::string_view stat, std::strin
   facts.start_seconds = static_cast<double>(number(boot_text)) +
                         static_cast<double>(number(fields[kStartTicks])) / ticks;
   return facts;
-}
-
-uint64_t count_open_descriptors() {
-  uint64_t count = 0;
-  std::error_code error;
-  std::filesystem::directory_iterator descriptors("/proc/self/fd", error);
-  for (; !error && descriptors != std::filesystem::directory_iterator();
-       descriptors.increment(error))
-    ++count;
-  return count;
 }
 
 std::optional<ProcessFacts> read_process_facts() {

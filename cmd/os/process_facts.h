@@ -21,9 +21,6 @@ struct ProcessFacts {
 // there is none.
 std::optional<ProcessFacts> read_process_facts();
 
-// That part of them alone; 0 if it is not known.
-uint64_t count_open_descriptors();
-
 // Of /proc/self/stat and the line "btime" of /proc/stat.  Exposed for its test.
 std::optional<ProcessFacts> parse_process_stat(std::string_view stat, std::string_view system_stat,
                                                int64_t ticks_per_second, uint64_t page_bytes);

@@ -26,7 +26,7 @@
 
 namespace storage {
 
-class File {
+class File : public std::enable_shared_from_this<File> {
  public:
   virtual ~File() = default;
 
@@ -41,9 +41,9 @@ class File {
   virtual wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const {
     return read(position, into);
   }
-  // The descriptor from which these bytes can be sent without waiting for a disk: all of them are in
-  // memory now.  Nothing where they are not or the system cannot tell, and of files that have none.
-  virtual std::optional<int> sendable(int64_t /*position*/, int64_t /*size*/) const { return {}; }
+  // These bytes as a part of the file (wire::Bytes::of_file), if they can be sent without waiting for a
+  // disk.  Empty if some are not in memory or the system cannot tell, and of files without a descriptor.
+  virtual wire::Bytes sendable(int64_t /*position*/, int64_t /*size*/) const { return {}; }
   // Blocks until these bytes are in memory, as far as there is room, and asks for those behind them:
   // who reads a file that nobody read for long reads on.
   virtual wire::Status prefetch(int64_t /*position*/, int64_t /*size*/) const { return {}; }
@@ -59,6 +59,10 @@ class File {
   virtual void release_allocated() = 0;
   // FileInfo::modified_ms from now on, until the next write.  A hint, too.
   virtual void set_modified(wire::TimestampMs modified_ms) = 0;
+  // -1 if it has none, or none for good.
+  virtual int descriptor() const { return -1; }
+  // From now on it is not closed to spare a descriptor (descriptor_cache.h).
+  virtual wire::Status keep_open() { return {}; }
 
   wire::Status write(int64_t position, const wire::Bytes& bytes) {
     return write(position, std::span(&bytes, 1));

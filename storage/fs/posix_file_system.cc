@@ -166,10 +166,12 @@ class PosixFile final : public File {
     return last_failure("read", path_);
   }
 
-  std::optional<int> sendable(int64_t position, int64_t size) const override {
-    if (cached_pages(fd_, position, size) < pages_of(position, size)) return std::nullopt;
-    return fd_;
+  wire::Bytes sendable(int64_t position, int64_t size) const override {
+    if (cached_pages(fd_, position, size) < pages_of(position, size)) return {};
+    return wire::Bytes::of_file(shared_from_this(), fd_, position, static_cast<size_t>(size));
   }
+
+  int descriptor() const override { return fd_; }
 
   wire::Status prefetch(int64_t position, int64_t size) const override {
     const DiskShare::Pace pace = share_->begin_read(size);

@@ -1,7 +1,7 @@
 // The topics that a broker creates without a client: those of odradek.create.topics, and the
 // coordinators' topics after odradek.internal.topics.wait.ms.
 //
-// A topic that lacks brokers, a controller, rights or file descriptors is tried again in the
+// A topic that lacks brokers, a controller or rights is tried again in the
 // background.  Once it has been seen in an image it is not asked for again, so a retry does not revive
 // a deleted topic.  Lives on shard 0.
 #pragma once

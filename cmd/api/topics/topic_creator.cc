@@ -9,7 +9,6 @@
 #include "cmd/api/controller_call.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/topics/image_watch.h"
-#include "cmd/api/topics/open_files.h"
 #include "wire/base/log.h"
 
 namespace api {
@@ -116,16 +115,6 @@ TopicCreator::Topic share_state_topic(const BrokerConfig& config, const Metadata
   return topic;
 }
 
-// Of the partitions that these topics are to have, those that the image lacks.
-size_t missing_partitions(const MetadataImage& image, const std::map<std::string, size_t>& wanted) {
-  size_t missing = 0;
-  for (const auto& [name, count] : wanted) {
-    const auto topic = image.topic(name);
-    missing += count - std::min(count, topic == nullptr ? 0 : topic->partitions.size());
-  }
-  return missing;
-}
-
 bool has_with_leaders(const MetadataImage& image, const std::vector<std::string>& names) {
   for (const std::string& name : names) {
     const auto topic = image.topic(name);
@@ -135,13 +124,6 @@ bool has_with_leaders(const MetadataImage& image, const std::vector<std::string>
     }
   }
   return true;
-}
-
-auto& results_of(wire::CreateTopicsResponse& response) {
-  return response.topics;
-}
-auto& results_of(wire::CreatePartitionsResponse& response) {
-  return response.results;
 }
 
 std::optional<wire::Error> failure_of(
@@ -213,88 +195,14 @@ TopicCreator::Topic TopicCreator::configured_topic(const std::string& name) cons
   return default_topic(config, name);
 }
 
-// --- File descriptors
-
-TopicCreator::Reservation TopicCreator::reservation_for(
-    const wire::CreateTopicsRequest& request) const {
-  Reservation wanted;
-  for (const Topic& topic : request.topics) {
-    if (services_.image->topic(topic.name) != nullptr) continue;
-    // A broker does not know the controller's default; mostly it is the same as its own.
-    const int32_t count = topic.num_partitions == kControllersDefault
-                              ? services_.config->get_int("num.partitions")
-                              : std::max(topic.num_partitions, 0);
-    wanted[topic.name] =
-        topic.assignments.empty() ? static_cast<size_t>(count) : topic.assignments.size();
-  }
-  return wanted;
-}
-
-TopicCreator::Reservation TopicCreator::reservation_for(
-    const wire::CreatePartitionsRequest& request) const {
-  Reservation wanted;
-  for (const auto& topic : request.topics) {
-    if (services_.image->topic(topic.name) != nullptr)
-      wanted[topic.name] = static_cast<size_t>(std::max(topic.count, 0));
-  }
-  return wanted;
-}
-
-std::optional<std::string> TopicCreator::why_no_descriptors(const Reservation& wanted) {
-  std::erase_if(reservations_, [](const auto& reservation) { return reservation.expired(); });
-  // A mere controller opens no logs.
-  if (!services_.config->is_broker() || missing_partitions(*services_.image, wanted) == 0)
-    return std::nullopt;
-  // Many clients may ask for the same topic: it counts once.
-  Reservation all = wanted;
-  for (const auto& pending : reservations_) {
-    const auto reservation = pending.lock();
-    for (const auto& [name, count] : *reservation) all[name] = std::max(all[name], count);
-  }
-  return why_too_many_partitions(services_, missing_partitions(*services_.image, all));
-}
-
-template <typename Request, typename Response>
-bool TopicCreator::admit(const Request& request, wire::Reply<Response>& reply) {
-  auto reservation = std::make_shared<Reservation>(reservation_for(request));
-  if (const auto why = why_no_descriptors(*reservation)) {
-    Response refusal = cluster::controller::refused(request, ErrorCode::kInvalidPartitions);
-    for (auto& result : results_of(refusal)) result.error_message = why;
-    reply(std::move(refusal));
-    return false;
-  }
-  if (request.validate_only || !services_.config->is_broker()) return true;
-  reservations_.push_back(reservation);
-  reply = wire::Reply<Response>([&services = services_, reservation, reply = std::move(reply)](
-                                    std::optional<Response> response) mutable {
-    if (!response) return;
-    for (const auto& result : results_of(*response)) {
-      if (result.error_code != ErrorCode::kNone) reservation->erase(result.name);
-    }
-    // The condition holds the reservation until the image has followed.
-    services.image_watch->wait(
-        services.image,
-        [reservation = std::move(reservation)](const MetadataImage& image) {
-          return missing_partitions(image, *reservation) == 0;
-        },
-        kWaitMs, [](bool) {});
-    reply(*std::move(response));
-  });
-  return true;
-}
-
-// --- Requests
-
 void TopicCreator::create_topics(RequestContext& context, wire::CreateTopicsRequest request,
                                  wire::Reply<wire::CreateTopicsResponse> reply) {
-  if (!admit(request, reply)) return;
   ask_controller(context, &cluster::controller::Controller::create_topics, std::move(request),
                  std::move(reply));
 }
 
 void TopicCreator::create_partitions(RequestContext& context, wire::CreatePartitionsRequest request,
                                      wire::Reply<wire::CreatePartitionsResponse> reply) {
-  if (!admit(request, reply)) return;
   ask_controller(context, &cluster::controller::Controller::create_partitions, std::move(request),
                  std::move(reply));
 }
@@ -359,7 +267,6 @@ void TopicCreator::create_internal(const std::string& name, Done done) {
 void TopicCreator::create_as_broker(Topic topic, Done done) {
   wire::CreateTopicsRequest request = request_for({std::move(topic)});
   auto reply = await_topics(request, std::move(done));
-  if (!admit(request, reply)) return;
   if (is_forwarded(services_, ListenerKind::kBroker))
     return services_.quorum.forwarding->send_as_broker(std::move(request), std::move(reply));
   services_.quorum.controller->create_topics({.version = wire::CreateTopicsRequest::kMaxVersion},

@@ -7,8 +7,7 @@
 //   internal   FindCoordinator                   the broker's own login
 //   first      odradek.create.topics             the broker's own login
 //
-// Every request passes the check of file descriptors (open_files.h) before it goes to the active
-// controller.  Lives on shard 0.
+// Every request goes to the active controller.  Lives on shard 0.
 #pragma once
 
 #include <map>
@@ -67,24 +66,12 @@ class TopicCreator {
   Topic first_topic(const cluster::config::FirstTopic& first) const;
 
  private:
-  // How many partitions each topic of a pending request will have.  They count as taken until the
-  // image has them, so that concurrent requests cannot pass the check together.
-  using Reservation = std::map<std::string, size_t>;
-
-  Reservation reservation_for(const wire::CreateTopicsRequest& request) const;
-  Reservation reservation_for(const wire::CreatePartitionsRequest& request) const;
-  std::optional<std::string> why_no_descriptors(const Reservation& wanted);
-  // False if the request is refused, and `reply` has been called.  Otherwise `reply` is replaced by
-  // one that holds the request's reservation.
-  template <typename Request, typename Response>
-  bool admit(const Request& request, wire::Reply<Response>& reply);
   wire::CreateTopicsRequest request_for(std::vector<Topic> topics) const;
   wire::Reply<wire::CreateTopicsResponse> await_topics(const wire::CreateTopicsRequest& request,
                                                        Done done);
   Done log_failures(Done done);
 
   Services& services_;
-  std::vector<std::weak_ptr<const Reservation>> reservations_;
   // Clients ask again and again: a failure is logged once a minute.
   std::set<std::pair<std::string, wire::ErrorCode>> logged_;
   wire::DurationMs logged_since_ms_ = 0;

@@ -13,25 +13,14 @@
 #include "cmd/api/address_watch.h"
 #include "cmd/api/client_registry.h"
 #include "cmd/api/security/login.h"
-#include "cmd/api/topics/open_files.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/worker_thread.h"
 #include "cmd/server/connections/acceptor.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/listener.h"
-#include "cmd/server/runtime/descriptors.h"
 #include "wire/base/check.h"
 
 namespace server {
-namespace {
-
-bool leaves_descriptors_to_logs(size_t connections, const api::Services& services) {
-  const size_t limit = descriptor_limit();
-  if (connections < limit / 8) return true;  // whatever the logs need
-  return connections + api::descriptors_of_logs(services) < limit - limit / 16;
-}
-
-}  // namespace
 
 void ClientConnections::Member::run(wire::Callback<void()> task) {
   own_shard != nullptr ? own_shard->post(std::move(task)) : task();
@@ -100,7 +89,7 @@ wire::DurationMs ClientConnections::arrive(const ListenerOptions& listener) {
 }
 
 bool ClientConnections::has_room(const ListenerOptions& listener) {
-  return count() < limits_.descriptors_max && leaves_descriptors_to_logs(count(), services_) &&
+  return count() < limits_.descriptors_max &&
          quotas_of(listener.kind).has_room(listener.name, limits_);
 }
 
@@ -147,7 +136,6 @@ void ClientConnections::accept(int socket, const ListenerOptions& listener) {
   }
   const bool is_welcome =
       quotas_of(info->kind).admit(info->client_host, info->view->listener, limits_);
-  services_.clients.connections = count();
   Member& member = members_[next_member_++ % members_.size()];
   info->response_memory_limit = &member.connections->response_memory_limit();
   const auto& security = listener.security;
@@ -165,7 +153,6 @@ void ClientConnections::accept(int socket, const ListenerOptions& listener) {
 
 void ClientConnections::closed(const api::ConnectionInfo& info) {
   quotas_of(info.kind).closed(info.client_host, info.view->listener);
-  services_.clients.connections = count();
   for (Acceptor* acceptor : acceptors_) acceptor->room_made();
   if (!info.dialled_address.empty() && services_.clients.address_watch != nullptr)
     services_.clients.address_watch->closed(info.id);

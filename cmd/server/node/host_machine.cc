@@ -3,7 +3,9 @@
 #include <utility>
 
 #include "cmd/server/node/deferred_store.h"
+#include "cmd/server/runtime/descriptors.h"
 #include "cmd/server/runtime/disk_pool.h"
+#include "storage/fs/descriptor_cache.h"
 #include "storage/fs/memory_file_system.h"
 #include "storage/fs/posix_file_system.h"
 #include "storage/kv/memory_store.h"
@@ -15,7 +17,8 @@ HostMachine::HostMachine(Shard& shard, cluster::config::Durability durability)
   if (is_in_memory_) {
     files_ = std::make_unique<storage::MemoryFileSystem>(shard.clock());
   } else {
-    files_ = std::make_unique<storage::PosixFileSystem>();
+    files_ = std::make_unique<storage::DescriptorCache>(
+        std::make_shared<storage::PosixFileSystem>(), descriptors_for_logs());
   }
 }
 

@@ -2,10 +2,14 @@
 // the system allows).
 #pragma once
 
+#include <algorithm>
+#include <climits>
 #include <cstddef>
 #include <cstdint>
 
 #include <sys/resource.h>
+
+#include "storage/fs/descriptor_cache.h"
 
 namespace server {
 
@@ -19,6 +23,12 @@ inline size_t descriptor_limit() {
 // A quarter is kept for segments and indexes.
 inline size_t descriptors_for_connections() {
   return descriptor_limit() / 4 * 3;
+}
+
+// Log files take a half at most, and less when they find that only an eighth is free.
+inline storage::DescriptorCache::Limits descriptors_for_logs() {
+  const size_t limit = std::min<size_t>(descriptor_limit(), INT_MAX);
+  return {.open_files_max = limit / 2, .scarce_descriptor = static_cast<int>(limit / 8 * 7)};
 }
 
 // Clients take none of the last ones, whoever has the others: a log whose file cannot be opened takes its

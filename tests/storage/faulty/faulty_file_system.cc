@@ -92,9 +92,10 @@ class FaultyFileSystem::Handle final : public File {
     return read(position, into);
   }
 
-  std::optional<int> sendable(int64_t /*position*/, int64_t /*size*/) const override {
-    if (!files_.lends_descriptors_ || node_->brought_in != files_.evictions_) return std::nullopt;
-    return kLentDescriptor;
+  wire::Bytes sendable(int64_t position, int64_t size) const override {
+    if (!files_.lends_descriptors_ || node_->brought_in != files_.evictions_) return {};
+    return wire::Bytes::of_file(shared_from_this(), kLentDescriptor, position,
+                                static_cast<size_t>(size));
   }
 
   wire::Status prefetch(int64_t /*position*/, int64_t /*size*/) const override {

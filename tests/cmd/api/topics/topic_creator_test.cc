@@ -3,7 +3,6 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <sys/resource.h>
 
 #include "cluster/config/broker_config.h"
 #include "cmd/api/cluster/handlers.h"
@@ -147,12 +146,6 @@ class TopicCreation : public testing::Test,
     return std::to_string(topic->partitions.size()) + "x" +
            std::to_string(topic->partitions[0]->replicas.size());
   }
-  // Connections take the descriptors of all but so many partitions.
-  void leave_descriptors_for(size_t partitions) {
-    rlimit limit{};
-    ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &limit), 0);
-    broker_.clients.connections = limit.rlim_cur / 8 * 7 - partitions;
-  }
 
   cluster::controller::Cluster cluster_{controller_options()};
   std::optional<cluster::config::BrokerConfig> config_;
@@ -252,33 +245,6 @@ TEST_F(TopicCreation, TheControllerChargesTheClientsQuota) {
   slot_.set_charge(charge);
   EXPECT_EQ(create("explicit", 1).topics.at(0).error_code, ErrorCode::kThrottlingQuotaExceeded);
   EXPECT_GT(charge->settle(false), 1'000);
-}
-
-TEST_F(TopicCreation, EveryKindOfTopicNeedsDescriptors) {
-  start(3, {{"num.partitions", "12"}, {"odradek.create.topics", "first"}});
-  leave_descriptors_for(11);
-  start_first_topics();
-  ask_for("automatic");
-  creator_.create_internal("__transaction_state", keep_result());
-  EXPECT_EQ(create("explicit", -1).topics.at(0).error_code, ErrorCode::kInvalidPartitions);
-  EXPECT_THAT(results_, ElementsAre(ErrorCode::kInvalidPartitions, ErrorCode::kInvalidPartitions));
-  EXPECT_THAT(principals_, ElementsAre());
-  leave_descriptors_for(12);
-  cluster_.timers.advance(1'000);
-  EXPECT_EQ(shape_of("first"), "12x1");
-  EXPECT_EQ(create("first", 500).topics.at(0).error_code, ErrorCode::kTopicAlreadyExists);
-}
-
-TEST_F(TopicCreation, PendingTopicsHoldTheirDescriptorsOnce) {
-  start(1, {{"num.partitions", "12"}});
-  leave_descriptors_for(20);
-  ask_for("one");
-  ask_for("one");
-  ask_for("two");
-  settle();
-  EXPECT_THAT(results_,
-              ElementsAre(ErrorCode::kInvalidPartitions, ErrorCode::kNone, ErrorCode::kNone));
-  EXPECT_EQ(create("three", 8).topics.at(0).error_code, ErrorCode::kNone);
 }
 
 TEST_F(TopicCreation, AClientDoesNotWaitLongForAMissingController) {

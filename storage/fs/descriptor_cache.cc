@@ -1,0 +1,312 @@
+#include "storage/fs/descriptor_cache.h"
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <mutex>
+#include <tuple>
+#include <utility>
+
+namespace storage {
+
+// All files that somebody holds, open or not.  Its mutex is never held during a call of the file system,
+// so a disk that hangs holds up no other.  It is locked after the mutex of a file.
+class DescriptorCache::Table {
+ public:
+  using ByPath = std::multimap<std::string, std::weak_ptr<CachedFile>>;
+  using Files = std::vector<std::shared_ptr<CachedFile>>;
+
+  Table(std::shared_ptr<FileSystem> files, Limits limits)
+      : files_(std::move(files)), limits_(limits) {}
+
+  FileSystem& files() const { return *files_; }
+  size_t open_files() const { return open_files_; }
+  // Rises with each file that is opened.
+  uint64_t now() const { return opens_.load(std::memory_order_relaxed); }
+  bool is_scarce(const File& file) const { return file.descriptor() >= limits_.scarce_descriptor; }
+  void note_opened() {
+    ++open_files_;
+    ++opens_;
+  }
+  void note_closed() { --open_files_; }
+
+  ByPath::iterator add(std::string path, std::weak_ptr<CachedFile> file) {
+    const std::lock_guard lock(mutex_);
+    return by_path_.emplace(std::move(path), std::move(file));
+  }
+  void erase(ByPath::iterator place) {
+    const std::lock_guard lock(mutex_);
+    by_path_.erase(place);
+  }
+  Files find(const std::string& path) const {
+    Files found;
+    const std::lock_guard lock(mutex_);
+    collect(by_path_.lower_bound(path), by_path_.upper_bound(path), found);
+    return found;
+  }
+  // Also the files below it, if it is a directory.
+  Files find_tree(const std::string& path) const {
+    Files found = find(path);
+    const std::lock_guard lock(mutex_);
+    collect(by_path_.lower_bound(path + '/'), by_path_.lower_bound(path + char{'/' + 1}), found);
+    return found;
+  }
+
+  // Closes other files if `opened` is one too many.  May block.  REQUIRES: no mutex is held.
+  void make_room(const File& opened);
+
+ private:
+  static void collect(ByPath::const_iterator from, ByPath::const_iterator to, Files& found) {
+    for (; from != to; ++from) {
+      if (auto file = from->second.lock()) found.push_back(std::move(file));
+    }
+  }
+  Files all() const {
+    Files found;
+    const std::lock_guard lock(mutex_);
+    collect(by_path_.begin(), by_path_.end(), found);
+    return found;
+  }
+
+  const std::shared_ptr<FileSystem> files_;
+  const Limits limits_;
+  mutable std::mutex mutex_;
+  ByPath by_path_;
+  std::atomic<size_t> open_files_ = 0;
+  std::atomic<uint64_t> opens_ = 0;
+};
+
+class DescriptorCache::CachedFile final : public File {
+ public:
+  // REQUIRES: enter() comes next.
+  CachedFile(std::shared_ptr<Table> table, std::shared_ptr<File> file, OpenMode mode)
+      : table_(std::move(table)),
+        mode_(mode == OpenMode::kRead ? OpenMode::kRead : OpenMode::kUpdate) {
+    adopt(std::move(file));
+  }
+  ~CachedFile() override {
+    if (file_) table_->note_closed();
+    table_->erase(place_);
+  }
+  CachedFile(const CachedFile&) = delete;
+  CachedFile& operator=(const CachedFile&) = delete;
+
+  void enter(const std::string& path) {
+    const std::lock_guard lock(mutex_);
+    place_ = table_->add(path, std::static_pointer_cast<CachedFile>(shared_from_this()));
+  }
+
+  wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
+    return change([&](File& file) { return file.write(position, chunks); });
+  }
+  wire::Status truncate(int64_t size) override {
+    return change([&](File& file) { return file.truncate(size); });
+  }
+  wire::Status sync() override {
+    return use<wire::Status>([this](File& file) { return sync_open(file); });
+  }
+  wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override {
+    return use<wire::Result<size_t>>([&](File& file) { return file.read(position, into); });
+  }
+  wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override {
+    return use<wire::Result<size_t>>([&](File& file) { return file.read_cached(position, into); });
+  }
+  wire::Status prefetch(int64_t position, int64_t size) const override {
+    return use<wire::Status>([&](File& file) { return file.prefetch(position, size); });
+  }
+  wire::Result<int64_t> size() const override {
+    return use<wire::Result<int64_t>>([](File& file) { return file.size(); });
+  }
+  // The bytes hold the descriptor for as long as their client likes, so they get none of the last ones.
+  wire::Bytes sendable(int64_t position, int64_t size) const override {
+    wire::Bytes bytes;
+    hint([&](File& file) {
+      if (!has_scarce_descriptor_) bytes = file.sendable(position, size);
+    });
+    return bytes;
+  }
+  void allocate(int64_t position, int64_t size) override {
+    hint([&](File& file) { file.allocate(position, size); });
+  }
+  void release_allocated() override {
+    hint([](File& file) { file.release_allocated(); });
+  }
+  void set_modified(wire::TimestampMs modified_ms) override {
+    hint([&](File& file) { file.set_modified(modified_ms); });
+  }
+  wire::Status keep_open() override {
+    return use<wire::Status>([this](File&) {
+      ++users_;
+      return wire::Status();
+    });
+  }
+
+  // --- For the table.
+
+  bool has_scarce_descriptor() const { return has_scarce_descriptor_; }
+  bool may_close() const { return is_open_ && users_ == 0; }
+  // The lowest is closed first.
+  std::pair<bool, uint64_t> rank() const { return {is_dirty_, used_at_}; }
+
+  // False if it is in use.
+  bool close() {
+    std::shared_ptr<File> closed;  // after the mutex is released
+    std::unique_lock lock(mutex_, std::try_to_lock);
+    if (!lock || !may_close()) return false;
+    if (is_dirty_) {
+      ++users_;
+      lock.unlock();
+      (void)sync_open(*file_);  // the next sync() returns a failure
+      --users_;
+      if (!lock.try_lock() || !may_close() || is_dirty_) return false;
+    }
+    closed = std::move(file_);
+    is_open_ = false;
+    table_->note_closed();
+    return true;
+  }
+
+  // Until the lock is released, the file is not opened again by its path.
+  std::unique_lock<std::mutex> hold_path() { return std::unique_lock(mutex_); }
+  // REQUIRES: hold_path().
+  void follow_rename(const std::string& from, const std::string& to) {
+    const std::string& path = place_->first;
+    if (path != from && !path.starts_with(from + '/')) return;  // another rename came first
+    const auto renamed = table_->add(to + path.substr(from.size()), place_->second);
+    table_->erase(std::exchange(place_, renamed));
+  }
+
+ private:
+  void adopt(std::shared_ptr<File> file) const {
+    file_ = std::move(file);
+    is_open_ = true;
+    has_scarce_descriptor_ = table_->is_scarce(*file_);
+    table_->note_opened();
+    used_at_ = table_->now();
+  }
+
+  template <typename Result, typename Call>
+  Result use(Call call) const {
+    if (auto status = begin_use(); !status) return status.error();
+    Result result = call(*file_);
+    --users_;
+    return result;
+  }
+
+  wire::Status begin_use() const {
+    std::unique_lock lock(mutex_);
+    const bool was_closed = !file_;
+    if (was_closed) {
+      auto file = table_->files().open(place_->first, mode_);
+      if (!file) return file.error();
+      adopt(std::move(*file));
+    }
+    ++users_;
+    used_at_.store(table_->now(), std::memory_order_relaxed);
+    lock.unlock();
+    if (was_closed) table_->make_room(*file_);
+    return {};
+  }
+
+  // If the file cannot be opened, its next read or write says so.
+  template <typename Call>
+  void hint(Call call) const {
+    if (!begin_use()) return;
+    call(*file_);
+    --users_;
+  }
+
+  // Marks it afterwards, because a sync that runs meanwhile may miss the change.
+  template <typename Call>
+  wire::Status change(Call call) {
+    return use<wire::Status>([&](File& file) {
+      wire::Status status = call(file);
+      is_dirty_ = true;
+      return status;
+    });
+  }
+
+  // One at a time: Linux reports a failure to only one of two syncs of a descriptor.
+  wire::Status sync_open(File& file) {
+    const std::lock_guard lock(sync_mutex_);
+    is_dirty_ = false;
+    if (sync_result_.ok()) sync_result_ = file.sync();
+    return sync_result_;
+  }
+
+  const std::shared_ptr<Table> table_;
+  const OpenMode mode_;
+
+  mutable std::mutex mutex_;
+  Table::ByPath::iterator place_;       // guarded by mutex_
+  mutable std::shared_ptr<File> file_;  // changes only under mutex_, and while there are no users
+  mutable std::atomic<int> users_ = 0;  // leaves 0 only under mutex_
+  mutable std::atomic<bool> is_open_ = false;
+  mutable std::atomic<bool> has_scarce_descriptor_ = false;
+  mutable std::atomic<uint64_t> used_at_ = 0;
+  std::atomic<bool> is_dirty_ = false;
+
+  std::mutex sync_mutex_;
+  wire::Status sync_result_;  // guarded by sync_mutex_
+};
+
+// It closes several at once, because it looks at all files.
+void DescriptorCache::Table::make_room(const File& opened) {
+  constexpr size_t kClosedShare = 16;
+  constexpr size_t kSyncedMax = 16;
+  if (open_files_ <= limits_.open_files_max && !is_scarce(opened)) return;
+  const Files files = all();
+  std::vector<std::tuple<bool, uint64_t, size_t>> candidates;
+  for (size_t i = 0; i < files.size(); ++i) {
+    if (!files[i]->may_close()) continue;
+    if (files[i]->has_scarce_descriptor() && files[i]->close()) continue;
+    const auto [is_dirty, used_at] = files[i]->rank();
+    candidates.emplace_back(is_dirty, used_at, i);
+  }
+  std::sort(candidates.begin(), candidates.end());
+  const size_t wanted = candidates.size() / kClosedShare + 1;
+  size_t closed = 0;
+  for (const auto& [is_dirty, used_at, index] : candidates) {
+    if (closed >= (is_dirty ? std::min(wanted, kSyncedMax) : wanted)) break;
+    if (files[index]->close()) ++closed;
+  }
+}
+
+DescriptorCache::DescriptorCache(std::shared_ptr<FileSystem> files, Limits limits)
+    : files_(std::move(files)), table_(std::make_shared<Table>(files_, limits)) {}
+
+size_t DescriptorCache::open_files() const {
+  return table_->open_files();
+}
+
+wire::Result<std::shared_ptr<File>> DescriptorCache::open(const std::string& path, OpenMode mode) {
+  const auto file = files_->open(path, mode);
+  if (!file) return file.error();
+  auto cached = std::make_shared<CachedFile>(table_, *file, mode);
+  cached->enter(path);
+  table_->make_room(**file);
+  return std::shared_ptr<File>(std::move(cached));
+}
+
+wire::Status DescriptorCache::rename(const std::string& from, const std::string& to) {
+  for (const auto& replaced : table_->find(to)) {
+    if (auto status = replaced->keep_open(); !status) return status;
+  }
+  Table::Files moved = table_->find_tree(from);
+  std::sort(moved.begin(), moved.end());  // all threads lock them in one order
+  std::vector<std::unique_lock<std::mutex>> locks;
+  locks.reserve(moved.size());
+  for (const auto& file : moved) locks.push_back(file->hold_path());
+  if (auto status = files_->rename(from, to); !status) return status;
+  for (const auto& file : moved) file->follow_rename(from, to);
+  return {};
+}
+
+wire::Status DescriptorCache::remove(const std::string& path) {
+  for (const auto& removed : table_->find(path)) {
+    if (auto status = removed->keep_open(); !status) return status;
+  }
+  return files_->remove(path);
+}
+
+}  // namespace storage

@@ -1,0 +1,65 @@
+// A file system that keeps only so many files open, however many its users hold.
+//
+// When descriptors are short it closes the files that were used least recently, and opens each again at
+// its next use.  A file with unsynced writes is closed last, and is synced first: Linux may not report a
+// failed write-back to a descriptor that is opened later.  That sync blocks whoever opens the next file.
+//
+// A file follows the renames that are made here, and stays open once it has no name.  Thread-safe.
+#pragma once
+
+#include <climits>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/fs/file_system.h"
+
+namespace storage {
+
+class DescriptorCache final : public FileSystem {
+ public:
+  struct Limits {
+    size_t open_files_max = SIZE_MAX;
+    // The system gives the lowest free descriptor.  One from here on means that few are left, whoever
+    // has the others.
+    int scarce_descriptor = INT_MAX;
+  };
+
+  DescriptorCache(std::shared_ptr<FileSystem> files, Limits limits);
+
+  size_t open_files() const;
+
+  wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
+  wire::Status rename(const std::string& from, const std::string& to) override;
+  wire::Status remove(const std::string& path) override;
+
+  bool exists(const std::string& path) override { return files_->exists(path); }
+  wire::Result<FileInfo> info(const std::string& path) override { return files_->info(path); }
+  wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override {
+    return files_->list(path);
+  }
+  wire::Status make_directory(const std::string& path) override {
+    return files_->make_directory(path);
+  }
+  wire::Status remove_directory(const std::string& path) override {
+    return files_->remove_directory(path);
+  }
+  wire::Status sync_directory(const std::string& path) override {
+    return files_->sync_directory(path);
+  }
+  wire::Result<std::unique_ptr<FileLock>> lock(const std::string& path) override {
+    return files_->lock(path);
+  }
+  std::string boot_id() override { return files_->boot_id(); }
+
+ private:
+  class CachedFile;
+  class Table;
+
+  const std::shared_ptr<FileSystem> files_;
+  const std::shared_ptr<Table> table_;  // a file may outlive the cache
+};
+
+}  // namespace storage
