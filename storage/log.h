@@ -130,6 +130,8 @@ struct LogOpen {
   wire::Offset recovery_point = 0;
   wire::Offset log_start_offset = 0;
   wire::Offset high_watermark = 0;
+  // A recovery reads from the disk, not from the page cache: see File::forget_failed_writes().
+  bool doubts_page_cache = false;
 };
 
 class Log {

@@ -48,6 +48,7 @@ class LogDirectories {
     // So many logs may keep what their recovery has to sync, three open files each, until their
     // first checkpoint; of more the start waits for the disk.
     size_t unsynced_logs_max = 250;
+    bool doubts_page_cache = false;  // see LogOpen
   };
 
   // Locks every directory, reads its meta.properties (writing what it lacks) and takes away its

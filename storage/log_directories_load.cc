@@ -194,7 +194,8 @@ void LogDirectories::Loading::add_log(State& state, const PartitionDirectory& pa
                             .nothing_lost = state.nothing_lost,
                             .recovery_point = offset_in(loaded.recovery_points, name),
                             .log_start_offset = offset_in(loaded.log_starts, name),
-                            .high_watermark = offset_in(loaded.high_watermarks, name)},
+                            .high_watermark = offset_in(loaded.high_watermarks, name),
+                            .doubts_page_cache = owner_.options_.doubts_page_cache},
                     .is_future = is_future,
                     .is_checkpointed = loaded.recovery_points.contains(name)});
 }

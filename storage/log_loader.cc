@@ -31,7 +31,8 @@ wire::Result<std::unique_ptr<Log>> Log::open(LogDirectory& directory, LogOpen ho
 
 LogLoader::LogLoader(LogDirectory& directory, LogOpen how)
     : clean_(how.clean_shutdown),
-      nothing_lost_(how.nothing_lost),
+      doubts_page_cache_(how.doubts_page_cache && !clean_),
+      nothing_lost_(how.nothing_lost && !doubts_page_cache_),
       topic_id_(how.topic_id),
       opened_(new Log(directory, std::move(how))),
       log_(*opened_) {}
@@ -199,11 +200,14 @@ wire::Status LogLoader::finish_swaps(const std::set<std::string>& swaps) {
 wire::Status LogLoader::read_metadata() {
   if (files().exists(in_log(kPartitionMetadataFile))) {
     const std::string path = in_log(kPartitionMetadataFile);
+    if (log_.recovery_point_ <= log_.log_start_offset_) {
+      if (auto status = forget_failed_writes(path); !status) return status;
+    }
     const auto text = read_file(files(), path);
     if (!text) return text.error();
-    // An empty one is what a power cut leaves of a log that was just created; it has no records
-    // then.
-    if (!text->empty()) {
+    // A power cut or a failed write leaves nothing, or zeros, of a log that was just created; it has
+    // no records then.
+    if (text->view().find_first_not_of('\0') != std::string_view::npos) {
       auto topic_id = parse_partition_metadata(text->view(), path);
       if (!topic_id) return topic_id.error();
       log_.topic_id_ = *topic_id;
@@ -343,6 +347,27 @@ wire::Result<bool> LogLoader::is_lost_before(size_t index, wire::Offset expected
   return !first || !*first || (*first)->last_offset - expected <= INT32_MAX;
 }
 
+wire::Status LogLoader::forget_failed_writes(const std::string& path) {
+  if (!doubts_page_cache_ || !files().exists(path)) return {};
+  const auto file = files().open(path, OpenMode::kRead);
+  if (!file) return file.error();
+  (*file)->forget_failed_writes();
+  return {};
+}
+
+wire::Status LogLoader::forget_failed_writes(Segment& segment) {
+  if (!doubts_page_cache_) return {};
+  if (const auto end = segment.read_next_offset(); end && *end <= log_.recovery_point_) return {};
+  // By the segment's own descriptor: Linux reports a failure to each one that is open.
+  const auto file = segment.file();
+  if (!file) return file.error();
+  (*file)->forget_failed_writes();
+  for (const auto suffix : {kOffsetIndexSuffix, kTimeIndexSuffix, kTransactionIndexSuffix}) {
+    if (auto status = forget_failed_writes(segment.path(suffix)); !status) return status;
+  }
+  return {};
+}
+
 wire::Status LogLoader::recover_segments() {
   auto& segments = log_.segments_;
   if (segments.empty()) return {};
@@ -364,6 +389,7 @@ wire::Status LogLoader::recover_segments() {
   for (size_t i = first; i < segments.size(); ++i) {
     const wire::Offset base = segments[i]->base_offset();
     if (base < expected) return drop_segments_from(i);
+    if (auto status = forget_failed_writes(*segments[i]); !status) return status;
     if (i != first && base > expected && base > log_.recovery_point_) {
       const auto lost = is_lost_before(i, expected);
       if (!lost) return lost.error();

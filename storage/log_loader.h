@@ -4,6 +4,7 @@
 // read and checked, batch by batch; the log ends at the first byte that is not part of a whole,
 // valid batch.  If only the process died, and the machine that has what it wrote runs on, the batches'
 // headers are read, and of each segment the last batch: a write that was cut short can be nowhere else.
+// That does not hold where the page cache is doubted.
 //
 // Made on the shard that owns the directory; load() may run on any thread, side by side with that of
 // other logs, while the shard waits.
@@ -44,6 +45,9 @@ class LogLoader {
   wire::Status write_topic_id();
   wire::Status open_segments();
   wire::Status release_allocated(const std::vector<Segment*>& preallocated);
+  wire::Status forget_failed_writes(const std::string& path);
+  // Of its files, if it has records behind the recovery point.
+  wire::Status forget_failed_writes(Segment& segment);
   wire::Status recover_segments();
   // Reads a segment from where it is trusted; true if damage was cut off.
   wire::Result<bool> recover(size_t index, wire::Offset trusted, wire::Offset expected,
@@ -59,6 +63,7 @@ class LogLoader {
   FileSystem& files() const { return log_.files(); }
 
   const bool clean_;
+  const bool doubts_page_cache_;
   const bool nothing_lost_;
   const wire::Uuid topic_id_;
   std::unique_ptr<Log> opened_;

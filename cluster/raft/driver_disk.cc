@@ -112,6 +112,7 @@ wire::Result<std::unique_ptr<Driver>> Driver::open(storage::StorageServices& ser
   how.path = storage::join_path(options.directory, how.name.to_string());
   how.options = std::make_shared<const storage::LogOptions>(metadata_log_options(options));
   how.topic_id = wire::kMetadataTopicId;
+  how.doubts_page_cache = options.sync;
   // A log whose directory a power cut takes away has promised too much.
   if (auto status = storage::make_durable_directory(services.files, how.path); !status.ok()) {
     return status.error();

@@ -134,6 +134,9 @@ class DescriptorCache::CachedFile final : public File {
   void set_modified(wire::TimestampMs modified_ms) override {
     hint([&](File& file) { file.set_modified(modified_ms); });
   }
+  void forget_failed_writes() override {
+    hint([](File& file) { file.forget_failed_writes(); });
+  }
   wire::Status keep_open() override {
     return use<wire::Status>([this](File&) {
       ++users_;

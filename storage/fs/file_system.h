@@ -50,6 +50,10 @@ class File : public std::enable_shared_from_this<File> {
   // Puts the data, and the size, on the disk.  A failure is final: never call it again on this
   // file, the kernel may have dropped the very pages that it could not write.
   virtual wire::Status sync() = 0;
+  // Linux keeps the pages that it could not write as if they were written, and reports that to the
+  // next sync, also of another process.  This drops both: later reads see what the disk has, or is
+  // still to get.  Waits for the write-back that is under way.
+  virtual void forget_failed_writes() {}
   virtual wire::Status truncate(int64_t size) = 0;
   virtual wire::Result<int64_t> size() const = 0;
   // Reserves room behind the end without changing the size.  A hint: ignored where it is not

@@ -198,6 +198,12 @@ class PosixFile final : public File {
     return status;
   }
 
+  void forget_failed_writes() override {
+    // Its failure is the report.  The advice drops only pages that are not dirty.
+    (void)::sync_file_range(fd_, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE);
+    (void)::posix_fadvise(fd_, 0, 0, POSIX_FADV_DONTNEED);
+  }
+
   wire::Status truncate(int64_t size) override {
     if (retry_interrupted([&] { return ::ftruncate(fd_, size); }) != 0) {
       return last_failure("truncate", path_);

@@ -29,9 +29,11 @@ class JournaledDirectory {
       : random_(seed),
         services_{files, clock_, random_, disk},
         options_(std::make_shared<LogOptions>(options)) {
-    auto opened = LogDirectories::open(
-        services_,
-        {.paths = {"/data"}, .cluster_id = "cluster", .node_id = 1, .metadata_directory = {}});
+    auto opened = LogDirectories::open(services_, {.paths = {"/data"},
+                                                   .cluster_id = "cluster",
+                                                   .node_id = 1,
+                                                   .metadata_directory = {},
+                                                   .doubts_page_cache = true});
     if (!opened) return;
     directories = std::move(*opened);
     directories->sync_queue().use_journals();
@@ -355,6 +357,20 @@ TEST_F(JournalTest, AJournalOfALaterReleaseTakesItsDirectoryOffline) {
   cut_power();
   EXPECT_THAT(node_->directories->all().front()->failure().detail, HasSubstr("version 1"));
   EXPECT_TRUE(files_.exists(kJournalPath));
+}
+
+TEST_F(JournalTest, AStartDoesNotBelievePagesThatCouldNotBeWritten) {
+  commit("second");
+  files_.fail_write_back();
+  files_.stop();
+  node_.reset();
+  files_.resume();
+  start();
+  ASSERT_TRUE(node_->ok());
+  commit("third");
+  cut_power();
+  for (int i = 0; i < kLogs; ++i)
+    EXPECT_THAT(read_values(log(i), 0), ElementsAre("first-0", "second-0", "third-0"));
 }
 
 TEST_F(JournalTest, AFlippedBitCostsOnlyTheLogsThatNeedItsFrame) {

@@ -62,6 +62,7 @@ wire::Status NodeStorage::open_log_directories() {
   options.node_id = config_.node_id();
   options.metadata_directory = config_.metadata_log_dir();
   options.unsynced_logs_max = unsynced_logs_max();
+  options.doubts_page_cache = config_.durability() == cluster::config::Durability::kFsync;
   auto opened = storage::LogDirectories::open(storage_, std::move(options));
   if (!opened.ok()) return opened.error();
   directories_ = std::move(*opened);

@@ -24,8 +24,25 @@ struct FaultyFileSystem::Node {
   std::map<std::string, NodePtr> seen_names;
   std::map<std::string, NodePtr> durable_names;
   wire::TimestampMs modified_ms = 0;
-  int brought_in = 0;  // behind so many evictions
+  int brought_in = 0;             // behind so many evictions
+  bool has_failed_pages = false;  // `seen` has bytes below dirty_from that `durable` lacks
+  bool has_failure_to_report = false;
 
+  void fail_write_back() {
+    dirty_from = std::min({dirty_from, durable.size(), seen.size()});
+    if (dirty_from < seen.size()) {
+      durable.resize(seen.size());
+      dirty_from = seen.size();
+      has_failed_pages = has_failure_to_report = true;
+    }
+    for (auto& [name, node] : seen_names) node->fail_write_back();
+  }
+  void forget_failed_writes() {
+    has_failure_to_report = false;
+    if (!std::exchange(has_failed_pages, false)) return;
+    const size_t clean = std::min({dirty_from, durable.size(), seen.size()});
+    seen.replace(0, clean, durable, 0, clean);
+  }
   void sync() {
     dirty_from = std::min({dirty_from, durable.size(), seen.size()});
     durable.resize(dirty_from);
@@ -37,6 +54,7 @@ struct FaultyFileSystem::Node {
   void settle(Keep& keep) {
     const uint64_t percent = keep();
     if (percent < 100) {
+      forget_failed_writes();
       dirty_from = std::min({dirty_from, durable.size(), seen.size()});
       // A disk writes whole sectors.
       const size_t kept = (dirty_from + (seen.size() - dirty_from) * percent / 100) / kSector;
@@ -105,9 +123,13 @@ class FaultyFileSystem::Handle final : public File {
 
   wire::Status sync() override {
     if (auto status = files_.count("fdatasync", path_); !status) return status;
+    if (std::exchange(node_->has_failure_to_report, false))
+      return file_failure("fdatasync", path_, "Input/output error");
     if (!files_.ignores_syncs_) node_->sync();
     return {};
   }
+
+  void forget_failed_writes() override { node_->forget_failed_writes(); }
 
   wire::Status truncate(int64_t size) override {
     if (auto status = files_.count("truncate", path_); !status) return status;
@@ -140,6 +162,10 @@ void FaultyFileSystem::plan(Fault fault, int64_t call) {
   fault_call_ = call;
   calls_ = 0;
   stopped_ = false;
+}
+
+void FaultyFileSystem::fail_write_back() {
+  root_->fail_write_back();
 }
 
 void FaultyFileSystem::lose_unsynced() {

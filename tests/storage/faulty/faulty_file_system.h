@@ -69,6 +69,10 @@ class FaultyFileSystem final : public FileSystem {
   // After stop(): as if only the process had died.  No File or FileLock opened before may be used.
   void resume();
 
+  // As on Linux: what was not synced never reaches the disk, but reads still see it.  Only the next
+  // sync of each file fails.
+  void fail_write_back();
+
   // The power comes back: only what was synced is there.  No File or FileLock opened before may be
   // used.
   void lose_unsynced();
