@@ -47,7 +47,7 @@ template <typename Entry>
 void IndexFile<Entry>::start_empty() {
   entries_.clear();
   in_file_ = 0;
-  file_is_longer_ = false;
+  file_is_longer_ = has_remainder_ = false;
   loaded_ = true;
 }
 
@@ -69,7 +69,7 @@ wire::Status IndexFile<Entry>::load(FileSystem& files, const std::string& path) 
     entries_.clear();
   }
   in_file_ = entries_.size();
-  file_is_longer_ = bytes->size() != in_file_ * Entry::kSize;
+  file_is_longer_ = has_remainder_ = bytes->size() != in_file_ * Entry::kSize;
   return {};
 }
 
@@ -114,6 +114,7 @@ wire::Result<FileEdit> IndexFile<Entry>::take_edit(FileSystem& files, const std:
   FileEdit edit{.file = std::move(*file),
                 .position = static_cast<int64_t>(in_file_ * Entry::kSize),
                 .truncates = std::exchange(file_is_longer_, false)};
+  has_remainder_ = false;
   const size_t count = entries_.size() - in_file_;
   if (count != 0) {
     auto buffer = std::make_shared_for_overwrite<uint8_t[]>(count * Entry::kSize);

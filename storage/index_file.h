@@ -95,6 +95,8 @@ class IndexFile {
   void truncate(size_t count);
   // Memory holds what the file does not, or the other way round.
   bool dirty() const { return loaded_ && (in_file_ != entries_.size() || file_is_longer_); }
+  // The file that was loaded has bytes that are no entries, and has not been written since.
+  bool has_remainder() const { return has_remainder_; }
   // Makes the file equal to the entries; returns it open, for a sync.  REQUIRES: loaded().
   wire::Result<std::shared_ptr<File>> write_back(FileSystem& files, const std::string& path);
   // What write_back() would do to the file.  From now on it counts as done.
@@ -104,6 +106,7 @@ class IndexFile {
   std::vector<Entry> entries_;
   size_t in_file_ = 0;           // entries that the file has, at its front
   bool file_is_longer_ = false;  // it has something behind them
+  bool has_remainder_ = false;
   bool loaded_ = false;
 };
 

@@ -63,20 +63,40 @@ wire::Status parse_frame(const wire::Bytes& frame, std::vector<JournalEntry>& en
   return {};
 }
 
+uint64_t salt_at(const wire::Bytes& block, size_t position) {
+  return wire::load_big_endian<uint64_t>(block.data() + position + kFrameSaltAt);
+}
+
+// Where the first whole frame of any salt begins, behind the first page.
+std::optional<size_t> find_later_frame(const wire::Bytes& block) {
+  for (size_t position = kJournalPageBytes; position < block.size();
+       position += kJournalPageBytes) {
+    if (whole_frame(block.slice(position))) return position;
+  }
+  return std::nullopt;
+}
+
+// If only the first salt is damaged, a later frame has the right one.  The checksum proves it.
+wire::Bytes with_first_salt_mended(const wire::Bytes& block) {
+  const auto later = whole_frame(block) ? std::nullopt : find_later_frame(block);
+  if (!later) return block;
+  wire::Bytes mended = wire::Bytes::copy(block.span());
+  wire::store_big_endian(mended.exclusive_data() + kFrameSaltAt, salt_at(block, *later));
+  return whole_frame(mended) ? mended : block;
+}
+
 enum class JournalPart : uint8_t { kBeforeDamage, kBehindDamage };
 
 wire::Status parse_block(const wire::Bytes& block, JournalPart wanted,
                          std::vector<JournalEntry>& entries) {
-  const auto salt_at = [&block](size_t position) {
-    return wire::load_big_endian<uint64_t>(block.data() + position + kFrameSaltAt);
-  };
   JournalPart part = JournalPart::kBeforeDamage;
   for (size_t position = 0; position + kJournalFrameHeaderBytes <= block.size();) {
-    const auto frame =
-        salt_at(position) == salt_at(0) ? whole_frame(block.slice(position)) : std::nullopt;
+    const auto frame = salt_at(block, position) == salt_at(block, 0)
+                           ? whole_frame(block.slice(position))
+                           : std::nullopt;
     if (!frame) {
       // A first page that was never written has a salt that a client could guess.
-      if (wanted == JournalPart::kBeforeDamage || salt_at(0) == 0) break;
+      if (wanted == JournalPart::kBeforeDamage || salt_at(block, 0) == 0) break;
       part = JournalPart::kBehindDamage;
     } else if (part == wanted) {
       if (auto status = parse_frame(*frame, entries); !status) return status;
@@ -90,7 +110,9 @@ wire::Result<std::vector<JournalEntry>> parse_blocks(const wire::Bytes& file, Jo
   std::vector<JournalEntry> entries;
   for (size_t position = 0; position < file.size(); position += kJournalBlockBytes) {
     const size_t size = std::min(kJournalBlockBytes, file.size() - position);
-    if (auto status = parse_block(file.slice(position, size), wanted, entries); !status)
+    if (auto status =
+            parse_block(with_first_salt_mended(file.slice(position, size)), wanted, entries);
+        !status)
       return status.error();
   }
   return entries;
@@ -123,6 +145,18 @@ wire::Result<std::vector<JournalEntry>> parse_journal(const wire::Bytes& file) {
 
 wire::Result<std::vector<JournalEntry>> salvage_journal(const wire::Bytes& file) {
   return parse_blocks(file, JournalPart::kBehindDamage);
+}
+
+bool has_unreadable_block(const wire::Bytes& file) {
+  for (size_t position = 0; position < file.size(); position += kJournalBlockBytes) {
+    const size_t size = std::min(kJournalBlockBytes, file.size() - position);
+    const wire::Bytes block = with_first_salt_mended(file.slice(position, size));
+    const auto later = whole_frame(block) ? std::nullopt : find_later_frame(block);
+    if (!later) continue;
+    // The salts of one journal are counted up, so this block's earlier use had one that is near.
+    if (salt_at(block, 0) - salt_at(block, *later) > UINT32_MAX) return true;
+  }
+  return false;
 }
 
 }  // namespace storage

@@ -24,6 +24,7 @@
 namespace storage {
 
 inline constexpr std::string_view kJournalFile = "sync-journal";
+inline constexpr std::string_view kDamagedJournalFile = "sync-journal.damaged";
 inline constexpr size_t kJournalBlockBytes = size_t{1} << 20;
 inline constexpr size_t kJournalPageBytes = size_t{4} << 10;
 inline constexpr size_t kJournalFrameHeaderBytes = 17;

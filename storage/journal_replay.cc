@@ -83,12 +83,12 @@ wire::Status replay_journal(LogDirectory& directory, std::span<Log* const> logs,
   if (!entries) return file_failure("replay", path, entries.error().detail);
   const auto salvaged = salvage_journal(*bytes);
   if (!salvaged) return file_failure("replay", path, salvaged.error().detail);
-  const bool is_damaged = !salvaged->empty();
+  const bool is_damaged = !salvaged->empty() || has_unreadable_block(*bytes);
   if (is_damaged) {
     wire::log::warn(
         "{} has a damaged part before whole ones. If a power cut has torn it, its records were not "
-        "acknowledged; if the disk has damaged it, they may be lost",
-        path);
+        "acknowledged; if the disk has damaged it, they may be lost. It is kept as {}",
+        path, kDamagedJournalFile);
   }
   for (const JournalEntry& entry : *salvaged) entries->push_back(entry);
   std::sort(entries->begin(), entries->end(), is_entry_before);
@@ -117,7 +117,9 @@ wire::Status replay_journal(LogDirectory& directory, std::span<Log* const> logs,
   if (!directory.online()) return directory.failure();
   if (extended_logs > 0)
     wire::log::info("{}: restored the last records of {} partitions", path, extended_logs);
-  return remove_journal(directory);
+  if (!is_damaged) return remove_journal(directory);
+  const auto status = files.rename(path, join_path(directory.path(), kDamagedJournalFile));
+  return status ? files.sync_directory(directory.path()) : status;
 }
 
 wire::Status remove_journal(const LogDirectory& directory) {

@@ -9,7 +9,8 @@
 
 namespace storage {
 
-// Appends to `logs`, syncs them, and removes the journal.  Nothing happens if there is none.  Blocks.
+// Appends to `logs`, syncs them, and removes the journal, or renames a damaged one.  Nothing happens if
+// there is none.  Blocks.
 // After an error the journal is still there.  REQUIRES: `logs` are all logs of `directory`, and they
 // have just been recovered.
 wire::Status replay_journal(LogDirectory& directory, std::span<Log* const> logs, Helpers helpers);

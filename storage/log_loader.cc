@@ -33,6 +33,7 @@ LogLoader::LogLoader(LogDirectory& directory, LogOpen how)
     : clean_(how.clean_shutdown),
       doubts_page_cache_(how.doubts_page_cache && !clean_),
       nothing_lost_(how.nothing_lost && !doubts_page_cache_),
+      refuses_damage_(how.refuses_damage),
       topic_id_(how.topic_id),
       opened_(new Log(directory, std::move(how))),
       log_(*opened_) {}
@@ -49,6 +50,7 @@ wire::Status LogLoader::read_everything() {
   if (auto status = remove_temporary_files(); !status) return status;
   if (auto status = read_metadata(); !status) return status;
   if (auto status = open_segments(); !status) return status;
+  if (auto status = rebuild_damaged_transaction_indexes(); !status) return status;
   if (!clean_) {
     if (auto status = recover_segments(); !status) return status;
   }
@@ -277,6 +279,25 @@ wire::Status LogLoader::open_segments() {
   return {};
 }
 
+wire::Status LogLoader::rebuild_damaged_transaction_indexes() {
+  for (const std::string& name : names_) {
+    const auto base = parse_segment_file_name(name, kTransactionIndexSuffix);
+    if (!base) continue;
+    const size_t index = log_.segment_index(*base);
+    const auto is_damaged = log_.segments_[index]->is_transaction_index_damaged();
+    if (!is_damaged) return is_damaged.error();
+    if (!*is_damaged) continue;
+    if (!clean_ && index >= log_.segment_index(log_.recovery_point_)) {
+      // A crash may have torn it.  The recovery rebuilds all of it.
+      log_.recovery_point_ = std::min(log_.recovery_point_, *base);
+      continue;
+    }
+    wire::log::warn("{} is damaged, and is rebuilt from its segment", in_log(name));
+    if (auto cut = recover(index, 0, 0, Segment::Check::kEveryBatch); !cut) return cut.error();
+  }
+  return {};
+}
+
 // The active segment goes on to use what was preallocated for it.
 wire::Status LogLoader::release_allocated(const std::vector<Segment*>& preallocated) {
   for (Segment* segment : preallocated) {
@@ -296,7 +317,8 @@ wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::
        .expected_offset = expected,
        .end_offset = truncated_end(index),
        .index_interval_bytes = log_.options_->index_interval_bytes,
-       .check = check},
+       .check = check,
+       .refuses_damage = refuses_damage_},
       [&](const wire::RecordBatchView& batch) {
         if (batch.is_control() && batch.is_transactional()) {
           first_marker_ = std::min(first_marker_.value_or(INT64_MAX), batch.base_offset());

@@ -44,6 +44,7 @@ class LogLoader {
   wire::Status read_metadata();
   wire::Status write_topic_id();
   wire::Status open_segments();
+  wire::Status rebuild_damaged_transaction_indexes();
   wire::Status release_allocated(const std::vector<Segment*>& preallocated);
   wire::Status forget_failed_writes(const std::string& path);
   // Of its files, if it has records behind the recovery point.
@@ -65,6 +66,7 @@ class LogLoader {
   const bool clean_;
   const bool doubts_page_cache_;
   const bool nothing_lost_;
+  const bool refuses_damage_;
   const wire::Uuid topic_id_;
   std::unique_ptr<Log> opened_;
   Log& log_;

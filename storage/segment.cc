@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 
 #include "storage/checkpoint_text.h"
+#include "storage/damage.h"
 #include "wire/base/elapsed.h"
 #include "wire/base/log.h"
 
@@ -140,7 +141,13 @@ void Segment::add_time_entry() {
 
 wire::Status Segment::load_transaction_index() {
   used_ = true;
+  if (transaction_index_.loaded()) return {};
   return transaction_index_.load(files_, path(kTransactionIndexSuffix));
+}
+
+wire::Result<bool> Segment::is_transaction_index_damaged() {
+  if (auto status = load_transaction_index(); !status) return status.error();
+  return transaction_index_.has_remainder();
 }
 
 wire::Status Segment::note_aborted(const AbortedTransaction& aborted) {
@@ -154,7 +161,12 @@ wire::Status Segment::note_aborted(const AbortedTransaction& aborted) {
 
 wire::Result<bool> Segment::collect_aborted(wire::Offset from, wire::Offset below,
                                             std::vector<AbortedTransaction>& aborted) {
-  if (auto status = load_transaction_index(); !status) return status.error();
+  const auto is_damaged = is_transaction_index_damaged();
+  if (!is_damaged) return is_damaged.error();
+  if (*is_damaged) {
+    return file_failure("read", path(kTransactionIndexSuffix),
+                        "it is damaged. Restart the broker, which rebuilds it");
+  }
   const auto& entries = transaction_index_.entries();
   auto entry = std::partition_point(entries.begin(), entries.end(),
                                     [&](const auto& e) { return e.last_offset < from; });
@@ -436,6 +448,13 @@ wire::Result<int64_t> Segment::recover(const Recovery& how, const Visit& visit) 
   if (size_ != file_size) {
     const auto open = file();
     if (!open) return open.error();
+    const auto is_damaged = how.refuses_damage ? is_damaged_at(**open, size_) : false;
+    if (!is_damaged) return is_damaged.error();
+    if (*is_damaged) {
+      return wire::Error{wire::ErrorCode::kCorruptMessage,
+                         fmt::format("{} is damaged at byte {}, and whole batches follow",
+                                     path(kLogSuffix), size_)};
+    }
     if (auto status = (*open)->truncate(size_); !status) return status.error();
     unchecked_bytes_ = std::min(unchecked_bytes_, size_);
   }

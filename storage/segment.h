@@ -163,6 +163,7 @@ class Segment {
     wire::Offset end_offset = INT64_MAX;  // batches at or behind it were truncated
     int64_t index_interval_bytes = 0;
     Check check = Check::kEveryBatch;
+    bool refuses_damage = false;  // see LogOpen
   };
   using Visit = std::function<void(const wire::RecordBatchView&)>;
   wire::Result<int64_t> recover(const Recovery& how, const Visit& visit);
@@ -187,6 +188,8 @@ class Segment {
   void remove();
 
   bool has_indexes() const;
+  // Unlike a sparse index, that of transactions is wrong if entries are missing.
+  wire::Result<bool> is_transaction_index_damaged();
   void start_empty_indexes();
   wire::Status load_indexes();
   TransactionIndex& transaction_index() { return transaction_index_; }

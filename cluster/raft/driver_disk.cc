@@ -87,6 +87,15 @@ wire::Status check_voters(storage::FileSystem& files, const std::string& path, c
                   checked.error().detail, kQuorumStateFile)};
 }
 
+wire::Error with_advice_on_damage(wire::Error error) {
+  if (error.code != wire::ErrorCode::kCorruptMessage) return error;
+  error.detail +=
+      ". The file is unchanged. Restore it from a backup, or copy the metadata log of another "
+      "node. To start without the later metadata, truncate the file at that byte: the logs of "
+      "later topics are then set aside";
+  return error;
+}
+
 storage::LogOptions metadata_log_options(const DriverOptions& options) {
   storage::LogOptions log;
   log.segment_bytes = options.log_segment_bytes;
@@ -113,13 +122,14 @@ wire::Result<std::unique_ptr<Driver>> Driver::open(storage::StorageServices& ser
   how.options = std::make_shared<const storage::LogOptions>(metadata_log_options(options));
   how.topic_id = wire::kMetadataTopicId;
   how.doubts_page_cache = options.sync;
+  how.refuses_damage = true;
   // A log whose directory a power cut takes away has promised too much.
   if (auto status = storage::make_durable_directory(services.files, how.path); !status.ok()) {
     return status.error();
   }
   if (auto status = check_unmarked(services.files, how.path); !status.ok()) return status.error();
   auto opened = storage::Log::open(*directory, how);
-  if (!opened.ok()) return opened.error();
+  if (!opened.ok()) return with_advice_on_damage(opened.error());
   std::unique_ptr<storage::Log> log = std::move(*opened);
 
   SnapshotStore snapshots(services.files, how.path, options.sync);

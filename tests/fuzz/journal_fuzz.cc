@@ -14,6 +14,7 @@ void parse(std::span<const uint8_t> file) {
   const auto bytes = wire::Bytes::copy(file);
   auto entries = storage::parse_journal(bytes);
   const auto salvaged = storage::salvage_journal(bytes);
+  CHECK(!storage::has_unreadable_block(bytes) || file.size() > storage::kJournalPageBytes);
   if (!entries || !salvaged) return;
   entries->insert(entries->end(), salvaged->begin(), salvaged->end());
   size_t size = 0;

@@ -392,6 +392,29 @@ TEST_F(JournalTest, AFlippedBitCostsOnlyTheLogsThatNeedItsFrame) {
   EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0"));
 }
 
+TEST_F(JournalTest, AFlippedBitInTheFirstSaltCostsNothing) {
+  commit("second");
+  commit("third");
+  std::string damaged(read_file(files_, kJournalPath)->view());
+  damaged[12] ^= 1;
+  ASSERT_TRUE(replace_file(files_, kJournalPath, wire::Bytes::adopt(std::move(damaged))).ok());
+  cut_power();
+  EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0", "third-0"));
+}
+
+TEST_F(JournalTest, AJournalWithAClearedSectorIsKeptAside) {
+  commit("second");
+  commit("third");
+  const std::string whole(read_file(files_, kJournalPath)->view());
+  const std::string damaged = std::string(whole).replace(0, 512, 512, '\0');
+  EXPECT_FALSE(has_unreadable_block(wire::Bytes::copy(whole)));
+  ASSERT_TRUE(replace_file(files_, kJournalPath, wire::Bytes::copy(damaged)).ok());
+  cut_power();
+  ASSERT_TRUE(node_->ok());
+  EXPECT_FALSE(files_.exists(kJournalPath));
+  EXPECT_EQ(read_file(files_, "/data/sync-journal.damaged")->view(), damaged);
+}
+
 TEST(JournalFormat, ARecordThatLooksLikeAFrameIsNone) {
   const auto file_with = [](uint64_t second_salt) {
     std::vector<uint8_t> file(2 * kJournalPageBytes);

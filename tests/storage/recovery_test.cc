@@ -134,6 +134,36 @@ TEST_F(RecoveryTest, A5_ABrokenBatchInAnEarlierSegmentEndsTheLogThere) {
 }
 
 // A power cut kept the name of a new segment, and lost the end of the one before.
+TEST_F(RecoveryTest, ALogThatRefusesDamageKeepsItsFileAndStillCutsATornEnd) {
+  options_.segment_bytes = 1 << 20;
+  auto log = open();
+  for (int i = 0; i < 4; ++i) append(*log, {.value_size = 1500});
+  const auto batch_size = static_cast<size_t>(log->size_bytes() / 4);
+  log.reset();
+  const std::string whole(read_file(files_, path(0, kLogSuffix))->view());
+  LogOpen strict = how();
+  strict.refuses_damage = true;
+  // In the length, the magic, the checksum and a record.
+  for (const size_t at : {8U, 11U, 16U, 18U, 700U}) {
+    put(path(0, kLogSuffix), whole);
+    flip(0, static_cast<int64_t>(batch_size + at));
+    const auto refused = Log::open(*directory_, strict);
+    ASSERT_FALSE(refused.ok()) << at;
+    EXPECT_THAT(refused.error().detail,
+                ::testing::HasSubstr("at byte " + std::to_string(batch_size)));
+    EXPECT_EQ(read_file(files_, path(0, kLogSuffix))->size(), whole.size());
+  }
+  const std::string unwritten_end =
+      std::string(whole).replace(batch_size, 2048 - batch_size, 2048 - batch_size, '\0');
+  const std::string unwritten_sector = std::string(whole).replace(2048, 512, 512, '\0');
+  for (const std::string& torn : {unwritten_end, unwritten_sector, whole.substr(0, 2000)}) {
+    put(path(0, kLogSuffix), torn);
+    const auto opened = Log::open(*directory_, strict);
+    ASSERT_TRUE(opened.ok()) << opened.error().detail;
+    EXPECT_EQ((*opened)->log_end_offset(), 1);
+  }
+}
+
 TEST_F(RecoveryTest, NoLogEndsBehindAGap) {
   fill();
   for (const bool compact : {false, true}) {

@@ -168,6 +168,44 @@ TEST_F(LogTransactions, NoAbortNoFile) {
   EXPECT_THAT(names(), Not(Contains(::testing::EndsWith(".txnindex"))));
 }
 
+TEST_F(LogTransactions, AStartRebuildsADamagedIndex) {
+  auto log = open();
+  for (int segment = 0; segment < 3; ++segment) {
+    ASSERT_TRUE(log->roll().ok());
+    if (segment > 0) marker(*log, 10 + segment - 1, false);  // began in the segment before
+    data(*log, 20 + segment);
+    marker(*log, 20 + segment, false);
+    if (segment < 2) data(*log, 10 + segment);
+  }
+  const auto expected = aborted(*log, 3);
+  const wire::Offset end = log->log_end_offset();
+  ASSERT_TRUE(log->close().ok());
+  for (const bool clean : {true, false}) {
+    for (const wire::Offset base : {3, 7}) {
+      const auto file = *files_.open(index_of(base), OpenMode::kUpdate);
+      const std::string whole(read_file(files_, index_of(base))->view());
+      ASSERT_TRUE(file->write(0, wire::Bytes::adopt(std::string(whole.size(), '\0'))).ok());
+      log = open(clean, end);
+      EXPECT_EQ(aborted(*log, 3).front().first_offset, expected.front().first_offset);
+      ASSERT_TRUE(log->close().ok());
+      EXPECT_EQ(read_file(files_, index_of(base))->view(), whole) << base << " " << clean;
+    }
+  }
+}
+
+TEST_F(LogTransactions, AnIndexThatIsDamagedLaterServesNoAbortedRecords) {
+  auto log = open();
+  data(*log, 7);
+  marker(*log, 7, false);
+  ASSERT_TRUE(log->roll().ok());
+  sync(*log);
+  log->sweep();
+  log->sweep();
+  ASSERT_TRUE(replace_file(files_, index_of(0), wire::Bytes::adopt(std::string(34, '\0'))).ok());
+  EXPECT_FALSE(log->read({.offset = 0, .max_bytes = 1000, .with_aborted = true}).ok());
+  EXPECT_TRUE(log->read({.offset = 0, .max_bytes = 1000}).ok());
+}
+
 // A16, in a segment that is sealed when it is recovered: no checkpoint writes its index later.
 TEST_F(LogTransactions, A16_RecoveryWritesTheIndexOfSealedSegments) {
   auto log = open();
