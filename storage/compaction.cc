@@ -16,6 +16,12 @@ constexpr int64_t kTurnBytes = 1 << 20;
 // The disk gets the new segment in pieces: one sync of a gigabyte would hold up everybody's.
 constexpr int64_t kBytesPerSync = 8 << 20;
 
+// A write that finds no room takes the log directory offline, so a copy leaves some to producers.
+bool is_nearly_full(const std::optional<DiskSpace>& space) {
+  constexpr int64_t kKeptFreeMax = int64_t{256} << 20;
+  return space && space->free_bytes < std::min(space->total_bytes / 10, kKeptFreeMax);
+}
+
 int64_t map_bytes_for(const CompactionPlan& plan, const CompactionLimits& limits) {
   // No more keys than offsets.
   const auto keys = static_cast<double>(plan.upper_bound_offset - plan.first_dirty_offset);
@@ -68,7 +74,8 @@ void Compaction::work() {
       status_ = map_turn();
       break;
     case Step::kClean:
-      status_ = clean_turn();
+      lacks_room_ = is_nearly_full(files_.space(plan_.path));
+      if (!lacks_room_) status_ = clean_turn();
       break;
     case Step::kSyncData:
       status_ = sync_data();

@@ -63,6 +63,8 @@ class Compaction {
   void work();
   // Bytes that the last turn read and wrote, for the throttle.
   int64_t turn_bytes() const { return turn_bytes_; }
+  // The last turn did nothing, because the disk is nearly full.
+  bool lacks_room() const { return lacks_room_; }
   // What comes next, on the shard.  False: this was the last; ask result().
   bool advance(Log& log);
   // On the shard: the next advance() is the last, and replaces no segment.
@@ -127,6 +129,7 @@ class Compaction {
   wire::Status status_;  // of the last turn
   wire::Status result_;
   bool interrupted_ = false;
+  bool lacks_room_ = false;
   int64_t turn_bytes_ = 0;
   CompactionStats stats_;
 

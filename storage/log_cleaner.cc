@@ -1,12 +1,22 @@
 #include "storage/log_cleaner.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "storage/log_directories.h"
 #include "wire/base/log.h"
 
 namespace storage {
+
+namespace {
+
+constexpr wire::DurationMs kLookForRoomMs = 1'000;
+// Beyond file.delete.delay.ms, after which the segments that it has replaced are removed.
+constexpr wire::DurationMs kRemovalMs = 10'000;
+constexpr wire::DurationMs kPostponedMs = 300'000;
+
+}  // namespace
 
 // One log that is being compacted.
 struct LogCleaner::Run {
@@ -16,6 +26,7 @@ struct LogCleaner::Run {
   Log* log;  // null once forgotten
   std::unique_ptr<Compaction> compaction;
   wire::DurationMs started_ms;
+  std::optional<wire::DurationMs> lacks_room_since_ms;
 };
 
 LogCleaner::LogCleaner(StorageServices& services, LogDirectories& directories, Ports ports)
@@ -40,6 +51,7 @@ void LogCleaner::stop() {
 
 void LogCleaner::forget(Log& log) {
   uncleanable_.erase(&log);
+  postponed_until_ms_.erase(&log);
   const auto run = running_.find(&log);
   if (run == running_.end()) return;
   // Its turn ends by itself, and what it wrote goes with the log.
@@ -76,9 +88,12 @@ void LogCleaner::look_later() {
 
 Log* LogCleaner::choose(Cleanable& what) {
   Log* dirtiest = nullptr;
+  absl::erase_if(postponed_until_ms_, [now = services_.clock.monotonic_ms()](const auto& each) {
+    return each.second <= now;
+  });
   for (Log* log : directories_.logs()) {
     if (!log->options().compact || !log->directory().online() || is_compacting(*log) ||
-        is_uncleanable(*log)) {
+        is_uncleanable(*log) || postponed_until_ms_.contains(log)) {
       continue;
     }
     if (directories_.future(log->name()) != nullptr || directories_.is_promoting(log->name())) {
@@ -127,11 +142,30 @@ void LogCleaner::turn(const std::shared_ptr<Run>& run) {
 void LogCleaner::after_turn(const std::shared_ptr<Run>& run) {
   if (run->log == nullptr) return look();
   if (!run->compaction->advance(*run->log)) return finish(run);
-  const wire::DurationMs pause = pause_for(run->compaction->turn_bytes());
+  const wire::DurationMs pause =
+      std::max(pause_for(run->compaction->turn_bytes()), wait_for_room(*run));
   if (pause <= 0) return turn(run);
   ports_.schedule(pause, [this, run, alive = std::weak_ptr(alive_)] {
     if (!alive.expired() && !stopped_ && run->log != nullptr) turn(run);
   });
+}
+
+wire::DurationMs LogCleaner::wait_for_room(Run& run) {
+  if (!run.compaction->lacks_room()) {
+    run.lacks_room_since_ms.reset();
+    return 0;
+  }
+  const wire::DurationMs now = services_.clock.monotonic_ms();
+  if (!run.lacks_room_since_ms) run.lacks_room_since_ms = now;
+  if (now - *run.lacks_room_since_ms - kRemovalMs < run.log->options().file_delete_delay_ms)
+    return kLookForRoomMs;
+  wire::log::warn(
+      "{} is not compacted, because {} has no room for the copy of a segment. The cleaner tries "
+      "again in {} s: make room until then",
+      run.log->name().to_string(), run.log->directory().path(), kPostponedMs / 1000);
+  postponed_until_ms_[run.log] = now + kPostponedMs;
+  run.compaction->interrupt();
+  return 0;
 }
 
 // What all compactions together may read and write is paid for by waiting.

@@ -73,6 +73,8 @@ class LogCleaner {
   void begin(Log& log, const Cleanable& what);
   void turn(const std::shared_ptr<Run>& run);
   void after_turn(const std::shared_ptr<Run>& run);
+  // The pause before the next turn.  Ends the compaction if it has waited for room in vain.
+  wire::DurationMs wait_for_room(Run& run);
   void finish(const std::shared_ptr<Run>& run);
   void give_up(Log& log, const wire::Error& why);
   void apply_retention();
@@ -85,6 +87,7 @@ class LogCleaner {
   CleanerOptions options_;
   absl::flat_hash_map<const Log*, std::shared_ptr<Run>> running_;
   absl::flat_hash_set<const Log*> uncleanable_;
+  absl::flat_hash_map<const Log*, wire::DurationMs> postponed_until_ms_;  // for lack of room
   double paid_until_ms_ = 0;  // on the monotonic clock: the throttle's debt
   bool look_scheduled_ = false;
   bool stopped_ = false;

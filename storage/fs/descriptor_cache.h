@@ -37,6 +37,7 @@ class DescriptorCache final : public FileSystem {
 
   bool exists(const std::string& path) override { return files_->exists(path); }
   wire::Result<FileInfo> info(const std::string& path) override { return files_->info(path); }
+  std::optional<DiskSpace> space(const std::string& path) override { return files_->space(path); }
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override {
     return files_->list(path);
   }

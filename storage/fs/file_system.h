@@ -104,6 +104,11 @@ struct FileInfo {
   int64_t allocated_behind_end = 0;  // File::allocate(); 0 for what a file system rounds up
 };
 
+struct DiskSpace {
+  int64_t total_bytes = 0;
+  int64_t free_bytes = 0;  // for this process
+};
+
 class FileSystem {
  public:
   virtual ~FileSystem() = default;
@@ -112,6 +117,8 @@ class FileSystem {
   // True for a file or a directory.
   virtual bool exists(const std::string& path) = 0;
   virtual wire::Result<FileInfo> info(const std::string& path) = 0;
+  // Of the disk that has `path`; nothing if the system does not tell.
+  virtual std::optional<DiskSpace> space(const std::string& /*path*/) { return std::nullopt; }
   // Replaces `to` if it is a file.  Durable once the directory (both directories) is synced.
   virtual wire::Status rename(const std::string& from, const std::string& to) = 0;
   // Do not truncate a file to free it sooner: sendfile(2) leaves its pages in sockets, where a

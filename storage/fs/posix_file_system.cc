@@ -344,6 +344,13 @@ wire::Result<FileInfo> PosixFileSystem::info(const std::string& path) {
       .allocated_behind_end = allocated_behind_end(info)};
 }
 
+std::optional<DiskSpace> PosixFileSystem::space(const std::string& path) {
+  struct statvfs volume;
+  if (::statvfs(path.c_str(), &volume) != 0) return std::nullopt;
+  return DiskSpace{.total_bytes = static_cast<int64_t>(volume.f_blocks * volume.f_frsize),
+                   .free_bytes = static_cast<int64_t>(volume.f_bavail * volume.f_frsize)};
+}
+
 wire::Status PosixFileSystem::rename(const std::string& from, const std::string& to) {
   if (::rename(from.c_str(), to.c_str()) != 0) return last_failure("rename", from + " to " + to);
   return {};

@@ -18,6 +18,7 @@ class PosixFileSystem final : public FileSystem {
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
+  std::optional<DiskSpace> space(const std::string& path) override;
   wire::Status rename(const std::string& from, const std::string& to) override;
   wire::Status remove(const std::string& path) override;
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;

@@ -7,6 +7,7 @@
 #include "storage/checkpoints.h"
 #include "storage/log_directories.h"
 #include "tests/storage/compaction_fixture.h"
+#include "tests/storage/faulty/faulty_file_system.h"
 
 namespace storage::testing {
 
@@ -17,11 +18,12 @@ class LogCleanerTest : public CompactionFixture {
   LogCleanerTest() { start(); }
   ~LogCleanerTest() override { disk_.run_all(); }
 
-  void start() {
-    auto opened = LogDirectories::open(services_, {.paths = {"/data", "/other"},
-                                                   .cluster_id = "cluster",
-                                                   .node_id = 1,
-                                                   .metadata_directory = {}});
+  void start() { start(services_); }
+  void start(StorageServices& services) {
+    auto opened = LogDirectories::open(services, {.paths = {"/data", "/other"},
+                                                  .cluster_id = "cluster",
+                                                  .node_id = 1,
+                                                  .metadata_directory = {}});
     ASSERT_TRUE(opened.ok());
     directories_ = std::move(*opened);
     ASSERT_TRUE(
@@ -65,6 +67,54 @@ class LogCleanerTest : public CompactionFixture {
   std::unique_ptr<LogDirectories> directories_;
   uint64_t ids_ = 100;
 };
+
+class LogCleanerOnAFullDisk : public LogCleanerTest {
+ protected:
+  LogCleanerOnAFullDisk() {
+    disk_.run_all();
+    start(small_services_);
+    log_ = create("tweets");
+    fill(*log_, 5);
+    small_disk_.set_space({.total_bytes = 1000, .free_bytes = 99});
+    start_cleaner();
+    cleaner_disk_.run_all();
+  }
+  ~LogCleanerOnAFullDisk() override {
+    disk_.run_all();
+    timers_.clear();
+    directories_.reset();
+  }
+
+  void wait(wire::DurationMs time_ms) {
+    clock_.advance(time_ms);
+    pass_time();
+    cleaner_disk_.run_all();
+  }
+  void make_room() { small_disk_.set_space({.total_bytes = 1000, .free_bytes = 100}); }
+
+  FaultyFileSystem small_disk_{clock_};
+  StorageServices small_services_{small_disk_, clock_, random_, disk_};
+  Log* log_ = nullptr;
+};
+
+TEST_F(LogCleanerOnAFullDisk, WaitsForTheRemovalOfDeletedSegments) {
+  wait(options_.file_delete_delay_ms);
+  EXPECT_EQ(contents(*log_).size(), 10U);
+  make_room();
+  wait(1'000);
+  EXPECT_THAT(contents(*log_), ElementsAre("k=4@8", "other=x@9"));
+}
+
+TEST_F(LogCleanerOnAFullDisk, GivesUpItsCopyAndTriesAgainLater) {
+  wait(options_.file_delete_delay_ms + 10'000);
+  EXPECT_FALSE(directories_->cleaner()->is_compacting(*log_));
+  EXPECT_FALSE(small_disk_.exists("/data/tweets-0/00000000000000000000.log.cleaned"));
+  make_room();
+  wait(299'000);
+  EXPECT_EQ(contents(*log_).size(), 10U);
+  wait(1'000);
+  EXPECT_THAT(contents(*log_), ElementsAre("k=4@8", "other=x@9"));
+}
 
 TEST_F(LogCleanerTest, CompactsWhatIsDirtyAndKeepsHowFar) {
   Log* log = create("tweets");

@@ -52,6 +52,9 @@ class FaultyFileSystem final : public FileSystem {
   void lend_descriptors() { lends_descriptors_ = true; }
   static constexpr int kLentDescriptor = 1 << 30;
 
+  // What space() answers.  No write fails for it.
+  void set_space(DiskSpace space) { space_ = space; }
+
   // Sees each call before it happens, also those that only read.  If it returns an error, the call
   // fails with it and does nothing.  `path` is the one by which a file was opened.  Operations:
   // create, write, fdatasync, truncate, rename, remove, mkdir, rmdir, fsync; open, read, stat, list.
@@ -88,6 +91,7 @@ class FaultyFileSystem final : public FileSystem {
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
+  std::optional<DiskSpace> space(const std::string& /*path*/) override { return space_; }
   wire::Status rename(const std::string& from, const std::string& to) override;
   wire::Status remove(const std::string& path) override;
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
@@ -119,6 +123,7 @@ class FaultyFileSystem final : public FileSystem {
   NodePtr root_;
   std::shared_ptr<std::set<std::string>> locks_;
   Interceptor interceptor_;
+  std::optional<DiskSpace> space_;
   Fault fault_ = Fault::kNone;
   int64_t fault_call_ = 0;
   int64_t calls_ = 0;
