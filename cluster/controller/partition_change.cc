@@ -60,14 +60,18 @@ PartitionChange::PartitionChange(const ControllerState& state, const metadata::T
 // Apache Kafka would elect the empty log. Here the other replica takes its place. Of several others
 // nobody knows which has the most, so an operator chooses with an unclean election.
 PartitionChange& PartitionChange::lost_replica(NodeId broker) {
+  // Without ELR, the last leader stays in the ISR.
+  const std::vector<NodeId> alone = {broker};
+  const bool led_last =
+      elr_enabled_ ? partition_.leader == broker || last_known_elr_ == alone : isr_ == alone;
   std::erase(isr_, broker);
   unclean_shutdown_ = broker;
-  const bool led_last = partition_.leader == broker || last_known_elr_ == std::vector{broker};
   if (replicas_.size() == 1 || !led_last) return *this;
   is_last_leader_lost_ = true;
   // Those that a reassignment adds have not been in sync.
-  last_known_elr_ = without(without(replicas_, adding_), {broker});
-  if (last_known_elr_.size() > 1) last_known_elr_.clear();
+  std::vector<NodeId> successors = without(without(replicas_, adding_), alone);
+  if (successors.size() > 1) successors.clear();
+  (elr_enabled_ ? last_known_elr_ : isr_) = std::move(successors);
   return *this;
 }
 
@@ -209,8 +213,8 @@ std::optional<metadata::MetadataRecord> PartitionChange::build() {
   try_election(record);
   bump_epoch_if_replica_removed(record);
   write_elr(record);
-  // Only with ELR may the ISR become empty.
-  if (!record.isr && (!isr_.empty() || elr_enabled_) && isr_ != partition_.isr) record.isr = isr_;
+  const bool may_empty_isr = elr_enabled_ || is_last_leader_lost_;
+  if (!record.isr && (!isr_.empty() || may_empty_isr) && isr_ != partition_.isr) record.isr = isr_;
   bump_epoch_if_isr_shrank(record);
   write_last_known_leader(record);
   write_assignment(record);

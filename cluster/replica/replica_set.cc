@@ -249,7 +249,7 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
   // The controller would elect it with its empty log.
   const bool is_candidate = wanted.is_in_sync(self) || std::ranges::count(wanted.elr, self) > 0 ||
                             wanted.last_known_elr == std::vector{self};
-  if (is_candidate && !assignment.is_only_replica && is_given_up(directories_, assignment)) {
+  if (is_candidate && wanted.replicas.size() > 1 && is_given_up(directories_, assignment)) {
     wire::log::warn(
         "the log directory of {} is gone. The replica begins empty once the controller "
         "knows that",

@@ -291,6 +291,27 @@ TEST_F(ThreeReplicas, AReplicaThatIsReportedAsLostIsNeitherInSyncNorEligible) {
   EXPECT_EQ(cluster_.partition("pairs").leader, 2);
 }
 
+TEST_F(ThreeReplicas, WithoutElrAnEmptyDiskIsNotElectedEither) {
+  wire::UpdateFeaturesRequest request;
+  auto& update = request.feature_updates.emplace_back();
+  update.feature = metadata::kElrVersionFeature;
+  update.upgrade_type = 2;  // a safe downgrade, to level 0
+  ASSERT_EQ(cluster_.call(&Controller::update_features, request).error_code, ErrorCode::kNone);
+  cluster_.create_on("pairs", {3, 2});
+  fence(1);
+  fence(2);
+  end_session(3);
+  replace_disk(3);
+  for (const char* topic : {"pairs", "tweets"}) {
+    ASSERT_EQ(cluster_.partition(topic).isr, (Nodes{3}));
+    assign_to(wire::kLostDirectory, 3, topic, 0);
+    assign_new_disk(3, topic, 0);
+  }
+  for (const NodeId broker : {3, 2, 1}) unfence(broker);
+  EXPECT_EQ(cluster_.partition("pairs").leader, 2);
+  EXPECT_EQ(partition().leader, wire::kNoNode) << "nobody knows whether 1 or 2 has more";
+}
+
 // Broker 3 has two disks, and is the last leader of a partition on the first. It starts without that one.
 class LastLeaderWithoutItsDisk : public ThreeReplicas {
  protected:
