@@ -22,30 +22,50 @@ bool begins_with_batch(std::span<const uint8_t> bytes) {
   return has_valid_crc(**entry, wire::Bytes::unowned(batch));
 }
 
-// `bytes` begin at `position` of their file.
-bool has_unwritten_sector(std::span<const uint8_t> bytes, int64_t position) {
-  size_t size = kSectorBytes - static_cast<size_t>(position) % kSectorBytes;
-  for (; size <= bytes.size(); bytes = bytes.subspan(size), size = kSectorBytes) {
-    if (std::ranges::all_of(bytes.first(size), [](uint8_t byte) { return byte == 0; })) return true;
+bool is_zeros(std::span<const uint8_t> bytes) {
+  return std::ranges::all_of(bytes, [](uint8_t byte) { return byte == 0; });
+}
+
+// A batch begins with its offset, whose first bytes are zeros anyway.
+bool is_first_sector_unwritten(std::span<const uint8_t> part, wire::Offset offset) {
+  const size_t bytes_behind = sizeof(offset) - std::min(part.size(), sizeof(offset));
+  return is_zeros(part) && (bytes_behind == 0 || (offset >> (8 * bytes_behind)) != 0);
+}
+
+// `bytes` begin with a sector.
+bool has_unwritten_sector(std::span<const uint8_t> bytes) {
+  for (size_t at = 0; at < bytes.size(); at += kSectorBytes) {
+    if (is_zeros(bytes.subspan(at, std::min(kSectorBytes, bytes.size() - at)))) return true;
   }
   return false;
 }
 
 }  // namespace
 
-wire::Result<bool> is_damaged_at(const File& segment, int64_t position) {
+wire::Result<bool> is_damaged_at(const File& segment, const ValidEnd& end) {
   const auto size = segment.size();
   if (!size) return size.error();
   std::vector<uint8_t> buffer(
-      static_cast<size_t>(std::clamp<int64_t>(*size - position, 0, kSearchedBytesMax)));
-  const auto count = segment.read(position, buffer);
+      static_cast<size_t>(std::clamp<int64_t>(*size - end.position, 0, kSearchedBytesMax)));
+  const auto count = segment.read(end.position, buffer);
   if (!count) return count.error();
+  if (*count == 0) return false;
   const std::span<const uint8_t> bytes(buffer.data(), *count);
-  for (size_t next = 0; next < bytes.size(); ++next) {
-    if (begins_with_batch(bytes.subspan(next)))
-      return next > 0 && !has_unwritten_sector(bytes.first(next), position);
-  }
-  return false;
+
+  // The checksum does not cover the offset, so the first batch may be the whole one.
+  size_t next = 0;
+  while (next < bytes.size() && !begins_with_batch(bytes.subspan(next))) ++next;
+  const bool may_be_cut_short = static_cast<size_t>(*size) % kSectorBytes == 0;
+  if (next == bytes.size() && (!end.has_later_segments || may_be_cut_short)) return false;
+
+  const size_t first =
+      std::min(bytes.size(), kSectorBytes - static_cast<size_t>(end.position) % kSectorBytes);
+  if (is_first_sector_unwritten(bytes.first(first), end.next_offset)) return false;
+  if (next <= first) return true;
+  // The sector in which a whole batch begins was written.
+  const size_t between =
+      next == bytes.size() ? next - first : (next - first) / kSectorBytes * kSectorBytes;
+  return !has_unwritten_sector(bytes.subspan(first, between));
 }
 
 }  // namespace storage

@@ -9,10 +9,18 @@
 
 #include "storage/fs/file_system.h"
 #include "wire/base/result.h"
+#include "wire/base/types.h"
 
 namespace storage {
 
-// Whether the bytes at `position` are no valid batch, no crash explains that, and a whole batch follows.
-wire::Result<bool> is_damaged_at(const File& segment, int64_t position);
+// Where the valid batches of a segment end, before the end of its file.
+struct ValidEnd {
+  int64_t position = 0;
+  wire::Offset next_offset = 0;
+  bool has_later_segments = false;  // that are not empty
+};
+
+// Whether whole batches follow, and no crash explains the bytes before them.
+wire::Result<bool> is_damaged_at(const File& segment, const ValidEnd& end);
 
 }  // namespace storage

@@ -132,7 +132,7 @@ struct LogOpen {
   wire::Offset high_watermark = 0;
   // A recovery reads from the disk, not from the page cache: see File::forget_failed_writes().
   bool doubts_page_cache = false;
-  // CORRUPT_MESSAGE instead of a log that is cut at damage (damage.h).
+  // CORRUPT_MESSAGE instead of a log that is cut at damage (damage.h).  For a log without gaps.
   bool refuses_damage = false;
 };
 

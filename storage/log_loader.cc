@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
 #include <utility>
 
 #include <fmt/core.h>
@@ -50,7 +51,6 @@ wire::Status LogLoader::read_everything() {
   if (auto status = remove_temporary_files(); !status) return status;
   if (auto status = read_metadata(); !status) return status;
   if (auto status = open_segments(); !status) return status;
-  if (auto status = rebuild_damaged_transaction_indexes(); !status) return status;
   if (!clean_) {
     if (auto status = recover_segments(); !status) return status;
   }
@@ -279,25 +279,6 @@ wire::Status LogLoader::open_segments() {
   return {};
 }
 
-wire::Status LogLoader::rebuild_damaged_transaction_indexes() {
-  for (const std::string& name : names_) {
-    const auto base = parse_segment_file_name(name, kTransactionIndexSuffix);
-    if (!base) continue;
-    const size_t index = log_.segment_index(*base);
-    const auto is_damaged = log_.segments_[index]->is_transaction_index_damaged();
-    if (!is_damaged) return is_damaged.error();
-    if (!*is_damaged) continue;
-    if (!clean_ && index >= log_.segment_index(log_.recovery_point_)) {
-      // A crash may have torn it.  The recovery rebuilds all of it.
-      log_.recovery_point_ = std::min(log_.recovery_point_, *base);
-      continue;
-    }
-    wire::log::warn("{} is damaged, and is rebuilt from its segment", in_log(name));
-    if (auto cut = recover(index, 0, 0, Segment::Check::kEveryBatch); !cut) return cut.error();
-  }
-  return {};
-}
-
 // The active segment goes on to use what was preallocated for it.
 wire::Status LogLoader::release_allocated(const std::vector<Segment*>& preallocated) {
   for (Segment* segment : preallocated) {
@@ -318,7 +299,11 @@ wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::
        .end_offset = truncated_end(index),
        .index_interval_bytes = log_.options_->index_interval_bytes,
        .check = check,
-       .refuses_damage = refuses_damage_},
+       .refuses_damage = refuses_damage_,
+       .has_later_segments =
+           refuses_damage_ &&
+           std::ranges::any_of(std::span(log_.segments_).subspan(index + 1),
+                               [](const auto& later) { return later->size() > 0; })},
       [&](const wire::RecordBatchView& batch) {
         if (batch.is_control() && batch.is_transactional()) {
           first_marker_ = std::min(first_marker_.value_or(INT64_MAX), batch.base_offset());
@@ -530,14 +515,48 @@ wire::Status LogLoader::settle_recovery_point() {
   return {};
 }
 
+wire::Result<std::vector<Segment*>> LogLoader::forget_damaged_transaction_indexes() {
+  std::vector<Segment*> damaged;
+  for (const std::string& name : names_) {
+    const auto base = parse_segment_file_name(name, kTransactionIndexSuffix);
+    if (!base) continue;
+    const size_t index = log_.segment_index(*base);
+    Segment& segment = *log_.segments_[index];
+    if (segment.base_offset() != *base) continue;  // the recovery has removed it
+    const auto is_damaged = segment.is_transaction_index_damaged();
+    if (!is_damaged) return is_damaged.error();
+    if (!*is_damaged) continue;
+    const auto may_rebuild = segment.forget_aborted();
+    if (!may_rebuild) return may_rebuild.error();
+    if (!*may_rebuild) {
+      wire::log::error(
+          "{} and its segment are damaged: read_committed consumers cannot read there. Restore the "
+          "segment from a backup or another replica",
+          in_log(name));
+      continue;
+    }
+    const bool may_be_torn = !clean_ && index >= log_.segment_index(log_.recovery_point_);
+    if (!may_be_torn)
+      wire::log::warn("{} is damaged, and is rebuilt from its segment", in_log(name));
+    first_marker_ = std::min(first_marker_.value_or(INT64_MAX), *base);
+    damaged.push_back(&segment);
+  }
+  return damaged;
+}
+
 wire::Status LogLoader::settle_epochs_and_producers() {
   const bool cut_end = log_.epochs_.truncate_from_end(log_.log_end_offset_);
   const bool cut_start = log_.epochs_.truncate_from_start(log_.log_start_offset_);
   if (cut_end || cut_start) log_.unsynced_.epochs = true;
+  const auto damaged = forget_damaged_transaction_indexes();
+  if (!damaged) return damaged.error();
   // A snapshot behind the marker does not know where its transaction began.
   if (first_marker_) log_.remove_snapshots(INT64_MIN, *first_marker_);
   if (auto status = log_.rebuild_producers(clean_ && !first_marker_); !status) return status;
   if (!first_marker_) return {};
+  for (Segment* segment : *damaged) {
+    if (auto status = segment->replace_transaction_index(); !status) return status;
+  }
   // The aborted transactions that this has found again belong into the files of sealed segments now:
   // checkpoints write the active one's, and the next recovery may begin behind them.
   for (size_t i = 0; i + 1 < log_.segments_.size(); ++i) {

@@ -44,7 +44,6 @@ class LogLoader {
   wire::Status read_metadata();
   wire::Status write_topic_id();
   wire::Status open_segments();
-  wire::Status rebuild_damaged_transaction_indexes();
   wire::Status release_allocated(const std::vector<Segment*>& preallocated);
   wire::Status forget_failed_writes(const std::string& path);
   // Of its files, if it has records behind the recovery point.
@@ -57,6 +56,8 @@ class LogLoader {
   wire::Status drop_segments_from(size_t index);
   wire::Status find_log_end();
   wire::Status settle_recovery_point();
+  // The segments whose transaction indexes are to be rebuilt.
+  wire::Result<std::vector<Segment*>> forget_damaged_transaction_indexes();
   wire::Status settle_epochs_and_producers();
 
   wire::Status remove(const std::string& name);

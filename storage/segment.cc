@@ -164,7 +164,7 @@ wire::Result<bool> Segment::collect_aborted(wire::Offset from, wire::Offset belo
   if (!is_damaged) return is_damaged.error();
   if (*is_damaged) {
     return file_failure("read", path(kTransactionIndexSuffix),
-                        "it is damaged. Restart the broker, which rebuilds it");
+                        "it is damaged. A start rebuilds it if its segment is whole");
   }
   const auto& entries = transaction_index_.entries();
   auto entry = std::partition_point(entries.begin(), entries.end(),
@@ -397,7 +397,7 @@ wire::Result<std::vector<FileEdit>> Segment::seal_truncated() {
   };
   wire::Status status = add(time_index_, kTimeIndexSuffix);
   if (status) status = add(offset_index_, kOffsetIndexSuffix);
-  if (status && transaction_index_.dirty())
+  if (status && transaction_index_.dirty() && !transaction_index_.has_remainder())
     status = add(transaction_index_, kTransactionIndexSuffix);
   if (!status) return status.error();
   return edits;
@@ -429,7 +429,7 @@ wire::Result<std::vector<std::shared_ptr<File>>> Segment::write_back(bool even_i
     if (!file) return file.error();
     written.push_back(std::move(*file));
   }
-  if (transaction_index_.dirty()) {
+  if (transaction_index_.dirty() && !transaction_index_.has_remainder()) {
     auto file = transaction_index_.write_back(files_, path(kTransactionIndexSuffix));
     if (!file) return file.error();
     written.push_back(std::move(*file));

@@ -163,7 +163,8 @@ class Segment {
     wire::Offset end_offset = INT64_MAX;  // batches at or behind it were truncated
     int64_t index_interval_bytes = 0;
     Check check = Check::kEveryBatch;
-    bool refuses_damage = false;  // see LogOpen
+    bool refuses_damage = false;      // see LogOpen
+    bool has_later_segments = false;  // that are not empty
   };
   using Visit = std::function<void(const wire::RecordBatchView&)>;
   wire::Result<int64_t> recover(const Recovery& how, const Visit& visit);
@@ -188,8 +189,13 @@ class Segment {
   void remove();
 
   bool has_indexes() const;
-  // Unlike a sparse index, that of transactions is wrong if entries are missing.
+  // Unlike a sparse index, that of transactions is wrong if entries are missing.  A damaged one
+  // is neither read nor written, so that it cannot pass for whole after a crash.
   wire::Result<bool> is_transaction_index_damaged();
+  // Rebuild a damaged one: forget_aborted(), note_aborted() for each, replace_transaction_index().
+  // False if that is not possible, because the headers of the batches are damaged, too.
+  wire::Result<bool> forget_aborted();
+  wire::Status replace_transaction_index();
   void start_empty_indexes();
   wire::Status load_indexes();
   TransactionIndex& transaction_index() { return transaction_index_; }
@@ -212,6 +218,8 @@ class Segment {
   wire::Result<int64_t> trim_indexes(wire::Offset offset);
   // What recover() does, but for cutting the file.  Returns the last entry, if there is one.
   wire::Result<std::optional<LogEntry>> rebuild_from_file(const Recovery& how, const Visit& visit);
+  // REQUIRES: the file is open, and size_ is where its valid batches end.
+  wire::Status refuse_damage(const Recovery& how, const std::optional<LogEntry>& last);
   wire::Result<bool> is_intact(const LogEntry& entry);
   wire::Status load_transaction_index();
   // Drops the aborted transactions whose markers are at or behind `offset`.

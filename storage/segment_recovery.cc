@@ -53,17 +53,21 @@ wire::Result<int64_t> Segment::recover(const Recovery& how, const Visit& visit) 
   if (size_ != file_size) {
     const auto open = file();
     if (!open) return open.error();
-    const auto is_damaged = how.refuses_damage ? is_damaged_at(**open, size_) : false;
-    if (!is_damaged) return is_damaged.error();
-    if (*is_damaged) {
-      return wire::Error{wire::ErrorCode::kCorruptMessage,
-                         fmt::format("{} is damaged at byte {}, and whole batches follow",
-                                     path(kLogSuffix), size_)};
-    }
+    if (auto status = refuse_damage(how, *last); !status) return status.error();
     if (auto status = (*open)->truncate(size_); !status) return status.error();
     unchecked_bytes_ = std::min(unchecked_bytes_, size_);
   }
   return file_size - size_;
+}
+
+wire::Status Segment::refuse_damage(const Recovery& how, const std::optional<LogEntry>& last) {
+  const wire::Offset next = last ? last->last_offset + 1 : base_offset_;
+  if (!how.refuses_damage || next >= how.end_offset) return {};
+  const auto is_damaged = is_damaged_at(*file_, {size_, next, how.has_later_segments});
+  if (!is_damaged) return is_damaged.error();
+  if (!*is_damaged) return {};
+  return wire::Error{wire::ErrorCode::kCorruptMessage,
+                     fmt::format("{} is damaged at byte {}", path(kLogSuffix), size_)};
 }
 
 wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery& how,
@@ -91,6 +95,7 @@ wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery&
     const LogEntry& entry = scanner.entry();
     if (entry.base_offset < next || entry.last_offset >= how.end_offset) break;
     if (whole) {
+      if (how.refuses_damage && last && entry.base_offset > next) break;
       auto bytes = scanner.bytes();
       if (!bytes) return bytes.error();
       if (!has_valid_crc(entry, *bytes)) break;
@@ -114,6 +119,26 @@ wire::Result<bool> Segment::is_intact(const LogEntry& entry) {
   auto bytes = read_whole(**open, entry);
   if (!bytes) return bytes.error();
   return has_valid_crc(entry, *bytes);
+}
+
+wire::Result<bool> Segment::forget_aborted() {
+  const auto open = file();
+  if (!open) return open.error();
+  SegmentScanner scanner(**open, 0, size_, SegmentScanner::Read::kHeaders);
+  for (bool more = true; more;) {
+    const auto next = scanner.next();
+    if (!next) return next.error();
+    more = *next;
+  }
+  if (scanner.invalid()) return false;
+  transaction_index_.truncate(0);
+  return true;
+}
+
+wire::Status Segment::replace_transaction_index() {
+  const std::string index = path(kTransactionIndexSuffix);
+  const auto all = transaction_index_.take_edit(files_, index);
+  return all ? replace_file(files_, index, all->bytes) : all.error();
 }
 
 }  // namespace storage

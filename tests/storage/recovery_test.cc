@@ -143,8 +143,8 @@ TEST_F(RecoveryTest, ALogThatRefusesDamageKeepsItsFileAndStillCutsATornEnd) {
   const std::string whole(read_file(files_, path(0, kLogSuffix))->view());
   LogOpen strict = how();
   strict.refuses_damage = true;
-  // In the length, the magic, the checksum and a record.
-  for (const size_t at : {8U, 11U, 16U, 18U, 700U}) {
+  // In the offset, the length, the magic, the checksum and a record.
+  for (const size_t at : {3U, 7U, 8U, 11U, 16U, 18U, 700U}) {
     put(path(0, kLogSuffix), whole);
     flip(0, static_cast<int64_t>(batch_size + at));
     const auto refused = Log::open(*directory_, strict);
@@ -161,6 +161,26 @@ TEST_F(RecoveryTest, ALogThatRefusesDamageKeepsItsFileAndStillCutsATornEnd) {
     const auto opened = Log::open(*directory_, strict);
     ASSERT_TRUE(opened.ok()) << opened.error().detail;
     EXPECT_EQ((*opened)->log_end_offset(), 1);
+  }
+}
+
+TEST_F(RecoveryTest, DamageIsRefusedWhereverItsBatchBeginsAndInTheLastBatchOfASegment) {
+  options_.segment_bytes = 1 << 20;
+  LogOpen strict = how();
+  strict.refuses_damage = true;
+  for (size_t padding = 430; padding < 450; ++padding) {  // across the end of the first sector
+    for (const bool rolls : {false, true}) {
+      auto log = open();
+      append(*log, {.value_size = padding});
+      const int64_t position = log->size_bytes();
+      append(*log, {.value_size = 100});
+      ASSERT_TRUE(!rolls || log->roll().ok());
+      append(*log);
+      log.reset();
+      flip(0, position + 100);
+      EXPECT_FALSE(Log::open(*directory_, strict).ok()) << position << " " << rolls;
+      ASSERT_TRUE(remove_tree(files_, "/data/tweets-0").ok());
+    }
   }
 }
 

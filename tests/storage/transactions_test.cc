@@ -193,6 +193,23 @@ TEST_F(LogTransactions, AStartRebuildsADamagedIndex) {
   }
 }
 
+TEST_F(LogTransactions, ADamagedIndexOfADamagedSegmentStaysAsItIs) {
+  auto log = open();
+  data(*log, 7);
+  marker(*log, 7, false);
+  const int64_t size = log->size_bytes();
+  ASSERT_TRUE(log->roll().ok());
+  data(*log, 8);
+  ASSERT_TRUE(log->close().ok());
+  const std::string segment = "/data/tweets-0/" + segment_file_name(0, kLogSuffix);
+  const auto zeros = wire::Bytes::adopt(std::string(34, '\0'));
+  ASSERT_TRUE((*files_.open(segment, OpenMode::kUpdate))->write(0, zeros).ok());
+  ASSERT_TRUE(replace_file(files_, index_of(0), zeros).ok());
+  ASSERT_TRUE(open(true, 3)->close().ok());
+  EXPECT_EQ(files_.info(segment)->size, size);
+  EXPECT_EQ(read_file(files_, index_of(0))->view(), zeros.view());
+}
+
 TEST_F(LogTransactions, AnIndexThatIsDamagedLaterServesNoAbortedRecords) {
   auto log = open();
   data(*log, 7);
