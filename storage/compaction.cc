@@ -16,12 +16,6 @@ constexpr int64_t kTurnBytes = 1 << 20;
 // The disk gets the new segment in pieces: one sync of a gigabyte would hold up everybody's.
 constexpr int64_t kBytesPerSync = 8 << 20;
 
-// A write that finds no room takes the log directory offline, so a copy leaves some to producers.
-bool is_nearly_full(const std::optional<DiskSpace>& space) {
-  constexpr int64_t kKeptFreeMax = int64_t{256} << 20;
-  return space && space->free_bytes < std::min(space->total_bytes / 10, kKeptFreeMax);
-}
-
 int64_t map_bytes_for(const CompactionPlan& plan, const CompactionLimits& limits) {
   // No more keys than offsets.
   const auto keys = static_cast<double>(plan.upper_bound_offset - plan.first_dirty_offset);
@@ -74,7 +68,7 @@ void Compaction::work() {
       status_ = map_turn();
       break;
     case Step::kClean:
-      lacks_room_ = is_nearly_full(files_.space(plan_.path));
+      lacks_room_ = is_short_of_room();
       if (!lacks_room_) status_ = clean_turn();
       break;
     case Step::kSyncData:
@@ -246,6 +240,18 @@ wire::Status Compaction::group_sources() {
 }
 
 // ---- The second pass.
+
+// A write that finds no room takes the log directory offline, so a copy leaves some to producers.  But
+// a small copy goes on: it may be what frees the disk.
+bool Compaction::is_short_of_room() {
+  constexpr int64_t kReserveMax = int64_t{256} << 20;
+  const auto space = files_.space(plan_.path);
+  if (!space) return false;
+  most_free_bytes_ = std::max(most_free_bytes_, space->free_bytes);
+  const int64_t kept_free =
+      std::max(2 * kTurnBytes, std::min(most_free_bytes_ / 2, stats_.bytes_written));
+  return space->free_bytes < std::min({kept_free, space->total_bytes / 10, kReserveMax});
+}
 
 wire::Status Compaction::clean_turn() {
   const Group& group = groups_[group_];

@@ -100,6 +100,7 @@ class Compaction {
   wire::Result<bool> map_entry();
   void end_mapping();
   wire::Status group_sources();
+  bool is_short_of_room();
   wire::Status clean_turn();
   wire::Status clean_entry();
   wire::Status write_kept(KeptBatch kept);
@@ -130,6 +131,7 @@ class Compaction {
   wire::Status result_;
   bool interrupted_ = false;
   bool lacks_room_ = false;
+  int64_t most_free_bytes_ = 0;
   int64_t turn_bytes_ = 0;
   CompactionStats stats_;
 

@@ -105,6 +105,12 @@ TEST_F(LogCleanerOnAFullDisk, WaitsForTheRemovalOfDeletedSegments) {
   EXPECT_THAT(contents(*log_), ElementsAre("k=4@8", "other=x@9"));
 }
 
+TEST_F(LogCleanerOnAFullDisk, ASmallCopyIsMadeInTheLastRoom) {
+  small_disk_.set_space({.total_bytes = 1'000'000'000, .free_bytes = 5'000'000});
+  wait(1'000);
+  EXPECT_THAT(contents(*log_), ElementsAre("k=4@8", "other=x@9"));
+}
+
 TEST_F(LogCleanerOnAFullDisk, GivesUpItsCopyAndTriesAgainLater) {
   wait(options_.file_delete_delay_ms + 10'000);
   EXPECT_FALSE(directories_->cleaner()->is_compacting(*log_));
