@@ -19,7 +19,6 @@ class DescriptorCache::Table {
   Table(std::shared_ptr<FileSystem> files, Limits limits)
       : files_(std::move(files)), limits_(limits) {}
 
-  FileSystem& files() const { return *files_; }
   size_t open_files() const { return open_files_; }
   // Rises with each file that is opened.
   uint64_t now() const { return opens_.load(std::memory_order_relaxed); }
@@ -29,6 +28,13 @@ class DescriptorCache::Table {
     ++opens_;
   }
   void note_closed() { --open_files_; }
+  // Responses hold their files for as long as their clients like, so they get only half of all.
+  bool may_lend() const { return lent_files_ < limits_.open_files_max / 2; }
+  void note_lent() { ++lent_files_; }
+  void note_returned() { --lent_files_; }
+  bool may_watch() const { return watches_ < limits_.watches_max; }
+  void note_watched() { ++watches_; }
+  void note_unwatched() { --watches_; }
 
   ByPath::iterator add(std::string path, std::weak_ptr<CachedFile> file) {
     const std::lock_guard lock(mutex_);
@@ -53,9 +59,22 @@ class DescriptorCache::Table {
   }
 
   // Closes other files if `opened` is one too many.  May block.  REQUIRES: no mutex is held.
-  void make_room(const File& opened);
+  void make_room(const File& opened) {
+    if (open_files_ > limits_.open_files_max || is_scarce(opened)) close_some();
+  }
+  // Closes files and repeats the call for as long as it lacks a descriptor.  May block.
+  template <typename Call>
+  auto with_descriptor(Call call) {
+    for (;;) {
+      auto result = call(*files_);
+      if (result.ok() || !result.error().detail.ends_with(kNoDescriptorAdvice) || !close_some())
+        return result;
+    }
+  }
 
  private:
+  // False if all are in use.
+  bool close_some();
   static void collect(ByPath::const_iterator from, ByPath::const_iterator to, Files& found) {
     for (; from != to; ++from) {
       if (auto file = from->second.lock()) found.push_back(std::move(file));
@@ -73,6 +92,8 @@ class DescriptorCache::Table {
   mutable std::mutex mutex_;
   ByPath by_path_;
   std::atomic<size_t> open_files_ = 0;
+  std::atomic<size_t> lent_files_ = 0;
+  std::atomic<size_t> watches_ = 0;
   std::atomic<uint64_t> opens_ = 0;
 };
 
@@ -86,14 +107,20 @@ class DescriptorCache::CachedFile final : public File {
   }
   ~CachedFile() override {
     if (file_) table_->note_closed();
+    if (watch_) table_->note_unwatched();
     table_->erase(place_);
   }
   CachedFile(const CachedFile&) = delete;
   CachedFile& operator=(const CachedFile&) = delete;
 
   void enter(const std::string& path) {
-    const std::lock_guard lock(mutex_);
-    place_ = table_->add(path, std::static_pointer_cast<CachedFile>(shared_from_this()));
+    ++users_;
+    {
+      const std::lock_guard lock(mutex_);
+      place_ = table_->add(path, std::static_pointer_cast<CachedFile>(shared_from_this()));
+    }
+    table_->make_room(*file_);
+    --users_;
   }
 
   wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
@@ -103,7 +130,7 @@ class DescriptorCache::CachedFile final : public File {
     return change([&](File& file) { return file.truncate(size); });
   }
   wire::Status sync() override {
-    return use<wire::Status>([this](File& file) { return sync_open(file); });
+    return use<wire::Status>([this](File& file) { return sync_open(file, take_watch()); });
   }
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override {
     return use<wire::Result<size_t>>([&](File& file) { return file.read(position, into); });
@@ -117,11 +144,14 @@ class DescriptorCache::CachedFile final : public File {
   wire::Result<int64_t> size() const override {
     return use<wire::Result<int64_t>>([](File& file) { return file.size(); });
   }
-  // The bytes hold the descriptor for as long as their client likes, so they get none of the last ones.
   wire::Bytes sendable(int64_t position, int64_t size) const override {
     wire::Bytes bytes;
     hint([&](File& file) {
-      if (!has_scarce_descriptor_) bytes = file.sendable(position, size);
+      if (has_scarce_descriptor_ || (loans_ == 0 && !table_->may_lend())) return;
+      const wire::Bytes part = file.sendable(position, size);
+      if (part.empty()) return;
+      bytes = wire::Bytes::of_file(std::make_shared<Loan>(*this), part.file_place()->descriptor,
+                                   position, part.size());
     });
     return bytes;
   }
@@ -152,14 +182,19 @@ class DescriptorCache::CachedFile final : public File {
   std::pair<bool, uint64_t> rank() const { return {is_dirty_, used_at_}; }
 
   // False if it is in use.
-  bool close() {
+  bool close(size_t& syncs) {
     std::shared_ptr<File> closed;  // after the mutex is released
     std::unique_lock lock(mutex_, std::try_to_lock);
     if (!lock || !may_close()) return false;
-    if (is_dirty_) {
+    if (is_dirty_ && !watch_ && table_->may_watch()) {
+      watch_ = file_->watch_writes();
+      if (watch_) table_->note_watched();
+    }
+    if (is_dirty_ && !watch_) {
       ++users_;
       lock.unlock();
-      (void)sync_open(*file_);  // the next sync() returns a failure
+      (void)sync_open(*file_, nullptr);  // the next sync() returns a failure
+      ++syncs;
       --users_;
       if (!lock.try_lock() || !may_close() || is_dirty_) return false;
     }
@@ -180,6 +215,25 @@ class DescriptorCache::CachedFile final : public File {
   }
 
  private:
+  // Keeps the descriptor open.  REQUIRES: the file is in use when this is made.
+  class Loan {
+   public:
+    explicit Loan(const CachedFile& file)
+        : file_(std::static_pointer_cast<const CachedFile>(file.shared_from_this())) {
+      ++file_->users_;
+      if (file_->loans_++ == 0) file_->table_->note_lent();
+    }
+    ~Loan() {
+      if (--file_->loans_ == 0) file_->table_->note_returned();
+      --file_->users_;
+    }
+    Loan(const Loan&) = delete;
+    Loan& operator=(const Loan&) = delete;
+
+   private:
+    const std::shared_ptr<const CachedFile> file_;
+  };
+
   void adopt(std::shared_ptr<File> file) const {
     file_ = std::move(file);
     is_open_ = true;
@@ -200,7 +254,8 @@ class DescriptorCache::CachedFile final : public File {
     std::unique_lock lock(mutex_);
     const bool was_closed = !file_;
     if (was_closed) {
-      auto file = table_->files().open(place_->first, mode_);
+      auto file = table_->with_descriptor(
+          [this](FileSystem& files) { return files.open(place_->first, mode_); });
       if (!file) return file.error();
       adopt(std::move(*file));
     }
@@ -229,11 +284,18 @@ class DescriptorCache::CachedFile final : public File {
     });
   }
 
+  std::unique_ptr<WriteWatch> take_watch() {
+    const std::lock_guard lock(mutex_);
+    if (watch_) table_->note_unwatched();
+    return std::move(watch_);
+  }
+
   // One at a time: Linux reports a failure to only one of two syncs of a descriptor.
-  wire::Status sync_open(File& file) {
+  wire::Status sync_open(File& file, std::unique_ptr<WriteWatch> watch) {
     const std::lock_guard lock(sync_mutex_);
     is_dirty_ = false;
     if (sync_result_.ok()) sync_result_ = file.sync();
+    if (sync_result_.ok() && watch) sync_result_ = watch->check();
     return sync_result_;
   }
 
@@ -242,8 +304,10 @@ class DescriptorCache::CachedFile final : public File {
 
   mutable std::mutex mutex_;
   Table::ByPath::iterator place_;       // guarded by mutex_
+  std::unique_ptr<WriteWatch> watch_;   // guarded by mutex_
   mutable std::shared_ptr<File> file_;  // changes only under mutex_, and while there are no users
-  mutable std::atomic<int> users_ = 0;  // leaves 0 only under mutex_
+  mutable std::atomic<int> users_ = 0;  // once entered, leaves 0 only under mutex_
+  mutable std::atomic<int> loans_ = 0;
   mutable std::atomic<bool> is_open_ = false;
   mutable std::atomic<bool> has_scarce_descriptor_ = false;
   mutable std::atomic<uint64_t> used_at_ = 0;
@@ -254,15 +318,19 @@ class DescriptorCache::CachedFile final : public File {
 };
 
 // It closes several at once, because it looks at all files.
-void DescriptorCache::Table::make_room(const File& opened) {
+bool DescriptorCache::Table::close_some() {
   constexpr size_t kClosedShare = 16;
   constexpr size_t kSyncedMax = 16;
-  if (open_files_ <= limits_.open_files_max && !is_scarce(opened)) return;
+  size_t syncs = 0;
+  bool has_closed_scarce = false;
   const Files files = all();
   std::vector<std::tuple<bool, uint64_t, size_t>> candidates;
   for (size_t i = 0; i < files.size(); ++i) {
     if (!files[i]->may_close()) continue;
-    if (files[i]->has_scarce_descriptor() && files[i]->close()) continue;
+    if (files[i]->has_scarce_descriptor() && files[i]->close(syncs)) {
+      has_closed_scarce = true;
+      continue;
+    }
     const auto [is_dirty, used_at] = files[i]->rank();
     candidates.emplace_back(is_dirty, used_at, i);
   }
@@ -270,9 +338,10 @@ void DescriptorCache::Table::make_room(const File& opened) {
   const size_t wanted = candidates.size() / kClosedShare + 1;
   size_t closed = 0;
   for (const auto& [is_dirty, used_at, index] : candidates) {
-    if (closed >= (is_dirty ? std::min(wanted, kSyncedMax) : wanted)) break;
-    if (files[index]->close()) ++closed;
+    if (closed >= wanted || (closed > 0 && syncs >= kSyncedMax)) break;
+    if (files[index]->close(syncs)) ++closed;
   }
+  return closed > 0 || has_closed_scarce;
 }
 
 DescriptorCache::DescriptorCache(std::shared_ptr<FileSystem> files, Limits limits)
@@ -283,11 +352,11 @@ size_t DescriptorCache::open_files() const {
 }
 
 wire::Result<std::shared_ptr<File>> DescriptorCache::open(const std::string& path, OpenMode mode) {
-  const auto file = files_->open(path, mode);
+  const auto file =
+      table_->with_descriptor([&](FileSystem& files) { return files.open(path, mode); });
   if (!file) return file.error();
   auto cached = std::make_shared<CachedFile>(table_, *file, mode);
   cached->enter(path);
-  table_->make_room(**file);
   return std::shared_ptr<File>(std::move(cached));
 }
 
@@ -310,6 +379,14 @@ wire::Status DescriptorCache::remove(const std::string& path) {
     if (auto status = removed->keep_open(); !status) return status;
   }
   return files_->remove(path);
+}
+
+wire::Result<std::vector<DirectoryEntry>> DescriptorCache::list(const std::string& path) {
+  return table_->with_descriptor([&](FileSystem& files) { return files.list(path); });
+}
+
+wire::Status DescriptorCache::sync_directory(const std::string& path) {
+  return table_->with_descriptor([&](FileSystem& files) { return files.sync_directory(path); });
 }
 
 }  // namespace storage

@@ -1,8 +1,9 @@
 // A file system that keeps only so many files open, however many its users hold.
 //
 // When descriptors are short it closes the files that were used least recently, and opens each again at
-// its next use.  A file with unsynced writes is closed last, and is synced first: Linux may not report a
-// failed write-back to a descriptor that is opened later.  That sync blocks whoever opens the next file.
+// its next use.  Linux may not report a failed write-back to a descriptor that is opened later.  So a file
+// with unsynced writes is closed last, and leaves a WriteWatch for its next sync.  Where there can be no
+// further watch, it is synced first, which blocks whoever opens the next file.
 //
 // A file follows the renames that are made here, and stays open once it has no name.  Thread-safe.
 #pragma once
@@ -25,6 +26,8 @@ class DescriptorCache final : public FileSystem {
     // The system gives the lowest free descriptor.  One from here on means that few are left, whoever
     // has the others.
     int scarce_descriptor = INT_MAX;
+    // Each is a mapping, of which Linux allows a process 65,530.
+    size_t watches_max = 30'000;
   };
 
   DescriptorCache(std::shared_ptr<FileSystem> files, Limits limits);
@@ -34,21 +37,17 @@ class DescriptorCache final : public FileSystem {
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   wire::Status rename(const std::string& from, const std::string& to) override;
   wire::Status remove(const std::string& path) override;
+  wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
+  wire::Status sync_directory(const std::string& path) override;
 
   bool exists(const std::string& path) override { return files_->exists(path); }
   wire::Result<FileInfo> info(const std::string& path) override { return files_->info(path); }
   std::optional<DiskSpace> space(const std::string& path) override { return files_->space(path); }
-  wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override {
-    return files_->list(path);
-  }
   wire::Status make_directory(const std::string& path) override {
     return files_->make_directory(path);
   }
   wire::Status remove_directory(const std::string& path) override {
     return files_->remove_directory(path);
-  }
-  wire::Status sync_directory(const std::string& path) override {
-    return files_->sync_directory(path);
   }
   wire::Result<std::unique_ptr<FileLock>> lock(const std::string& path) override {
     return files_->lock(path);

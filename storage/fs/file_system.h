@@ -26,6 +26,14 @@
 
 namespace storage {
 
+// Hears of the failed write-backs of a file, and needs no descriptor for that.
+class WriteWatch {
+ public:
+  virtual ~WriteWatch() = default;
+  // After a sync of the file by any descriptor.  Blocks.
+  virtual wire::Status check() = 0;
+};
+
 class File : public std::enable_shared_from_this<File> {
  public:
   virtual ~File() = default;
@@ -65,6 +73,8 @@ class File : public std::enable_shared_from_this<File> {
   virtual void set_modified(wire::TimestampMs modified_ms) = 0;
   // -1 if it has none, or none for good.
   virtual int descriptor() const { return -1; }
+  // Outlives this object.  Null if the system cannot do that.
+  virtual std::unique_ptr<WriteWatch> watch_writes() { return nullptr; }
   // From now on it is not closed to spare a descriptor (descriptor_cache.h).
   virtual wire::Status keep_open() { return {}; }
 
@@ -145,6 +155,10 @@ class FileSystem {
 
 // KAFKA_STORAGE_ERROR, as every implementation words it: "open /data/x: No such file or directory".
 wire::Error file_failure(std::string_view operation, std::string_view path, std::string_view why);
+
+// Ends the text of a failure that a free descriptor would have avoided.
+inline constexpr std::string_view kNoDescriptorAdvice =
+    " (raise the limit of open files, `ulimit -n`)";
 
 // INVALID_CONFIG: what FileSystem::lock() returns if somebody has the lock.
 wire::Error locked_by_another(std::string_view path);

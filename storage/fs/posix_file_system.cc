@@ -15,6 +15,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
@@ -40,7 +41,7 @@ constexpr int64_t kAllocatedShareOfFree = 8;
 wire::Error last_failure(std::string_view operation, std::string_view path) {
   const int code = errno;
   std::string why = std::generic_category().message(code);
-  if (code == EMFILE) why += " (raise the limit of open files, `ulimit -n`)";
+  if (code == EMFILE || code == ENFILE) why += kNoDescriptorAdvice;
   return file_failure(operation, path, why);
 }
 
@@ -99,6 +100,24 @@ bool is_symbolic_link(const dirent& entry, const std::string& directory) {
   struct stat info;
   return ::lstat(join_path(directory, entry.d_name).c_str(), &info) == 0 && S_ISLNK(info.st_mode);
 }
+
+// A mapping keeps the open file in the kernel, with the failures that it has not reported yet.
+class MappingWatch final : public WriteWatch {
+ public:
+  MappingWatch(void* page, std::string path) : page_(page), path_(std::move(path)) {}
+  ~MappingWatch() override { ::munmap(page_, 1); }
+  MappingWatch(const MappingWatch&) = delete;
+  MappingWatch& operator=(const MappingWatch&) = delete;
+
+  // It reports the failures of the whole file.
+  wire::Status check() override {
+    return ::msync(page_, 1, MS_SYNC) == 0 ? wire::Status() : last_failure("msync", path_);
+  }
+
+ private:
+  void* const page_;
+  const std::string path_;
+};
 
 class PosixFile final : public File {
  public:
@@ -172,6 +191,13 @@ class PosixFile final : public File {
   }
 
   int descriptor() const override { return fd_; }
+
+  std::unique_ptr<WriteWatch> watch_writes() override {
+    // A new time of access would wait for the file system's journal.
+    (void)::fcntl(fd_, F_SETFL, O_NOATIME);
+    void* const page = ::mmap(nullptr, 1, PROT_NONE, MAP_SHARED, fd_, 0);
+    return page == MAP_FAILED ? nullptr : std::make_unique<MappingWatch>(page, path_);
+  }
 
   wire::Status prefetch(int64_t position, int64_t size) const override {
     const DiskShare::Pace pace = share_->begin_read(size);

@@ -67,20 +67,60 @@ TEST_F(DescriptorCacheTest, HoldsMoreFilesThanAreOpen) {
   EXPECT_EQ(cache_.open_files(), 1U);
 }
 
-TEST_F(DescriptorCacheTest, ClosesFilesThatNeedNoSyncFirst) {
+TEST_F(DescriptorCacheTest, ClosesWrittenFilesLastAndWithoutASync) {
   const auto written = create("/a/written", "one");
   for (int i = 0; i < 10; ++i) others_.push_back(create("/a/read" + std::to_string(i)));
-  EXPECT_EQ(calls_["fdatasync /a/written"], 0);
+  const int opens = calls_["open /a/written"];
+  append_text(*written, "two");
+  EXPECT_EQ(calls_["open /a/written"], opens);
   crowd();
-  EXPECT_EQ(calls_["fdatasync /a/written"], 1);
+  EXPECT_EQ(calls_["fdatasync /a/written"], 0);
 }
 
-TEST_F(DescriptorCacheTest, AFailedSyncOfAClosedFileReachesItsOwner) {
+TEST_F(DescriptorCacheTest, AFailedWriteBackOfAClosedFileReachesItsOwner) {
   const auto file = create("/a/file", "one");
-  failing_call_ = "fdatasync /a/file";
   crowd();
+  disk_->fail_write_back();
+  (*disk_->open("/a/file", OpenMode::kRead))->forget_failed_writes();  // as if Linux had
+  EXPECT_FALSE(file->sync().ok());
+}
+
+TEST_F(DescriptorCacheTest, WithoutAWatchAFileIsSyncedAndItsOwnerHearsOfAFailure) {
+  DescriptorCache cache(disk_, {.open_files_max = 1, .watches_max = 0});
+  const auto file = *cache.open("/a/file", OpenMode::kCreate);
+  append_text(*file, "one");
+  failing_call_ = "fdatasync /a/file";
+  ASSERT_TRUE(cache.open("/a/other", OpenMode::kCreate).ok());
   failing_call_.clear();
   EXPECT_FALSE(file->sync().ok());
+}
+
+TEST_F(DescriptorCacheTest, ACallWithoutADescriptorGetsOneOfAnotherFile) {
+  const auto first = create("/a/first", "one");
+  const auto second = create("/a/second", "two");
+  disk_->intercept([this](std::string_view operation, const std::string& path) {
+    if (cache_.open_files() == 0 || operation == "read") return wire::Status();
+    return wire::Status(file_failure(operation, path, kNoDescriptorAdvice));
+  });
+  EXPECT_TRUE(cache_.sync_directory("/a").ok());
+  EXPECT_EQ(text_in(*first), "one");
+  EXPECT_EQ(text_in(*second), "two");
+  EXPECT_TRUE(cache_.list("/a").ok());
+}
+
+TEST_F(DescriptorCacheTest, ResponsesHoldHalfOfTheFilesAtMost) {
+  disk_->lend_descriptors();
+  const auto first = create("/a/first", "one");
+  const auto second = create("/a/second", "two");
+  wire::Bytes response = first->sendable(0, 3);
+  EXPECT_FALSE(response.empty());
+  EXPECT_FALSE(first->sendable(0, 1).empty());
+  EXPECT_TRUE(second->sendable(0, 3).empty());
+  crowd();
+  failing_call_ = "open /a/first";
+  EXPECT_EQ(text_in(*first), "one");
+  response = {};
+  EXPECT_FALSE(second->sendable(0, 3).empty());
 }
 
 TEST_F(DescriptorCacheTest, AFileFollowsItsRenameAndThatOfItsDirectory) {
@@ -176,6 +216,7 @@ TEST_F(DescriptorCacheOnDisk, ThreadsWriteAndRenameWhileOthersCloseTheirFiles) {
       EXPECT_TRUE(cache.rename(name + std::to_string(i), name + std::to_string(i + 1)).ok());
       append_text(*second, "y");
     }
+    EXPECT_TRUE(first->sync().ok());
     EXPECT_EQ(text_in(*first), std::string(20, 'x'));
     EXPECT_EQ(text_in(*second), std::string(20, 'y'));
   };

@@ -27,6 +27,7 @@ struct FaultyFileSystem::Node {
   int brought_in = 0;             // behind so many evictions
   bool has_failed_pages = false;  // `seen` has bytes below dirty_from that `durable` lacks
   bool has_failure_to_report = false;
+  int failed_write_backs = 0;
 
   void fail_write_back() {
     dirty_from = std::min({dirty_from, durable.size(), seen.size()});
@@ -34,6 +35,7 @@ struct FaultyFileSystem::Node {
       durable.resize(seen.size());
       dirty_from = seen.size();
       has_failed_pages = has_failure_to_report = true;
+      ++failed_write_backs;
     }
     for (auto& [name, node] : seen_names) node->fail_write_back();
   }
@@ -131,6 +133,8 @@ class FaultyFileSystem::Handle final : public File {
 
   void forget_failed_writes() override { node_->forget_failed_writes(); }
 
+  std::unique_ptr<WriteWatch> watch_writes() override { return std::make_unique<Watch>(node_); }
+
   wire::Status truncate(int64_t size) override {
     if (auto status = files_.count("truncate", path_); !status) return status;
     node_->seen.resize(static_cast<size_t>(size));
@@ -144,6 +148,19 @@ class FaultyFileSystem::Handle final : public File {
   void set_modified(wire::TimestampMs modified_ms) override { node_->modified_ms = modified_ms; }
 
  private:
+  class Watch final : public WriteWatch {
+   public:
+    explicit Watch(NodePtr node) : node_(std::move(node)), known_(node_->failed_write_backs) {}
+    wire::Status check() override {
+      if (node_->failed_write_backs == known_) return {};
+      return file_failure("msync", "a file", "Input/output error");
+    }
+
+   private:
+    const NodePtr node_;
+    const int known_;
+  };
+
   FaultyFileSystem& files_;
   const NodePtr node_;
   const std::string path_;
