@@ -130,7 +130,7 @@ class DescriptorCache::CachedFile final : public File {
     return change([&](File& file) { return file.truncate(size); });
   }
   wire::Status sync() override {
-    return use<wire::Status>([this](File& file) { return sync_open(file, take_watch()); });
+    return unless_removed([this](File& file) { return sync_open(file, take_watch()); });
   }
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override {
     return use<wire::Result<size_t>>([&](File& file) { return file.read(position, into); });
@@ -139,7 +139,7 @@ class DescriptorCache::CachedFile final : public File {
     return use<wire::Result<size_t>>([&](File& file) { return file.read_cached(position, into); });
   }
   wire::Status prefetch(int64_t position, int64_t size) const override {
-    return use<wire::Status>([&](File& file) { return file.prefetch(position, size); });
+    return unless_removed([&](File& file) { return file.prefetch(position, size); });
   }
   wire::Result<int64_t> size() const override {
     return use<wire::Result<int64_t>>([](File& file) { return file.size(); });
@@ -186,6 +186,7 @@ class DescriptorCache::CachedFile final : public File {
     std::shared_ptr<File> closed;  // after the mutex is released
     std::unique_lock lock(mutex_, std::try_to_lock);
     if (!lock || !may_close()) return false;
+    if (is_removed_) is_dirty_ = false;
     if (is_dirty_ && !watch_ && table_->may_watch()) {
       watch_ = file_->watch_writes();
       if (watch_) table_->note_watched();
@@ -204,9 +205,19 @@ class DescriptorCache::CachedFile final : public File {
     return true;
   }
 
-  // Until the lock is released, the file is not opened again by its path.
-  std::unique_lock<std::mutex> hold_path() { return std::unique_lock(mutex_); }
-  // REQUIRES: hold_path().
+  // Until the locks are released, none of the files is opened again by its path.
+  static std::vector<std::unique_lock<std::mutex>> hold_paths(Table::Files files) {
+    std::sort(files.begin(), files.end());  // all threads lock them in one order
+    files.erase(std::unique(files.begin(), files.end()), files.end());
+    std::vector<std::unique_lock<std::mutex>> locks;
+    locks.reserve(files.size());
+    for (const auto& file : files) locks.emplace_back(file->mutex_);
+    return locks;
+  }
+  // REQUIRES of these two: hold_paths().
+  void follow_removal(const std::string& path) {
+    if (place_->first == path) is_removed_ = true;
+  }
   void follow_rename(const std::string& from, const std::string& to) {
     const std::string& path = place_->first;
     if (path != from && !path.starts_with(from + '/')) return;  // another rename came first
@@ -250,10 +261,20 @@ class DescriptorCache::CachedFile final : public File {
     return result;
   }
 
+  // Nothing is left to do for a file that is removed and closed.
+  template <typename Call>
+  wire::Status unless_removed(Call call) const {
+    if (auto status = begin_use(); !status) return is_removed_ ? wire::Status() : status;
+    wire::Status status = call(*file_);
+    --users_;
+    return status;
+  }
+
   wire::Status begin_use() const {
     std::unique_lock lock(mutex_);
     const bool was_closed = !file_;
     if (was_closed) {
+      if (is_removed_) return file_failure("open", place_->first, "it has been removed");
       auto file = table_->with_descriptor(
           [this](FileSystem& files) { return files.open(place_->first, mode_); });
       if (!file) return file.error();
@@ -277,7 +298,7 @@ class DescriptorCache::CachedFile final : public File {
   // Marks it afterwards, because a sync that runs meanwhile may miss the change.
   template <typename Call>
   wire::Status change(Call call) {
-    return use<wire::Status>([&](File& file) {
+    return unless_removed([&](File& file) {
       wire::Status status = call(file);
       is_dirty_ = true;
       return status;
@@ -312,6 +333,7 @@ class DescriptorCache::CachedFile final : public File {
   mutable std::atomic<bool> has_scarce_descriptor_ = false;
   mutable std::atomic<uint64_t> used_at_ = 0;
   std::atomic<bool> is_dirty_ = false;
+  std::atomic<bool> is_removed_ = false;
 
   std::mutex sync_mutex_;
   wire::Status sync_result_;  // guarded by sync_mutex_
@@ -361,24 +383,23 @@ wire::Result<std::shared_ptr<File>> DescriptorCache::open(const std::string& pat
 }
 
 wire::Status DescriptorCache::rename(const std::string& from, const std::string& to) {
-  for (const auto& replaced : table_->find(to)) {
-    if (auto status = replaced->keep_open(); !status) return status;
-  }
-  Table::Files moved = table_->find_tree(from);
-  std::sort(moved.begin(), moved.end());  // all threads lock them in one order
-  std::vector<std::unique_lock<std::mutex>> locks;
-  locks.reserve(moved.size());
-  for (const auto& file : moved) locks.push_back(file->hold_path());
+  const Table::Files moved = table_->find_tree(from);
+  const Table::Files replaced = table_->find(to);
+  Table::Files all = moved;
+  all.insert(all.end(), replaced.begin(), replaced.end());
+  const auto locks = CachedFile::hold_paths(std::move(all));
   if (auto status = files_->rename(from, to); !status) return status;
+  for (const auto& file : replaced) file->follow_removal(to);
   for (const auto& file : moved) file->follow_rename(from, to);
   return {};
 }
 
 wire::Status DescriptorCache::remove(const std::string& path) {
-  for (const auto& removed : table_->find(path)) {
-    if (auto status = removed->keep_open(); !status) return status;
-  }
-  return files_->remove(path);
+  const Table::Files removed = table_->find(path);
+  const auto locks = CachedFile::hold_paths(removed);
+  if (auto status = files_->remove(path); !status) return status;
+  for (const auto& file : removed) file->follow_removal(path);
+  return {};
 }
 
 wire::Result<std::vector<DirectoryEntry>> DescriptorCache::list(const std::string& path) {

@@ -135,15 +135,23 @@ TEST_F(DescriptorCacheTest, AFileFollowsItsRenameAndThatOfItsDirectory) {
   EXPECT_EQ(text_in(*neighbour), "two");
 }
 
-TEST_F(DescriptorCacheTest, AFileOutlivesItsName) {
+TEST_F(DescriptorCacheTest, AFileWithoutANameHoldsNoDescriptorAndIsNotTakenForAnother) {
   const auto removed = create("/a/removed", "one");
   const auto replaced = create("/a/replaced", "two");
-  crowd();
   ASSERT_TRUE(cache_.remove("/a/removed").ok());
+  EXPECT_EQ(text_in(*removed), "one");
+  create("/a/removed", "new");
   ASSERT_TRUE(replace_file(cache_, "/a/replaced", wire::Bytes::copy("new")).ok());
   crowd();
-  EXPECT_EQ(text_in(*removed), "one");
-  EXPECT_EQ(text_in(*replaced), "two");
+  others_.clear();
+  EXPECT_EQ(cache_.open_files(), 0U);
+  for (const auto& file : {removed, replaced}) {
+    EXPECT_FALSE(file->size().ok());
+    EXPECT_TRUE(file->truncate(0).ok());
+    EXPECT_TRUE(file->sync().ok());
+  }
+  EXPECT_EQ(read_file(cache_, "/a/removed")->view(), "new");
+  EXPECT_EQ(read_file(cache_, "/a/replaced")->view(), "new");
 }
 
 TEST_F(DescriptorCacheTest, AFileThatIsKeptOpenIsNeverOpenedAgain) {
