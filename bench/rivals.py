@@ -30,7 +30,7 @@ STANDING = {'broker.session.timeout.ms': 60000, 'controller.quorum.fetch.timeout
             'socket.listen.backlog.size': 4096}
 
 
-STORES = os.path.join(ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(ROOT, 'tests', 'cmd', 'tls', 'stores')
 
 
 def with_tls(broker):

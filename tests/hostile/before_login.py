@@ -12,7 +12,7 @@ import time
 from raw_client import frame
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-STORES = os.path.join(ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(ROOT, 'tests', 'cmd', 'tls', 'stores')
 LOGIN_SECONDS_MAX = 5
 SASL_HANDSHAKE, SASL_AUTHENTICATE = 17, 36
 TOKEN_BYTES = 500000  # the broker takes tokens of up to 512 KiB

@@ -27,7 +27,7 @@ def read(*path):
 
 def served():
     """name -> (first, last) on the listeners of clients, as the table of the sources has it."""
-    rows = TABLE_ROW.findall(read('cmd', 'api', 'table', 'api_table.cc'))
+    rows = TABLE_ROW.findall(read('cmd', 'api', 'api_table.cc'))
     return {name: (int(first), int(last)) for name, first, last, listeners in rows if listeners != 'Controller'}
 
 

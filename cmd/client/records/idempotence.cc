@@ -14,14 +14,14 @@ namespace client {
 
 wire::Status Idempotence::start(BrokerConnection& broker) {
   // A broker gets its ids from the controller. Records can be written without a controller.
-  constexpr wire::DurationMs kPatienceMs = 8'000;
+  constexpr wire::DurationMs kProducerIdWaitMs = 8'000;
   constexpr wire::DurationMs kBackoffMs = 20;
   if (!is_wanted_ || is_active()) return {};
   wire::InitProducerIdRequest request;
   request.transactional_id = std::nullopt;
   request.transaction_timeout_ms = INT32_MAX;
   wire::ErrorCode code = wire::ErrorCode::kNone;
-  for (Wait wait(broker.caller(), kPatienceMs, 2'000); !wait.is_over();) {
+  for (Wait wait(broker.caller(), kProducerIdWaitMs, 2'000); !wait.is_over();) {
     const auto response = broker.call<wire::InitProducerIdResponse>(request);
     code = response.ok() ? response->error_code : response.error().code;
     if (!response.ok() && code != wire::ErrorCode::kUnsupportedVersion) return response.error();

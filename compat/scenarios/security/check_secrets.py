@@ -16,7 +16,7 @@ import client as oracle
 import harness
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'secrets')
-STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'tls', 'stores')
 MODULES = 'org.apache.kafka.common.security.'
 LISTENERS = {'PLAINTEXT': 'PLAINTEXT', 'SASL_PLAINTEXT': 'SASL_PLAINTEXT', 'SASL_SSL': 'SASL_SSL', 'PEM': 'SSL'}
 oracle.VERSIONS.update({'SaslHandshake': 1, 'SaslAuthenticate': 1, 'DescribeConfigs': 4, 'IncrementalAlterConfigs': 1})

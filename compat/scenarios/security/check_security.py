@@ -25,7 +25,7 @@ import logins
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'security')
-STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'tls', 'stores')
 ERRORS = os.path.join(HERE, 'errors.tsv')
 REFUSED = re.compile('wrong|without|unknown')
 HEADER = """# How clients end on Apache Kafka where they may not log in: client, login, error.  check_security.py --record adds to it.

@@ -9,7 +9,7 @@ import time
 
 import harness
 
-STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'tls', 'stores')
 AUTHORITY = os.path.join(STORES, 'ca.pem')
 BROKERS, CONTROLLERS = (1, 2, 3), (101, 102, 103)
 MECHANISM = 'SCRAM-SHA-512'

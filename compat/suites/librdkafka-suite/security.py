@@ -5,7 +5,7 @@ import subprocess
 
 import harness
 
-STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'security', 'stores')
+STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'tls', 'stores')
 LISTENERS = {'acls': 'PLAINTEXT', 'tls': 'SSL', 'sasl': 'SASL_SSL'}
 PASSWORD = 'testpass'
 REAUTHENTICATE_MS = 5000
