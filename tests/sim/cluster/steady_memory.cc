@@ -28,8 +28,8 @@ constexpr size_t kStep = 16;
 constexpr size_t kSteps = 64;
 constexpr size_t kFirstPower = 11;
 constexpr size_t kRanges = kSteps + 20;
-constexpr int kPoison = 0xA5;
-constexpr size_t kPoisonedBytesMax = 2'048;
+[[maybe_unused]] constexpr int kPoison = 0xA5;
+[[maybe_unused]] constexpr size_t kPoisonedBytesMax = 2'048;
 
 struct Freed {
   Freed* next;
@@ -40,8 +40,8 @@ struct Range {
   uintptr_t next = 0;
 };
 
-bool begun = false;
-std::array<Range, kRanges> ranges;
+[[maybe_unused]] bool begun = false;
+[[maybe_unused]] std::array<Range, kRanges> ranges;
 
 [[maybe_unused]] size_t range_of(size_t size) {
   if (size <= kStep * kSteps) return size == 0 ? 0 : (size - 1) / kStep;
