@@ -197,10 +197,14 @@ class DescriptorCache::CachedFile final : public File {
       (void)sync_open(*file_, nullptr);  // the next sync() returns a failure
       ++syncs;
       --users_;
-      if (!lock.try_lock() || !may_close() || is_dirty_) return false;
+      if (!lock.try_lock() || !is_open_) return false;
+    }
+    is_open_ = false;
+    if (users_ != 0 || (is_dirty_ && !watch_)) {
+      is_open_ = true;
+      return false;
     }
     closed = std::move(file_);
-    is_open_ = false;
     table_->note_closed();
     return true;
   }
@@ -247,8 +251,8 @@ class DescriptorCache::CachedFile final : public File {
 
   void adopt(std::shared_ptr<File> file) const {
     file_ = std::move(file);
-    is_open_ = true;
     has_scarce_descriptor_ = table_->is_scarce(*file_);
+    is_open_ = true;
     table_->note_opened();
     used_at_ = table_->now();
   }
@@ -270,20 +274,28 @@ class DescriptorCache::CachedFile final : public File {
     return status;
   }
 
+  // An open file takes no lock.  close() writes and reads these two in the opposite order, so at least
+  // one of both sees the other.
   wire::Status begin_use() const {
-    std::unique_lock lock(mutex_);
-    const bool was_closed = !file_;
-    if (was_closed) {
-      if (is_removed_) return file_failure("open", place_->first, "it has been removed");
-      auto file = table_->with_descriptor(
-          [this](FileSystem& files) { return files.open(place_->first, mode_); });
-      if (!file) return file.error();
-      adopt(std::move(*file));
-    }
     ++users_;
     used_at_.store(table_->now(), std::memory_order_relaxed);
+    if (is_open_) [[likely]]
+      return {};
+    wire::Status status = reopen();
+    if (!status) --users_;
+    return status;
+  }
+
+  [[gnu::noinline]] wire::Status reopen() const {
+    std::unique_lock lock(mutex_);
+    if (file_) return {};
+    if (is_removed_) return file_failure("open", place_->first, "it has been removed");
+    auto file = table_->with_descriptor(
+        [this](FileSystem& files) { return files.open(place_->first, mode_); });
+    if (!file) return file.error();
+    adopt(std::move(*file));
     lock.unlock();
-    if (was_closed) table_->make_room(*file_);
+    table_->make_room(*file_);
     return {};
   }
 
@@ -326,8 +338,8 @@ class DescriptorCache::CachedFile final : public File {
   mutable std::mutex mutex_;
   Table::ByPath::iterator place_;       // guarded by mutex_
   std::unique_ptr<WriteWatch> watch_;   // guarded by mutex_
-  mutable std::shared_ptr<File> file_;  // changes only under mutex_, and while there are no users
-  mutable std::atomic<int> users_ = 0;  // once entered, leaves 0 only under mutex_
+  mutable std::shared_ptr<File> file_;  // changes only under mutex_, while it is not open
+  mutable std::atomic<int> users_ = 0;
   mutable std::atomic<int> loans_ = 0;
   mutable std::atomic<bool> is_open_ = false;
   mutable std::atomic<bool> has_scarce_descriptor_ = false;
