@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/metadata/delta.h"
+#include "cluster/metadata/registration.h"
 #include "cluster/metadata/snapshot.h"
 
 namespace cluster::metadata {
@@ -28,17 +29,6 @@ std::vector<SupportedFeature> features_from(const Features& features) {
     result.push_back({feature.name, feature.min_supported_version, feature.max_supported_version});
   }
   return result;
-}
-
-template <typename To>
-void write_endpoints(const std::vector<Endpoint>& endpoints, std::vector<To>& out) {
-  for (const Endpoint& endpoint : endpoints) {
-    To& to = out.emplace_back();
-    to.name = endpoint.name;
-    to.host = endpoint.host;
-    to.port = endpoint.port;
-    to.security_protocol = static_cast<int16_t>(endpoint.security_protocol);
-  }
 }
 
 template <typename To>
@@ -203,7 +193,7 @@ void write_cluster(const MetadataImage& image, std::vector<MetadataRecord>& reco
     record.is_migrating_zk_broker = broker->is_migrating_zk_broker && version.level >= 8;
     record.incarnation_id = broker->incarnation_id;
     record.broker_epoch = broker->epoch;
-    write_endpoints(broker->endpoints, record.end_points);
+    copy_listeners(broker->endpoints, record.end_points);
     write_supported(broker->features, record.features);
     record.rack = broker->rack;
     record.fenced = broker->fenced;
@@ -218,7 +208,7 @@ void write_cluster(const MetadataImage& image, std::vector<MetadataRecord>& reco
     record.controller_id = id;
     record.incarnation_id = controller->incarnation_id;
     record.zk_migration_ready = controller->zk_migration_ready;
-    write_endpoints(controller->endpoints, record.end_points);
+    copy_listeners(controller->endpoints, record.end_points);
     write_supported(controller->features, record.features);
     records.push_back({std::move(record), 0});
   }
