@@ -201,6 +201,7 @@ class DescriptorCacheOnDisk : public ::testing::Test {
   DescriptorCacheOnDisk() { EXPECT_NE(::mkdtemp(root_.data()), nullptr); }
   ~DescriptorCacheOnDisk() override { std::filesystem::remove_all(root_); }
 
+  // mkdtemp replaces the Xs.
   std::string root_ = (std::filesystem::temp_directory_path() / "odradek-cache-XXXXXX").string();
   std::shared_ptr<FileSystem> disk_ = std::make_shared<PosixFileSystem>();
 };
