@@ -230,8 +230,15 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
   if (more && (*more ? !is_confirmed && scanner.entry().last_offset >= offset : from > 0))
     return std::optional<Walk>();
   Walk walked{.segment = segment};
+  // A base offset that is too low makes a gap behind its batch.  Only the batch before it shows that.
+  int batches_to_confirm = is_confirmed ? 0 : 2;
   for (; more && *more; more = scanner.next()) {
-    if (scanner.entry().last_offset < offset) continue;
+    if (scanner.entry().last_offset < offset) {
+      --batches_to_confirm;
+      continue;
+    }
+    if (!walked.valid && batches_to_confirm > 0 && scanner.entry().base_offset > offset)
+      return std::optional<Walk>();
     if (!walked.valid) walked.valid = Range{bounds.base_offset, scanner.entry().position};
     walked.valid->end_offset = scanner.next_offset();
     walked.valid->size += scanner.entry().size;
@@ -241,6 +248,7 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
     if (!walked.valid) return more.error();
     return std::optional(walked);  // the next read meets the error
   }
+  if (!walked.valid && batches_to_confirm > 0) return std::optional<Walk>();
   const DamageStart stop{scanner.position(), scanner.next_offset()};
   // Bytes behind the last offset hide no record.
   if (stop.offset >= bounds.end_offset) return std::optional(walked);

@@ -114,7 +114,8 @@ class LogChecks {
   // Through as many segments as it takes to find a batch, or damage.
   wire::Result<Walk> walk(wire::Offset offset, int64_t max_bytes) const;
   wire::Result<Walk> walk_segment(size_t segment, wire::Offset offset, int64_t max_bytes) const;
-  // Nothing if the batch at `from` is damaged, or neither lies below `offset` nor `is_confirmed`.
+  // Nothing if the batch at `from` is damaged, or the result rests on its offsets and these are not
+  // confirmed.
   wire::Result<std::optional<Walk>> walk_from(size_t segment, int64_t from, bool is_confirmed,
                                               wire::Offset offset, int64_t max_bytes) const;
   // From the batch that holds `offset`, if the index confirms its offsets.

@@ -107,6 +107,17 @@ TEST_F(LogChecksTest, EachTurnedBitIsRepairedBeforeItIsServed) {
   }
 }
 
+TEST_F(LogChecksTest, ABaseOffsetThatIsTooLowHidesNoBatch) {
+  fill();
+  const std::string all = consume(0, 1 << 20);
+  for (size_t batch = 1; batch < 12; ++batch) {
+    const size_t position = batch * batch_size();
+    write(position + 7, std::string(1, static_cast<char>(2 * (batch - 1))));
+    EXPECT_TRUE(consume(static_cast<Offset>(2 * batch), 1 << 20) == all.substr(position)) << batch;
+    write(0, whole_);
+  }
+}
+
 TEST_F(LogChecksTest, DamageThatIsLongerThanAFetchIsRepairedInPiecesAndKeptAside) {
   fill();
   const std::string all = consume(0, 1 << 20);
