@@ -39,13 +39,21 @@ void LogComparison::rewind() {
 
 void LogComparison::advance(storage::Log& log, wire::Offset high_watermark) {
   furthest_ = std::min(furthest_, log.log_end_offset());
+  compared_ = std::min(compared_, std::exchange(first_refused_, INT64_MAX));
   compared_ = std::max(compared_, log.log_start_offset());
   while (compared_ < high_watermark && !world_.history.is_over()) {
     const auto read = read_now(
         log, {.offset = compared_, .max_bytes = 1 << 20, .upper_bound_offset = high_watermark});
     if (!log.directory().online()) return;
     // To refuse is right while it waits for its repair.
-    if (!read.ok() && world_.rotten_node == node_ && log.name().topic == kLastingTopic) return;
+    if (!read.ok() && world_.rotten_node == node_ && log.name().topic == kLastingTopic) {
+      // What it commits meanwhile lies behind the damage.
+      const auto refused = committed_.from(compared_);
+      if (refused.empty()) return;
+      first_refused_ = std::min(first_refused_, compared_);
+      compared_ = refused.front().next;
+      continue;
+    }
     const auto entries = read.ok() ? parse_entries(read->records) : std::vector<LogEntry>();
     if (entries.empty()) {
       // The high watermark of a checkpoint may lie in a gap.

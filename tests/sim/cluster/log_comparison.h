@@ -48,6 +48,8 @@ class LogComparison {
   const wire::NodeId node_;
   CommittedLog& committed_;
   wire::Offset compared_ = 0;
+  // Below compared_, and to be compared after its repair.
+  wire::Offset first_refused_ = INT64_MAX;
   // The replica has had all offsets below, also before a restart.
   wire::Offset furthest_ = 0;
   // Of what lies below compared_: the last offset of each key, and of each transaction without a marker.
