@@ -19,6 +19,9 @@ constexpr wire::DurationMs kReleasedPartitionMs = 500;
 // Each takes some 50 microseconds.
 constexpr size_t kOpensAtOnce = 128;
 constexpr size_t kOpensPerSlice = 16;
+// No directory has this id, so the controller takes a replica in it for offline.  It stands for one of
+// several, or for one whose id cannot be read.
+constexpr wire::Uuid kAnyOfflineDirectory{1, 0};
 
 // Whether an empty log would replace one whose directory was taken out of log.dirs.
 bool is_given_up(const storage::LogDirectories& directories,
@@ -151,9 +154,12 @@ void ReplicaSet::apply_topic(const metadata::TopicImage& topic,
     const metadata::PartitionImage* wanted = topic.partition(index);
     if (wanted == nullptr) continue;
     if (!wanted->has_replica(services_.node_id)) {
+      slot->unreported.erase(index);
       release_partition(*slot, index, *wanted);
       continue;
     }
+    if (!strays_checked_ && wanted->directory(services_.node_id) == wire::kUnassignedDirectory)
+      slot->unreported.insert(index);
     // It comes back: from its leader, as any other.
     if (released_partitions_.contains({topic.id, index}))
       remove_partition(*slot, index, ErrorCode::kNotLeaderOrFollower);
@@ -220,7 +226,10 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
   const std::shared_ptr<Partition> partition =
       is_new ? open_partition(replicas, index, wanted, image) : found->second;
   if (!partition) return;
-  if (is_new) replicas.partitions.emplace(index, partition);
+  if (is_new) {
+    replicas.partitions.emplace(index, partition);
+    replicas.unreported.erase(index);
+  }
   if (!strays_checked_ && directories_.has_crashed()) replicas.unproven.try_emplace(index);
   if (image.features().metadata_version().directory_assignment_supported())
     report_directory(partition, wanted.directory(services_.node_id));
@@ -368,11 +377,16 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
   // Without eligible leader replicas, the last member never leaves the ISR.
   const bool is_only_candidate = wanted.replicas.size() == 1 || (!image.features().elr_enabled() &&
                                                                  wanted.isr == std::vector{self});
-  const storage::LogDirectories::Assignment assignment{name, replicas.id, wanted.directory(self),
-                                                       is_only_candidate};
   // The controller would elect it with its empty log.
   const bool is_candidate = wanted.is_in_sync(self) || std::ranges::count(wanted.elr, self) > 0 ||
                             wanted.last_known_elr == std::vector{self};
+  const storage::LogDirectories::Assignment assignment{
+      .name = name,
+      .topic_id = replicas.id,
+      .directory_id = wanted.directory(self),
+      .is_only_replica = is_only_candidate,
+      .may_be_unreported =
+          (is_candidate || is_only_candidate) && replicas.unreported.contains(index)};
   if (is_candidate && wanted.replicas.size() > 1 && is_given_up(directories_, assignment)) {
     wire::log::warn(
         "the log directory of {} is gone. The replica begins empty once the controller "
@@ -387,8 +401,12 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
   if (!log.ok()) {
     wire::log::error("{} is not served: {}", name.to_string(), log.error().detail);
     // The metadata then changes, and the partition is opened again.
-    if (const auto source = directories_.missing_source(name))
+    if (const auto source = directories_.missing_source(name)) {
       moves_.report_missing(replicas.id, index, *source);
+    } else if (assignment.may_be_unreported &&
+               assignment.directory_id == wire::kUnassignedDirectory) {
+      moves_.report_missing(replicas.id, index, kAnyOfflineDirectory);
+    }
     return nullptr;
   }
   auto partition = std::make_shared<Partition>(services_, name, replicas.id, **log,

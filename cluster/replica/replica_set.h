@@ -122,6 +122,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
     absl::flat_hash_map<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
     // Found after a crash, and neither in sync nor a leader since: who else has all committed records.
     absl::flat_hash_map<wire::PartitionIndex, std::vector<wire::NodeId>> unproven = {};
+    // Without a directory in the first image, and not opened since.
+    absl::flat_hash_set<wire::PartitionIndex> unreported = {};
   };
 
   void apply_topic(const metadata::TopicImage& topic,

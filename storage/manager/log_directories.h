@@ -88,6 +88,8 @@ class LogDirectories {
     wire::Uuid topic_id;
     wire::Uuid directory_id = wire::kUnassignedDirectory;  // KIP-858
     bool is_only_replica = false;
+    // An earlier process may have made its log and taken records, without telling the controller where.
+    bool may_be_unreported = false;
   };
   // Finds the replica's log, or adopts a future log that has lost its source, or creates a log.
   // Other logs of that name become strays.  KAFKA_STORAGE_ERROR: the log may be in an offline

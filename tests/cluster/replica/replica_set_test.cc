@@ -220,6 +220,30 @@ TEST_F(ReplicaSetTest, NorIsOneWhoseDirectoryIsNotKnown) {
   EXPECT_FALSE(files_.exists("/other/tweets-0"));
 }
 
+TEST_F(ReplicaSetTest, NorIsOneWhoseDirectoryWasNotReportedBeforeTheStop) {
+  start({"/data", "/other"});
+  publish_topic("tweets", wire::kUnassignedDirectory);
+  ASSERT_TRUE(files_.exists("/data/tweets-0"));
+  damage("/data");
+  start({"/data", "/other"});
+  AssignmentRecorder controller;
+  DirectoryAssignments assignments({.timers = timers_,
+                                    .transport = controller,
+                                    .node_id = kThisBroker,
+                                    .controller = [] { return kThisBroker; },
+                                    .broker_epoch = [] { return int64_t{7}; }});
+  replicas_->moves().use(&assignments);
+  publish_topic("tweets", wire::kUnassignedDirectory);
+  publish_election();
+  timers_.advance(1);
+  EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+  EXPECT_FALSE(files_.exists("/other/tweets-0"));
+  replicas_->moves().use(nullptr);
+  ASSERT_EQ(controller.directories.size(), 1U);
+  EXPECT_FALSE(controller.directories.front().is_reserved());
+  EXPECT_EQ(directories_->find(controller.directories.front()), nullptr);
+}
+
 // Its topic may have been created while this broker was down.
 TEST_F(ReplicaSetTest, ANewPartitionOfAnOnlineDirectoryIsMadeThoughAnotherIsOffline) {
   start({"/data", "/other"});
