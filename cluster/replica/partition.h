@@ -127,6 +127,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   const Traffic& traffic() const { return traffic_.counts(); }
   // A response has `bytes` of records for a consumer, or an error.
   void count_fetch(size_t bytes, bool failed) { traffic_.count_fetch(bytes, failed); }
+  void count_empty_fetches(uint64_t count) { traffic_.count_empty_fetches(count); }
   // A response has `bytes` of records for a follower.
   void count_replicated(size_t bytes);
 

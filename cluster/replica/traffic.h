@@ -49,6 +49,7 @@ class TrafficCounter {
     add(&Traffic::bytes_out, bytes);
     if (failed) add(&Traffic::failed_fetches, 1);
   }
+  void count_empty_fetches(uint64_t count) { add(&Traffic::fetches, count); }
 
  private:
   void add(uint64_t Traffic::*field, uint64_t amount) {

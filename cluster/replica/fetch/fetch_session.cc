@@ -241,6 +241,7 @@ wire::FetchResponse FetchContext::respond(std::vector<FetchedPartition> results)
     if (has_records(result.data)) session_->partitions.move_to_end(result.target);
     told.push_back(std::move(result));
   }
+  session_->partitions.note_response();
   return assemble(session_->id, std::move(told));
 }
 

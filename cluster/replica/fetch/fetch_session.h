@@ -64,6 +64,8 @@ struct FetchedPartition {
 struct ReaderId {
   wire::NodeId replica_id = wire::kNoNode;  // negative: a consumer
   int64_t broker_epoch = -1;
+  bool is_read_committed = false;
+  const void* acls = nullptr;  // by which a consumer was judged; only compared
 
   bool operator==(const ReaderId&) const = default;
 };
@@ -81,14 +83,14 @@ class FetchContext {
   // last.  Idle ones are left out: see session_partitions.h.
   const std::vector<FetchPartition>& partitions() const { return partitions_; }
 
-  // Who has sent the request.  Partitions stay idle only for the follower for which they were set so.
+  // Who has sent the request.  Partitions stay idle only for the reader for which they were set so.
   void note_reader(ReaderId reader);
   // Whether an idle partition has become active since partitions() was filled.
   bool has_more_partitions() const;
   // Fills partitions() anew, if some have become active or idle.
   void update_partitions();
-  // Later fetches of the session leave the partition out, until it changes.  REQUIRES: the reader is a
-  // follower, and Partition::has_nothing_for() it.
+  // Later fetches of the session leave the partition out, until it changes.  REQUIRES:
+  // Partition::has_nothing_for() the reader.
   void set_idle(const FetchTarget& target);
   bool has_idle_partitions() const;
   // `fetch` waits for the idle partitions, too.

@@ -1,5 +1,8 @@
 #include "cluster/replica/fetch/parked_fetches.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "cluster/replica/fetch/parked_fetch.h"
 
 namespace cluster::replica {
@@ -8,6 +11,12 @@ void ParkedFetches::remove(const ParkedFetch& fetch) {
   const auto is_it = [&fetch](const auto& each) { return each.get() == &fetch; };
   std::erase_if(consumers_, is_it);
   std::erase_if(followers_, is_it);
+}
+
+// From the back, where end_idleness() takes them.
+void ParkedFetches::remove_idle(const IdleReader& reader) {
+  const auto found = std::find(idle_.rbegin(), idle_.rend(), &reader);
+  if (found != idle_.rend()) idle_.erase(std::next(found).base());
 }
 
 void ParkedFetches::notify_consumers(const Partition& partition, size_t bytes,

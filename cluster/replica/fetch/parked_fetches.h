@@ -16,7 +16,7 @@ namespace cluster::replica {
 class ParkedFetch;
 class Partition;
 
-// A follower's fetch session, which does not look at the partition: see session_partitions.h.
+// A fetch session, which does not look at the partition: see session_partitions.h.
 class IdleReader {
  public:
   // Must call ParkedFetches::remove_idle().  May add a fetch.
@@ -35,16 +35,17 @@ class ParkedFetches {
   }
   void remove(const ParkedFetch& fetch);
   void add_idle(IdleReader& reader) { idle_.push_back(&reader); }
-  void remove_idle(const IdleReader& reader) { std::erase(idle_, &reader); }
+  void remove_idle(const IdleReader& reader);
 
   bool has_consumers() const { return !consumers_.empty(); }
-  bool has_followers() const { return !followers_.empty() || !idle_.empty(); }
+  // Whether anybody must hear of an append before it is committed.
+  bool awaits_appends() const { return !followers_.empty() || !idle_.empty(); }
   // Those to tell of a change, which ends the idleness.  A copy, which stays valid while fetches wake.
   List followers_to_notify();
 
   // The high watermark has made `bytes` visible, which may reach into a later segment.
   void notify_consumers(const Partition& partition, size_t bytes, bool may_pass_segment);
-  // Followers look at the partition again when their fetches end, and the leader learns when they
+  // Readers look at the partition again when their fetches end, and the leader learns when followers
   // last fetched.
   void end_idleness();
   // Followers learn of a new high watermark or log start offset at once.

@@ -76,6 +76,7 @@ void SessionPartitions::set_idle(const FetchTarget& target) {
   if (partition == nullptr) return;
   partition->parked_fetches().add_idle(*entry);
   entry->is_idle = true;
+  entry->responses_before = responses_;
   idle_.splice(idle_.end(), active_, entry->place);
 }
 
@@ -86,12 +87,17 @@ void SessionPartitions::activate(Entry& entry) {
   std::shared_ptr<Partition> partition = entry.request.last.partition.lock();
   if (partition == nullptr) return;
   partition->parked_fetches().remove_idle(entry);
-  // The leader has not heard of the fetches since, and the follower was caught up at each of them.
-  if (Leader* const leader = partition->as_leader())
+  if (reader_.replica_id < 0) {
+    partition->count_empty_fetches(responses_ - entry.responses_before);
+  } else if (Leader* const leader = partition->as_leader()) {
+    // The leader has not heard of the fetches since, and the follower was caught up at each of them.
     leader->note_caught_up(reader_.replica_id, fetched_at_ms_);
+  }
   if (const auto fetch = parked_fetch_.lock()) {
     fetch->watch({.partition = std::move(partition),
                   .fetch_offset = entry.request.fetch_offset,
+                  .isolation = reader_.is_read_committed ? Isolation::kReadCommitted
+                                                         : Isolation::kReadUncommitted,
                   .replica_id = reader_.replica_id});
   }
 }

@@ -1,7 +1,7 @@
 // The partitions of one fetch session.
 //
-// A follower fetches many partitions, and few of them change between two fetches.  One that has nothing
-// for the follower is set idle: fetches do not look at it until it reports a change.  So the cost of a
+// A reader fetches many partitions, and few of them change between two fetches.  One that has nothing
+// for the reader is set idle: fetches do not look at it until it reports a change.  So the cost of a
 // fetch does not grow with the number of partitions.
 #pragma once
 
@@ -24,7 +24,7 @@ struct FetchTargetHash {
 class SessionPartitions {
  public:
   // An idle partition does not report every change: not that retention has deleted a segment, for
-  // example.  A follower hears of those after this time at most.
+  // example.  A reader hears of those after this time at most.
   static constexpr wire::DurationMs kIdleMsMax = 5'000;
 
   SessionPartitions() = default;
@@ -49,7 +49,9 @@ class SessionPartitions {
 
   // The fetch counts for the idle partitions, too.  Those of another reader become active.
   void note_fetch(ReaderId reader, wire::TimestampMs now_ms);
-  // REQUIRES: note_fetch() has named a follower, and Partition::has_nothing_for() it.
+  // The metrics of an idle partition count a consumer's fetches when it becomes active.
+  void note_response() { ++responses_; }
+  // REQUIRES: Partition::has_nothing_for() the reader that note_fetch() has named.
   void set_idle(const FetchTarget& target);
   bool has_idle() const { return !idle_.empty(); }
   // While `fetch` waits, it also watches the partitions that become active.
@@ -66,6 +68,7 @@ class SessionPartitions {
     FetchPartition request;
     std::list<Entry>::iterator place;  // in active_ or idle_
     bool is_idle = false;
+    uint64_t responses_before = 0;  // when it was set idle
   };
 
   Entry* find(const FetchTarget& target);
@@ -81,6 +84,7 @@ class SessionPartitions {
   wire::TimestampMs all_active_at_ms_ = 0;
   std::weak_ptr<ParkedFetch> parked_fetch_;
   uint64_t activations_ = 0;
+  uint64_t responses_ = 0;
 };
 
 }  // namespace cluster::replica

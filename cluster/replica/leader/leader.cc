@@ -247,7 +247,7 @@ void Leader::write_gathered() {
 void Leader::after_write() {
   // Before the sync, so that the followers' disks work at the same time as this one.
   const size_t bytes = std::exchange(bytes_for_followers_, 0);
-  if (partition_.parked_fetches().has_followers()) notify_followers(bytes);
+  if (partition_.parked_fetches().awaits_appends()) notify_followers(bytes);
   if (!is_lag_check_due_ && in_sync_->has_stopped_member(log().log_end_offset())) check_lag_soon();
   if (services_.sync_queue != nullptr) return request_sync();
   if (log_.wants_flush() || log_.needs_sync()) request_sync();

@@ -135,7 +135,6 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   std::shared_ptr<RequestCharge> charge_;  // null: nobody has a quota
   std::optional<Access> access_;           // nothing: the cluster has no ACLs
   FetchContext session_;
-  std::vector<cluster::replica::WatchedPartition> idle_;  // of a consumer: not read
   wire::Reply<wire::FetchResponse> reply_;
   bool passes_over_idle_ = false;
   bool has_waited_ = false;
@@ -167,10 +166,12 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   if (services_.clients.access_control != nullptr) access_.emplace(context);
   const bool is_follower =
       limits_.replica_id >= 0 && (!access_ || access_->may(Operation::kClusterAction));
-  // Consumers that ACLs or racks are asked for are served one by one.
-  passes_over_idle_ = is_follower || (!access_ && rack_.empty());
-  session_.note_reader(is_follower ? ReaderId{limits_.replica_id, limits_.replica_epoch}
-                                   : ReaderId{});
+  // A nearer replica may join the ISR of an idle partition.
+  passes_over_idle_ = is_follower || (limits_.replica_id < 0 && rack_.empty());
+  session_.note_reader(
+      is_follower ? ReaderId{limits_.replica_id, limits_.replica_epoch}
+                  : ReaderId{.is_read_committed = limits_.isolation == Isolation::kReadCommitted,
+                             .acls = access_ ? &services_.image->acls() : nullptr});
   if (charge_ == nullptr) return;
   // More could never be given: the client would ask for it again and again.
   max_bytes_ = std::min(max_bytes_, charge_->fetch_bytes_max());
@@ -221,14 +222,12 @@ wire::FetchResponse::PartitionData PendingFetch::read(Partition& partition,
 }
 
 bool PendingFetch::pass_over_if_idle(const FetchPartition& asked) {
-  auto known = asked.last.partition.lock();
+  const auto known = asked.last.partition.lock();
   if (known == nullptr || !known->has_nothing_for(asked, limits_)) return false;
-  // The fetches of consumers are counted for each partition, so they look at all of them.
-  if (limits_.replica_id >= 0) {
-    session_.set_idle(asked.target);
-  } else {
-    idle_.push_back({std::move(known), asked.fetch_offset, limits_.isolation, limits_.replica_id});
-  }
+  if (access_ && limits_.replica_id < 0 &&
+      !access_->may(Operation::kRead, ResourceType::kTopic, asked.last.topic, Audit::kSilent))
+    return false;
+  session_.set_idle(asked.target);
   return true;
 }
 
@@ -244,7 +243,6 @@ PendingFetch::Outcome PendingFetch::read_all() {
   limits_.passes_over_cold = limits_.may_wait;
   limits_.cold.clear();
   limits_.has_new_offsets = false;
-  idle_.clear();
   session_.update_partitions();
   bool any_readable = session_.has_idle_partitions();
   for (const FetchPartition& asked : session_.partitions()) {
@@ -252,17 +250,15 @@ PendingFetch::Outcome PendingFetch::read_all() {
       any_readable = true;
       continue;
     }
-    if (outcome.results.empty())
-      outcome.results.reserve(session_.partitions().size() - idle_.size());
+    if (outcome.results.empty()) outcome.results.reserve(session_.partitions().size());
     FetchedPartition& result = outcome.results.emplace_back();
     result.target = asked.target;
     result.fetch_offset = asked.fetch_offset;
-    std::string topic;
     std::shared_ptr<Partition> partition;
-    ErrorCode code = locate(asked.target, topic, partition);
+    ErrorCode code = locate(asked.target, result.name, partition);
     if (code == ErrorCode::kUnknownTopicId && !asked.last.topic.empty()) code = lost_topic(asked);
-    if (const ErrorCode denied = judge(asked, topic); denied != ErrorCode::kNone) code = denied;
-    result.name = std::move(topic);
+    if (const ErrorCode denied = judge(asked, result.name); denied != ErrorCode::kNone)
+      code = denied;
     if (code != ErrorCode::kNone) {
       // As in Apache Kafka, this error does not end the wait for records of the other partitions.
       result.data = refused(asked.target.partition, code);
@@ -360,7 +356,7 @@ size_t PendingFetch::missing(const Outcome& outcome) const {
 void PendingFetch::park(size_t missing_bytes, wire::DurationMs wait_ms,
                         const std::vector<FetchedPartition>& results) {
   has_waited_ = true;
-  auto watched = std::exchange(idle_, {});
+  std::vector<cluster::replica::WatchedPartition> watched;
   for (const FetchedPartition& result : results) {
     if (result.partition != nullptr)
       watched.push_back(
@@ -426,7 +422,6 @@ bool PendingFetch::is_within_quota(const std::vector<FetchedPartition>& results)
 
 // Fetches of partitions that this broker does not have are not counted.
 void PendingFetch::count(const std::vector<FetchedPartition>& results) {
-  for (const auto& idle : idle_) idle.partition->count_fetch(0, false);
   for (const FetchedPartition& result : results) {
     if (!result.partition) continue;
     if (limits_.replica_id >= 0) {

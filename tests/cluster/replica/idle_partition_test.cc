@@ -215,6 +215,33 @@ TEST_F(IdleSession, LooksAgainForAnotherReader) {
   }
 }
 
+TEST_F(IdleSession, WakesAConsumerOnlyWhenTheRecordsAreCommitted) {
+  fetch({});
+  session_->set_idle(asked_.target);
+  wait_for(1);
+  produce();
+  EXPECT_FALSE(is_idle());
+  EXPECT_EQ(woken_, 0);
+  read(3, kOther);
+  EXPECT_EQ(woken_, 1);
+}
+
+TEST_F(IdleSession, CountsTheFetchesOfAConsumer) {
+  fetch({});
+  session_->set_idle(asked_.target);
+  const uint64_t before = services_.traffic.fetches;
+  for (int i = 0; i < 3; ++i) session_->note_response();
+  session_.reset();
+  EXPECT_EQ(services_.traffic.fetches, before + 3);
+}
+
+TEST_F(IdleSession, LooksAgainWhenTheAclsChange) {
+  fetch({});
+  session_->set_idle(asked_.target);
+  fetch({.acls = this});
+  EXPECT_FALSE(is_idle());
+}
+
 TEST_F(IdleSession, LooksAgainNowAndThen) {
   clock_.advance(SessionPartitions::kIdleMsMax);
   fetch();
@@ -242,7 +269,7 @@ TEST_F(IdleSession, DoesNotCountForAFollowerThatHasStopped) {
 TEST_F(IdleSession, DoesNotCountForAPartitionThatItHasForgotten) {
   services_.replica_lag_time_max_ms = 1'000;
   session_->forget(asked_.target);
-  EXPECT_FALSE(partition_->parked_fetches().has_followers());
+  EXPECT_FALSE(partition_->parked_fetches().awaits_appends());
   clock_.advance(2'000);
   fetch();
   produce();
@@ -252,7 +279,7 @@ TEST_F(IdleSession, DoesNotCountForAPartitionThatItHasForgotten) {
 
 TEST_F(IdleSession, MayEndBeforeThePartition) {
   session_.reset();
-  EXPECT_FALSE(partition_->parked_fetches().has_followers());
+  EXPECT_FALSE(partition_->parked_fetches().awaits_appends());
 }
 
 TEST_F(IdleSession, MayOutliveThePartition) {

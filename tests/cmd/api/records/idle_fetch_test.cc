@@ -136,6 +136,8 @@ TEST_F(IdleFetchTest, CountsForEachPartitionOnce) {
   const Response response = fetch_news();
   timers_.advance(500);
   ASSERT_TRUE(response->has_value());
+  timers_.advance(5'000);
+  fetch_news();
   EXPECT_EQ(replicas_->find(kQuiet, 0)->traffic().fetches, before + 1);
 }
 
