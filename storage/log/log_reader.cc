@@ -101,13 +101,14 @@ wire::Result<wire::Bytes> LogReader::read_bytes(const ReadPlace& place, int64_t 
 
 wire::Result<std::vector<AbortedTransaction>> LogReader::aborted_in(wire::Offset offset,
                                                                     const ReadPlace& place,
-                                                                    int64_t size) {
+                                                                    int64_t size,
+                                                                    wire::Offset next_offset) {
   std::vector<AbortedTransaction> aborted;
   size_t index = segments_.index_of(place.segment->base_offset());
-  // As Kafka bounds it: by the next index entry, else by the segment's end.
+  // As Kafka bounds it: by the next index entry, else by the segment's end.  That entry may be damaged.
   const auto bound = place.segment->offset_bound(place.position + size);
   if (!bound) return bound.error();
-  const wire::Offset below = bound->value_or(segments_.end_of(index));
+  const wire::Offset below = std::max(next_offset, bound->value_or(segments_.end_of(index)));
   // A transaction that began here may have ended in any of the segments behind.
   int cold_indexes = 0;
   for (; index < segments_.size() && cold_indexes < kColdIndexesMax; ++index) {
@@ -134,7 +135,7 @@ wire::Result<FetchedRecords> LogReader::nothing_fits(const ReadRequest& request,
                                                      const ReadPlace& place) {
   FetchedRecords fetched{.records = {}, .first_batch_too_large = request.max_bytes > 0};
   if (fetched.first_batch_too_large || !request.with_aborted) return fetched;
-  auto aborted = aborted_in(request.offset, place, 0);
+  auto aborted = aborted_in(request.offset, place, 0, request.offset);
   if (!aborted) return aborted.error();
   fetched.aborted = std::move(*aborted);
   return fetched;
@@ -203,7 +204,7 @@ wire::Result<FetchedRecords> LogReader::found(const ReadRequest& request, const 
   FetchedRecords fetched{.records = std::move(records)};
   fetched.filled = next_offset < request.upper_bound_offset ? size : whole;
   if (request.with_aborted) {
-    auto aborted = aborted_in(request.offset, place, static_cast<int64_t>(whole));
+    auto aborted = aborted_in(request.offset, place, static_cast<int64_t>(whole), next_offset);
     if (!aborted) return aborted.error();
     fetched.aborted = std::move(*aborted);
   }

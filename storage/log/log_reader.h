@@ -70,7 +70,8 @@ class LogReader {
   wire::Result<wire::Bytes> read_bytes(const ReadPlace& place, int64_t size, bool may_wait);
   // The aborted transactions that reach into what was read from `offset` at `place` on.
   wire::Result<std::vector<AbortedTransaction>> aborted_in(wire::Offset offset,
-                                                           const ReadPlace& place, int64_t size);
+                                                           const ReadPlace& place, int64_t size,
+                                                           wire::Offset next_offset);
   wire::Result<std::optional<ReadHint>> last_boundary(const ReadPlace& place, const File& file,
                                                       int64_t end, wire::Offset upper_bound);
   wire::Result<std::optional<FetchedRecords>> read_in_file(const ReadRequest& request,

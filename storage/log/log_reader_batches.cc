@@ -89,7 +89,8 @@ wire::Result<ListedBatches> LogReader::try_listing(const ReadRequest& request,
     unread = unread.subspan(std::min(unread.size(), static_cast<size_t>(entry.size)));
   }
   if (producers.empty()) return listed;
-  auto aborted = aborted_in(request.offset, **start, place.position - (*start)->position);
+  auto aborted = aborted_in(request.offset, **start, place.position - (*start)->position,
+                            batches.back().last_offset + 1);
   if (!aborted) return aborted.error();
   mark_aborted(batches, producers, std::move(*aborted));
   return listed;

@@ -86,6 +86,10 @@ TailCache::Place TailCache::place_of(wire::Offset offset) const {
 }
 
 bool TailCache::holds(wire::Offset segment_base, int64_t position) const {
+  // Who reads old records asks most often.
+  if (slabs_.empty() || std::pair(segment_base, position) <
+                            std::pair(slabs_.front().segment_base, slabs_.front().position))
+    return false;
   return std::any_of(slabs_.begin(), slabs_.end(), [&](const Slab& slab) {
     return slab.segment_base == segment_base && slab.position <= position && position < slab.end();
   });

@@ -203,8 +203,10 @@ wire::Result<std::optional<LogEntry>> Segment::find(wire::Offset offset) {
 wire::Result<wire::Offset> Segment::first_candidate(wire::TimestampMs timestamp,
                                                     wire::Offset start_offset) {
   if (auto status = load_indexes(); !status) return status.error();
-  // Everything up to the entry below the target is older than it.
+  // Everything up to the entry below the target is older than it.  The index has no checksum, so the search
+  // begins one entry earlier: that is right if either of the two is.
   const TimeIndexEntry* below = time_index_.lookup(timestamp);
+  if (below != nullptr) below = time_index_.lookup(below->timestamp - 1);
   return std::max(start_offset, base_offset_ + (below == nullptr ? 0 : below->relative_offset));
 }
 

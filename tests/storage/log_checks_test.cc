@@ -241,6 +241,24 @@ TEST_F(LogChecksTest, ALookupByTimeFindsDamage) {
   EXPECT_EQ((*log_->offset_for_timestamp(0))->offset, 0);
 }
 
+TEST_F(LogChecksTest, NoDamageOfTheTimeIndexMakesALookupSkipRecords) {
+  constexpr wire::TimestampMs kFirstMs = 1'700'000'000'000;
+  options_.index_interval_bytes = 100;
+  log_ = open();
+  for (int i = 0; i < 12; ++i) append(*log_, {.timestamp = kFirstMs + i});
+  ASSERT_TRUE(log_->roll().ok());
+  ASSERT_TRUE(log_->close().ok());
+  log_.reset();
+  for_each_turned_bit("/data/tweets-0/00000000000000000000.timeindex", [&] {
+    const auto log = open(true, 12);
+    for (int i = 0; i < 10; ++i) {
+      const auto found = log->offset_for_timestamp(kFirstMs + i);
+      ASSERT_TRUE(found.ok() && found->has_value());
+      EXPECT_EQ((*found)->offset, i);
+    }
+  });
+}
+
 TEST_F(LogChecksTest, DamageIsLocatedFromAnEarlierOffset) {
   fill();
   EXPECT_EQ(*log_->checks().locate_damage(2), std::nullopt);

@@ -107,6 +107,19 @@ class LogFixture : public ::testing::Test {
     for (const auto& entry : *entries) names.push_back(entry.name);
     return names;
   }
+  // Calls check() with each bit of the file turned, one after the other.
+  template <typename Check>
+  void for_each_turned_bit(const std::string& path, const Check& check) {
+    const std::string whole(read_file(files_, path)->view());
+    ASSERT_FALSE(whole.empty());
+    for (size_t bit = 0; bit < whole.size() * 8 && !HasFailure(); ++bit) {
+      SCOPED_TRACE(bit);
+      std::string damaged = whole;
+      damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
+      ASSERT_TRUE(replace_file(files_, path, wire::Bytes::copy(damaged)).ok());
+      check();
+    }
+  }
   // Every offset is found where a scan from the start finds it, and the indexes agree with the
   // data.
   static void expect_consistent(Log& log) {

@@ -62,6 +62,19 @@ class LogTransactions : public LogFixture {
   }
 };
 
+TEST_F(LogTransactions, NoDamageOfTheOffsetIndexHidesAnAbortedTransaction) {
+  options_.index_interval_bytes = 400;
+  auto log = open();
+  for (int producer = 1; producer <= 9; ++producer) {
+    data(*log, producer);
+    marker(*log, producer, false);
+  }
+  ASSERT_TRUE(log->roll().ok());
+  ASSERT_TRUE(log->close().ok());
+  const std::string path = "/data/tweets-0/" + segment_file_name(0, kOffsetIndexSuffix);
+  for_each_turned_bit(path, [&] { EXPECT_EQ(aborted(*open(true, 18), 0).size(), 9U); });
+}
+
 // A27: beside records only the markers of transactions have offsets.
 TEST_F(LogTransactions, A27_OnlyMarkersTakeOffsetsBesideRecords) {
   options_.segment_bytes = 400;
