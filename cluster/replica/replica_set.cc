@@ -1,6 +1,7 @@
 #include "cluster/replica/replica_set.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "cluster/replica/follower/follower.h"
@@ -23,14 +24,23 @@ constexpr size_t kOpensPerSlice = 16;
 // several, or for one whose id cannot be read.
 constexpr wire::Uuid kAnyOfflineDirectory{1, 0};
 
-// Whether an empty log would replace one whose directory was taken out of log.dirs.
+// Whether an empty log would replace one that is gone, also with its directory.
 bool is_given_up(const storage::LogDirectories& directories,
                  const storage::LogDirectories::Assignment& assignment) {
   const wire::Uuid& id = assignment.directory_id;
-  if (id.is_reserved() || directories.find(id) != nullptr) return false;
+  if (id.is_reserved() || (directories.find(id) != nullptr && !assignment.may_be_elsewhere))
+    return false;
   const storage::Log* const log = directories.find(assignment.name);
   return (log == nullptr || log->topic_id() != assignment.topic_id) &&
          std::ranges::all_of(directories.all(), [](const auto& each) { return each->online(); });
+}
+
+// It may be an old copy, on a disk that was out of log.dirs for a while.
+bool stands_in(const storage::Log* log, const storage::LogDirectories& directories,
+               const wire::Uuid& assigned) {
+  if (log == nullptr || assigned.is_reserved()) return false;
+  const storage::LogDirectory* const directory = directories.find(assigned);
+  return directory == nullptr || !directory->online();
 }
 
 std::vector<wire::NodeId> eligible_replicas(const metadata::PartitionImage& partition) {
@@ -154,12 +164,13 @@ void ReplicaSet::apply_topic(const metadata::TopicImage& topic,
     const metadata::PartitionImage* wanted = topic.partition(index);
     if (wanted == nullptr) continue;
     if (!wanted->has_replica(services_.node_id)) {
-      slot->unreported.erase(index);
+      slot->unlocated.erase(index);
       release_partition(*slot, index, *wanted);
       continue;
     }
-    if (!strays_checked_ && wanted->directory(services_.node_id) == wire::kUnassignedDirectory)
-      slot->unreported.insert(index);
+    if (!strays_checked_ && (wanted->directory(services_.node_id) == wire::kUnassignedDirectory ||
+                             directories_.has_lost({topic.name, index})))
+      slot->unlocated.insert(index);
     // It comes back: from its leader, as any other.
     if (released_partitions_.contains({topic.id, index}))
       remove_partition(*slot, index, ErrorCode::kNotLeaderOrFollower);
@@ -228,9 +239,15 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
   if (!partition) return;
   if (is_new) {
     replicas.partitions.emplace(index, partition);
-    replicas.unreported.erase(index);
+    replicas.unlocated.erase(index);
   }
-  if (!strays_checked_ && directories_.has_crashed()) replicas.unproven.try_emplace(index);
+  if (!strays_checked_) {
+    const bool is_suspect =
+        directories_.is_damaged() ||
+        stands_in(partition->log(), directories_, wanted.directory(services_.node_id));
+    if (is_suspect || directories_.has_crashed())
+      replicas.unproven.try_emplace(index, Unproven{.is_suspect = is_suspect});
+  }
   if (image.features().metadata_version().directory_assignment_supported())
     report_directory(partition, wanted.directory(services_.node_id));
   // Its directory may have failed before the partition was opened.
@@ -241,7 +258,7 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
     if (wanted.has_leader() && wanted.is_in_sync(services_.node_id)) replicas.unproven.erase(index);
     // Its own election may make the metadata forget them.
     if (const auto unproven = replicas.unproven.find(index); unproven != replicas.unproven.end())
-      unproven->second = eligible_replicas(wanted);
+      unproven->second.eligible = eligible_replicas(wanted);
     return follow_partition(partition, wanted);
   }
   if (partition->state() == ReplicaState::kTakingOver &&
@@ -332,10 +349,15 @@ std::vector<wire::NodeId> ReplicaSet::witnesses(const Partition& partition,
   if (fetchers_ == nullptr || found == unproven.end() ||
       (log.leader_epochs().empty() && !log.empty()))
     return {};
-  std::vector<wire::NodeId> others = found->second;
-  std::erase_if(
-      others, [&](wire::NodeId id) { return id == services_.node_id || !wanted.has_replica(id); });
+  const auto is_self = [&](wire::NodeId id) { return id == services_.node_id; };
+  std::vector<wire::NodeId> others = found->second.eligible;
+  std::erase_if(others, [&](wire::NodeId id) { return is_self(id) || !wanted.has_replica(id); });
   if (!others.empty() || services_.image == nullptr) return others;
+  // They may be about to start.
+  if (found->second.is_suspect) {
+    std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), is_self);
+    return others;
+  }
   // An election before the last stop may have taken their eligibility, and left them their records.
   return living_replicas(wanted, *services_.image, services_.node_id);
 }
@@ -385,11 +407,11 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
       .topic_id = replicas.id,
       .directory_id = wanted.directory(self),
       .is_only_replica = is_only_candidate,
-      .may_be_unreported =
-          (is_candidate || is_only_candidate) && replicas.unreported.contains(index)};
+      .may_be_elsewhere =
+          (is_candidate || is_only_candidate) && replicas.unlocated.contains(index)};
   if (is_candidate && wanted.replicas.size() > 1 && is_given_up(directories_, assignment)) {
     wire::log::warn(
-        "the log directory of {} is gone. The replica begins empty once the controller "
+        "the log of {} is gone. The replica begins empty once the controller "
         "knows that",
         name.to_string());
     moves_.report_missing(replicas.id, index, wire::kLostDirectory);
@@ -403,8 +425,7 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
     // The metadata then changes, and the partition is opened again.
     if (const auto source = directories_.missing_source(name)) {
       moves_.report_missing(replicas.id, index, *source);
-    } else if (assignment.may_be_unreported &&
-               assignment.directory_id == wire::kUnassignedDirectory) {
+    } else if (assignment.may_be_elsewhere && assignment.directory_id != kAnyOfflineDirectory) {
       moves_.report_missing(replicas.id, index, kAnyOfflineDirectory);
     }
     return nullptr;
@@ -455,16 +476,18 @@ void ReplicaSet::remove_partition(TopicReplicas& replicas, wire::PartitionIndex 
 
 void ReplicaSet::refresh_options(const metadata::ImageChanges& changes,
                                  const metadata::MetadataImage& image) {
-  bool all = false;
-  absl::flat_hash_set<std::string> topics;
-  for (const auto& resource : changes.configs) {
-    if (resource.type == metadata::ConfigResourceType::kTopic) topics.insert(resource.name);
-    if (resource.type == metadata::ConfigResourceType::kBroker) all = true;
+  using Type = metadata::ConfigResourceType;
+  const auto refresh = [&](const TopicReplicas& replicas) {
+    const PartitionOptions options = options_of_(replicas.name, image);
+    for (const auto& [index, partition] : replicas.partitions) partition->set_options(options);
+  };
+  if (std::ranges::count(changes.configs, Type::kBroker, &metadata::ConfigResource::type) > 0) {
+    for (const auto& [name, replicas] : by_name_) refresh(*replicas);
+    return;
   }
-  for (const auto& [name, replicas] : by_name_) {
-    if (!all && !topics.contains(name)) continue;
-    const PartitionOptions options = options_of_(name, image);
-    for (const auto& [index, partition] : replicas->partitions) partition->set_options(options);
+  for (const auto& [type, name] : changes.configs) {
+    const auto found = type == Type::kTopic ? by_name_.find(name) : by_name_.end();
+    if (found != by_name_.end()) refresh(*found->second);
   }
 }
 
@@ -514,7 +537,7 @@ void ReplicaSet::on_damage(Partition& partition, wire::Offset offset) {
 }
 
 bool ReplicaSet::has_unproven_logs() const {
-  if (!strays_checked_) return directories_.has_crashed();
+  if (!strays_checked_) return directories_.has_crashed() || directories_.is_damaged();
   return std::ranges::any_of(by_id_,
                              [](const auto& each) { return !each.second->unproven.empty(); });
 }

@@ -116,14 +116,18 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   const ReplicaStateCounts& state_counts() const { return services_.state_counts; }
 
  private:
+  // A log that may lack records since the start, and was neither in sync nor a leader since.
+  struct Unproven {
+    std::vector<wire::NodeId> eligible = {};  // who has all committed records
+    bool is_suspect = false;  // there is more to it than a crash: any other replica may be better
+  };
   struct TopicReplicas {
     std::string name;
     wire::Uuid id;
     absl::flat_hash_map<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
-    // Found after a crash, and neither in sync nor a leader since: who else has all committed records.
-    absl::flat_hash_map<wire::PartitionIndex, std::vector<wire::NodeId>> unproven = {};
-    // Without a directory in the first image, and not opened since.
-    absl::flat_hash_set<wire::PartitionIndex> unreported = {};
+    absl::flat_hash_map<wire::PartitionIndex, Unproven> unproven = {};
+    // Not opened yet.  The first image has no directory for them, or one that has lost their log.
+    absl::flat_hash_set<wire::PartitionIndex> unlocated = {};
   };
 
   void apply_topic(const metadata::TopicImage& topic,

@@ -20,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -77,6 +78,10 @@ class LogDirectories {
   int64_t previous_broker_epoch() const { return is_damaged_ ? -1 : previous_broker_epoch_; }
   // The last process did not stop cleanly.  Damage to the end of a log then looks like a torn write.
   bool has_crashed() const;
+  // load() has found that records are missing.
+  bool is_damaged() const { return is_damaged_; }
+  // A checkpoint names this log, and load() has found it in no directory.
+  bool has_lost(const TopicPartition& name) const { return lost_.contains(name); }
   // Before shut_down(): has_crashed() is true for the next process, too.
   void remember_crash();
   // This process has that epoch, and syncs all that it acknowledges: see synced_mark.h.
@@ -88,8 +93,8 @@ class LogDirectories {
     wire::Uuid topic_id;
     wire::Uuid directory_id = wire::kUnassignedDirectory;  // KIP-858
     bool is_only_replica = false;
-    // An earlier process may have made its log and taken records, without telling the controller where.
-    bool may_be_unreported = false;
+    // It may have records in another directory than the controller knows.
+    bool may_be_elsewhere = false;
   };
   // Finds the replica's log, or adopts a future log that has lost its source, or creates a log.
   // Other logs of that name become strays.  KAFKA_STORAGE_ERROR: the log may be in an offline
@@ -158,6 +163,8 @@ class LogDirectories {
   // logs are dirty, those with little to sync take turns: each has its own every few seconds.  With a
   // journal there are more turns.
   void checkpoint();
+  // After load(), so that the manifests are not for long the only ones that know where logs start.
+  void rewrite_damaged_checkpoints();
   // Several times a second: LogDirectory::watch() and check_in_place().
   void watch();
   // Deletes what retention allows, in every log, and files whose delay is over.  False if a directory
@@ -264,6 +271,7 @@ class LogDirectories {
   size_t dirty_before_ = 0;
   int64_t previous_broker_epoch_ = -1;
   bool is_damaged_ = false;
+  std::set<TopicPartition> lost_;
   bool has_skipped_time_ = false;  // and not every log knows
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

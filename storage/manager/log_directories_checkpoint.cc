@@ -71,6 +71,12 @@ void LogDirectories::checkpoint() {
   remove_due_directories();
 }
 
+void LogDirectories::rewrite_damaged_checkpoints() {
+  for (const auto& state : states_) {
+    if (state->has_damaged_checkpoint) state->checkpoints.write_if_changed();
+  }
+}
+
 void LogDirectories::watch() {
   for (const auto& directory : directories_) {
     directory->watch();

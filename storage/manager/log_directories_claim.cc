@@ -114,10 +114,11 @@ Log* LogDirectories::choose_log(const Assignment& assignment, std::vector<FoundL
 // An empty log must not replace one in an offline directory.  As in Apache Kafka
 // (Partition.createLogInAssignedDirectoryId), a MIGRATING replica may be in any directory.
 bool LogDirectories::may_create(const Assignment& assignment) const {
-  if (assignment.directory_id == wire::kUnassignedDirectory && !assignment.may_be_unreported)
-    return true;
-  const LogDirectory* const assigned = find(assignment.directory_id);
-  if (assigned != nullptr) return assigned->online();
+  if (!assignment.may_be_elsewhere) {
+    if (assignment.directory_id == wire::kUnassignedDirectory) return true;
+    const LogDirectory* const assigned = find(assignment.directory_id);
+    if (assigned != nullptr) return assigned->online();
+  }
   return std::all_of(directories_.begin(), directories_.end(),
                      [](const auto& each) { return each->online(); });
 }

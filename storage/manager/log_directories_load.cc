@@ -1,5 +1,6 @@
 // LogDirectories: every partition's log is found and opened, after a crash by several threads.
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -20,15 +21,6 @@ namespace storage {
 using wire::ErrorCode;
 
 namespace {
-
-// Kafka starts from nothing where such a checkpoint cannot be read: the logs themselves tell what
-// is missing.
-OffsetCheckpoint read_or_empty(FileSystem& files, const std::string& path) {
-  auto offsets = read_offset_checkpoint(files, path);
-  if (offsets) return std::move(*offsets);
-  wire::log::warn("ignoring a checkpoint: {}", offsets.error().detail);
-  return {};
-}
 
 // Programs that keep no manifests write the file whole, and without a checksum.
 bool is_of_another_program(FileSystem& files, const std::string& path) {
@@ -53,6 +45,8 @@ class LogDirectories::Loading {
   // An error of code KAFKA_STORAGE_ERROR is this directory's; another one stops the start.
   wire::Status find_logs(State& state);
   void open_logs();
+  // Those of `directory`, and those that an operator may have moved from there with `mv`.
+  std::vector<Log*> logs_for_journal_of(const LogDirectory& directory) const;
 
  private:
   struct Found {
@@ -65,7 +59,7 @@ class LogDirectories::Loading {
   };
 
   wire::Status find_log(State& state, const std::string& entry);
-  void note_missing_logs(const State& state);
+  void note_lost_logs();
   wire::Status add_log(State& state, const PartitionDirectory& parsed, std::string path);
   void open_round(size_t count);
   void take_over(const Found& found, wire::Result<std::unique_ptr<Log>> opened);
@@ -75,9 +69,10 @@ class LogDirectories::Loading {
   OptionsOf options_of_;
   const Helpers helpers_;
   std::vector<Found> found_;
-  size_t opened_ = 0;               // of found_
-  std::set<TopicPartition> names_;  // of the logs in the directory that is being read
-  std::set<TopicPartition> removed_names_;
+  size_t opened_ = 0;                   // of found_
+  std::set<TopicPartition> names_;      // of the logs in the directory that is being read
+  std::set<TopicPartition> all_names_;  // in any directory
+  std::map<const State*, std::set<TopicPartition>> renamed_;  // deleted, stray and future logs
   std::vector<Log*> recovered_;  // those that hold files open for their first sync
 };
 
@@ -96,11 +91,14 @@ wire::Status LogDirectories::load(OptionsOf options_of, Helpers helpers) {
   loading.open_logs();
   for (const auto& state : states_) {
     LogDirectory& directory = *state->directory;
-    if (directory.online()) {
-      const auto replayed = replay_journal(directory, open_logs(&directory), helpers);
-      if (!replayed) directory.fail(replayed.error());
-      is_damaged_ |= replayed && replayed->may_have_lost_records;
-    }
+    if (!directory.online()) continue;
+    const auto replayed =
+        replay_journal(directory, loading.logs_for_journal_of(directory), helpers);
+    if (!replayed) directory.fail(replayed.error());
+    is_damaged_ |= replayed && replayed->may_have_lost_records;
+  }
+  for (const auto& state : states_) {
+    LogDirectory& directory = *state->directory;
     // Not before what an earlier run of the machine may have lost has been found.
     if (state->directory->online() && !state->nothing_lost) {
       auto status = mark_in_use(services_.files, state->directory->path());
@@ -122,18 +120,24 @@ wire::Status LogDirectories::Loading::find_logs(State& state) {
   const auto entries = files.list(path);
   if (!entries) return entries.error();
   Checkpoints& loaded = state.loaded;
-  loaded.recovery_points = read_or_empty(files, join_path(path, kRecoveryPointFile));
-  loaded.log_starts = read_or_empty(files, join_path(path, kLogStartOffsetFile));
-  loaded.high_watermarks = read_or_empty(files, join_path(path, kHighWatermarkFile));
-  loaded.compacted = read_or_empty(files, join_path(path, kCleanerOffsetFile));
+  // Kafka starts from nothing where a checkpoint cannot be read: the logs themselves tell what is missing.
+  const auto read_or_empty = [&](std::string_view name) {
+    auto offsets = read_offset_checkpoint(files, join_path(path, name));
+    if (offsets) return std::move(*offsets);
+    wire::log::warn("ignoring a checkpoint: {}", offsets.error().detail);
+    state.has_damaged_checkpoint = true;
+    return OffsetCheckpoint();
+  };
+  loaded.recovery_points = read_or_empty(kRecoveryPointFile);
+  loaded.log_starts = read_or_empty(kLogStartOffsetFile);
+  loaded.high_watermarks = read_or_empty(kHighWatermarkFile);
+  loaded.compacted = read_or_empty(kCleanerOffsetFile);
   state.has_kept_manifests = !is_of_another_program(files, join_path(path, kLogStartOffsetFile));
   names_.clear();
-  removed_names_.clear();
   for (const DirectoryEntry& entry : *entries) {
     if (!entry.is_directory || is_ignored_directory(entry.name)) continue;
     if (auto status = find_log(state, entry.name); !status) return status;
   }
-  note_missing_logs(state);
   // The last process has removed these logs, and ended before it wrote the checkpoints.
   for (const auto* offsets :
        {&loaded.recovery_points, &loaded.log_starts, &loaded.high_watermarks, &loaded.compacted}) {
@@ -144,17 +148,36 @@ wire::Status LogDirectories::Loading::find_logs(State& state) {
   return {};
 }
 
-void LogDirectories::Loading::note_missing_logs(const State& state) {
-  for (const auto& [name, offset] : state.loaded.recovery_points) {
-    if (offset == 0 || names_.contains(name) || removed_names_.contains(name)) continue;
-    // After a crash it may have been deleted in the last second.
-    if (state.clean) {
-      wire::log::warn(
-          "{} has lost the log of {}, which had the offsets below {}. A replica copies them again",
-          state.directory->path(), name.to_string(), offset);
+void LogDirectories::Loading::note_lost_logs() {
+  for (const auto& state : owner_.states_) {
+    if (!state->directory->online()) continue;
+    for (const auto& [name, offset] : state->loaded.recovery_points) {
+      if (offset == 0 || all_names_.contains(name) || renamed_[state.get()].contains(name))
+        continue;
+      // After a crash it may have been deleted in the last second.
+      if (state->clean) {
+        wire::log::warn(
+            "{} has lost the log of {}, which had the offsets below {}. Another replica, if there "
+            "is one, gives them back",
+            state->directory->path(), name.to_string(), offset);
+      }
+      owner_.lost_.insert(name);
+      owner_.is_damaged_ = true;
     }
-    owner_.is_damaged_ = true;
   }
+}
+
+std::vector<Log*> LogDirectories::Loading::logs_for_journal_of(
+    const LogDirectory& directory) const {
+  std::vector<Log*> logs = owner_.open_logs(&directory);
+  for (const Found& found : found_) {
+    const LogDirectory& other = *found.state->directory;
+    if (found.is_checkpointed || found.is_future || &other == &directory || !other.online())
+      continue;
+    Log* const log = owner_.find(found.name);
+    if (log != nullptr && &log->directory() == &other) logs.push_back(log);
+  }
+  return logs;
 }
 
 wire::Status LogDirectories::Loading::find_log(State& state, const std::string& entry) {
@@ -179,7 +202,7 @@ wire::Status LogDirectories::Loading::find_log(State& state, const std::string& 
                     "hold nothing else",
                     path)};
   }
-  if (!parsed->suffix.empty()) removed_names_.insert(parsed->name);
+  (parsed->suffix.empty() ? all_names_ : renamed_[&state]).insert(parsed->name);
   if (parsed->suffix == kDeleteDirectorySuffix) {
     owner_.removals_.push_back({state.directory, std::move(path)});
     return {};
@@ -245,6 +268,7 @@ wire::Status LogDirectories::Loading::add_log(State& state, const PartitionDirec
 // of each of thousands of logs.  Of so many, though, that the files which recovery holds open would
 // be too many, the first do now.
 void LogDirectories::Loading::open_logs() {
+  note_lost_logs();
   const size_t unsynced_max = std::max<size_t>(owner_.options_.unsynced_logs_max, 1);
   while (opened_ < found_.size()) {
     const size_t left = found_.size() - opened_;

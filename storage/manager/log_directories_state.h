@@ -20,6 +20,7 @@ struct LogDirectories::State {
   RetentionPass retention;
   bool clean = false;  // the last stop was orderly
   bool has_crash_mark = false;
+  bool has_damaged_checkpoint = false;
   bool has_kept_manifests = false;  // the last program that used it
   bool nothing_lost = false;        // or only the process died: see boot_mark.h
   int64_t broker_epoch = -1;        // of a process that has left all its records on the disk

@@ -15,7 +15,7 @@ struct Replayed {
 
 // Appends to `logs`, syncs them, and removes the journal, or renames a damaged one.  Nothing happens if
 // there is none.  Blocks.
-// After an error the journal is still there.  REQUIRES: `logs` are all logs of `directory`, and they
+// After an error the journal is still there.  REQUIRES: `logs` include all logs of `directory`, and they
 // have just been recovered.
 wire::Result<Replayed> replay_journal(LogDirectory& directory, std::span<Log* const> logs,
                                       Helpers helpers);

@@ -27,11 +27,12 @@ constexpr auto kJournaledSegment = "/data/tweets-0/00000000000000000000.log";
 // A log directory with a journal, on a disk whose power can be cut.
 class JournaledDirectory {
  public:
-  JournaledDirectory(FaultyFileSystem& files, uint64_t seed, const LogOptions& options = {})
+  JournaledDirectory(FaultyFileSystem& files, uint64_t seed, const LogOptions& options = {},
+                     std::vector<std::string> paths = {"/data"})
       : random_(seed),
         services_{files, clock_, random_, disk},
         options_(std::make_shared<LogOptions>(options)) {
-    auto opened = LogDirectories::open(services_, {.paths = {"/data"},
+    auto opened = LogDirectories::open(services_, {.paths = std::move(paths),
                                                    .cluster_id = "cluster",
                                                    .node_id = 1,
                                                    .metadata_directory = {},
@@ -126,6 +127,18 @@ TEST_F(JournalTest, OneSyncKeepsTheAppendsToManyLogsOverAPowerCut) {
   EXPECT_FALSE(files_.exists(kJournalPath));
   cut_power();
   EXPECT_EQ(log(0).log_end_offset(), 2);
+}
+
+TEST_F(JournalTest, ItIsReplayedIntoALogThatAnOperatorHasMoved) {
+  commit("second");
+  files_.stop();
+  node_.reset();
+  files_.lose_unsynced();
+  ASSERT_TRUE(files_.make_directory("/other").ok());
+  ASSERT_TRUE(files_.rename("/data/tweets-1", "/other/tweets-1").ok());
+  node_ = std::make_unique<JournaledDirectory>(files_, ++starts_, options_,
+                                               std::vector<std::string>{"/data", "/other"});
+  EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0"));
 }
 
 TEST_F(JournalTest, MostSyncsFindTheFileAsLongAsItWas) {

@@ -325,6 +325,7 @@ void Leader::advance_high_watermark() {
   produces_.complete_committed(end);
   if (services_.observer != nullptr) services_.observer->on_high_watermark(partition_);
   ParkedFetches& parked = partition_.parked_fetches();
+  if (parked.awaits_appends()) parked.end_idleness();  // it may be ahead of after_write()
   if (parked.has_consumers())
     parked.notify_consumers(partition_, visible.bytes, visible.may_pass_segment);
   if (services_.tells_high_watermark) parked.wake_followers();

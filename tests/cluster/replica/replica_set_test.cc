@@ -194,6 +194,47 @@ TEST_F(ReplicaSetTest, ALastLeaderReportsItsDirectoryAsLostBeforeItBeginsEmpty) 
   replicas_->moves().use(nullptr);
 }
 
+// A log with a record, whose folder an operator deletes or moves after a clean stop.
+class LostLogTest : public ReplicaSetTest {
+ protected:
+  void SetUp() override {
+    start({"/data", "/other"});
+    assigned_ = directories_->all().front()->id();
+    publish_topic("tweets");
+    wire::RecordBatchBuilder builder;
+    builder.append(clock_.wall_ms(), "key", "value");
+    ASSERT_TRUE(replicas_->find("tweets", 0)->log()->append_as_leader(builder.build(), 0).ok());
+    replicas_->release_logs();
+    ASSERT_TRUE(directories_->shut_down(1).ok());
+  }
+
+  wire::Uuid assigned_;
+};
+
+TEST_F(LostLogTest, ALastLeaderDoesNotBeginEmpty) {
+  ASSERT_TRUE(files_.rename("/data/tweets-0", "/gone").ok());
+  start({"/data", "/other"});
+  publish_topic("tweets", assigned_, {kThisBroker, 2});
+  EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+  EXPECT_TRUE(directories_->is_damaged());
+}
+
+TEST_F(LostLogTest, ItMayHaveBeenMovedToAnOfflineDirectory) {
+  ASSERT_TRUE(files_.rename("/data/tweets-0", "/other/tweets-0").ok());
+  damage("/other");
+  start({"/data", "/other"});
+  publish_topic("tweets", assigned_);
+  EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+}
+
+TEST_F(LostLogTest, AMoveToAnOnlineDirectoryIsNoDamage) {
+  ASSERT_TRUE(files_.rename("/data/tweets-0", "/other/tweets-0").ok());
+  start({"/data", "/other"});
+  publish_topic("tweets", assigned_);
+  EXPECT_EQ(replicas_->find("tweets", 0)->log()->log_end_offset(), 1);
+  EXPECT_FALSE(directories_->is_damaged());
+}
+
 // An empty log in another directory would hide the records, and be in the way of them later.
 TEST_F(ReplicaSetTest, APartitionWhoseDirectoryIsOfflineAtTheStartIsNotMadeAnew) {
   start({"/data", "/other"});
@@ -471,6 +512,19 @@ TEST_F(LeaderChangeTest, ASuccessorAsksTheOldLeaderFirst) {
   EXPECT_THAT(transport_.fetched_from, ::testing::ElementsAre(kOtherBroker));
   EXPECT_FALSE(replicas_->find("tweets", 0)->is_leader());
   timers_.advance(200);
+  EXPECT_TRUE(replicas_->find("tweets", 0)->is_leader());
+}
+
+TEST_F(LeaderChangeTest, ACopyOutsideTheAssignedDirectoryAsksTheOtherReplicasFirst) {
+  replicas_->release_logs();
+  ASSERT_TRUE(directories_->shut_down(1).ok());
+  start({"/data"});
+  replicas_->replicate(fetchers_, changes_, 30'000);
+  publish_topic("tweets", wire::Uuid{9, 9}, {kThisBroker, kOtherBroker});
+  timers_.run_due();
+  EXPECT_THAT(transport_.fetched_from, ::testing::ElementsAre(kOtherBroker));
+  EXPECT_FALSE(replicas_->find("tweets", 0)->is_leader());
+  timers_.advance(5'000);
   EXPECT_TRUE(replicas_->find("tweets", 0)->is_leader());
 }
 
