@@ -15,7 +15,8 @@ namespace {
 constexpr wire::DurationMs kBeginningMs = 1'500;
 constexpr wire::DurationMs kFaultPhaseMs = 12'000;
 constexpr wire::DurationMs kWorkAfterHealingMs = 1'000;
-constexpr wire::DurationMs kCopingPhaseMs = 20'000;
+// A leader that has crashed may wait 30 s for the other replicas.
+constexpr wire::DurationMs kCopingPhaseMs = 40'000;
 constexpr wire::DurationMs kRepairPhaseMs = 30'000;
 constexpr wire::DurationMs kProgressMs = 5'000;
 constexpr wire::DurationMs kFinaleMs = 2'500;

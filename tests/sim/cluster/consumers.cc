@@ -22,12 +22,15 @@ void Consumer::next() {
   if (world_.chance(10)) return ask_for_latest(*chosen, leader, epoch);
   // As a new consumer would. Older records come from the files, not from memory.
   if (world_.chance(3)) go_to_start(*chosen);
+  if (epoch < positions_[chosen->key].leader_epoch) return later(pause());
   fetch(*chosen, leader, epoch);
 }
 
 void Consumer::go_to_start(const ChosenPartition& chosen) {
   Position& position = positions_[chosen.key];
-  position.offset = world_.history.log(chosen).highest_start;
+  const CommittedLog& log = world_.history.log(chosen);
+  position.offset = log.highest_start;
+  if (!log.leaders.empty()) position.leader_epoch = log.leaders.rbegin()->first;
   position.last_epoch = wire::kNoEpoch;
 }
 

@@ -23,8 +23,9 @@ class Consumer final : public SimClient {
  private:
   struct Position {
     wire::Offset offset = 0;
-    wire::Epoch last_epoch = wire::kNoEpoch;  // of the last batch
-    wire::Offset latest = 0;                  // as ListOffsets has told
+    wire::Epoch last_epoch = wire::kNoEpoch;    // of the last batch
+    wire::Epoch leader_epoch = wire::kNoEpoch;  // a client asks no earlier leader
+    wire::Offset latest = 0;                    // as ListOffsets has told
   };
 
   void go_to_start(const ChosenPartition& chosen);
