@@ -122,8 +122,8 @@ ApiError alter_entity(const ControllerState& state, const Entity& entity, const 
   if (ApiError error = check_entity(entity); !error.ok()) return error;
   static const std::map<std::string, double> kNothing;
   const auto& quotas = state.image->client_quotas();
-  const auto found = quotas.find({entity.begin(), entity.end()});
-  const auto& present = found == quotas.end() ? kNothing : found->second;
+  const auto* const found = quotas.find(metadata::QuotaEntity(entity.begin(), entity.end()));
+  const auto& present = found == nullptr ? kNothing : *found;
   std::vector<MetadataRecord> changes;
   for (const auto& op : entry.ops) {
     const auto current = present.find(op.key);

@@ -28,7 +28,7 @@ ApiError check_name(const std::string& user, int8_t mechanism) {
 
 ApiError check(const ControllerState& state, const Deletion& deletion) {
   if (ApiError error = check_name(deletion.name, deletion.mechanism); !error.ok()) return error;
-  if (!state.image->scram().contains({deletion.mechanism, deletion.name})) {
+  if (!state.image->scram().contains(metadata::ScramKey{deletion.mechanism, deletion.name})) {
     return {ErrorCode::kResourceNotFound,
             "Attempt to delete a user credential that does not exist"};
   }

@@ -17,7 +17,7 @@
 
 namespace cluster::metadata {
 
-template <typename Key, typename Value>
+template <typename Key, typename Value, typename Hash = std::hash<Key>>
 class PersistentMap {
   struct Node;
   using NodePtr = std::shared_ptr<const Node>;
@@ -144,7 +144,7 @@ class PersistentMap {
 
   static uint64_t priority_of(const Key& key) {
     // Mixed again: the standard hash of an integer is the integer.
-    uint64_t z = static_cast<uint64_t>(std::hash<Key>{}(key)) + 0x9E3779B97F4A7C15;
+    uint64_t z = static_cast<uint64_t>(Hash{}(key)) + 0x9E3779B97F4A7C15;
     z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;
     z = (z ^ (z >> 27)) * 0x94D049BB133111EB;
     return z ^ (z >> 31);

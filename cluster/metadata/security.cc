@@ -7,6 +7,34 @@
 
 namespace cluster::metadata {
 
+size_t ScramKeyHash::operator()(const ScramKey& key) const {
+  return std::hash<std::string>{}(key.second) * 31 + static_cast<uint8_t>(key.first);
+}
+
+size_t QuotaEntityHash::operator()(const QuotaEntity& entity) const {
+  const std::hash<std::string> hash_of;
+  size_t hash = 0;
+  for (const auto& [type, name] : entity)
+    hash = (hash * 31 + hash_of(type)) * 31 + (name ? hash_of(*name) : 0);
+  return hash;
+}
+
+void set_quota(ClientQuotasImage& quotas, const QuotaEntity& entity, const std::string& key,
+               std::optional<double> value) {
+  const QuotaValues* const present = quotas.find(entity);
+  QuotaValues values = present != nullptr ? *present : QuotaValues();
+  if (value) {
+    values[key] = *value;
+  } else {
+    values.erase(key);
+  }
+  if (values.empty()) {
+    quotas.erase(entity);
+  } else {
+    quotas.insert_or_assign(entity, std::move(values));
+  }
+}
+
 wire::Status MetadataDelta::apply(const wire::AccessControlEntryRecord& record, wire::Offset) {
   acls().put(record.id, {record.resource_type, record.resource_name, record.pattern_type,
                          record.principal, record.host, record.operation, record.permission_type});
@@ -25,16 +53,17 @@ wire::Status MetadataDelta::apply(const wire::RemoveAccessControlEntryRecord& re
 }
 
 wire::Status MetadataDelta::apply(const wire::UserScramCredentialRecord& record, wire::Offset) {
-  scram()[{record.mechanism, record.name}] = {
-      wire::Bytes::copy(record.salt.span()), wire::Bytes::copy(record.stored_key.span()),
-      wire::Bytes::copy(record.server_key.span()), record.iterations};
+  scram().insert_or_assign(
+      {record.mechanism, record.name},
+      {wire::Bytes::copy(record.salt.span()), wire::Bytes::copy(record.stored_key.span()),
+       wire::Bytes::copy(record.server_key.span()), record.iterations});
   changes_.security = true;
   return {};
 }
 
 wire::Status MetadataDelta::apply(const wire::RemoveUserScramCredentialRecord& record,
                                   wire::Offset) {
-  if (scram().erase({record.mechanism, record.name}) == 0) {
+  if (!scram().erase({record.mechanism, record.name})) {
     return wire::Error{wire::ErrorCode::kUnknownServerError,
                        "RemoveUserScramCredentialRecord: no credential of " + record.name};
   }
@@ -60,13 +89,8 @@ wire::Status MetadataDelta::apply(const wire::ClientQuotaRecord& record, wire::O
   QuotaEntity entity;
   for (const auto& part : record.entity) entity.emplace_back(part.entity_type, part.entity_name);
   std::sort(entity.begin(), entity.end());
-  auto& quotas = client_quotas()[entity];
-  if (record.remove) {
-    quotas.erase(record.key);
-  } else {
-    quotas[record.key] = record.value;
-  }
-  if (quotas.empty()) client_quotas().erase(entity);
+  set_quota(client_quotas(), entity, record.key,
+            record.remove ? std::nullopt : std::optional(record.value));
   changes_.security = true;
   return {};
 }

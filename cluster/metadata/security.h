@@ -5,6 +5,8 @@
 // them: a user's cluster comes back whole.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,6 +14,7 @@
 #include <vector>
 
 #include "cluster/metadata/acls.h"
+#include "cluster/metadata/persistent_map.h"
 #include "wire/base/bytes.h"
 #include "wire/base/types.h"
 #include "wire/base/uuid.h"
@@ -27,7 +30,11 @@ struct ScramCredentialImage {
   bool operator==(const ScramCredentialImage&) const = default;
 };
 // By mechanism (1: SHA-256, 2: SHA-512), then user, which is the order of a snapshot.
-using ScramImage = std::map<std::pair<int8_t, std::string>, ScramCredentialImage>;
+using ScramKey = std::pair<int8_t, std::string>;
+struct ScramKeyHash {
+  size_t operator()(const ScramKey& key) const;
+};
+using ScramImage = PersistentMap<ScramKey, ScramCredentialImage, ScramKeyHash>;
 
 struct DelegationTokenImage {
   std::string owner;
@@ -43,6 +50,14 @@ using DelegationTokensImage = std::map<std::string, DelegationTokenImage>;  // b
 
 // Sorted by entity type; no name: the default entity.
 using QuotaEntity = std::vector<std::pair<std::string, std::optional<std::string>>>;
-using ClientQuotasImage = std::map<QuotaEntity, std::map<std::string, double>>;
+struct QuotaEntityHash {
+  size_t operator()(const QuotaEntity& entity) const;
+};
+using QuotaValues = std::map<std::string, double>;
+using ClientQuotasImage = PersistentMap<QuotaEntity, QuotaValues, QuotaEntityHash>;
+
+// Without a value it removes the quota, and the entity with its last one.
+void set_quota(ClientQuotasImage& quotas, const QuotaEntity& entity, const std::string& key,
+               std::optional<double> value);
 
 }  // namespace cluster::metadata

@@ -29,12 +29,17 @@ ClientQuotas::ClientQuotas(const Options& options, const wire::Clock& clock)
       changes_(options.controller, options.remembered_max),
       connections_(options.clients, options.remembered_max) {}
 
+void ClientQuotas::set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values) {
+  for (QuotaLimits& limits : rate_limits_) limits.set(entity, values);
+  change_limits_.set(entity, values);
+  connection_limits_.set(entity, values);
+}
+
 void ClientQuotas::update(const metadata::ClientQuotasImage& quotas) {
-  rate_limits_ = {QuotaLimits(quotas, "producer_byte_rate"),
-                  QuotaLimits(quotas, "consumer_byte_rate"),
-                  QuotaLimits(quotas, "request_percentage")};
-  change_limits_ = QuotaLimits(quotas, "controller_mutation_rate");
-  connection_limits_ = AddressLimits(quotas);
+  quotas.compare_with(
+      image_, [this](const auto& entity, const auto&) { set(entity, {}); },
+      [this](const auto& entity, const auto& values) { set(entity, values); });
+  image_ = quotas;
   any_ = !change_limits_.empty() || std::any_of(rate_limits_.begin(), rate_limits_.end(),
                                                 [](const auto& limits) { return !limits.empty(); });
 }

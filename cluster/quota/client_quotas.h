@@ -85,12 +85,17 @@ class ClientQuotas {
  private:
   static constexpr size_t kRates = 3;
 
+  void set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values);
+
   Options options_;
   const wire::Clock& clock_;
+  metadata::ClientQuotasImage image_;  // of the last update()
   bool any_ = false;
-  std::array<QuotaLimits, kRates> rate_limits_;
+  std::array<QuotaLimits, kRates> rate_limits_{QuotaLimits("producer_byte_rate"),
+                                               QuotaLimits("consumer_byte_rate"),
+                                               QuotaLimits("request_percentage")};
   std::array<Usage<SampledRate>, kRates> rates_;
-  QuotaLimits change_limits_;
+  QuotaLimits change_limits_{"controller_mutation_rate"};
   Usage<TokenBucket> changes_;
   AddressLimits connection_limits_;
   Usage<SampledRate> connections_;

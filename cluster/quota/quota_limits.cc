@@ -1,5 +1,7 @@
 #include "cluster/quota/quota_limits.h"
 
+#include <algorithm>
+
 #include "cluster/quota/quota_address.h"
 
 namespace cluster::quota {
@@ -38,35 +40,40 @@ std::string key_of(size_t level, const QuotaClient& client) {
                 parts.client_id == Part::kNamed ? client.client_id : "");
 }
 
+std::optional<double> positive_value(const metadata::QuotaValues& values, const char* key) {
+  const auto found = values.find(key);
+  return found != values.end() && found->second > 0 ? std::optional(found->second) : std::nullopt;
+}
+
 }  // namespace
 
-QuotaLimits::QuotaLimits(const metadata::ClientQuotasImage& quotas, const std::string& key) {
-  for (const auto& [entity, values] : quotas) {
-    const auto value = values.find(key);
-    if (value == values.end() || value->second <= 0) continue;
-    Level level{Part::kAbsent, Part::kAbsent};
-    QuotaClient names;
-    for (const auto& [type, name] : entity) {
-      const Part part = name ? Part::kNamed : Part::kDefault;
-      if (type == "user") {
-        level.user = part;
-        names.user = name.value_or("");
-      } else if (type == "client-id") {
-        level.client_id = part;
-        names.client_id = name.value_or("");
-      }
+void QuotaLimits::set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values) {
+  Level parts{Part::kAbsent, Part::kAbsent};
+  QuotaClient names;
+  for (const auto& [type, name] : entity) {
+    const Part part = name ? Part::kNamed : Part::kDefault;
+    if (type == "user") {
+      parts.user = part;
+      names.user = name.value_or("");
+    } else if (type == "client-id") {
+      parts.client_id = part;
+      names.client_id = name.value_or("");
     }
-    for (size_t i = 0; i < kLevels; ++i) {
-      if (kByPrecedence[i] != level) continue;
-      values_[key_of(i, names)] = value->second;
-      has_level_[i] = true;
-    }
+  }
+  const auto level =
+      static_cast<size_t>(std::ranges::find(kByPrecedence, parts) - kByPrecedence.begin());
+  if (level == kLevels) return;
+  const std::string key = key_of(level, names);
+  count_of_level_[level] -= values_.erase(key);
+  if (const auto value = positive_value(values, key_)) {
+    values_[key] = *value;
+    ++count_of_level_[level];
   }
 }
 
 std::optional<QuotaLimit> QuotaLimits::find(const QuotaClient& client) const {
   for (size_t i = 0; i < kLevels; ++i) {
-    if (!has_level_[i]) continue;
+    if (count_of_level_[i] == 0) continue;
     const auto found = values_.find(key_of(i, client));
     if (found == values_.end()) continue;
     const Level& parts = kByPrecedence[i];
@@ -78,22 +85,24 @@ std::optional<QuotaLimit> QuotaLimits::find(const QuotaClient& client) const {
   return std::nullopt;
 }
 
-AddressLimits::AddressLimits(const metadata::ClientQuotasImage& quotas) {
-  for (const auto& [entity, values] : quotas) {
-    const auto value = values.find("connection_creation_rate");
-    if (entity.size() != 1 || entity.front().first != "ip" || value == values.end()) continue;
-    if (value->second <= 0) continue;
-    if (const auto& address = entity.front().second) {
-      values_[quota_address(*address).value_or(*address)] = value->second;
-    } else {
-      default_ = value->second;
-    }
+void AddressLimits::set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values) {
+  if (entity.size() != 1 || entity.front().first != "ip") return;
+  const auto value = positive_value(values, "connection_creation_rate");
+  const std::optional<std::string>& spelling = entity.front().second;
+  if (!spelling) {
+    default_ = value;
+    return;
   }
+  const std::string address = quota_address(*spelling).value_or(*spelling);
+  auto& by_spelling = values_[address];
+  by_spelling.erase(*spelling);
+  if (value) by_spelling.emplace(*spelling, *value);
+  if (by_spelling.empty()) values_.erase(address);
 }
 
 std::optional<double> AddressLimits::find(const std::string& address) const {
   const auto found = values_.find(address);
-  return found == values_.end() ? default_ : found->second;
+  return found == values_.end() ? default_ : found->second.rbegin()->second;
 }
 
 }  // namespace cluster::quota

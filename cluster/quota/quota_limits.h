@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,9 +30,11 @@ struct QuotaLimit {
 
 class QuotaLimits {
  public:
-  QuotaLimits() = default;
-  // `key`: producer_byte_rate and the like.
-  QuotaLimits(const metadata::ClientQuotasImage& quotas, const std::string& key);
+  // `key`: producer_byte_rate and the like; a literal.
+  explicit QuotaLimits(const char* key) : key_(key) {}
+
+  // Replaces the quotas of `entity`.
+  void set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values);
 
   bool empty() const { return values_.empty(); }
   std::optional<QuotaLimit> find(const QuotaClient& client) const;
@@ -39,21 +42,23 @@ class QuotaLimits {
  private:
   static constexpr size_t kLevels = 8;
 
+  const char* key_;
   coordinator::StringMap<double> values_;
-  std::array<bool, kLevels> has_level_{};
+  std::array<size_t, kLevels> count_of_level_{};
 };
 
 // connection_creation_rate, of addresses.
 class AddressLimits {
  public:
-  AddressLimits() = default;
-  explicit AddressLimits(const metadata::ClientQuotasImage& quotas);
+  // Replaces the quotas of `entity`.
+  void set(const metadata::QuotaEntity& entity, const metadata::QuotaValues& values);
 
   // `address`: as the system writes it.
   std::optional<double> find(const std::string& address) const;
 
  private:
-  coordinator::StringMap<double> values_;
+  // An address has several spellings.  The last in their order counts.
+  coordinator::StringMap<std::map<std::string, double>> values_;
   std::optional<double> default_;
 };
 

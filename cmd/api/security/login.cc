@@ -177,8 +177,7 @@ void Login::begin(const security::SaslMechanism& mechanism, const Services& serv
            [&services](cluster::security::ScramMechanism scram,
                        const std::string& user) -> const cluster::metadata::ScramCredentialImage* {
          const auto& all = (services.local_image ? services.local_image : services.image)->scram();
-         const auto found = all.find({static_cast<int8_t>(scram), user});
-         return found == all.end() ? nullptr : &found->second;
+         return all.find(cluster::metadata::ScramKey{static_cast<int8_t>(scram), user});
        },
        .find_token =
            [&services](const std::string& token_id) {

@@ -1,6 +1,5 @@
 #include "cmd/server/node/node_access.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "cluster/config/config_layers.h"
@@ -21,10 +20,11 @@ bool is_registered(const MetadataImage& image, wire::NodeId node, const wire::Uu
 }
 
 bool has_revoked_credentials(const MetadataImage& image, const MetadataImage& local) {
-  return std::any_of(local.scram().begin(), local.scram().end(), [&](const auto& entry) {
-    const auto current = image.scram().find(entry.first);
-    return current == image.scram().end() || current->second != entry.second;
-  });
+  bool has_revoked = false;
+  image.scram().compare_with(
+      local.scram(), [&](const auto&, const auto&) { has_revoked = true; },
+      [](const auto&, const auto&) {});
+  return has_revoked;
 }
 
 }  // namespace

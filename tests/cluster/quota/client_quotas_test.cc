@@ -14,7 +14,7 @@ const std::optional<std::string> kDefault;
 class QuotasOfClients : public ::testing::Test {
  protected:
   void set(const metadata::QuotaEntity& entity, const std::string& key, double value) {
-    image_[entity][key] = value;
+    metadata::set_quota(image_, entity, key, value);
     quotas_.update(image_);
   }
   void unset(const metadata::QuotaEntity& entity) {

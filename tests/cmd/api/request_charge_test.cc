@@ -10,7 +10,7 @@ using wire::ApiKey;
 class ChargedRequests : public ::testing::Test {
  protected:
   void set(const std::string& key, double value) {
-    image_[{{"user", "anna"}}][key] = value;
+    cluster::metadata::set_quota(image_, {{"user", "anna"}}, key, value);
     quotas_.update(image_);
   }
   RequestCharge charge(ApiKey key, int16_t version = 0, size_t bytes = 0) {

@@ -316,7 +316,7 @@ TEST_F(ShareFetch, NeedsReadOnTheGroupAndOnEachTopicOfTheSession) {
 TEST_F(ShareFetch, AThrottledMemberAcquiresNothing) {
   cluster::quota::ClientQuotas quotas({.clients = {.count = 2, .length_ms = 1'000}}, clock_);
   cluster::metadata::ClientQuotasImage limits;
-  limits[{{"user", "anna"}}]["consumer_byte_rate"] = 10;
+  cluster::metadata::set_quota(limits, {{"user", "anna"}}, "consumer_byte_rate", 10);
   quotas.update(limits);
   const auto charge =
       std::make_shared<RequestCharge>(quotas, clock_, cluster::quota::QuotaClient{"anna", "client"},

@@ -233,7 +233,7 @@ TEST_F(TopicCreation, TheBrokersDefaultsCountForAllButExplicitTopics) {
 TEST_F(TopicCreation, TheControllerChargesTheClientsQuota) {
   start(1);
   cluster::metadata::ClientQuotasImage image;
-  image[{{"user", "anna"}}]["controller_mutation_rate"] = 1;
+  cluster::metadata::set_quota(image, {{"user", "anna"}}, "controller_mutation_rate", 1);
   quotas_.update(image);
   ask_for("within");
   ask_for("beyond");
