@@ -64,18 +64,26 @@ BrokerLifecycle::~BrokerLifecycle() {
 void BrokerLifecycle::start() {
   started_ = true;
   log_wait_after(kFirstWaitLogMs);
-  registration_timer_ =
-      limit_start("initial.broker.registration.timeout.ms", options_.registration_timeout_ms);
+  limit_registration();
   startup_timer_ = limit_start("server.max.startup.time.ms", options_.startup_timeout_ms);
   communicate();
 }
 
-void BrokerLifecycle::release_registration(int64_t previous_epoch) {
+void BrokerLifecycle::begin_loading() {
+  is_loading_ = true;
+  if (holds_registration()) timers_.cancel(std::exchange(registration_timer_, kNoTimer));
+}
+
+void BrokerLifecycle::end_loading(int64_t previous_epoch) {
+  is_loading_ = false;
+  if (!holds_registration()) return;
   previous_epoch_ = previous_epoch;
+  if (registration_timer_ == kNoTimer) limit_registration();
   communicate();
 }
 
 std::string BrokerLifecycle::awaited() const {
+  if (is_loading_) return "its logs to load";
   const wire::NodeId controller = log_.leader().leader_id;
   if (controller == wire::kNoNode) {
     return "an active controller: most controllers must be running, and reachable as "
@@ -106,6 +114,11 @@ TimerId BrokerLifecycle::limit_start(const char* setting,
           fmt::format("broker {} gives up its start after {}={}. It was waiting for {}",
                       options_.node_id, setting, limit_ms, awaited())});
   });
+}
+
+void BrokerLifecycle::limit_registration() {
+  registration_timer_ =
+      limit_start("initial.broker.registration.timeout.ms", options_.registration_timeout_ms);
 }
 
 void BrokerLifecycle::fail(wire::Error error) {

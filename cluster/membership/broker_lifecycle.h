@@ -33,7 +33,7 @@ struct BrokerLifecycleOptions {
   std::vector<metadata::Endpoint> listeners;  // the advertised ones
   std::optional<std::string> rack;
   std::vector<wire::Uuid> log_dirs;                // the online ones
-  bool holds_registration = false;                 // until release_registration()
+  bool holds_registration = false;                 // until end_loading()
   wire::DurationMs heartbeat_interval_ms = 2'000;  // broker.heartbeat.interval.ms
   // After a failure; twice as long after each other one, up to heartbeat_interval_ms.  Apache's broker
   // waits up to broker.session.timeout.ms, and so may lose its session.
@@ -68,8 +68,10 @@ class BrokerLifecycle final : public metadata::ImageListener {
   // Registers, as soon as there is a controller.  Logs what it waits for until the broker is running.
   void start();
   bool holds_registration() const { return options_.holds_registration && !previous_epoch_; }
+  // A registration that is held has no timeout while the logs load.
+  void begin_loading();
   // `previous_epoch`: of the last process, if the logs have all that it has acknowledged; else -1.
-  void release_registration(int64_t previous_epoch);
+  void end_loading(int64_t previous_epoch);
   // The listeners are open and the logs recovered: may be unfenced.  `running` is called once it
   // is.
   void ready(wire::Callback<void()> running);
@@ -103,6 +105,7 @@ class BrokerLifecycle final : public metadata::ImageListener {
   std::string awaited() const;
   void log_wait_after(wire::DurationMs delay_ms);
   TimerId limit_start(const char* setting, std::optional<wire::DurationMs> timeout_ms);
+  void limit_registration();
   void cancel_start_timers();
   void cancel_timers();
   void fail(wire::Error error);
@@ -123,6 +126,7 @@ class BrokerLifecycle final : public metadata::ImageListener {
 
   State state_ = State::kStarting;
   bool started_ = false;
+  bool is_loading_ = false;
   bool ready_ = false;
   bool registered_ = false;
   bool is_duplicate_ =

@@ -1,4 +1,4 @@
-// Random numbers from the kernel, drawn 32 at a time.
+// Random numbers from the kernel, drawn 32 at a time.  For any thread.
 #pragma once
 
 #include <array>
@@ -24,8 +24,8 @@ class SystemRandom final : public wire::Random {
   }
 
  private:
-  std::array<uint64_t, 32> numbers_{};
-  size_t left_ = 0;
+  static inline thread_local std::array<uint64_t, 32> numbers_{};
+  static inline thread_local size_t left_ = 0;
 };
 
 }  // namespace os

@@ -56,7 +56,6 @@ class ManualMachine final : public Machine, private cluster::Timers {
     }
   }
   const wire::Clock& clock() const override { return clock_; }
-  void update_clock() override {}
   wire::Random& random() override { return random_; }
   storage::FileSystem& files() override { return files_; }
   std::unique_ptr<ThreadPool> make_pool(const char*, int, ThreadPool::Priority) override {

@@ -64,6 +64,7 @@ class PlainNetwork : public Network,
   void stop_accepting(api::ListenerKind kind) override { listener(kind).accepts = false; }
   void drain_clients(wire::Callback<void()> done) override;
   void close_connections(api::ListenerKind kind) override;
+  void disconnect_clients() override { drop_requests(api::ListenerKind::kBroker); }
   void update_limits() override {}
   std::optional<metrics::NetworkFacts> facts() const override { return std::nullopt; }
   cluster::Transport& transport() override { return *this; }

@@ -47,6 +47,18 @@ TEST_F(NodeStop, EndsInOrderAtEveryStepOfTheStart) {
   }
 }
 
+TEST_F(NodeStop, AnswersItsProbesWhileTheLogsLoad) {
+  SingleNode node(files_, clock_, ++incarnation_);
+  node.begin_start();
+  while (node.node().state() != Node::State::kLoadingLogs) ASSERT_TRUE(node.step());
+  std::vector<int> statuses;
+  for (const char* path : {"/healthz", "/readyz"})
+    node.network().get(path, [&](int status) { statuses.push_back(status); });
+  EXPECT_EQ(statuses, (std::vector{200, 503}));
+  node.shut_down();
+  EXPECT_EQ(node.failure(), "");
+}
+
 TEST_F(NodeStop, KeepsItsLogsOpenWhileTheLoopRuns) {
   int asked = 0;
   int ended = 0;

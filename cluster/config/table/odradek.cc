@@ -105,10 +105,10 @@ constexpr ConfigDef kOdradekRows[] = {
      "Users that a new cluster begins with, one a line, as --add-scram of kafka-storage has them: "
      "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and odradek user change "
      "them."},
-    {"odradek.shards", Type::kInt, "1", between(1, 64), Update::kReadOnly, Effect::kYes,
-     "Threads that serve clients. 1: one has everything, and a request never changes threads. With "
-     "more, one has the partitions and the others the connections: for machines with a busy core "
-     "beside idle ones."},
+    {"odradek.shards", Type::kInt, kNull, between(1, 64), Update::kReadOnly, Effect::kYes,
+     "Threads that serve clients and other brokers. 1: one has everything. With more, one has the "
+     "partitions and the others the connections. Not set: as many as the process may use "
+     "processors, at most 7; on two processors 1."},
     {"odradek.max.inflight.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
      Effect::kYes,
      "Bytes that requests received in part or not yet answered may hold, of all connections; "

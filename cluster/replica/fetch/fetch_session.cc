@@ -121,6 +121,8 @@ class FetchSession {
 FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t version) {
   using Kind = FetchContext::Kind;
   const bool uses_topic_ids = version >= 13;
+  const bool is_follower = request.replica_id >= 0 || request.replica_state.replica_id >= 0;
+  if (is_follower) last_follower_fetch_ms_ = clock_.monotonic_ms();
   const bool is_full =
       request.session_epoch == kInitialEpoch || request.session_epoch == kFinalEpoch;
   if (is_full) {
@@ -130,7 +132,7 @@ FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t
     context.partitions_ = requested_partitions(request, version);
     merge_repeated(context.partitions_);
     context.uses_topic_ids_ = uses_topic_ids;
-    context.privileged_ = request.replica_id >= 0 || request.replica_state.replica_id >= 0;
+    context.privileged_ = is_follower;
     return context;
   }
 

@@ -135,6 +135,8 @@ class FetchSessionCache {
   FetchContext begin(const wire::FetchRequest& request, int16_t version);
 
   size_t size() const { return sessions_.size(); }
+  // Monotonic; 0: never.
+  wire::DurationMs last_follower_fetch_ms() const { return last_follower_fetch_ms_; }
 
  private:
   friend class FetchContext;
@@ -149,6 +151,7 @@ class FetchSessionCache {
   const wire::Clock& clock_;
   wire::Random& random_;
   std::unordered_map<int32_t, std::shared_ptr<FetchSession>> sessions_;
+  wire::DurationMs last_follower_fetch_ms_ = 0;
 };
 
 }  // namespace cluster::replica

@@ -62,6 +62,7 @@ Properties dev_defaults(const std::string& data, bool memory) {
       {"log.dirs", data + "/logs"},
       {"odradek.state.dir", data + "/state"},
       {"odradek.durability", memory ? "memory" : "relaxed"},
+      {"odradek.shards", "1"},
       {"odradek.test.faults", "true"},
       {"odradek.http.console", "true"},
       // Not 0: kafka-python 3.0 stops for good where its first join is answered before it knows the
@@ -339,7 +340,8 @@ Differs from `serve` in: listeners on 127.0.0.1 (the controller's on any free po
 odradek.state.dir under --data, odradek.durability=relaxed, odradek.advertised.rescue=auto,
 odradek.http.listener=127.0.0.1:9644 (any free port if that is in use, or if --port is not 9092),
 odradek.http.console=true (the web console on that port, if that is on loopback),
-group.initial.rebalance.delay.ms=100, one replica of internal topics. Each can be set back with
+odradek.shards=1, group.initial.rebalance.delay.ms=100, one replica of internal topics.
+Each can be set back with
 --set. Listeners that you set replace that of --port; the controller's is added to them.
 
 Examples:

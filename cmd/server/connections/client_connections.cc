@@ -1,7 +1,6 @@
 #include "cmd/server/connections/client_connections.h"
 
 #include <algorithm>
-#include <future>
 #include <utility>
 
 #include <fmt/core.h>
@@ -14,7 +13,6 @@
 #include "cmd/api/client_registry.h"
 #include "cmd/api/security/login.h"
 #include "cmd/os/ip_address.h"
-#include "cmd/os/worker_thread.h"
 #include "cmd/server/connections/acceptor.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/listener.h"
@@ -23,7 +21,7 @@
 namespace server {
 
 void ClientConnections::Member::run(wire::Callback<void()> task) {
-  own_shard != nullptr ? own_shard->post(std::move(task)) : task();
+  thread != nullptr ? thread->shard().post(std::move(task)) : task();
 }
 
 ClientConnections::ClientConnections(Shard& broker, api::Services& services,
@@ -41,11 +39,11 @@ ClientConnections::ClientConnections(Shard& broker, api::Services& services,
   for (size_t number = 0; number < members_.size(); ++number) {
     Member& member = members_[number];
     if (shards > 1) {
-      start_thread(member, number + 1);
-      member.hop = std::make_unique<RequestHop>(*member.own_shard, broker_, services_, *this);
+      member.thread = std::make_unique<ShardThread>(fmt::format("shard {}", number + 1));
+      member.hop = std::make_unique<RequestHop>(member.thread->shard(), broker_, services_, *this);
     }
     member.connections = std::make_unique<Connections>(
-        Connections::Ports{.shard = shards > 1 ? *member.own_shard : broker_,
+        Connections::Ports{.shard = shards > 1 ? member.thread->shard() : broker_,
                            .services = services_,
                            .counter = *this,
                            .request_memory = request_memory_limit_,
@@ -60,19 +58,6 @@ ClientConnections::~ClientConnections() {
     member.connections.reset();
     member.hop.reset();
   }
-}
-
-void ClientConnections::start_thread(Member& member, size_t number) {
-  std::promise<void> made;
-  auto is_made = made.get_future();
-  member.thread = std::thread([&member, number, made = std::move(made)]() mutable {
-    os::begin_worker_thread(fmt::format("shard {}", number).c_str());
-    member.own_shard = std::make_unique<Shard>();
-    Shard& shard = *member.own_shard;
-    made.set_value();
-    shard.run();
-  });
-  is_made.wait();
 }
 
 // What all may hold together is divided.
@@ -181,22 +166,16 @@ void ClientConnections::drain(wire::Callback<void()> done) {
 }
 
 void ClientConnections::close_all() {
+  std::vector<RequestHop*> hops;
   for (Member& member : members_) {
-    if (member.own_shard == nullptr) {
+    if (member.thread == nullptr) {
       member.connections->close_all();
-    } else if (member.thread.joinable()) {
-      member.own_shard->post(
-          [connections = member.connections.get(), shard = member.own_shard.get()] {
-            connections->close_all();
-            shard->stop();
-          });
+    } else if (member.thread->is_running()) {
+      member.thread->stop([connections = member.connections.get()] { connections->close_all(); });
+      hops.push_back(member.hop.get());
     }
   }
-  for (Member& member : members_) {
-    if (!member.thread.joinable()) continue;
-    member.thread.join();
-    member.hop->cut();
-  }
+  for (RequestHop* hop : hops) hop->cut();
 }
 
 void ClientConnections::close_those_of(const std::string& listener) {

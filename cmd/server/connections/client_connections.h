@@ -13,7 +13,6 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cmd/api/request_context.h"
@@ -24,6 +23,7 @@
 #include "cmd/server/connections/request_memory.h"
 #include "cmd/server/connections/throttled_connections.h"
 #include "cmd/server/runtime/shard.h"
+#include "cmd/server/runtime/shard_thread.h"
 
 namespace server {
 
@@ -81,16 +81,14 @@ class ClientConnections final : public ConnectionCounter {
  private:
   // A shard's connections, with its thread if it is not the broker's.
   struct Member {
-    std::unique_ptr<Shard> own_shard;
+    std::unique_ptr<ShardThread> thread;
     std::unique_ptr<RequestHop> hop;
     std::unique_ptr<Connections> connections;
-    std::thread thread;
 
     // Where the connections live.
     void run(wire::Callback<void()> task);
   };
 
-  void start_thread(Member& member, size_t number);
   ConnectionLimits share_of(const ConnectionLimits& limits) const;
   ConnectionQuotas& quotas_of(api::ListenerKind kind) {
     return kind == api::ListenerKind::kController ? controller_quotas_ : quotas_;

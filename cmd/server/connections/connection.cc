@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "cmd/api/dispatch.h"
-#include "cmd/api/request_metrics.h"
 #include "cmd/api/test_clock.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/socket_io.h"
@@ -25,78 +24,14 @@ namespace {
 
 // A connection that always has more to read lets the others have their turn after this many reads.
 constexpr int kReadsPerTurn = 8;
-constexpr size_t kSizeBytes = 4;  // what stands before each response
+// Beside the events of libuv, of which there may be none.
+constexpr int kQueued = 1 << 8;
 // Less is no progress of a request that others wait for.
 constexpr size_t kProgressBytes = 4 * 1024;
 // So often a throttled connection of a broker for tests looks whether time was skipped.
 constexpr wire::DurationMs kMutedLookMs = 10;
 
 }  // namespace
-
-void Slot::fill() {
-  owner_.hop_ != nullptr ? owner_.hop_->filled(*this) : arrive();
-}
-
-void Slot::fail(std::string_view reason) {
-  owner_.hop_ != nullptr ? owner_.hop_->failed(*this, reason) : arrive_failed(reason);
-}
-
-void Slot::arrive() {
-  CHECK(!ready_);
-  const size_t size = response_.size() - kSizeBytes;
-  if (connection_ == nullptr) return owner_.recycle(this);
-  ready_ = true;
-  if (size > 0 || sends_empty_) {
-    response_.patch(0, static_cast<int32_t>(size));
-    response_bytes_ = response_.size();
-    owner_.hold_response(*this);
-  }
-  if (throttle_ms_ > 0) connection_->mute(throttle_ms_);
-  if (login_step_ != api::LoginStep::kNone) connection_->take_login_step(*this);
-  connection_->slot_ready(*this, response_bytes_);
-}
-
-void Slot::arrive_failed(std::string_view reason) {
-  CHECK(!ready_);
-  if (connection_ == nullptr) return owner_.recycle(this);
-  ready_ = true;  // the connection recycles it when it closes
-  connection_->refuse(reason);
-}
-
-void Slot::note_errors(const api::ErrorCounts& errors) {
-  if (owner_.services_.clients.request_metrics != nullptr)
-    owner_.services_.clients.request_metrics->failed(api_key_, errors);
-}
-
-void Slot::note_received(const wire::Bytes& frame) {
-  if (owner_.services_.clients.request_metrics == nullptr) return;
-  const bool is_request = frame.size() >= kSizeBytes;  // and no bare token
-  const auto version = static_cast<int16_t>(is_request ? frame[2] << 8 | frame[3] : 0);
-  owner_.services_.clients.request_metrics->received(api_key_, version, frame.size());
-}
-
-void Slot::note_response() {
-  const size_t size = response_.size();
-  count_response(uv_hrtime(), size > kSizeBytes ? size : 0);
-}
-
-void Slot::count_response(uint64_t now_ns, size_t response_bytes) {
-  if (owner_.services_.clients.request_metrics == nullptr) return;
-  owner_.services_.clients.request_metrics->responded(api_key_, (now_ns - received_ns_) / 1'000,
-                                                      response_bytes);
-}
-
-void Slot::reset() {
-  connection_ = nullptr;
-  next_ = nullptr;
-  request_bytes_ = response_bytes_ = 0;
-  ready_ = suppressed_ = is_beyond_limit_ = sends_empty_ = false;
-  login_step_ = api::LoginStep::kNone;
-  throttle_ms_ = 0;
-  charge_.reset();
-  response_.reuse();
-  response_.write(int32_t{0});
-}
 
 Connection::Connection(Connections& owner, int socket, std::shared_ptr<api::ConnectionInfo> info,
                        uint16_t port, std::shared_ptr<const security::ListenerSecurity> security)
@@ -148,6 +83,7 @@ void Connection::close() {
   owner_.shard_.cancel(mute_timer_);
   owner_.shard_.cancel(read_on_timer_);
   owner_.shard_.forget(*this);
+  if (queued_events_ != 0) owner_.turn_queue_.remove(*this);
   if (stream_.tls() != nullptr) stream_.tls()->finish();
   owner_.forget(*this);
   uv_close(reinterpret_cast<uv_handle_t*>(&poll_), [](uv_handle_t* handle) {
@@ -222,6 +158,22 @@ void Connection::on_events(int status, int events) {
     events = UV_READABLE | UV_WRITABLE;
   }
   if (closing_) return;
+  owner_.turn_queue_.is_open() ? queue_up(events) : serve(events);
+}
+
+[[gnu::noinline]] void Connection::queue_up(int events) {
+  if (queued_events_ == 0) owner_.turn_queue_.add(*this);
+  queued_events_ |= events | kQueued;
+}
+
+void Connection::take_turn() {
+  const int events = std::exchange(queued_events_, 0);
+  if (!write_blocked_) write();
+  if (!closing_) resume();
+  if (!closing_) serve(events);
+}
+
+void Connection::serve(int events) {
   if ((events & UV_WRITABLE) != 0 && write_blocked_) {
     write_blocked_ = false;
     write();
@@ -315,6 +267,7 @@ void Connection::read() {
     }
     last_read_ms_ = owner_.shard_.clock().monotonic_ms();
     received_ns_ = uv_hrtime();
+    owner_.turn_queue_.note_time(received_ns_, last_read_ms_);
     if (!is_admitted_ && !note_certificate()) return;
     add_to(owner_.bytes_in_, static_cast<uint64_t>(size));
     reader_.received(static_cast<size_t>(size), owner_.slab_);
@@ -487,6 +440,7 @@ void Connection::slot_ready(Slot& slot, size_t response_bytes) {
 }
 
 void Connection::on_turn_end() {
+  if (owner_.turn_queue_.is_open()) return queue_up(0);
   if (!write_blocked_) write();
   if (closing_) return;
   resume();
@@ -561,6 +515,7 @@ void Connection::consume(size_t written) {
   add_to(owner_.bytes_out_, written);
   first_written_ += written;
   const uint64_t now_ns = uv_hrtime();
+  if (written > 0) owner_.turn_queue_.note_time(now_ns, last_write_ms_);
   while (first_ != nullptr && first_->ready_ && first_written_ >= first_->response_bytes_) {
     first_written_ -= first_->response_bytes_;
     pop_first(now_ns);

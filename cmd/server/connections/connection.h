@@ -85,6 +85,8 @@ class Connection final : public Shard::TurnEnd {
   const api::ConnectionInfo& info() const { return *info_; }
   std::string peer() const;
   void on_turn_end() override;
+  // It is the first in the TurnQueue.
+  void take_turn();
   // Its turn has come to shake hands.
   void begin_authentication();
   // It has sent what was not read yet.
@@ -98,6 +100,8 @@ class Connection final : public Shard::TurnEnd {
   static constexpr size_t kNoProgress = SIZE_MAX;
 
   void on_events(int status, int events);
+  void serve(int events);
+  void queue_up(int events);
   void on_error(int status);
   void on_end();
   void read();
@@ -138,6 +142,7 @@ class Connection final : public Shard::TurnEnd {
   const int socket_;
   uv_poll_t poll_;
   int polled_events_ = 0;
+  int queued_events_ = 0;  // not 0 while it is in the TurnQueue
   // What is written in it after the accept, is of the broker's shard.
   const std::shared_ptr<api::ConnectionInfo> info_;
   const uint16_t port_;

@@ -20,6 +20,7 @@
 #include "cmd/server/connections/pending_authentications.h"
 #include "cmd/server/connections/request_memory.h"
 #include "cmd/server/connections/response_memory.h"
+#include "cmd/server/connections/turn_queue.h"
 #include "cmd/server/net/receive_memory.h"
 #include "cmd/server/runtime/shard.h"
 
@@ -143,6 +144,7 @@ class Connections {
   BufferPool buffers_;
 
   std::vector<Connection*> live_;  // each knows its index
+  TurnQueue turn_queue_{shard_};
   PendingAuthentications pending_authentications_;
   size_t login_memory_ = 0;  // of request_memory_, held by clients that have yet to log in
   RequestMemory& request_memory_limit_;

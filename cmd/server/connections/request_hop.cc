@@ -30,6 +30,7 @@ void RequestHop::Request::dispatch() {
 RequestHop::~RequestHop() {
   connections_.forget(request_queue_);
   broker_.forget(response_queue_);
+  broker_.cancel(deferred_);
 }
 
 void RequestHop::request(const std::shared_ptr<api::ConnectionInfo>& info, wire::Bytes frame,
@@ -72,15 +73,20 @@ void RequestHop::receive_requests() {
   for (Delivery& delivery : deliveries) {
     if (!is_cut_) {  // else they are dropped
       for (Request& request : delivery.requests) to_serve_.push_back(std::move(request));
-      serve();
     }
+  }
+  serve();
+  for (const Delivery& delivery : deliveries) {
     for (const auto& info : delivery.closed) counter_.closed(*info);
     for (size_t i = 0; i < delivery.rooms_made; ++i) counter_.room_made();
   }
 }
 
 void RequestHop::serve() {
+  if (deferred_ != cluster::kNoTimer) return;
+  const int64_t deadline_ns = broker_.clock().precise_ns() + Shard::kRequestsNs;
   while (!to_serve_.empty()) {
+    if (broker_.clock().precise_ns() >= deadline_ns) return serve_on_next_turn();
     if (under_way_bytes_.load() >= kUnderWayMax) {
       is_waiting_.store(true);
       // Or everything has arrived meanwhile, and nobody will say so.
@@ -90,6 +96,13 @@ void RequestHop::serve() {
     to_serve_.pop_front();
     request.dispatch();
   }
+}
+
+void RequestHop::serve_on_next_turn() {
+  deferred_ = broker_.defer("requests", [this] {
+    deferred_ = cluster::kNoTimer;
+    serve();
+  });
 }
 
 void RequestHop::filled(Slot& slot) {

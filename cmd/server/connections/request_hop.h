@@ -97,6 +97,7 @@ class RequestHop {
   void call_on_broker(void (RequestHop::*function)());
   void receive_requests();
   void serve();
+  void serve_on_next_turn();
   void add_outcome(Outcome outcome);
   void send_outcomes();
   void arrive(std::vector<Outcome>& outcomes);
@@ -119,6 +120,7 @@ class RequestHop {
   ResponseQueue response_queue_;
   std::deque<Request> to_serve_;
   std::vector<Outcome> outcomes_;
+  cluster::TimerId deferred_ = cluster::kNoTimer;
   bool is_cut_ = false;
 
   std::atomic<size_t> under_way_bytes_ = 0;  // of responses: grows on the broker's shard

@@ -25,10 +25,8 @@ wire::Status HttpServer::open() {
   if (!socket.ok()) return socket.error();
   auto started = http::Server::start(
       *socket, options_.limits,
-      [&shard = shard_, &is_loading = is_loading_, weak = std::weak_ptr(handler_)](
-          http::ServerRequest request, wire::Reply<http::ServerResponse> reply) {
-        if (is_loading && request.method == "GET" && request.path == "/healthz")
-          return reply(http::plain_response(200, "ok"));
+      [&shard = shard_, weak = std::weak_ptr(handler_)](http::ServerRequest request,
+                                                        wire::Reply<http::ServerResponse> reply) {
         shard.post([weak, request = std::move(request), reply = std::move(reply)]() mutable {
           if (const auto handler = weak.lock()) (*handler)(request, std::move(reply));
         });

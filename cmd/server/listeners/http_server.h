@@ -1,10 +1,9 @@
 // The HTTP port of a node (odradek.http.listener).
 //
 // The sockets are served on a thread of their own (cmd/http/server.h).  Only the handler runs on the shard,
-// so /healthz responds only while the shard works, or loads the logs.  Lives on that shard.
+// so /healthz responds only while the shard works.  Lives on that shard.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -36,8 +35,6 @@ class HttpServer {
   HttpServer& operator=(const HttpServer&) = delete;
 
   wire::Status open();
-  // Meanwhile the other thread answers /healthz.
-  void set_loading(bool is_loading) { is_loading_ = is_loading; }
   // REQUIRES: open().
   uint16_t port() const { return port_; }
   const std::string& address() const { return address_; }
@@ -48,7 +45,6 @@ class HttpServer {
   const std::shared_ptr<const Handler> handler_;  // requests in the shard's inbox may outlive it
   std::string address_;
   uint16_t port_ = 0;
-  std::atomic<bool> is_loading_ = false;
   std::unique_ptr<http::Server> server_;
 };
 

@@ -20,7 +20,6 @@ class HostMachine final : public Machine {
   cluster::Timers& timers() override { return shard_; }
   void drop_pending() override { shard_.drop_pending(); }
   const wire::Clock& clock() const override { return shard_.clock(); }
-  void update_clock() override { shard_.update_clock(); }
   wire::Random& random() override { return random_; }
   storage::FileSystem& files() override { return *files_; }
 

@@ -27,8 +27,6 @@ class Machine {
   virtual void drop_pending() = 0;
 
   virtual const wire::Clock& clock() const = 0;
-  // The monotonic clock may stand still during a turn of the loop.  Call this after a long one.
-  virtual void update_clock() = 0;
   virtual wire::Random& random() = 0;
   virtual storage::FileSystem& files() = 0;
 

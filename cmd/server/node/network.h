@@ -89,6 +89,8 @@ class Network {
   // responses.  REQUIRES: serve(kBroker).
   virtual void drain_clients(wire::Callback<void()> done) = 0;
   virtual void close_connections(api::ListenerKind kind) = 0;
+  // Closes the connections of the broker's listeners, which go on accepting.
+  virtual void disconnect_clients() = 0;
   // The dynamic configs have changed.
   virtual void update_limits() = 0;
   // Nothing while a broker serves no clients yet.
@@ -105,8 +107,6 @@ class Network {
   // Does nothing without odradek.http.listener.  REQUIRES: routes lives until close_http().
   virtual wire::Status open_http(console::Routes& routes) = 0;
   virtual void close_http() = 0;
-  // The shard is about to load the logs, or has done so.  The process is alive meanwhile.
-  virtual void set_loading(bool /*is_loading*/) {}
 };
 
 }  // namespace server

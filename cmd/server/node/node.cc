@@ -139,6 +139,7 @@ Node::~Node() {
   local_transport_.close();
   network_->close();
   routes_.reset();
+  storage_->end_loading();
   threads_.stop();
   machine_.drop_pending();
   broker_.reset();
@@ -240,28 +241,25 @@ wire::Status Node::join_cluster() {
   return {};
 }
 
-bool Node::load_logs() {
-  if (storage_->has_logs()) return true;
+void Node::load_logs() {
+  if (storage_->has_logs()) return;
   state_ = State::kLoadingLogs;
-  timers_.note_work("loading the logs");
-  network_->set_loading(true);
-  const wire::Status loaded = storage_->load_logs();
-  network_->set_loading(false);
-  if (!loaded.ok()) fail(loaded.error());
-  // That may have taken seconds, and the controller counts them from each heartbeat.
-  machine_.update_clock();
-  return loaded.ok();
+  broker_->lifecycle().begin_loading();
+  storage_->load_logs([this](const wire::Status& loaded) {
+    loaded.ok() ? on_logs_loaded() : fail(loaded.error());
+  });
 }
 
-// Only the load tells whether the logs still have all records of the last process.
-void Node::load_logs_and_register() {
-  if (storage_->has_logs() || !load_logs()) return;
+void Node::on_logs_loaded() {
   state_ = State::kReadingMetadata;
-  broker_->lifecycle().release_registration(storage_->directories().previous_broker_epoch());
+  broker_->apply_dynamic_configs();
+  // Only the load tells whether the logs still have all records of the last process.
+  broker_->lifecycle().end_loading(storage_->directories().previous_broker_epoch());
+  if (stopped_) return stop(std::exchange(stopped_, nullptr));
+  if (broker_->is_registered()) start_replicas();
 }
 
 void Node::start_replicas() {
-  if (!load_logs()) return;
   broker_->start_replicas();
   // These wait to use partitions, so they get each image after the replicas.
   quorum_->loader().add_listener(startup_topics_);
@@ -309,13 +307,13 @@ void Node::on_image(const cluster::metadata::ImageChanges& changes,
     network_->update_limits();
     warn_of_ignored_configs();
   }
-  if (broker_ == nullptr) return;
+  if (broker_ == nullptr || state_ == State::kLoadingLogs) return;
   const bool is_starting = state_ == State::kReadingMetadata;
   // The static values count, too, so this does not wait for a change.
   if (configs_changed || is_starting) broker_->apply_dynamic_configs();
   if (!is_starting) return;
-  if (broker_->lifecycle().holds_registration()) next_turn(&Node::load_logs_and_register);
-  if (broker_->is_registered()) next_turn(&Node::start_replicas);
+  if (broker_->is_registered() || broker_->lifecycle().holds_registration())
+    next_turn(storage_->has_logs() ? &Node::start_replicas : &Node::load_logs);
 }
 
 void Node::warn_of_ignored_configs() {
@@ -337,7 +335,7 @@ void Node::warn_of_ignored_configs() {
 
 // As in Apache Kafka, only a broker that has caught up goes on, until its next start.
 void Node::on_metadata_fault(const wire::Error& why) {
-  if (state_ != State::kReadingMetadata && !config_.is_controller()) return;
+  if (state_ > State::kLoadingLogs && !config_.is_controller()) return;
   fail({why.code, fmt::format("the metadata log in {} cannot be read: {}. Start the release that "
                               "wrote it, or set log.dirs to another directory",
                               config_.metadata_log_dir(), why.detail)});
@@ -351,6 +349,7 @@ std::string Node::why_not_ready(console::Readiness wanted) const {
     return "listener " + *closed + " accepts no clients";
   if (state_ == State::kReadingMetadata)
     return quorum.leader == wire::kNoNode ? "no active controller" : "reading metadata";
+  if (state_ == State::kLoadingLogs) return "loading the logs";
   if (state_ != State::kServing) return "waiting to be unfenced, and for its first topics";
   std::string why_not = broker_->why_not_active();
   if (!why_not.empty() || wanted == console::Readiness::kServing) return why_not;
@@ -363,8 +362,9 @@ std::string Node::why_not_ready(console::Readiness wanted) const {
 
 void Node::stop(wire::Callback<void()> stopped) {
   if (state_ > State::kServing) return;
+  if (!stopped_) stopped_ = std::move(stopped);
+  if (state_ == State::kLoadingLogs) return wire::log::info("the stop waits for the logs to load");
   state_ = State::kLeaving;
-  stopped_ = std::move(stopped);
   network_->stop_accepting(ListenerKind::kBroker);
   storage_->stop_retention();
   startup_topics_.stop();

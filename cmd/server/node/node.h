@@ -56,7 +56,7 @@ class Node final : private cluster::metadata::ImageListener {
  public:
   enum class State : uint8_t {
     kReadingMetadata,  // up to its own registration; the controller's listeners serve
-    kLoadingLogs,      // within one turn of the loop
+    kLoadingLogs,      // on other threads; back to kReadingMetadata if it is not registered yet
     kFenced,           // until it is unfenced, and has tried its first topics once
     kServing,
     kLeaving,    // until the controller has moved its leaders away
@@ -100,9 +100,8 @@ class Node final : private cluster::metadata::ImageListener {
   wire::Status open_quorum();
   void make_broker();
   wire::Status join_cluster();
-  // False if the node has failed.
-  bool load_logs();
-  void load_logs_and_register();
+  void load_logs();
+  void on_logs_loaded();
   void start_replicas();
   void serve();
 

@@ -61,6 +61,17 @@ wire::NodeId transaction_coordinator(const MetadataImage& image,
   return leader != nullptr && !leader->fenced ? partition->leader : wire::kNoNode;
 }
 
+// Whether a partition of this leader has another replica that can take it over.
+bool has_followers(const cluster::metadata::TopicsImage& topics, wire::NodeId leader) {
+  for (const auto& [id, topic] : topics.by_id()) {
+    for (size_t index = 0; index < topic->partitions.size(); ++index) {
+      const auto& partition = *topic->partitions[index];
+      if (partition.leader == leader && partition.isr.size() > 1) return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 NodeBroker::NodeBroker(Ports ports)
@@ -118,6 +129,17 @@ std::string NodeBroker::why_not_active() const {
   return session_.why_not_active(ports_.quorum.contact(), ports_.machine.clock().monotonic_ms());
 }
 
+std::string NodeBroker::why_cut_off_from_all() const {
+  const wire::DurationMs now_ms = ports_.machine.clock().monotonic_ms();
+  std::string why = session_.why_cut_off(ports_.quorum.contact(), now_ms);
+  if (why.empty()) return {};
+  // While followers fetch, only the controllers are down, and this broker still leads.
+  const wire::DurationMs silence_ms =
+      clock_.monotonic_ms() - fetch_sessions_->last_follower_fetch_ms();
+  if (silence_ms <= 2 * wire::DurationMs{config_.get_int("replica.fetch.wait.max.ms")}) return {};
+  return has_followers(services_.image->topics(), config_.node_id()) ? why : "";
+}
+
 int32_t NodeBroker::fetcher_count() const {
   return static_cast<int32_t>(cluster::config::to_long(cluster::config::broker_value(
       "num.replica.fetchers", cluster::config::layers_of(config_, services_.image->configs()))));
@@ -143,6 +165,11 @@ void NodeBroker::start_replicas() {
       static_cast<size_t>(config_.get_int("max.incremental.fetch.session.cache.slots")), clock_,
       ports_.machine.random());
   services_.records.fetch_sessions = fetch_sessions_.get();
+  cut_off_watch_.emplace(
+      CutOffWatch::Ports{.timers = timers_,
+                         .heartbeat_interval_ms = config_.get_int("broker.heartbeat.interval.ms"),
+                         .why_cut_off = [this] { return why_cut_off_from_all(); },
+                         .disconnect_clients = [this] { ports_.network.disconnect_clients(); }});
   ports_.local_transport.serve_brokers(&services_);
   // The replicas get each image before the coordinators that live in them.
   cluster::metadata::ImageLoader& loader = ports_.quorum.loader();
@@ -301,6 +328,7 @@ void NodeBroker::make_share_sessions() {
 // --- Stop ----------------------------------------------------------------------------------------
 
 void NodeBroker::stop_replicas() {
+  cut_off_watch_.reset();
   if (has_replicas()) replicas_->shut_down();
 }
 
@@ -309,8 +337,9 @@ void NodeBroker::stop_coordinators() {
 }
 
 bool NodeBroker::has_unproven_logs() const {
+  const storage::LogDirectories& directories = ports_.storage.directories();
   return has_replicas() ? replicas_->has_unproven_logs()
-                        : ports_.storage.directories().has_crashed();
+                        : directories.has_crashed() || directories.is_damaged();
 }
 
 void NodeBroker::release_logs() {

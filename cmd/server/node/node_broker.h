@@ -13,6 +13,7 @@
 #include "cluster/membership/broker_lifecycle.h"
 #include "cmd/api/services.h"
 #include "cmd/metrics/replication_metrics.h"
+#include "cmd/server/node/cut_off_watch.h"
 #include "cmd/server/node/machine.h"
 #include "cmd/server/node/network.h"
 #include "cmd/server/node/node_quorum.h"
@@ -95,6 +96,8 @@ class NodeBroker {
   void make_transaction_verifier();
   void make_coordinators();
   void make_share_sessions();
+  // From the controllers and its followers; else empty.
+  std::string why_cut_off_from_all() const;
   int32_t fetcher_count() const;
 
   Ports ports_;
@@ -119,6 +122,7 @@ class NodeBroker {
   std::unique_ptr<cluster::replica::FetchSessionCache> fetch_sessions_;
   std::unique_ptr<cluster::share::DeadLetterWriter> dead_letters_;
   std::unique_ptr<cluster::share::ShareSessions> share_sessions_;
+  std::optional<CutOffWatch> cut_off_watch_;
 };
 
 }  // namespace server

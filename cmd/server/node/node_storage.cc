@@ -97,20 +97,39 @@ int NodeStorage::recovery_threads() const {
   return static_cast<int>(std::min(of_each_directory * count, kRecoveryThreadsMax));
 }
 
-wire::Status NodeStorage::load_logs() {
-  // The shard is one of the threads; the others end with this function.
+void NodeStorage::load_logs(wire::Callback<void(wire::Status)> done) {
   const int helping = recovery_threads() - 1;
-  const auto recovery =
-      ports_.machine.make_pool("recovery", helping, ThreadPool::Priority::kNormal);
-  wire::Status loaded = directories_->load(
-      [this](const std::string& topic) {
-        const auto& configs = ports_.services.image->configs();
-        return std::make_shared<const storage::LogOptions>(
-            cluster::options::partition_options(configs.topic(topic), layers()).log);
-      },
-      {.disk = recovery.get(), .count = static_cast<size_t>(helping)});
-  has_logs_ = loaded.ok();
-  return loaded;
+  recovery_ = ports_.machine.make_pool("recovery", helping, ThreadPool::Priority::kNormal);
+  loading_ = ports_.machine.make_pool("loading", 1, ThreadPool::Priority::kNormal);
+  ports_.services.records.log_directories = nullptr;
+  auto options_of = [image = ports_.services.image, &config = config_](const std::string& topic) {
+    const auto& configs = image->configs();
+    const auto layers = cluster::config::layers_of(config, configs);
+    return std::make_shared<const storage::LogOptions>(
+        cluster::options::partition_options(configs.topic(topic), layers).log);
+  };
+  const storage::Helpers helpers{.disk = recovery_.get(), .count = static_cast<size_t>(helping)};
+  const auto loaded = std::make_shared<wire::Status>();
+  loading_->run([this, loaded, options_of = std::move(options_of),
+                 helpers] { *loaded = directories_->load(options_of, helpers); },
+                [this, loaded, done = std::move(done)]() mutable {
+                  // On a turn of its own: this is called by one of the pools.
+                  timers_.schedule(0, [this, loaded, done = std::move(done)]() mutable {
+                    end_loading();
+                    ports_.services.records.log_directories = directories_.get();
+                    has_logs_ = loaded->ok();
+                    if (has_logs_) directories_->rewrite_damaged_checkpoints();
+                    done(std::move(*loaded));
+                  });
+                });
+}
+
+void NodeStorage::end_loading() {
+  if (loading_ == nullptr) return;
+  loading_->stop();
+  recovery_->stop();
+  loading_.reset();
+  recovery_.reset();
 }
 
 wire::Status NodeStorage::close_logs(int64_t broker_epoch) {

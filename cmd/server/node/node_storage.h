@@ -39,8 +39,11 @@ class NodeStorage {
 
   // Reads the identity, or formats the directories, and locks them.  Blocks.
   wire::Status open();
-  // Opens and recovers every log, with the topic configs of the current image.  Blocks.
-  wire::Status load_logs();
+  // Opens and recovers every log, with the topic configs of the current image.  Until `done` is called,
+  // directories() belongs to another thread.
+  void load_logs(wire::Callback<void(wire::Status)> done);
+  // Blocks until the threads of the load, if any, have ended.
+  void end_loading();
   bool has_logs() const { return has_logs_; }
   // Starts the watch of the directories and, on a broker, checkpoints, retention and the cleaner.
   // `watch_metadata_log` is part of the watch, and is told whether that log is in none of log.dirs.
@@ -86,6 +89,9 @@ class NodeStorage {
   std::unique_ptr<storage::LogDirectories> directories_;
   std::unique_ptr<storage::KeyValueStore> store_;
 
+  // While the logs load: one thread, and those that help it.
+  std::unique_ptr<ThreadPool> loading_;
+  std::unique_ptr<ThreadPool> recovery_;
   bool has_logs_ = false;
   wire::Callback<void(bool)> watch_metadata_log_;
   cluster::TimerId watch_timer_ = cluster::kNoTimer;

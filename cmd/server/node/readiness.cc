@@ -41,19 +41,25 @@ void OwnSession::on_heartbeat(Heartbeat heartbeat) {
 
 std::string OwnSession::why_not_active(const QuorumContact& quorum, wire::DurationMs now_ms) const {
   if (!last_) return "no controller has accepted a heartbeat yet";
+  if (std::string why = why_cut_off(quorum, now_ms); !why.empty()) return why;
+  if (last_->is_fenced) return "fenced by the controller";
+  return quorum.is_leader || quorum.last_fetch_ms || last_local_ms_ ? "" : "reading metadata";
+}
+
+std::string OwnSession::why_cut_off(const QuorumContact& quorum, wire::DurationMs now_ms) const {
+  if (!last_) return {};
   if (const wire::DurationMs silence_ms = now_ms - last_->at_ms; silence_ms > timeout_ms_) {
     return fmt::format(
         "cut off: no controller has accepted a heartbeat for {} ms, and the session lasts {} ms "
         "(broker.session.timeout.ms)",
         silence_ms, timeout_ms_);
   }
-  if (last_->is_fenced) return "fenced by the controller";
   if (quorum.is_leader) return {};
   // A leader that is cut off accepts its own heartbeats until it resigns, after 1.5 fetch timeouts.
   std::optional<wire::DurationMs> contact_ms = quorum.last_fetch_ms;
   if (last_local_ms_)
     contact_ms = std::max(contact_ms, {*last_local_ms_ - quorum.fetch_timeout_ms * 3 / 2});
-  if (!contact_ms) return "reading metadata";
+  if (!contact_ms) return {};
   const wire::DurationMs silence_ms = now_ms - *contact_ms;
   if (silence_ms <= std::max(timeout_ms_, quorum.fetch_timeout_ms)) return {};
   return fmt::format("cut off: no metadata from the active controller for {} ms", silence_ms);

@@ -40,6 +40,8 @@ class OwnSession {
   // Of each heartbeat that a controller has accepted.
   void on_heartbeat(Heartbeat heartbeat);
   std::string why_not_active(const QuorumContact& quorum, wire::DurationMs now_ms) const;
+  // Empty unless the session is over, as far as this broker can tell.
+  std::string why_cut_off(const QuorumContact& quorum, wire::DurationMs now_ms) const;
 
  private:
   const wire::DurationMs timeout_ms_;

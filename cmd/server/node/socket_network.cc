@@ -11,9 +11,11 @@
 #include "cmd/http/client.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/network_facts.h"
+#include "cmd/os/processors.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/connection_limits.h"
 #include "cmd/server/listeners/console_host.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace server {
@@ -28,6 +30,16 @@ constexpr uint64_t kFirstControllerConnection = uint64_t{1} << 63;
 constexpr size_t kControllerShare = 8;
 // A record of the default max.message.bytes, in base64.
 constexpr size_t kConsoleBodyBytesMax = size_t{2} << 20;
+
+ShardPlan shards_of(const cluster::config::BrokerConfig& config) {
+  if (!config.is_broker()) return {};
+  if (config.find("odradek.shards"))
+    return plan_shards(static_cast<size_t>(config.get_int("odradek.shards")));
+  const size_t processors = os::processors_of_process();
+  const size_t shards = default_shards(processors);
+  if (shards > 1) wire::log::info("odradek.shards={}, for {} processors", shards, processors);
+  return plan_shards(shards);
+}
 
 // The names by which clients of the HTTP port may call this node.
 std::set<std::string, std::less<>> http_names(const cluster::config::BrokerConfig& config) {
@@ -65,6 +77,7 @@ SocketNetwork::SocketNetwork(Shard& shard, wire::Random& random, Ports ports)
     : shard_(shard),
       ports_(std::move(ports)),
       config_(ports_.config),
+      shards_(shards_of(config_)),
       security_(shard, config_,
                 [this] {
                   listeners_.update();
@@ -74,7 +87,8 @@ SocketNetwork::SocketNetwork(Shard& shard, wire::Random& random, Ports ports)
                  {.self = config_.node_id(),
                   .timeouts = peer_timeouts(config_),
                   .channel = peer_channel_options(config_),
-                  .security = [this](cluster::PeerRole role) { return security_.towards(role); }}),
+                  .security = [this](cluster::PeerRole role) { return security_.towards(role); },
+                  .shards = shards_.for_peers}),
       listeners_(shard, config_, security_) {
   // The listeners may have waited for this machine's canonical name.
   shard.update_clock();
@@ -125,15 +139,20 @@ wire::Status SocketNetwork::serve(ListenerKind kind) {
         kFirstControllerConnection);
     return listeners_.serve(kind, *controller_clients_);
   }
-  clients_ = std::make_unique<ClientConnections>(
-      shard_, ports_.services, limits_of(kind), &listeners_.addresses(),
-      static_cast<size_t>(config_.get_int("odradek.shards")));
+  clients_ = std::make_unique<ClientConnections>(shard_, ports_.services, limits_of(kind),
+                                                 &listeners_.addresses(), 1 + shards_.for_clients);
   return listeners_.serve(kind, *clients_);
 }
 
 void SocketNetwork::close_connections(ListenerKind kind) {
   const auto& connections = kind == ListenerKind::kBroker ? clients_ : controller_clients_;
   if (connections != nullptr) connections->close_all();
+}
+
+void SocketNetwork::disconnect_clients() {
+  if (clients_ == nullptr) return;
+  for (const auto& [listener, count] : clients_->count_by_listener())
+    clients_->close_those_of(listener);
 }
 
 ConnectionLimits SocketNetwork::limits_of(ListenerKind kind) const {
@@ -204,10 +223,6 @@ wire::Status SocketNetwork::open_http(console::Routes& routes) {
   auto opened = http_->open();
   if (opened.ok()) ports_.services.http_port = http_->port();
   return opened;
-}
-
-void SocketNetwork::set_loading(bool is_loading) {
-  if (http_ != nullptr) http_->set_loading(is_loading);
 }
 
 // --- Keys and logins -----------------------------------------------------------------------------

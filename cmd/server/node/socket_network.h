@@ -1,6 +1,6 @@
 // The network of the program: TCP listeners, connections to other nodes, TLS, logins and the HTTP port.
 //
-// Lives on shard 0.  Other shards have connections of clients, and nothing else (client_connections.h).
+// Lives on shard 0.  Other shards have connections, and nothing else (client_connections.h, peer_shard.h).
 #pragma once
 
 #include <memory>
@@ -15,6 +15,7 @@
 #include "cmd/server/node/network.h"
 #include "cmd/server/peers/peer_transport.h"
 #include "cmd/server/runtime/shard.h"
+#include "cmd/server/runtime/shard_plan.h"
 #include "wire/base/random.h"
 
 namespace server {
@@ -34,6 +35,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   void stop_accepting(api::ListenerKind kind) override { listeners_.close(kind); }
   void drain_clients(wire::Callback<void()> done) override { clients_->drain(std::move(done)); }
   void close_connections(api::ListenerKind kind) override;
+  void disconnect_clients() override;
   void update_limits() override;
   std::optional<metrics::NetworkFacts> facts() const override;
 
@@ -42,7 +44,6 @@ class SocketNetwork final : public Network, private NetworkSecurity {
 
   wire::Status open_http(console::Routes& routes) override;
   void close_http() override { http_.reset(); }
-  void set_loading(bool is_loading) override;
 
   const Listeners& listeners() const { return listeners_; }
   const SecuritySnapshot& keys() const { return security_.snapshot(); }
@@ -65,6 +66,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   Shard& shard_;
   Ports ports_;
   const cluster::config::BrokerConfig& config_;
+  const ShardPlan shards_;
   NodeSecurity security_;
   PeerTransport transport_;
   // Null until their listeners serve.

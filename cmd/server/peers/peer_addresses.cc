@@ -3,11 +3,8 @@
 namespace server {
 
 std::optional<cluster::config::HostAndPort> PeerAddresses::find(cluster::Peer peer) const {
-  if (peer.role == cluster::PeerRole::kController) {
-    const auto found = controllers_.find(peer.node);
-    if (found == controllers_.end()) return std::nullopt;
-    return found->second;
-  }
+  if (const auto found = learnt_.find(peer); found != learnt_.end()) return found->second;
+  if (peer.role == cluster::PeerRole::kController) return std::nullopt;
   const auto* broker = image_ == nullptr ? nullptr : image_->broker(peer.node);
   const auto* endpoint = broker == nullptr ? nullptr : broker->endpoint(inter_broker_listener_);
   if (endpoint == nullptr) return std::nullopt;

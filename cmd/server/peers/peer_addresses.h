@@ -2,8 +2,8 @@
 //
 // Two address books, since a node with both roles has an address for each: controllers are known from
 // the configuration (controller.quorum.voters, controller.quorum.bootstrap.servers) and from what the
-// quorum replica learns, brokers from their registrations in the newest metadata image.  Lives on
-// shard 0.
+// quorum replica learns, brokers from their registrations in the newest metadata image.  Each shard
+// with connections to other nodes has its own.
 #pragma once
 
 #include <map>
@@ -25,7 +25,10 @@ class PeerAddresses final : public cluster::metadata::ImageListener {
   // The last word on a controller counts.  Bootstrap servers, whose ids are not known, have negative
   // ones, as in Apache Kafka: -2, -3, and so on.
   void learn_controller(wire::NodeId node, cluster::config::HostAndPort address) {
-    controllers_.insert_or_assign(node, std::move(address));
+    learn(cluster::controller_peer(node), std::move(address));
+  }
+  void learn(cluster::Peer peer, cluster::config::HostAndPort address) {
+    learnt_.insert_or_assign(peer, std::move(address));
   }
   // Nothing if the node is not known.
   std::optional<cluster::config::HostAndPort> find(cluster::Peer peer) const;
@@ -36,7 +39,7 @@ class PeerAddresses final : public cluster::metadata::ImageListener {
 
  private:
   const std::string inter_broker_listener_;
-  std::map<wire::NodeId, cluster::config::HostAndPort> controllers_;
+  std::map<cluster::Peer, cluster::config::HostAndPort> learnt_;
   cluster::metadata::ImagePtr image_;
 };
 

@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_def.h"
+#include "cmd/server/peers/peer_shard.h"
 
 namespace server {
 
@@ -70,25 +71,61 @@ PeerChannelOptions peer_channel_options(const cluster::config::BrokerConfig& con
   return options;
 }
 
+PeerTransport::PeerTransport(Shard& shard, LocalTransport& local, const PeerAddresses& addresses,
+                             wire::Random& random, Options options)
+    : shard_(shard),
+      local_(local),
+      addresses_(addresses),
+      options_(std::move(options)),
+      channels_(shard, addresses, random, options_.channel, options_.security,
+                [this](cluster::Peer peer, PeerLoss loss) { on_peer_lost(peer, loss); }) {}
+
+PeerTransport::~PeerTransport() = default;
+
+void PeerTransport::close() {
+  channels_.close();
+  shard_by_broker_.clear();
+  shards_.clear();
+}
+
+void PeerTransport::on_peer_lost(cluster::Peer peer, PeerLoss loss) {
+  if (on_lost_) on_lost_(peer, loss);
+}
+
+PeerShard& PeerTransport::shard_of(wire::NodeId broker) {
+  if (const auto found = shard_by_broker_.find(broker); found != shard_by_broker_.end())
+    return *found->second;
+  const size_t number = shard_by_broker_.size() % options_.shards;
+  if (number == shards_.size()) {
+    shards_.push_back(std::make_unique<PeerShard>(
+        shard_, fmt::format("peers {}", number + 1), options_.channel,
+        [this](cluster::Peer peer, PeerLoss loss) { on_peer_lost(peer, loss); }));
+  }
+  shard_by_broker_.emplace(broker, shards_[number].get());
+  return *shards_[number];
+}
+
 void PeerTransport::send(cluster::Peer peer, cluster::PeerRequest request,
                          wire::Callback<void(wire::Result<cluster::PeerResponse>)> done) {
   if (peer.node == options_.self) return local_.send(peer, std::move(request), std::move(done));
-  auto found = channels_.find(peer);
-  if (found == channels_.end()) {
-    if (!addresses_.find(peer)) {
-      return shard_.post([done = std::move(done), node = peer.node]() mutable {
-        done(wire::Error{wire::ErrorCode::kNetworkException,
-                         fmt::format("the address of node {} is not known", node)});
-      });
-    }
-    auto channel = std::make_unique<PeerChannel>(
-        PeerChannel::Ports{shard_, buffers_, addresses_, random_, options_.channel,
-                           options_.security, on_lost_},
-        peer);
-    found = channels_.emplace(peer, std::move(channel)).first;
+  auto address = addresses_.find(peer);
+  if (!address) {
+    return shard_.post([done = std::move(done), node = peer.node]() mutable {
+      done(wire::Error{wire::ErrorCode::kNetworkException,
+                       fmt::format("the address of node {} is not known", node)});
+    });
   }
   const wire::DurationMs timeout_ms = timeout_of(request, peer.role, options_.timeouts);
-  found->second->send(std::move(request), timeout_ms, std::move(done));
+  if (peer.role == PeerRole::kController || options_.shards == 0)
+    return channels_.send(peer, std::move(request), timeout_ms, std::move(done));
+  shard_of(peer.node).send({peer, *std::move(address), options_.security(peer.role)},
+                           std::move(request), timeout_ms, std::move(done));
+}
+
+void PeerTransport::with_channel(cluster::Peer peer, wire::Callback<void(PeerChannel&)> action) {
+  if (PeerChannel* const channel = channels_.find(peer)) return action(*channel);
+  const auto found = shard_by_broker_.find(peer.node);
+  if (found != shard_by_broker_.end()) found->second->with_channel(peer, std::move(action));
 }
 
 void PeerTransport::on_image(const cluster::metadata::ImageChanges& changes,
@@ -100,9 +137,8 @@ void PeerTransport::on_image(const cluster::metadata::ImageChanges& changes,
     const bool was_unfenced = before != nullptr && !before->fenced;
     const bool is_unfenced = now != nullptr && !now->fenced;
     if (was_unfenced && !is_unfenced) give_up(cluster::broker_peer(id), "it is fenced");
-    const auto channel = channels_.find(cluster::broker_peer(id));
-    if (!was_unfenced && is_unfenced && channel != channels_.end())
-      channel->second->connect_at_once();
+    if (!was_unfenced && is_unfenced)
+      with_channel(cluster::broker_peer(id), &PeerChannel::connect_at_once);
   }
 }
 
@@ -113,8 +149,7 @@ void PeerTransport::on_leader_change(cluster::metadata::LeaderAndEpoch leader) {
 }
 
 void PeerTransport::give_up(cluster::Peer peer, const char* why) {
-  const auto found = channels_.find(peer);
-  if (found != channels_.end()) found->second->give_up(why);
+  with_channel(peer, [why](PeerChannel& channel) { channel.give_up(why); });
 }
 
 }  // namespace server

@@ -3,6 +3,8 @@
 //
 // A response that does not come in time, or a node that cannot be reached, is NETWORK_EXCEPTION; a node
 // that has no version of the API in common with this one, UNSUPPORTED_VERSION.  Lives on shard 0.
+// Connections to brokers may have shards of their own (peer_shard.h).  Those to controllers stay here, where
+// no records are in their way.
 //
 // A node that is cut off from the others answers nothing, and closes nothing.  What it was asked as a
 // broker or as the controller fails when another has its place, and not after the request's timeout.
@@ -10,19 +12,21 @@
 
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cluster/transport.h"
-#include "cmd/server/net/receive_memory.h"
 #include "cmd/server/peers/local_transport.h"
 #include "cmd/server/peers/peer_addresses.h"
-#include "cmd/server/peers/peer_channel.h"
+#include "cmd/server/peers/peer_channels.h"
 #include "cmd/server/runtime/shard.h"
 #include "wire/base/callback.h"
 #include "wire/base/random.h"
 
 namespace server {
+
+class PeerShard;
 
 // How long a response may take, without the time for which a Fetch waits by its own wish.
 struct PeerTimeouts {
@@ -45,16 +49,13 @@ class PeerTransport final : public cluster::Transport, public cluster::metadata:
     PeerTimeouts timeouts;
     PeerChannelOptions channel;
     PeerSecurity security = [](cluster::PeerRole) { return nullptr; };
+    size_t shards = 0;  // for connections to brokers; each starts when it is needed
   };
 
   // REQUIRES: what is referenced outlives this.
   PeerTransport(Shard& shard, LocalTransport& local, const PeerAddresses& addresses,
-                wire::Random& random, Options options)
-      : shard_(shard),
-        local_(local),
-        addresses_(addresses),
-        random_(random),
-        options_(std::move(options)) {}
+                wire::Random& random, Options options);
+  ~PeerTransport() override;
 
   // Told when another node has closed a connection, or could not be connected to.  A process that has
   // ended is known so before its session is over; one that only closes what is idle takes the next
@@ -63,7 +64,7 @@ class PeerTransport final : public cluster::Transport, public cluster::metadata:
     on_lost_ = std::move(listener);
   }
   // Closes the connections; whoever still waits is forgotten.
-  void close() { channels_.clear(); }
+  void close();
 
   void send(cluster::Peer peer, cluster::PeerRequest request,
             wire::Callback<void(wire::Result<cluster::PeerResponse>)> done) override;
@@ -74,16 +75,19 @@ class PeerTransport final : public cluster::Transport, public cluster::metadata:
   void on_leader_change(cluster::metadata::LeaderAndEpoch leader) override;
 
  private:
+  void on_peer_lost(cluster::Peer peer, PeerLoss loss);
+  PeerShard& shard_of(wire::NodeId broker);
+  void with_channel(cluster::Peer peer, wire::Callback<void(PeerChannel&)> action);
   void give_up(cluster::Peer peer, const char* why);
 
   Shard& shard_;
   LocalTransport& local_;
   const PeerAddresses& addresses_;
-  wire::Random& random_;
   const Options options_;
-  BufferPool buffers_;
   wire::Callback<void(cluster::Peer, PeerLoss)> on_lost_;
-  std::map<cluster::Peer, std::unique_ptr<PeerChannel>> channels_;
+  PeerChannels channels_;
+  std::vector<std::unique_ptr<PeerShard>> shards_;
+  std::map<wire::NodeId, PeerShard*> shard_by_broker_;
   wire::NodeId controller_ = wire::kNoNode;  // the last that was active
 };
 

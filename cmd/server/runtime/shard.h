@@ -33,6 +33,9 @@ class Shard final : public cluster::Timers {
     bool turn_end_due_ = false;
   };
 
+  // When requests have taken so much of a turn, the others wait until timers and sockets were looked at.
+  static constexpr int64_t kRequestsNs = 10'000'000;
+
   // The thread that constructs a shard, runs it.
   Shard();
   ~Shard() override;

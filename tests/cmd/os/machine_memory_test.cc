@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "cmd/os/processors.h"
+
 namespace os {
 namespace {
 
@@ -39,6 +41,27 @@ TEST_F(MachineMemoryTest, TheFirstVersionOfGroupsHasItsOwnFiles) {
   limit("/memory/docker/1/memory.limit_in_bytes", "536870912");
   EXPECT_EQ(memory_limit_of_groups("5:cpu:/docker/1\n4:memory:/docker/1\n0::/\n", root_),
             536870912U);
+}
+
+using ProcessorsTest = MachineMemoryTest;
+
+TEST_F(ProcessorsTest, AQuotaCountsInWholeProcessors) {
+  limit("/pod/cpu.max", "450000 100000");
+  limit("/pod/broker/cpu.max", "max 100000");
+  limit("/small/cpu.max", "10000 100000");
+  EXPECT_EQ(processor_limit_of_groups("0::/pod/broker\n", root_), 4U);
+  EXPECT_EQ(processor_limit_of_groups("0::/small\n", root_), 1U);
+  EXPECT_EQ(processor_limit_of_groups("0::/other\n", root_), SIZE_MAX);
+  EXPECT_GE(processors_of_process(), 1U);
+}
+
+TEST_F(ProcessorsTest, TheFirstVersionOfGroupsHasItsOwnFiles) {
+  limit("/cpu/cpu.cfs_quota_us", "-1");
+  limit("/cpu/cpu.cfs_period_us", "100000");
+  limit("/cpu/docker/cpu.cfs_quota_us", "300000");
+  limit("/cpu/docker/cpu.cfs_period_us", "100000");
+  EXPECT_EQ(processor_limit_of_groups("3:cpu,cpuacct:/docker\n", root_), 3U);
+  EXPECT_EQ(processor_limit_of_groups("3:cpuset:/docker\n2:cpu:/\n", root_), SIZE_MAX);
 }
 
 TEST_F(MachineMemoryTest, ThisProcessHasSome) {

@@ -23,7 +23,6 @@ class SimMachine final : public server::Machine {
   cluster::Timers& timers() override;
   void drop_pending() override;
   const wire::Clock& clock() const override;
-  void update_clock() override {}
   wire::Random& random() override { return random_; }
   storage::FileSystem& files() override;
   std::unique_ptr<server::ThreadPool> make_pool(const char* name, int threads,

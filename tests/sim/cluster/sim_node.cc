@@ -74,8 +74,7 @@ bool SimNode::is_running() const {
 
 bool SimNode::is_shard_sync_a_fault() const {
   if (!is_up() || is_starting_ || is_inspected_ || loop_.is_in_disk_work()) return false;
-  const State state = process_->node.state();
-  return state != State::kLoadingLogs && state != State::kClosed;
+  return process_->node.state() != State::kClosed;
 }
 
 server::Node& SimNode::node() {

@@ -1,4 +1,5 @@
 // Connections over real loopback sockets, with the broker's loop turned by the test: on that loop, and on two of their own.
+#include <list>
 #include <thread>
 
 #include <gtest/gtest.h>
@@ -130,6 +131,30 @@ TEST_P(ConnectionTest, AnswersPipelinedRequestsInOrderBeyondTheInFlightLimit) {
   client.send(requests);
   for (int32_t i = 0; i < 500; ++i) ASSERT_EQ(client.receive_correlation_id(), i);
   EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
+}
+
+// Together they need far more than the share of one turn.
+TEST_P(ConnectionTest, ServesClientsThatQueueUpForTheirTurn) {
+  constexpr int32_t kRequests = 200;
+  start();
+  std::list<Client> clients;
+  while (clients.size() < 100) {
+    clients.emplace_back(shard_, listener_->port());
+    turn(1);
+  }
+  ASSERT_TRUE(eventually([&] { return count() == clients.size(); }));
+  std::string requests;
+  for (int32_t i = 0; i < kRequests; ++i) requests += api_versions_request(3, i);
+  for (Client& client : clients) client.send(requests);
+  turn(1);
+  while (clients.size() > 5) {
+    clients.front().reset_at_end();
+    clients.pop_front();
+  }
+  for (Client& client : clients) {
+    for (int32_t i = 0; i < kRequests; ++i) ASSERT_EQ(client.receive_correlation_id(), i);
+  }
+  EXPECT_TRUE(eventually([&] { return count() == clients.size(); }));
 }
 
 TEST_P(ConnectionTest, GoesOnWhenAClientThatDidNotReadReadsAgain) {
@@ -432,7 +457,9 @@ TEST_P(ConnectionTest, DoesNotHearAClientThatIsOverItsQuotaForAWhile) {
   constexpr wire::DurationMs kWindowMs = 50;  // the most that a client's time costs it
   cluster::quota::ClientQuotas quotas({.clients = {.count = 2, .length_ms = kWindowMs}},
                                       shard_.clock());
-  quotas.update({{{{"client-id", "test"}}, {{"request_percentage", 1e-6}}}});
+  cluster::metadata::ClientQuotasImage limits;
+  cluster::metadata::set_quota(limits, {{"client-id", "test"}}, "request_percentage", 1e-6);
+  quotas.update(limits);
   services_.clock = &shard_.clock();
   services_.clients.quotas = &quotas;
   start();

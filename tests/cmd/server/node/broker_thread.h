@@ -33,6 +33,7 @@ class BrokerThread {
         {"controller.quorum.bootstrap.servers", "127.0.0.1:9093"},
         {"log.dirs", "/odradek"},
         {"odradek.durability", "memory"},
+        {"odradek.shards", "1"},
         {"offsets.topic.replication.factor", "1"},
         {"group.initial.rebalance.delay.ms", "0"},
     };

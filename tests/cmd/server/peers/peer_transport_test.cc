@@ -285,6 +285,51 @@ TEST_F(PeerTransportTest, ANodeThatNobodyKnowsCannotBeReached) {
   EXPECT_EQ(ask(wire::kNoNode, wire::VoteRequest()).error().code, ErrorCode::kNetworkException);
 }
 
+class PeerShardTest : public PeerTransportTest {
+ protected:
+  PeerShardTest() { options_.shards = 2; }
+
+  void ask_broker(wire::NodeId node, uint16_t port) {
+    addresses_.learn(cluster::broker_peer(node), {"127.0.0.1", port});
+    transport().send(cluster::broker_peer(node), wire::ApiVersionsRequest(),
+                     [this](wire::Result<PeerResponse> result) {
+                       EXPECT_TRUE(shard_.on_own_thread());
+                       results_.push_back(result.ok());
+                     });
+  }
+  void await_results(size_t count) {
+    while (results_.size() < count) shard_.run_once(true);
+  }
+  static FakeNode::Respond broker() {
+    return [](const wire::RequestHeader& header, wire::Reader&) {
+      return std::optional(FakeNode::versions(header, ApiKey::kApiVersions, 0, 3));
+    };
+  }
+
+  std::vector<bool> results_;
+};
+
+TEST_F(PeerShardTest, ResponsesAndLossesArriveOnTheFirstShard) {
+  auto node = std::make_unique<FakeNode>(broker());
+  const uint16_t port = node->port();
+  for (const wire::NodeId id : {2, 3, 4}) ask_broker(id, port);
+  await_results(3);
+  EXPECT_EQ(results_, std::vector<bool>(3, true));
+  node.reset();
+  while (lost_.size() < 3) shard_.run_once(true);
+  ask_broker(2, port);
+  await_results(4);
+  EXPECT_FALSE(results_.back());
+}
+
+TEST_F(PeerShardTest, WhoWaitsIsForgottenAtTheClose) {
+  const FakeNode node(broker());
+  ask_broker(2, node.port());
+  transport().close();
+  shard_.run_once(false);
+  EXPECT_TRUE(results_.empty());
+}
+
 TEST(PeerTimeouts, AFetchMayWaitAsLongAsItAsksTo) {
   const PeerTimeouts timeouts{.quorum_ms = 2'000, .replica_ms = 30'000};
   wire::FetchRequest fetch;
