@@ -41,12 +41,13 @@ wire::Status LogFolder::clear_manifest() {
   if (manifest_ == ManifestState::kNotKept || manifest_ == ManifestState::kEmpty) return {};
   manifest_ = ManifestState::kEmpty;
   activity_.take();
-  // By names alone, which keep their order with the renames that follow.
+  // By names alone, which keep their order with the renames that follow.  In one step, because a start
+  // takes a missing manifest for damage.
   return directory_.change([path = path_of(kManifestFile)](FileSystem& files) {
-    if (auto status = files.exists(path) ? files.remove(path) : wire::Status(); !status)
-      return status;
-    const auto file = files.open(path, OpenMode::kCreate);
-    return file ? wire::Status() : file.error();
+    const std::string empty = path + ".empty.tmp";
+    if (const auto file = files.open(empty, OpenMode::kCreate); !file)
+      return wire::Status(file.error());
+    return files.rename(empty, path);
   });
 }
 

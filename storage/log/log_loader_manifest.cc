@@ -27,9 +27,7 @@ wire::Status LogLoader::read_manifest() {
   if (!std::ranges::binary_search(names_, name)) {
     // Whoever deletes a segment leaves the file.
     do_without_manifest(/*has_current_start=*/true);
-    // A power cut may have taken it.  The next start must not believe an old checkpoint.
-    const std::vector<wire::Offset> found = base_offsets_in(names_);
-    return !found.empty() && found.front() > 0 ? log_.folder_.clear_manifest() : wire::Status();
+    return {};
   }
   const auto text = read_file(files(), in_log(name));
   auto parsed = text && trusts_manifest_ ? Manifest::parse(text->view()) : std::nullopt;

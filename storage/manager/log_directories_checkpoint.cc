@@ -14,6 +14,7 @@ namespace storage {
 namespace {
 
 constexpr unsigned kCheckpointsOfEverything = kRestingSweepMs / kSweepIntervalMs;
+constexpr size_t kRestingLogsPerTurn = 1'000;
 // So many dirty logs are synced each second, whatever they hold; of more, small ones take turns.  A
 // sync costs as much as dozens of small produce requests.
 constexpr size_t kDirtyLogsMax = 64;
@@ -60,10 +61,16 @@ void LogDirectories::checkpoint() {
   // Of thousands of partitions most rest, and cost nothing but once a minute.
   const bool everything = checkpoints_++ % kCheckpointsOfEverything == 0;
   dirty_before_ = std::exchange(dirty_, 0);
-  if (everything) {
-    for (const Log* log : open_logs()) log->folder().activity().take();
-  }
   for (const auto& state : states_) {
+    std::vector<TopicPartition>& resting = state->resting;
+    if (everything && resting.empty()) {
+      for (const Log* log : open_logs(state->directory)) resting.push_back(log->name());
+    }
+    for (size_t i = 0; i < kRestingLogsPerTurn && !resting.empty(); ++i, resting.pop_back()) {
+      for (const Log* log : {find(resting.back()), future(resting.back())}) {
+        if (log != nullptr) log->folder().activity().take();
+      }
+    }
     for (Log* log : state->directory->active_logs().all()) tend(*log);
     state->checkpoints.write_if_changed();
   }

@@ -20,6 +20,7 @@ struct LogDirectories::State {
   RetentionPass retention;
   bool clean = false;  // the last stop was orderly
   bool has_crash_mark = false;
+  std::vector<TopicPartition> resting = {};  // whose look of this minute is still to come
   bool has_damaged_checkpoint = false;
   bool has_kept_manifests = false;  // the last program that used it
   bool nothing_lost = false;        // or only the process died: see boot_mark.h

@@ -1,5 +1,7 @@
 #include "storage/manager/retention_pass.h"
 
+#include <algorithm>
+
 #include "wire/base/log.h"
 
 namespace storage {
@@ -7,6 +9,8 @@ namespace {
 
 // Consumers wait behind the reads of these logs.
 constexpr size_t kReadAtOnceMax = 64;
+// Clients wait for the shard meanwhile.
+constexpr size_t kLogsPerTurnMax = 1'000;
 
 }  // namespace
 
@@ -17,7 +21,8 @@ void RetentionPass::begin(const std::vector<Log*>& logs) {
 
 void RetentionPass::resume() {
   std::vector<TopicPartition> being_read;
-  while (!due_.empty() && being_read.size() < kReadAtOnceMax && directory_.online() &&
+  const size_t left_over = due_.size() - std::min(due_.size(), kLogsPerTurnMax);
+  while (due_.size() > left_over && being_read.size() < kReadAtOnceMax && directory_.online() &&
          !directory_.is_backlogged()) {
     TopicPartition name = std::move(due_.front());
     due_.pop_front();

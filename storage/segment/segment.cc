@@ -98,7 +98,10 @@ wire::Status Segment::write(const wire::Bytes& bytes) {
 }
 
 wire::Status Segment::write_at(int64_t position, std::span<const wire::Bytes> chunks) {
-  if (auto status = open_file(); !status) return status;
+  used_ = true;
+  if (!file_ || file_->needs_reopening()) [[unlikely]] {
+    if (auto status = open_file(); !status) return status;
+  }
   modified_ms_ = directory_.services().clock.wall_ms();
   wire::Status status = file_->write(position, chunks);
   directory_.write_if_large();

@@ -152,6 +152,21 @@ void Connection::update_interest() {
   });
 }
 
+[[gnu::always_inline]] inline void Connection::serve(int events) {
+  if ((events & UV_WRITABLE) != 0 && write_blocked_) {
+    write_blocked_ = false;
+    write();
+    if (closing_) return;
+    resume();
+    if (closing_) return;
+  }
+  if ((events & UV_READABLE) != 0) {
+    read();
+    if (closing_) return;
+  }
+  update_interest();
+}
+
 void Connection::on_events(int status, int events) {
   if (status < 0 || (events & UV_PRIORITIZED) != 0) {
     on_error(status);
@@ -171,21 +186,6 @@ void Connection::take_turn() {
   if (!write_blocked_) write();
   if (!closing_) resume();
   if (!closing_) serve(events);
-}
-
-void Connection::serve(int events) {
-  if ((events & UV_WRITABLE) != 0 && write_blocked_) {
-    write_blocked_ = false;
-    write();
-    if (closing_) return;
-    resume();
-    if (closing_) return;
-  }
-  if ((events & UV_READABLE) != 0) {
-    read();
-    if (closing_) return;
-  }
-  update_interest();
 }
 
 // The client has reset the connection, or the network has lost it.  What it sent before can still be

@@ -144,6 +144,8 @@ Node::~Node() {
   machine_.drop_pending();
   broker_.reset();
   machine_.drop_pending();
+  // Produce requests may wait in it, and their replies need the network.
+  services_.records.produce_memory.reset();
   quorum_.reset();
   machine_.drop_pending();
   storage_.reset();

@@ -1,5 +1,7 @@
 #include "sim/cluster/supervisor.h"
 
+#include <algorithm>
+
 namespace sim {
 
 void Supervisor::adopt(SimNode& node) {
@@ -34,7 +36,12 @@ void Supervisor::release(SimNode& node) {
 }
 
 void Supervisor::allow_exit(const SimNode& node) {
-  processes_[node.address()].may_exit = node.incarnation();
+  uint64_t& last = processes_[node.address()].may_exit;
+  last = std::max(last, node.incarnation());
+}
+
+void Supervisor::allow_exit_of_next(const SimNode& node) {
+  processes_[node.address()].may_exit = node.incarnation() + 1;
 }
 
 void Supervisor::allow_exits(const SimNode& node, bool allowed) {
@@ -58,7 +65,7 @@ bool Supervisor::hides_data_loss() {
 
 void Supervisor::on_exit(SimNode& node, const wire::Error* why) {
   const Process& process = processes_[node.address()];
-  if (why != nullptr && !process.may_always_exit && process.may_exit != node.incarnation())
+  if (why != nullptr && !process.may_always_exit && process.may_exit < node.incarnation())
     world_.history.fail("node {} exits: {}", node.id(), why->detail);
   world_.scheduler.after(100 + world_.up_to(400), [this, &node] { start(node); });
 }

@@ -34,6 +34,8 @@ class Supervisor {
 
   // The present process may exit with an error.
   void allow_exit(const SimNode& node);
+  // And so may the next one.
+  void allow_exit_of_next(const SimNode& node);
   // So may all processes of the node.
   void allow_exits(const SimNode& node, bool allowed);
 
@@ -48,7 +50,7 @@ class Supervisor {
   struct Process {
     bool is_held = false;
     bool may_always_exit = false;
-    uint64_t may_exit = 0;  // an incarnation
+    uint64_t may_exit = 0;  // up to this incarnation
     bool has_lost_data = false;
   };
 

@@ -17,9 +17,9 @@ class WriteBackFailure final : public Operation {
     supervisor_.allow_exit(*broker);
     broker->files().fail_write_back();
     after(world_.up_to(50), [this, broker] {
-      supervisor_.restart(*broker);
       // Linux tells the next process of a failure that nobody has seen, as that of an index.
-      after(200, [this, broker] { supervisor_.allow_exit(*broker); });
+      supervisor_.allow_exit_of_next(*broker);
+      supervisor_.restart(*broker);
       after(400 + world_.up_to(1'500), [this, broker] { cut_power(*broker); });
     });
   }
