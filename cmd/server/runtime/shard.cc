@@ -173,7 +173,7 @@ cluster::TimerId Shard::defer(const char* work, wire::Callback<void()> slice) {
 }
 
 void Shard::end_turn() {
-  run_posted();
+  if (!posted_here_.empty()) run_posted();
   // Each once: a connection that has more to do gets its next turn after the others had theirs.
   ending_.swap(turn_ends_);
   for (size_t i = 0; i < ending_.size(); ++i) {
@@ -183,7 +183,7 @@ void Shard::end_turn() {
     object->on_turn_end();
   }
   ending_.clear();
-  run_posted();
+  if (!posted_here_.empty()) run_posted();
   // There is more: come back without waiting.
   if (!posted_here_.empty() || !turn_ends_.empty()) uv_async_send(&wake_);
 }
