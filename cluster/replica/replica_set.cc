@@ -242,8 +242,10 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
     replicas.unlocated.erase(index);
   }
   if (!strays_checked_) {
+    // With syncs even a crash leaves an epoch.  A restored backup has none.
     const bool is_suspect =
         directories_.is_damaged() ||
+        (services_.sync_queue != nullptr && directories_.previous_broker_epoch() < 0) ||
         stands_in(partition->log(), directories_, wanted.directory(services_.node_id));
     if (is_suspect || directories_.has_crashed())
       replicas.unproven.try_emplace(index, Unproven{.is_suspect = is_suspect});

@@ -1,6 +1,10 @@
 #include "cmd/os/worker_thread.h"
 
-#include <pthread.h>
+#include <cstring>
+#include <memory>
+#include <utility>
+
+#include <fmt/core.h>
 #include <signal.h>
 
 namespace os {
@@ -14,6 +18,28 @@ void begin_worker_thread(const char* name) {
   sigfillset(&all);
   pthread_sigmask(SIG_BLOCK, &all, nullptr);
   name_this_thread(name);
+}
+
+wire::Result<pthread_t> start_worker_thread(std::string name, wire::Callback<void()> body) {
+  struct Start {
+    std::string name;
+    wire::Callback<void()> body;
+  };
+  const auto run = [](void* argument) -> void* {
+    const std::unique_ptr<Start> start(static_cast<Start*>(argument));
+    begin_worker_thread(start->name.c_str());
+    start->body();
+    return nullptr;
+  };
+  auto* const start = new Start{std::move(name), std::move(body)};
+  pthread_t thread{};
+  const int error = pthread_create(&thread, nullptr, run, start);
+  if (error == 0) return thread;
+  const std::unique_ptr<Start> unused(start);
+  return wire::Error{
+      wire::ErrorCode::kUnknownServerError,
+      fmt::format("the thread '{}' cannot be started: {}. Raise `ulimit -u` or pids.max",
+                  unused->name, std::strerror(error))};
 }
 
 }  // namespace os

@@ -132,6 +132,9 @@ wire::Status LogDirectories::Loading::find_logs(State& state) {
   loaded.log_starts = read_or_empty(kLogStartOffsetFile);
   loaded.high_watermarks = read_or_empty(kHighWatermarkFile);
   loaded.compacted = read_or_empty(kCleanerOffsetFile);
+  // Nothing tells then whether a log is missing.
+  owner_.is_damaged_ |= state.clean && !files.exists(join_path(path, kRecoveryPointFile)) &&
+                        !files.exists(join_path(path, kHighWatermarkFile));
   state.has_kept_manifests = !is_of_another_program(files, join_path(path, kLogStartOffsetFile));
   names_.clear();
   for (const DirectoryEntry& entry : *entries) {
@@ -151,7 +154,10 @@ wire::Status LogDirectories::Loading::find_logs(State& state) {
 void LogDirectories::Loading::note_lost_logs() {
   for (const auto& state : owner_.states_) {
     if (!state->directory->online()) continue;
-    for (const auto& [name, offset] : state->loaded.recovery_points) {
+    // Either file may be gone with the log.
+    OffsetCheckpoint ends = state->loaded.recovery_points;
+    ends.insert(state->loaded.high_watermarks.begin(), state->loaded.high_watermarks.end());
+    for (const auto& [name, offset] : ends) {
       if (offset == 0 || all_names_.contains(name) || renamed_[state.get()].contains(name))
         continue;
       // After a crash it may have been deleted in the last second.

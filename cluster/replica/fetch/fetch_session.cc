@@ -1,5 +1,6 @@
 #include "cluster/replica/fetch/fetch_session.h"
 
+#include <algorithm>
 #include <limits>
 #include <tuple>
 #include <utility>
@@ -17,6 +18,8 @@ constexpr int32_t kFinalEpoch = -1;   // a full request that closes its session
 // A session is not evicted for a more valuable one before it is this old, nor kept unused for
 // longer.
 constexpr wire::DurationMs kEvictionMs = 120'000;
+// A follower that waits longer leaves the ISR.
+constexpr int32_t kFollowerWaitMaxMs = 30'000;
 
 int32_t next_epoch(int32_t epoch) {
   if (epoch < 0) return kFinalEpoch;
@@ -122,7 +125,10 @@ FetchContext FetchSessionCache::begin(const wire::FetchRequest& request, int16_t
   using Kind = FetchContext::Kind;
   const bool uses_topic_ids = version >= 13;
   const bool is_follower = request.replica_id >= 0 || request.replica_state.replica_id >= 0;
-  if (is_follower) last_follower_fetch_ms_ = clock_.monotonic_ms();
+  if (is_follower)
+    last_follower_fetch_ms_ =
+        std::max(last_follower_fetch_ms_,
+                 clock_.monotonic_ms() + std::clamp(request.max_wait_ms, 0, kFollowerWaitMaxMs));
   const bool is_full =
       request.session_epoch == kInitialEpoch || request.session_epoch == kFinalEpoch;
   if (is_full) {

@@ -135,7 +135,7 @@ class FetchSessionCache {
   FetchContext begin(const wire::FetchRequest& request, int16_t version);
 
   size_t size() const { return sessions_.size(); }
-  // Monotonic; 0: never.
+  // Until when fetches of followers may have waited here.  Monotonic; 0: never.
   wire::DurationMs last_follower_fetch_ms() const { return last_follower_fetch_ms_; }
 
  private:

@@ -33,22 +33,25 @@ ClientConnections::ClientConnections(Shard& broker, api::Services& services,
       addresses_(addresses),
       request_memory_limit_(limits_.request_memory_max),
       throttled_(broker),
-      members_(shards == 1 ? 1 : shards - 1),
       first_id_(first_id) {
   CHECK(shards >= 1);
-  for (size_t number = 0; number < members_.size(); ++number) {
-    Member& member = members_[number];
-    if (shards > 1) {
-      member.thread = std::make_unique<ShardThread>(fmt::format("shard {}", number + 1));
-      member.hop = std::make_unique<RequestHop>(member.thread->shard(), broker_, services_, *this);
-    }
-    member.connections = std::make_unique<Connections>(
-        Connections::Ports{.shard = shards > 1 ? member.thread->shard() : broker_,
-                           .services = services_,
-                           .counter = *this,
-                           .request_memory = request_memory_limit_,
-                           .hop = member.hop.get()},
-        share_of(limits_));
+  for (size_t number = 1; number < shards; ++number) {
+    auto thread = ShardThread::start(fmt::format("shard {}", number));
+    if (thread == nullptr) break;
+    members_.emplace_back().thread = std::move(thread);
+  }
+  if (members_.empty()) members_.emplace_back();
+  for (Member& member : members_) {
+    Shard& shard = member.thread != nullptr ? member.thread->shard() : broker_;
+    if (member.thread != nullptr)
+      member.hop = std::make_unique<RequestHop>(shard, broker_, services_, *this);
+    member.connections =
+        std::make_unique<Connections>(Connections::Ports{.shard = shard,
+                                                         .services = services_,
+                                                         .counter = *this,
+                                                         .request_memory = request_memory_limit_,
+                                                         .hop = member.hop.get()},
+                                      share_of(limits_));
   }
 }
 
@@ -184,6 +187,11 @@ void ClientConnections::close_those_of(const std::string& listener) {
       connections->close_those_of(listener);
     });
   }
+}
+
+void ClientConnections::close_waiting() {
+  for (Member& member : members_)
+    member.run([connections = member.connections.get()] { connections->close_waiting(); });
 }
 
 void ClientConnections::set_limits(ConnectionLimits limits) {

@@ -61,6 +61,8 @@ class ClientConnections final : public ConnectionCounter {
   void close_all();
   // Closes the connections of a listener that was removed.
   void close_those_of(const std::string& listener);
+  // Closes those whose oldest request waits for something.
+  void close_waiting();
   const ConnectionLimits& limits() const { return limits_; }
   // Other limits than before, while running.
   void set_limits(ConnectionLimits limits);

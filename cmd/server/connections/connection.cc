@@ -282,6 +282,7 @@ void Connection::read_on() {
   if (!may_read() || read_on_timer_ != cluster::kNoTimer) return;
   read_on_timer_ = owner_.shard_.schedule(0, [this] {
     read_on_timer_ = cluster::kNoTimer;
+    if (owner_.turn_queue_.is_open()) return queue_up(may_read() ? UV_READABLE : 0);
     if (may_read()) read();
     if (!closing_) update_interest();
   });

@@ -58,6 +58,17 @@ void Connections::close_those_of(const std::string& listener) {
   }
 }
 
+// Those that are served at once stay: a producer would send again what was appended.
+void Connections::close_waiting() {
+  constexpr uint64_t kWaitingNs = 50'000'000;
+  const uint64_t now_ns = uv_hrtime();
+  for (size_t i = live_.size(); i-- > 0;) {
+    const Slot* const oldest = i < live_.size() ? live_[i]->first_ : nullptr;
+    if (oldest != nullptr && !oldest->ready_ && now_ns - oldest->received_ns_ >= kWaitingNs)
+      live_[i]->close();
+  }
+}
+
 void Connections::take(AcceptedClient client) {
   const int on = 1;
   setsockopt(client.socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));

@@ -86,6 +86,7 @@ class Connections {
   void drain(wire::Callback<void()> done);
   void close_all();
   void close_those_of(const std::string& listener);
+  void close_waiting();
 
   // On any thread.
   size_t request_memory() const { return request_memory_.load(std::memory_order_relaxed); }

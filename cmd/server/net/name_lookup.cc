@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <mutex>
-#include <thread>
 #include <utility>
 
 #include "cmd/os/resolve.h"
+#include "cmd/os/worker_thread.h"
 
 namespace server {
 
@@ -32,15 +32,30 @@ NameLookup::NameLookup(Shard& shard, std::vector<std::string> hosts,
     : mailbox_(std::make_shared<Mailbox>()) {
   mailbox_->shard = &shard;
   mailbox_->done = std::move(done);
-  std::thread([mailbox = mailbox_, hosts = std::move(hosts)]() mutable {
-    std::vector<Result> results;
-    for (std::string& host : hosts) results.push_back(look_up_name(std::move(host)));
+  const auto finish = [mailbox = mailbox_](std::vector<Result> results) {
     const std::lock_guard lock(mailbox->mutex);
     if (mailbox->shard == nullptr) return;
     mailbox->shard->post([mailbox, results = std::move(results)]() mutable {
       if (mailbox->done) mailbox->done(std::move(results));
     });
-  }).detach();
+  };
+  const auto thread = os::start_worker_thread("name lookup", [finish, hosts] {
+    std::vector<Result> results;
+    results.reserve(hosts.size());
+    for (const std::string& host : hosts) results.push_back(look_up_name(host));
+    finish(std::move(results));
+  });
+  if (thread) {
+    pthread_detach(*thread);
+    return;
+  }
+  std::vector<Result> failures(hosts.size());
+  for (size_t i = 0; i < hosts.size(); ++i) {
+    failures[i].host = std::move(hosts[i]);
+    failures[i].failure = thread.error().detail;
+    failures[i].is_temporary = true;
+  }
+  finish(std::move(failures));
 }
 
 NameLookup::~NameLookup() {

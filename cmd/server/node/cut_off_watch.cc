@@ -36,7 +36,7 @@ void CutOffWatch::look() {
   }
   if (++looks_ == 1) {
     wire::log::warn(
-        "this broker is {}, and no follower fetches. It disconnects its clients now and then, so "
+        "this broker is {}, and no follower fetches. It disconnects clients that wait, so "
         "that they ask other brokers. Check the network and the other nodes",
         why);
   }

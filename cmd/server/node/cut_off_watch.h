@@ -1,7 +1,7 @@
 // Sends the clients of a leader away that is cut off from the controllers and from its followers.
 //
 // Other brokers lead its partitions by then, but it cannot learn that.  Its clients would wait until their
-// requests time out, then close their connections and ask another broker.  So it closes the connections
+// requests time out, then close their connections and ask another broker.  So it closes such connections
 // itself.  It refuses nothing, because it may be the last broker that runs, and clients come back to read.
 #pragma once
 

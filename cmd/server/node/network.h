@@ -89,7 +89,7 @@ class Network {
   // responses.  REQUIRES: serve(kBroker).
   virtual void drain_clients(wire::Callback<void()> done) = 0;
   virtual void close_connections(api::ListenerKind kind) = 0;
-  // Closes the connections of the broker's listeners, which go on accepting.
+  // Closes those connections of the broker's listeners on which a request waits.
   virtual void disconnect_clients() = 0;
   // The dynamic configs have changed.
   virtual void update_limits() = 0;

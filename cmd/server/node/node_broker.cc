@@ -30,6 +30,9 @@ namespace replica = cluster::replica;
 using cluster::config::BrokerConfig;
 using cluster::metadata::MetadataImage;
 
+// Between a response and the next fetch.
+constexpr wire::DurationMs kFollowerPauseMaxMs = 1'000;
+
 cluster::quota::Windows windows(const BrokerConfig& config, const char* count,
                                 const char* seconds) {
   return {.count = config.get_int(count),
@@ -136,7 +139,7 @@ std::string NodeBroker::why_cut_off_from_all() const {
   // While followers fetch, only the controllers are down, and this broker still leads.
   const wire::DurationMs silence_ms =
       clock_.monotonic_ms() - fetch_sessions_->last_follower_fetch_ms();
-  if (silence_ms <= 2 * wire::DurationMs{config_.get_int("replica.fetch.wait.max.ms")}) return {};
+  if (silence_ms <= kFollowerPauseMaxMs) return {};
   return has_followers(services_.image->topics(), config_.node_id()) ? why : "";
 }
 

@@ -150,9 +150,7 @@ void SocketNetwork::close_connections(ListenerKind kind) {
 }
 
 void SocketNetwork::disconnect_clients() {
-  if (clients_ == nullptr) return;
-  for (const auto& [listener, count] : clients_->count_by_listener())
-    clients_->close_those_of(listener);
+  if (clients_ != nullptr) clients_->close_waiting();
 }
 
 ConnectionLimits SocketNetwork::limits_of(ListenerKind kind) const {

@@ -1,7 +1,6 @@
 #include "cmd/server/peers/peer_login.h"
 
 #include <mutex>
-#include <thread>
 #include <utility>
 
 #include "cmd/os/worker_thread.h"
@@ -45,15 +44,20 @@ void PeerLogin::respond(std::string challenge, Done done) {
 
 void PeerLogin::run(wire::Callback<Message(Shared&)> step, Done done) {
   shared_->done = std::move(done);
-  std::thread([shared = shared_, step = std::move(step)]() mutable {
-    os::begin_worker_thread("peer login");
-    Message message = std::exchange(step, nullptr)(*shared);
+  const auto finish = [shared = shared_](Message message) {
     const std::lock_guard lock(shared->mutex);
     if (shared->shard == nullptr) return;
     shared->shard->post([shared, message = std::move(message)]() mutable {
       if (auto call = std::exchange(shared->done, nullptr)) call(std::move(message));
     });
-  }).detach();
+  };
+  const auto thread = os::start_worker_thread(
+      "peer login", [finish, shared = shared_, step = std::move(step)]() mutable {
+        Message message = std::exchange(step, nullptr)(*shared);
+        finish(std::move(message));
+      });
+  if (!thread) return finish(thread.error());
+  pthread_detach(*thread);
 }
 
 }  // namespace server

@@ -4,22 +4,22 @@
 
 namespace server {
 
-PeerShard::PeerShard(Shard& first, std::string name, const PeerChannelOptions& options,
-                     PeerChannels::OnLost on_lost)
+PeerShard::PeerShard(Shard& first, std::unique_ptr<ShardThread> thread,
+                     const PeerChannelOptions& options, PeerChannels::OnLost on_lost)
     : first_(first),
       on_lost_(std::move(on_lost)),
-      thread_(std::move(name)),
+      thread_(std::move(thread)),
       channels_(
-          thread_.shard(), addresses_, random_, options,
+          thread_->shard(), addresses_, random_, options,
           [this](cluster::PeerRole) { return security_; },
           [this](cluster::Peer peer, PeerLoss loss) {
             tell_first_shard([this, peer, loss] { on_lost_(peer, loss); });
           }) {}
 
 PeerShard::~PeerShard() {
-  thread_.stop([this] {
+  thread_->stop([this] {
     channels_.close();
-    thread_.shard().drop_pending();
+    thread_->shard().drop_pending();
   });
 }
 
@@ -37,8 +37,8 @@ void PeerShard::send(Route route, cluster::PeerRequest request, wire::DurationMs
       pending_.extract(id).mapped()(std::move(result));
     });
   };
-  thread_.shard().post([this, route = std::move(route), request = std::move(request), timeout_ms,
-                        respond]() mutable {
+  thread_->shard().post([this, route = std::move(route), request = std::move(request), timeout_ms,
+                         respond]() mutable {
     addresses_.learn(route.peer, std::move(route.address));
     security_ = std::move(route.security);
     channels_.send(route.peer, std::move(request), timeout_ms, respond);
@@ -46,7 +46,7 @@ void PeerShard::send(Route route, cluster::PeerRequest request, wire::DurationMs
 }
 
 void PeerShard::with_channel(cluster::Peer peer, wire::Callback<void(PeerChannel&)> action) {
-  thread_.shard().post([this, peer, action = std::move(action)]() mutable {
+  thread_->shard().post([this, peer, action = std::move(action)]() mutable {
     if (PeerChannel* const channel = channels_.find(peer)) action(*channel);
   });
 }

@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
 
 #include "absl/container/flat_hash_map.h"
 #include "cmd/os/system_random.h"
@@ -26,7 +25,7 @@ class PeerShard {
   };
 
   // REQUIRES: first and options outlive this.
-  PeerShard(Shard& first, std::string name, const PeerChannelOptions& options,
+  PeerShard(Shard& first, std::unique_ptr<ShardThread> thread, const PeerChannelOptions& options,
             PeerChannels::OnLost on_lost);
   // Whoever still waits is forgotten.
   ~PeerShard();
@@ -50,7 +49,7 @@ class PeerShard {
   const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>();
 
   // Of the other thread.
-  ShardThread thread_;
+  const std::unique_ptr<ShardThread> thread_;
   PeerAddresses addresses_{""};
   os::SystemRandom random_;
   std::shared_ptr<const security::ClientSecurity> security_;

@@ -92,17 +92,21 @@ void PeerTransport::on_peer_lost(cluster::Peer peer, PeerLoss loss) {
   if (on_lost_) on_lost_(peer, loss);
 }
 
-PeerShard& PeerTransport::shard_of(wire::NodeId broker) {
-  if (const auto found = shard_by_broker_.find(broker); found != shard_by_broker_.end())
-    return *found->second;
-  const size_t number = shard_by_broker_.size() % options_.shards;
-  if (number == shards_.size()) {
-    shards_.push_back(std::make_unique<PeerShard>(
-        shard_, fmt::format("peers {}", number + 1), options_.channel,
-        [this](cluster::Peer peer, PeerLoss loss) { on_peer_lost(peer, loss); }));
+PeerShard* PeerTransport::shard_of(cluster::Peer peer) {
+  if (peer.role == PeerRole::kController || options_.shards == 0) return nullptr;
+  if (const auto found = shard_by_broker_.find(peer.node); found != shard_by_broker_.end())
+    return found->second;
+  if (shards_.size() < options_.shards) {
+    if (auto thread = ShardThread::start(fmt::format("peers {}", shards_.size() + 1))) {
+      shards_.push_back(std::make_unique<PeerShard>(
+          shard_, std::move(thread), options_.channel,
+          [this](cluster::Peer lost, PeerLoss loss) { on_peer_lost(lost, loss); }));
+    }
   }
-  shard_by_broker_.emplace(broker, shards_[number].get());
-  return *shards_[number];
+  PeerShard* const shard =
+      shards_.empty() ? nullptr : shards_[shard_by_broker_.size() % shards_.size()].get();
+  shard_by_broker_.emplace(peer.node, shard);
+  return shard;
 }
 
 void PeerTransport::send(cluster::Peer peer, cluster::PeerRequest request,
@@ -116,16 +120,18 @@ void PeerTransport::send(cluster::Peer peer, cluster::PeerRequest request,
     });
   }
   const wire::DurationMs timeout_ms = timeout_of(request, peer.role, options_.timeouts);
-  if (peer.role == PeerRole::kController || options_.shards == 0)
+  PeerShard* const shard = shard_of(peer);
+  if (shard == nullptr)
     return channels_.send(peer, std::move(request), timeout_ms, std::move(done));
-  shard_of(peer.node).send({peer, *std::move(address), options_.security(peer.role)},
-                           std::move(request), timeout_ms, std::move(done));
+  shard->send({peer, *std::move(address), options_.security(peer.role)}, std::move(request),
+              timeout_ms, std::move(done));
 }
 
 void PeerTransport::with_channel(cluster::Peer peer, wire::Callback<void(PeerChannel&)> action) {
   if (PeerChannel* const channel = channels_.find(peer)) return action(*channel);
   const auto found = shard_by_broker_.find(peer.node);
-  if (found != shard_by_broker_.end()) found->second->with_channel(peer, std::move(action));
+  if (found != shard_by_broker_.end() && found->second != nullptr)
+    found->second->with_channel(peer, std::move(action));
 }
 
 void PeerTransport::on_image(const cluster::metadata::ImageChanges& changes,

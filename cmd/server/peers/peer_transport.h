@@ -76,7 +76,8 @@ class PeerTransport final : public cluster::Transport, public cluster::metadata:
 
  private:
   void on_peer_lost(cluster::Peer peer, PeerLoss loss);
-  PeerShard& shard_of(wire::NodeId broker);
+  // Null: this shard has the connections to it.
+  PeerShard* shard_of(cluster::Peer peer);
   void with_channel(cluster::Peer peer, wire::Callback<void(PeerChannel&)> action);
   void give_up(cluster::Peer peer, const char* why);
 

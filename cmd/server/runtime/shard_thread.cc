@@ -4,19 +4,27 @@
 #include <utility>
 
 #include "cmd/os/worker_thread.h"
+#include "wire/base/log.h"
 
 namespace server {
 
-ShardThread::ShardThread(std::string name) {
+std::unique_ptr<ShardThread> ShardThread::start(std::string name) {
+  std::unique_ptr<ShardThread> started(new ShardThread);
   std::promise<void> made;
   const auto is_made = made.get_future();
-  thread_ = std::thread([this, name = std::move(name), made = std::move(made)]() mutable {
-    os::begin_worker_thread(name.c_str());
-    shard_ = std::make_unique<Shard>();
-    made.set_value();
-    shard_->run();
-  });
+  const auto thread = os::start_worker_thread(
+      std::move(name), [&shard = started->shard_, made = std::move(made)]() mutable {
+        shard = std::make_unique<Shard>();
+        made.set_value();
+        shard->run();
+      });
+  if (!thread) {
+    wire::log::warn("going on with fewer shards than odradek.shards: {}", thread.error().detail);
+    return nullptr;
+  }
   is_made.wait();
+  started->thread_ = *thread;
+  return started;
 }
 
 void ShardThread::stop(wire::Callback<void()> last_task) {
@@ -25,7 +33,7 @@ void ShardThread::stop(wire::Callback<void()> last_task) {
     last_task();
     shard_->stop();
   });
-  thread_.join();
+  pthread_join(*std::exchange(thread_, std::nullopt), nullptr);
 }
 
 }  // namespace server

@@ -2,8 +2,10 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
-#include <thread>
+
+#include <pthread.h>
 
 #include "cmd/server/runtime/shard.h"
 #include "wire/base/callback.h"
@@ -12,8 +14,8 @@ namespace server {
 
 class ShardThread {
  public:
-  // Returns when the shard takes posts.
-  explicit ShardThread(std::string name);
+  // Returns when the shard takes posts.  At a limit of threads it warns, and returns null.
+  static std::unique_ptr<ShardThread> start(std::string name);
   ~ShardThread() {
     stop([] {});
   }
@@ -21,14 +23,16 @@ class ShardThread {
   ShardThread& operator=(const ShardThread&) = delete;
 
   Shard& shard() { return *shard_; }
-  bool is_running() const { return thread_.joinable(); }
+  bool is_running() const { return thread_.has_value(); }
   // Runs `last_task` on the shard, and waits for the end of the thread.  The shard then belongs to the
   // caller.  Further calls do nothing.
   void stop(wire::Callback<void()> last_task);
 
  private:
+  ShardThread() = default;
+
   std::unique_ptr<Shard> shard_;
-  std::thread thread_;
+  std::optional<pthread_t> thread_;
 };
 
 }  // namespace server

@@ -204,6 +204,7 @@ class LostLogTest : public ReplicaSetTest {
     wire::RecordBatchBuilder builder;
     builder.append(clock_.wall_ms(), "key", "value");
     ASSERT_TRUE(replicas_->find("tweets", 0)->log()->append_as_leader(builder.build(), 0).ok());
+    replicas_->find("tweets", 0)->log()->note_high_watermark(1);
     replicas_->release_logs();
     ASSERT_TRUE(directories_->shut_down(1).ok());
   }
@@ -217,6 +218,13 @@ TEST_F(LostLogTest, ALastLeaderDoesNotBeginEmpty) {
   publish_topic("tweets", assigned_, {kThisBroker, 2});
   EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
   EXPECT_TRUE(directories_->is_damaged());
+}
+
+TEST_F(LostLogTest, ItIsMissedWithoutTheRecoveryPoints) {
+  ASSERT_TRUE(files_.rename("/data/tweets-0", "/gone").ok());
+  ASSERT_TRUE(files_.remove("/data/recovery-point-offset-checkpoint").ok());
+  start({"/data", "/other"});
+  EXPECT_TRUE(directories_->has_lost({"tweets", 0}));
 }
 
 TEST_F(LostLogTest, ItMayHaveBeenMovedToAnOfflineDirectory) {

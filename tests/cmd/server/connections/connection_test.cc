@@ -133,6 +133,16 @@ TEST_P(ConnectionTest, AnswersPipelinedRequestsInOrderBeyondTheInFlightLimit) {
   EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
 }
 
+TEST_P(ConnectionTest, AClientThatWaitsForNothingIsNotSentAway) {
+  start();
+  Client client = connect();
+  for (const int32_t id : {1, 2}) {
+    client.send(api_versions_request(0, id));
+    EXPECT_EQ(client.receive_correlation_id(), id);
+    connections_->close_waiting();
+  }
+}
+
 // Together they need far more than the share of one turn.
 TEST_P(ConnectionTest, ServesClientsThatQueueUpForTheirTurn) {
   constexpr int32_t kRequests = 200;
