@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
+sys.path.insert(1, os.path.join(ROOT, 'compat', 'lib'))  # behind this folder: both have a load.py
 import harness  # noqa: E402
 from raw_client import RawClient, RefusedError  # noqa: E402
 

@@ -37,20 +37,20 @@ def crc32c(data):
     return crc ^ 0xFFFFFFFF
 
 
-def record_batch(value):
+def record_batch(value: bytes) -> bytes:
     record = b'\0' + varint(0) + varint(0) + varint(-1) + varint(len(value)) + value + varint(0)
     record = varint(len(record)) + record
     checked = struct.pack('>hiqqqhii', 0, 0, 1_700_000_000_000, 1_700_000_000_000, -1, -1, -1, 1) + record
     return struct.pack('>qiibI', 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
 
 
-def produce_request(topic, records, partition=0, correlation_id=1):
+def produce_request(topic: str, records: bytes, partition: int = 0, correlation_id: int = 1) -> bytes:
     """v3, acks=all."""
     body = struct.pack('>hhii', -1, -1, 30000, 1) + string(topic) + struct.pack('>iii', 1, partition, len(records)) + records
     return frame(0, 3, correlation_id, body)
 
 
-def fetch_request(topic, offset, max_bytes, correlation_id=1):
+def fetch_request(topic: str, offset: int, max_bytes: int, correlation_id: int = 1) -> bytes:
     """v4, partition 0, answered at once."""
     body = struct.pack('>iiiibi', -1, 0, 1, max_bytes, 0, 1) + string(topic) + struct.pack('>iiqi', 1, 0, offset, max_bytes)
     return frame(1, 4, correlation_id, body)
@@ -67,7 +67,7 @@ class RawClient:
         self.socket = socket.create_connection(('127.0.0.1', port), 30)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
-    def receive(self):
+    def receive(self) -> bytes:
         """The next answer's body behind its correlation id."""
         size = struct.unpack('>i', self.exactly(4))[0]
         return self.exactly(size)[4:]

@@ -83,6 +83,11 @@ def cut_from_controllers(_):
     cut(5, CONTROLLERS)
 
 
+def leader_cut_off(_):
+    """A leader loses all other nodes; clients reach it."""
+    cut(4, elsewhere(4, CONTROLLERS + BROKERS))
+
+
 def controller_cut_off(cluster):
     """The active controller loses everybody."""
     number = cluster.leader()
@@ -169,8 +174,8 @@ def change_quorum(cluster, node, *change):
 
 
 FAULTS = {fault.__name__: fault for fault in (
-    killed, controller_killed, restarted, paused, controller_paused, cut_from_brokers, cut_from_controllers, controller_cut_off, cut_from_clients,
-    full_disk, slow_disk, disk_replaced, reassigned, controller_replaced)}
+    killed, controller_killed, restarted, paused, controller_paused, cut_from_brokers, cut_from_controllers, leader_cut_off, controller_cut_off,
+    cut_from_clients, full_disk, slow_disk, disk_replaced, reassigned, controller_replaced)}
 
 
 def start_cluster():
