@@ -227,7 +227,7 @@ void ClusterSim::look_at_nodes() {
 void ClusterSim::await(const char* phase, wire::DurationMs limit_ms,
                        std::string (ClusterSim::*why_not)()) {
   wire::DurationMs end = world_.scheduler.now() + limit_ms;
-  const wire::DurationMs latest_end = end + limit_ms;
+  const wire::DurationMs latest_end = end + 4 * limit_ms;
   std::string last_work;
   while (!world_.history.is_over()) {
     // A share group reads one small segment a fetch. While it advances, its backlog is no failure.

@@ -36,10 +36,15 @@ void NodeCheck::look_at(SimNode& node) {
   if (known.listed_image != node.services().image.get() ||
       world_.scheduler.now() >= known.listed_ms + kListIntervalMs)
     list_replicas(node, known);
-  for (auto& [key, replica] : known.replicas) {
-    if (replica.incarnation != known.incarnation) continue;
-    if (const auto partition = replica.partition.lock())
-      look_at_replica(node.id(), *partition, replica);
+  // Reading one replica may complete the writes of another, whose records are then committed.
+  for (const bool is_first_pass : {true, false}) {
+    for (auto& [key, replica] : known.replicas) {
+      if (replica.incarnation != known.incarnation) continue;
+      const auto partition = replica.partition.lock();
+      if (partition != nullptr &&
+          (is_first_pass || partition->high_watermark() > replica.high_watermark))
+        look_at_replica(node.id(), *partition, replica);
+    }
   }
 }
 
