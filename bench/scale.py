@@ -16,8 +16,9 @@ from collections.abc import Iterable, Iterator
 
 import scale_parts
 import scale_tls
-from rivals import harness
 from scale_parts import Figure
+
+import harness  # rivals has added compat/lib to the path
 
 SIZES = {'partitions': (scale_parts.partitions, 20_000), 'groups': (scale_parts.groups, 100_000), 'acls': (scale_parts.acls, 20_000)}
 PARTS = [*SIZES, 'tls']

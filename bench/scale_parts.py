@@ -8,10 +8,11 @@ from typing import Literal, NamedTuple
 
 import rivals
 import scale_requests as requests
-from raw_client import RawClient, fetch_request, produce_request, record_batch
-from rivals import harness
 from scale_requests import error_at
 from scale_watch import cpu_ms, longest_turn_ms, own_memory_mib, settle, until
+
+import harness  # rivals has added compat/lib to the path
+from raw_client import RawClient, fetch_request, produce_request, record_batch
 
 HOME = os.path.join(rivals.HOME, 'scale')
 PROPERTIES = {'odradek.durability': 'relaxed', 'odradek.shards': 1, 'log.retention.check.interval.ms': 20_000, 'log.initial.task.delay.ms': 0,

@@ -8,8 +8,9 @@ from typing import NamedTuple
 
 import load
 import rivals
-from rivals import harness
 from scale_watch import PATIENCE_SECONDS, threads_ms
+
+import harness  # rivals has added compat/lib to the path
 
 BATCH_BYTES = 500_000
 BATCHES = 700  # to each node: a GiB in all

@@ -7,8 +7,9 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from multiprocessing.connection import Connection
 
-import rivals
 import scale_requests
+
+import harness  # rivals has added compat/lib to the path
 
 PATIENCE_SECONDS = 600
 IDLE_CORES = 0.1
@@ -43,7 +44,7 @@ def until(what: str, condition: Callable[[], bool], pause_seconds: float = 0.2) 
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not condition():
         if time.monotonic() > deadline:
-            raise rivals.harness.BrokerError(f'not within {PATIENCE_SECONDS} s: {what}')
+            raise harness.BrokerError(f'not within {PATIENCE_SECONDS} s: {what}')
         time.sleep(pause_seconds)
 
 
@@ -69,7 +70,7 @@ def ask_all_the_time(port: int, pid: int, parent: Connection) -> None:
     parent.send(longest)
 
 
-def longest_turn_ms(nodes: Sequence[rivals.harness.Node], work: Callable[[], object]) -> float:
+def longest_turn_ms(nodes: Sequence[harness.Node], work: Callable[[], object]) -> float:
     """The most processor time that a first shard has used while a client waited for ApiVersions, until the nodes are idle again."""
     pipes = [multiprocessing.Pipe() for _ in nodes]
     askers = [multiprocessing.Process(target=ask_all_the_time, args=(node.port, node.launched.pid, theirs), daemon=True)
