@@ -109,10 +109,12 @@ class OldLog final : public Operation {
   // The broker may not have synced the new log yet.
   static void sync_all(storage::FileSystem& files, const std::string& path) {
     const auto entries = files.list(path);
-    for (const storage::DirectoryEntry& entry : *entries)
-      CHECK((*files.open(storage::join_path(path, entry.name), storage::OpenMode::kUpdate))
-                ->sync()
-                .ok());
+    for (const storage::DirectoryEntry& entry : *entries) {
+      const auto file =
+          *files.open(storage::join_path(path, entry.name), storage::OpenMode::kUpdate);
+      // The first sync reports a write-back that has failed before.
+      CHECK(file->sync().ok() || file->sync().ok());
+    }
     CHECK(files.sync_directory(storage::parent_path(path)).ok());
   }
 
