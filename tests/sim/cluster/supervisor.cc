@@ -1,7 +1,5 @@
 #include "sim/cluster/supervisor.h"
 
-#include <algorithm>
-
 namespace sim {
 
 void Supervisor::adopt(SimNode& node) {
@@ -36,12 +34,11 @@ void Supervisor::release(SimNode& node) {
 }
 
 void Supervisor::allow_exit(const SimNode& node) {
-  uint64_t& last = processes_[node.address()].may_exit;
-  last = std::max(last, node.incarnation());
+  processes_[node.address()].may_exit = node.incarnation();
 }
 
-void Supervisor::allow_exit_of_next(const SimNode& node) {
-  processes_[node.address()].may_exit = node.incarnation() + 1;
+void Supervisor::note_failed_write_back(const SimNode& node) {
+  processes_[node.address()].has_failed_write_back = true;
 }
 
 void Supervisor::allow_exits(const SimNode& node, bool allowed) {
@@ -65,7 +62,10 @@ bool Supervisor::hides_data_loss() {
 
 void Supervisor::on_exit(SimNode& node, const wire::Error* why) {
   const Process& process = processes_[node.address()];
-  if (why != nullptr && !process.may_always_exit && process.may_exit < node.incarnation())
+  const bool is_told_of_write_back = why != nullptr && process.has_failed_write_back &&
+                                     why->detail.find(": fdatasync ") != std::string::npos;
+  if (why != nullptr && !process.may_always_exit && process.may_exit != node.incarnation() &&
+      !is_told_of_write_back)
     world_.history.fail("node {} exits: {}", node.id(), why->detail);
   world_.scheduler.after(100 + world_.up_to(400), [this, &node] { start(node); });
 }

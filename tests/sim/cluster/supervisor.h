@@ -34,8 +34,8 @@ class Supervisor {
 
   // The present process may exit with an error.
   void allow_exit(const SimNode& node);
-  // And so may the next one.
-  void allow_exit_of_next(const SimNode& node);
+  // Later ones may exit at a failed sync: the kernel tells whoever syncs each file next.
+  void note_failed_write_back(const SimNode& node);
   // So may all processes of the node.
   void allow_exits(const SimNode& node, bool allowed);
 
@@ -50,7 +50,8 @@ class Supervisor {
   struct Process {
     bool is_held = false;
     bool may_always_exit = false;
-    uint64_t may_exit = 0;  // up to this incarnation
+    uint64_t may_exit = 0;  // an incarnation
+    bool has_failed_write_back = false;
     bool has_lost_data = false;
   };
 

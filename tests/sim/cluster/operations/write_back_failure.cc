@@ -15,10 +15,9 @@ class WriteBackFailure final : public Operation {
     world_.trace("the write-back of node {} fails", broker->id());
     ++failures_;
     supervisor_.allow_exit(*broker);
+    supervisor_.note_failed_write_back(*broker);
     broker->files().fail_write_back();
     after(world_.up_to(50), [this, broker] {
-      // Linux tells the next process of a failure that nobody has seen, as that of an index.
-      supervisor_.allow_exit_of_next(*broker);
       supervisor_.restart(*broker);
       after(400 + world_.up_to(1'500), [this, broker] { cut_power(*broker); });
     });
