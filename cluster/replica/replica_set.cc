@@ -355,10 +355,12 @@ std::vector<wire::NodeId> ReplicaSet::witnesses(const Partition& partition,
   std::vector<wire::NodeId> others = found->second.eligible;
   std::erase_if(others, [&](wire::NodeId id) { return is_self(id) || !wanted.has_replica(id); });
   if (!others.empty() || services_.image == nullptr) return others;
-  // They may be about to start.
-  if (found->second.is_suspect) {
-    std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), is_self);
-    return others;
+  // They may be about to start.  A new replica would be the first to say that it has nothing more.
+  if (found->second.is_suspect || wanted.is_reassigning()) {
+    std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), [&](wire::NodeId id) {
+      return is_self(id) || std::ranges::count(wanted.adding_replicas, id) > 0;
+    });
+    if (!others.empty()) return others;
   }
   // An election before the last stop may have taken their eligibility, and left them their records.
   return living_replicas(wanted, *services_.image, services_.node_id);

@@ -135,7 +135,14 @@ bool may_be_elected(const SimWorld& world, wire::NodeId node,
                     const cluster::replica::Partition& partition) {
   auto* const controller = active_controller(world);
   if (controller == nullptr) return partition.is_leader();
-  const auto topic = controller->services().image->topic(partition.topic_id());
+  // One that is cut off may not know yet that another has followed it.
+  cluster::metadata::ImagePtr newest = controller->services().image;
+  for (SimNode* other : world.members) {
+    if (!other->is_up() || other->services().image == nullptr) continue;
+    if (other->services().image->provenance().last_offset > newest->provenance().last_offset)
+      newest = other->services().image;
+  }
+  const auto topic = newest->topic(partition.topic_id());
   const auto* const image = topic ? topic->partition(partition.name().partition) : nullptr;
   return image != nullptr &&
          std::ranges::count(image->isr, node) + std::ranges::count(image->elr, node) > 0;

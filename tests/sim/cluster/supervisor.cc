@@ -41,6 +41,10 @@ void Supervisor::note_failed_write_back(const SimNode& node) {
   processes_[node.address()].has_failed_write_back = true;
 }
 
+bool Supervisor::has_failed_write_back(const SimNode& node) {
+  return processes_[node.address()].has_failed_write_back;
+}
+
 void Supervisor::allow_exits(const SimNode& node, bool allowed) {
   processes_[node.address()].may_always_exit = allowed;
 }

@@ -36,6 +36,7 @@ class Supervisor {
   void allow_exit(const SimNode& node);
   // Later ones may exit at a failed sync: the kernel tells whoever syncs each file next.
   void note_failed_write_back(const SimNode& node);
+  bool has_failed_write_back(const SimNode& node);
   // So may all processes of the node.
   void allow_exits(const SimNode& node, bool allowed);
 

@@ -48,6 +48,7 @@ class OldLog final : public Operation {
   void plant(SimNode& broker, const ChosenPartition& chosen) {
     const storage::Log* const log = online_log(broker, chosen.key);
     if (log == nullptr || supervisor_.hides_data_loss() || disks_.has_fault(broker)) return;
+    if (supervisor_.has_failed_write_back(broker)) return;   // its folder may be lost
     if (log->directory().write_queue()->size() > 0) return;  // its files may not be there yet
     const std::string path = log->path();
     const wire::Epoch epoch = broker.services().image->topic(topic_)->partition(0)->leader_epoch;
@@ -112,8 +113,7 @@ class OldLog final : public Operation {
     for (const storage::DirectoryEntry& entry : *entries) {
       const auto file =
           *files.open(storage::join_path(path, entry.name), storage::OpenMode::kUpdate);
-      // The first sync reports a write-back that has failed before.
-      CHECK(file->sync().ok() || file->sync().ok());
+      CHECK(file->sync().ok());
     }
     CHECK(files.sync_directory(storage::parent_path(path)).ok());
   }
