@@ -100,6 +100,13 @@ class ReplicaSetTest : public ::testing::Test {
     const auto previous = std::exchange(image_, std::move(delta).build({.last_offset = offset}));
     replicas_->on_image(changes, previous, image_);
   }
+  DirectoryAssignments::Ports ports_to(Transport& controller) {
+    return {.timers = timers_,
+            .transport = controller,
+            .node_id = kThisBroker,
+            .controller = [] { return kThisBroker; },
+            .broker_epoch = [] { return int64_t{7}; }};
+  }
   // What is there from now on cannot be used at the next start.
   void damage(const std::string& directory) {
     ASSERT_TRUE(storage::replace_file(files_, directory + "/meta.properties",
@@ -164,11 +171,7 @@ TEST_F(ReplicaSetTest, AStartTakesBackTheAssignmentOfAMoveWhoseSourceIsOffline) 
   damage("/data");
   start({"/data", "/other"});
   AssignmentRecorder controller;
-  DirectoryAssignments assignments({.timers = timers_,
-                                    .transport = controller,
-                                    .node_id = kThisBroker,
-                                    .controller = [] { return kThisBroker; },
-                                    .broker_epoch = [] { return int64_t{7}; }});
+  DirectoryAssignments assignments(ports_to(controller));
   replicas_->moves().use(&assignments);
   publish_topic("tweets", directories_->all().back()->id());
   timers_.advance(1);
@@ -179,11 +182,7 @@ TEST_F(ReplicaSetTest, AStartTakesBackTheAssignmentOfAMoveWhoseSourceIsOffline) 
 
 TEST_F(ReplicaSetTest, ALastLeaderReportsItsDirectoryAsLostBeforeItBeginsEmpty) {
   AssignmentRecorder controller;
-  DirectoryAssignments assignments({.timers = timers_,
-                                    .transport = controller,
-                                    .node_id = kThisBroker,
-                                    .controller = [] { return kThisBroker; },
-                                    .broker_epoch = [] { return int64_t{7}; }});
+  DirectoryAssignments assignments(ports_to(controller));
   replicas_->moves().use(&assignments);
   publish_topic("tweets", wire::Uuid{9, 9}, {kThisBroker, 2});
   timers_.advance(1);
@@ -276,11 +275,7 @@ TEST_F(ReplicaSetTest, NorIsOneWhoseDirectoryWasNotReportedBeforeTheStop) {
   damage("/data");
   start({"/data", "/other"});
   AssignmentRecorder controller;
-  DirectoryAssignments assignments({.timers = timers_,
-                                    .transport = controller,
-                                    .node_id = kThisBroker,
-                                    .controller = [] { return kThisBroker; },
-                                    .broker_epoch = [] { return int64_t{7}; }});
+  DirectoryAssignments assignments(ports_to(controller));
   replicas_->moves().use(&assignments);
   publish_topic("tweets", wire::kUnassignedDirectory);
   publish_election();
