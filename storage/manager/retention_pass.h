@@ -24,7 +24,7 @@ class RetentionPass {
 
   // REQUIRES: !is_running().
   void begin(const std::vector<Log*>& logs);
-  // Only while the directory is queuing does a pass outlast begin().
+  // A pass outlasts begin() while the directory is queuing, or if it has many logs.
   bool is_running() const { return !due_.empty(); }
 
  private:
