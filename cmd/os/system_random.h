@@ -1,8 +1,7 @@
-// Random numbers from the kernel, drawn 32 at a time.  For any thread.
+// Random numbers from the kernel.  For any thread.
 #pragma once
 
-#include <array>
-#include <cstddef>
+#include <cstdint>
 
 #include <sys/random.h>
 
@@ -11,21 +10,15 @@
 
 namespace os {
 
+// Draws no numbers ahead: a forked process would use the same ones as its parent.
 class SystemRandom final : public wire::Random {
  public:
   uint64_t next() override {
-    if (left_ == 0) {
-      // Never interrupted or short for 256 bytes or less, once the kernel's pool is ready.
-      CHECK(getrandom(numbers_.data(), sizeof(numbers_), 0) ==
-            static_cast<ssize_t>(sizeof(numbers_)));
-      left_ = numbers_.size();
-    }
-    return numbers_[--left_];
+    uint64_t number = 0;
+    // Never interrupted or short for 256 bytes or less, once the kernel's pool is ready.
+    CHECK(getrandom(&number, sizeof(number), 0) == static_cast<ssize_t>(sizeof(number)));
+    return number;
   }
-
- private:
-  static inline thread_local std::array<uint64_t, 32> numbers_{};
-  static inline thread_local size_t left_ = 0;
 };
 
 }  // namespace os
