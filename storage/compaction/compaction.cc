@@ -111,13 +111,22 @@ wire::Result<bool> Compaction::next_entry() {
   return true;
 }
 
-wire::Status Compaction::check_source_end() {
+// The first pass need not ask: a batch that moves within its gap keeps its place in the order.
+wire::Status Compaction::check_place(const LogEntry& previous, wire::Offset free_until) const {
+  const IndexedOffsets indexed{plan_.sources[source_].base_offset, source_index_.entries()};
+  if (!plan_.has_other_replicas || previous.size == 0 ||
+      !indexed.has_moved(previous, suspect_offset_, free_until))
+    return {};
+  return corrupt(
+      fmt::format("the index has the batch of offset {} at another one", previous.base_offset));
+}
+
+wire::Status Compaction::check_source_end() const {
   const CompactionSource& source = plan_.sources[source_];
-  if (next_offset_ == source.next_base_offset) return {};
-  OffsetIndex index;
-  if (auto status = index.load(files_, path(source.base_offset, kOffsetIndexSuffix)); !status)
-    return status;
-  if (index.entries().empty() || index.entries().back().position < source.size) return {};
+  const auto& indexed = source_index_.entries();
+  if (next_offset_ == source.next_base_offset || indexed.empty() ||
+      indexed.back().position < source.size)
+    return {};
   return corrupt("it ends before its index does");
 }
 
@@ -281,11 +290,18 @@ bool Compaction::is_short_of_room() {
 wire::Status Compaction::clean_turn() {
   const Group& group = groups_[group_];
   while (source_ < group.first + group.count) {
+    const CompactionSource& source = plan_.sources[source_];
     if (!scanner_) {
       if (auto status = open_source(source_, 0); !status) return status;
+      source_index_ = {};
+      const std::string index_path = path(source.base_offset, kOffsetIndexSuffix);
+      if (auto status = source_index_.load(files_, index_path); !status) return status;
     }
+    const LogEntry previous = scanner_->entry();
     const auto more = next_entry();
     if (!more) return more.error();
+    const wire::Offset following = *more ? scanner_->entry().base_offset : source.next_base_offset;
+    if (auto status = check_place(previous, following); !status) return status;
     if (*more) {
       stats_.bytes_read += scanner_->entry().size;
       turn_bytes_ += scanner_->entry().size;
@@ -335,8 +351,12 @@ wire::Status Compaction::write_kept(KeptBatch kept) {
   if (cleaned_->size() + pending_bytes_ + size > INT32_MAX) {
     return corrupt("what stays of its segment is more than a segment holds");
   }
-  pending_notes_.push_back(
-      {.last_offset = kept.last_offset, .max_timestamp = kept.max_timestamp, .size = size});
+  const LogEntry& source = scanner_->entry();
+  pending_notes_.push_back({.last_offset = kept.last_offset,
+                            .max_timestamp = kept.max_timestamp,
+                            .size = size,
+                            .follows_gap = source.magic == 2 && source.base_offset > cleaned_end_});
+  cleaned_end_ = kept.last_offset + 1;
   pending_.push_back(std::move(kept.bytes));
   pending_bytes_ += size;
   return pending_bytes_ >= limits_.buffer_bytes ? flush() : wire::Status();
@@ -376,6 +396,7 @@ wire::Status Compaction::begin_group(Log& log) {
   auto cleaned = log.swaps().create_cleaned(plan_.sources[groups_[group_].first].base_offset);
   if (!cleaned) return cleaned.error();
   cleaned_ = std::move(*cleaned);
+  cleaned_end_ = cleaned_->base_offset();
   source_ = groups_[group_].first;
   scanner_.reset();
   unsynced_bytes_ = 0;
@@ -387,13 +408,15 @@ wire::Status Compaction::seal_group() {
   for (const AbortedTransaction& retained : transactions_->take_retained()) {
     if (auto status = cleaned_->note_aborted(retained); !status) return status;
   }
+  const auto& [first, count] = groups_[group_];
+  if (cleaned_end_ < plan_.sources[first + count - 1].next_base_offset)
+    cleaned_->index_last_batch();
   auto indexes = cleaned_->seal();
   if (!indexes) return indexes.error();
   to_sync_ = std::move(*indexes);
   auto file = cleaned_->file();
   if (!file) return file.error();
   // The age of records without timestamps.
-  const auto& [first, count] = groups_[group_];
   const auto status = cleaned_->set_modified(plan_.sources[first + count - 1].modified_ms);
   if (!status) return status.error();
   to_sync_.push_back(std::move(*file));

@@ -112,7 +112,9 @@ class Compaction {
   wire::Status open_source(size_t index, int64_t from);
   // Moves to the next entry of the source.  False at its end.
   wire::Result<bool> next_entry();
-  wire::Status check_source_end();
+  // Of the entry before the one at hand, whose successor begins at `free_until`.
+  wire::Status check_place(const LogEntry& previous, wire::Offset free_until) const;
+  wire::Status check_source_end() const;
   wire::Result<int64_t> first_dirty_position(size_t index);
   // The entry's bytes, whose checksum has been verified.
   wire::Result<wire::RecordBatchView> read_batch();
@@ -144,6 +146,7 @@ class Compaction {
   size_t source_ = 0;
   std::shared_ptr<File> file_;
   std::unique_ptr<SegmentScanner> scanner_;
+  OffsetIndex source_index_;         // while cleaning
   wire::Offset next_offset_ = 0;     // behind the entry at hand
   wire::Offset entry_offset_ = 0;    // behind the one before it
   wire::Offset suspect_offset_ = 0;  // and behind the one before that
@@ -156,6 +159,7 @@ class Compaction {
   std::vector<Group> groups_;
   size_t group_ = 0;
   std::unique_ptr<Segment> cleaned_;
+  wire::Offset cleaned_end_ = 0;  // behind the last kept batch
   wire::Offset replaced_base_ = wire::kNoOffset;
   std::vector<wire::Bytes> pending_;  // kept batches that are not written yet
   std::vector<Segment::AppendedBatch> pending_notes_;

@@ -38,6 +38,9 @@ std::string_view CheckedScanner::find_fault(const LogEntry& entry,
                            following->base_offset <= entry.last_offset;
   if (entry.base_offset < next_offset_ || entry.last_offset >= end_offset_ || is_too_high)
     return "the offsets are out of order";
+  if (indexed_.has_moved(entry, next_offset_,
+                         following != nullptr ? following->base_offset : end_offset_))
+    return kMoved;
   if (has_expected_epoch(entry, epochs_)) return {};
   // The table alone is no proof: other versions have left epochs out.  A neighbour would show that.
   const auto shares_it = [&](const LogEntry* other) {

@@ -1,7 +1,7 @@
 // Walks over the batches of a segment that should be whole, and stops at damage.
 //
 // The checksum of a batch covers neither its base offset nor its leader epoch.  These are compared with
-// the batches before and after it.
+// the batches before and after it, and with the index.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "storage/log/leader_epochs.h"
+#include "storage/segment/indexed_offsets.h"
 #include "storage/segment/segment_scanner.h"
 
 namespace storage {
@@ -24,11 +25,15 @@ bool has_expected_epoch(const LogEntry& entry, const LeaderEpochs& epochs);
 
 class CheckedScanner {
  public:
-  // REQUIRES: `file` and `epochs` outlive this.
+  // The damage may be in the index, too.
+  static constexpr std::string_view kMoved = "the index has the batch at another offset";
+
+  // REQUIRES: `file`, `epochs` and the entries of the index outlive this.
   CheckedScanner(const File& file, const SegmentBounds& bounds, const LeaderEpochs& epochs,
-                 int64_t from, int64_t window_bytes)
+                 IndexedOffsets indexed, int64_t from, int64_t window_bytes)
       : scanner_(file, from, bounds.size, window_bytes),
         epochs_(epochs),
+        indexed_(indexed),
         end_offset_(bounds.end_offset),
         position_(from),
         next_offset_(bounds.base_offset) {}
@@ -48,6 +53,7 @@ class CheckedScanner {
 
   SegmentScanner scanner_;
   const LeaderEpochs& epochs_;
+  const IndexedOffsets indexed_;
   const wire::Offset end_offset_;
   bool is_scanner_ahead_ = false;  // at the batch behind entry_
   LogEntry entry_;

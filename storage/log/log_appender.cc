@@ -125,11 +125,13 @@ wire::Status LogAppender::write_planned(const wire::Bytes& batches, std::span<co
 
   wire::Offset next = segments_.end_offset;
   for (const BatchPlan& batch : plan) {
-    if (batch.base_offset > next) epochs_.assign_in_gap(next, batch.base_offset, batch.epoch);
+    const bool follows_gap = batch.base_offset > next;
+    if (follows_gap) epochs_.assign_in_gap(next, batch.base_offset, batch.epoch);
     next = batch.last_offset + 1;
     segments_.active().note_batch({.last_offset = batch.last_offset,
                                    .max_timestamp = batch.max_timestamp,
-                                   .size = batch.size},
+                                   .size = batch.size,
+                                   .follows_gap = follows_gap && batch.magic == 2},
                                   folder_.options().index_interval_bytes);
     epochs_.assign(batch.epoch, batch.base_offset);
   }

@@ -86,6 +86,7 @@ bool LogChecks::is_old(Offset offset) {
 }
 
 bool LogChecks::is_plain(const wire::Bytes& records, Offset offset, bool continues) const {
+  if (folder_.options().compact) return false;
   size_t batches = 0;
   Offset first_offset = wire::kNoOffset;
   Offset next_offset = wire::kNoOffset;
@@ -105,7 +106,9 @@ bool LogChecks::is_plain(const wire::Bytes& records, Offset offset, bool continu
   return has_confirmed_start(batches, first_offset, offset, continues);
 }
 
-bool LogChecks::is_plain(std::span<const BatchExtent> batches, Offset offset, bool continues) {
+bool LogChecks::is_plain(std::span<const BatchExtent> batches, Offset offset,
+                         bool continues) const {
+  if (folder_.options().compact) return false;
   const auto are_apart = [](const BatchExtent& earlier, const BatchExtent& later) {
     return later.first_offset != earlier.last_offset + 1;
   };
@@ -224,7 +227,9 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
   const auto file = segments_[segment].file();
   if (!file) return file.error();
   const SegmentBounds bounds = bounds_of(segment);
-  CheckedScanner scanner(**file, bounds, epochs_, from,
+  const auto indexed = segments_[segment].indexed_offsets();
+  if (!indexed) return indexed.error();
+  CheckedScanner scanner(**file, bounds, epochs_, *indexed, from,
                          std::clamp(max_bytes, kWindowMin, kWindowMax));
   wire::Result<bool> more = scanner.next();
   if (more && (*more ? !is_confirmed && scanner.entry().last_offset >= offset : from > 0))
@@ -280,6 +285,15 @@ wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Byt
   return repaired;
 }
 
+wire::Result<LogChecks::Repair> LogChecks::correct_index(Segment& segment, int64_t position,
+                                                         const LogEntry& copy) {
+  if (auto status = segment.correct_index(position, copy.last_offset); !status)
+    return is_being_read(status.error()) ? status.error() : folder_.fail(status.error());
+  wire::log::warn("{} was damaged in the entry of offset {}, and is corrected. Check the disk",
+                  segment.path(kOffsetIndexSuffix), copy.last_offset);
+  return Repair::kDone;
+}
+
 wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage& damage,
                                                      const wire::Bytes& records) {
   std::vector<LogEntry> copies = list_copies(records, damage.start.offset);
@@ -292,6 +306,12 @@ wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage&
   const auto local = read_part(**file, damage.start.position, static_cast<size_t>(size));
   if (!local) return local.error();
   const std::string_view copied = records.view().substr(0, static_cast<size_t>(size));
+  const auto first_size = static_cast<size_t>(copies.front().size);
+  if (damage.why == CheckedScanner::kMoved &&
+      local->view().starts_with(records.view().substr(0, first_size))) {
+    findings_.erase(damage.start.offset);
+    return correct_index(segment, damage.start.position, copies.front());
+  }
   if (damage.is_gap ? copies.front().base_offset >= segments_.end_of(index)
                     : size >= copies.front().end() && local->view() == copied) {
     finding_at(damage.start.offset).is_harmless = true;

@@ -79,9 +79,10 @@ class LogChecks {
 
   bool applies_to(wire::Offset offset) { return is_on() && is_old(offset); }
   // Whether what a read from `offset` has found is valid beyond doubt.  `continues`: the read began
-  // behind the last batch of an earlier one.
+  // behind the last batch of an earlier one.  Never in a compacted log: a batch may have moved up to
+  // its neighbour.
   bool is_plain(const wire::Bytes& records, wire::Offset offset, bool continues) const;
-  static bool is_plain(std::span<const BatchExtent> batches, wire::Offset offset, bool continues);
+  bool is_plain(std::span<const BatchExtent> batches, wire::Offset offset, bool continues) const;
   // The valid batches from `offset` on: at least one, and about `max_bytes`.  Nothing if there are none,
   // or the read is to go on unchecked.  At damage KAFKA_STORAGE_ERROR, which clients retry, and
   // CORRUPT_MESSAGE once no replica has helped for a minute.
@@ -122,6 +123,8 @@ class LogChecks {
   wire::Result<std::optional<Walk>> walk_from_indexed(size_t segment, wire::Offset offset,
                                                       int64_t max_bytes) const;
   Finding& finding_at(wire::Offset offset);
+  // Another replica has the same batch.
+  wire::Result<Repair> correct_index(Segment& segment, int64_t position, const LogEntry& copy);
   wire::Result<Repair> overwrite(size_t segment, const Damage& damage, const wire::Bytes& records);
 
   LogFolder& folder_;

@@ -56,7 +56,7 @@ wire::Result<ListedBatches> LogReader::list_checked(ReadRequest request, wire::O
   auto listed = try_listing(request, last_offset);
   if (!listed && is_being_read(listed.error())) return listed;
   if (listed && (listed->cold || (listed->batches.empty() && !request.min_one_message) ||
-                 LogChecks::is_plain(listed->batches, request.offset, continues))) {
+                 checks_.is_plain(listed->batches, request.offset, continues))) {
     return listed;
   }
   // A share consumer asks for many megabytes and takes few records.

@@ -83,7 +83,7 @@ void IndexFile<Entry>::adopt(const std::optional<wire::Bytes>& bytes) {
   if (!bytes) return;
   has_file_ = true;
   entries_ = decode_index<Entry>(bytes->span());
-  // All zeros decode as one time entry: 1970, first offset.
+  // The zeros of a preallocated file decode as one entry.
   if (entries_.size() == 1 &&
       entries_[0] == Entry::decode(std::array<uint8_t, Entry::kSize>{}.data()) &&
       bytes->size() > Entry::kSize) {

@@ -5,9 +5,10 @@
 //                    4     4  position in the .log                       8     4  relative offset
 //
 // An .index entry is (last offset of a batch, where that batch begins); one is added for the first
-// batch behind every index.interval.bytes.  A .timeindex entry is (greatest timestamp so far, last
-// offset of the batch that holds it), added together with an .index entry if that timestamp is new,
-// and once more when the segment is sealed. Offsets are relative to the segment's base offset.
+// batch behind every index.interval.bytes, and for the batches beside a gap (indexed_offsets.h).
+// A .timeindex entry is (greatest timestamp so far, last offset of the batch that holds it), added
+// together with an .index entry if that timestamp is new, and once more when the segment is sealed.
+// Offsets are relative to the segment's base offset.
 //
 // Kafka maps these files and preallocates them; here the entries of an active segment live in
 // memory, are appended to the file when Log checkpoints, and those of a sealed segment are read
@@ -40,10 +41,9 @@ struct OffsetIndexEntry {
 
   // What a look-up by offset compares.
   int64_t key() const { return relative_offset; }
-  // Entries rise in both columns.  The first batch of a file never has one, so a file of zeros has
-  // no entry.
+  // Entries rise in both columns.
   bool may_follow(const OffsetIndexEntry* previous) const {
-    if (previous == nullptr) return relative_offset >= 0 && position > 0;
+    if (previous == nullptr) return relative_offset >= 0 && position >= 0;
     return relative_offset > previous->relative_offset && position > previous->position;
   }
   void encode(uint8_t* to) const;
@@ -96,6 +96,11 @@ class IndexFile {
   void append(const Entry& entry) { entries_.push_back(entry); }
   // The last entry whose key is at most `key`.  REQUIRES: loaded().
   const Entry* lookup(int64_t key) const;
+  // REQUIRES: loaded(), and there is an entry of that number.
+  void replace(size_t number, const Entry& entry) {
+    entries_[number] = entry;
+    in_file_ = std::min(in_file_, number);
+  }
   // Drops the entries from the `count`th on.
   void truncate(size_t count);
   // Memory holds what the file does not, or the other way round.

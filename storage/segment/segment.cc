@@ -123,19 +123,31 @@ wire::Status Segment::write_gathered() {
 }
 
 void Segment::note_batch(const AppendedBatch& batch, int64_t index_interval_bytes) {
+  if (batch.follows_gap) index_last_batch();
   if (size_ == 0) first_timestamp_ = batch.max_timestamp;
   if (batch.max_timestamp > max_timestamp_->timestamp) {
     max_timestamp_ = MaxTimestamp{batch.max_timestamp, batch.last_offset};
   }
-  if (bytes_since_index_entry_ > index_interval_bytes &&
-      batch.last_offset - base_offset_ <= INT32_MAX) {
-    offset_index_.append(
-        {.relative_offset = relative(batch.last_offset), .position = static_cast<int32_t>(size_)});
-    add_time_entry();
-    bytes_since_index_entry_ = 0;
-  }
+  if (batch.follows_gap || bytes_since_index_entry_ > index_interval_bytes)
+    add_index_entry(batch.last_offset, size_);
   size_ += batch.size;
   bytes_since_index_entry_ += batch.size;
+  last_batch_ = {batch.last_offset, batch.size};
+}
+
+void Segment::index_last_batch() {
+  if (last_batch_.size > 0) add_index_entry(last_batch_.last_offset, size_ - last_batch_.size);
+}
+
+void Segment::add_index_entry(wire::Offset last_offset, int64_t position) {
+  const OffsetIndexEntry entry{relative(last_offset), static_cast<int32_t>(position)};
+  const auto& entries = offset_index_.entries();
+  if (last_offset - base_offset_ > INT32_MAX ||
+      !entry.may_follow(entries.empty() ? nullptr : &entries.back()))
+    return;
+  offset_index_.append(entry);
+  add_time_entry();
+  bytes_since_index_entry_ = size_ - position;
 }
 
 void Segment::add_time_entry() {
@@ -168,6 +180,22 @@ wire::Result<int64_t> Segment::last_indexed(int64_t position) {
   const auto behind = std::partition_point(entries.begin(), entries.end(),
                                            [&](const auto& e) { return e.position <= position; });
   return behind == entries.begin() ? int64_t{0} : int64_t{std::prev(behind)->position};
+}
+
+wire::Result<IndexedOffsets> Segment::indexed_offsets() {
+  used_ = true;
+  if (auto status = load_offset_index(); !status) return status.error();
+  return IndexedOffsets{base_offset_, offset_index_.entries()};
+}
+
+wire::Status Segment::correct_index(int64_t position, wire::Offset last_offset) {
+  const auto& entries = offset_index_.entries();
+  const OffsetIndexEntry right{relative(last_offset), static_cast<int32_t>(position)};
+  const auto wrong = std::ranges::find(entries, right.position, &OffsetIndexEntry::position);
+  CHECK(wrong != entries.end());
+  offset_index_.replace(static_cast<size_t>(wrong - entries.begin()), right);
+  const auto written = write_indexes();
+  return written ? wire::Status() : written.error();
 }
 
 wire::Result<int64_t> Segment::scan_start(wire::Offset offset) {
@@ -248,6 +276,7 @@ wire::Result<wire::Offset> Segment::read_next_offset() {
     next = scanner.entry().last_offset + 1;
   }
   if (scanner.invalid()) return corrupt(scanner);
+  last_batch_ = {next - 1, scanner.entry().size};
   return next;
 }
 

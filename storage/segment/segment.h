@@ -26,6 +26,7 @@
 #include "storage/fs/file_system.h"
 #include "storage/log_options.h"
 #include "storage/segment/index_file.h"
+#include "storage/segment/indexed_offsets.h"
 #include "storage/segment/segment_scanner.h"
 #include "storage/segment/timestamp_check.h"
 #include "storage/segment/transaction_index.h"
@@ -59,6 +60,7 @@ class Segment {
     wire::Offset last_offset = 0;
     wire::TimestampMs max_timestamp = wire::kNoTimestamp;
     int64_t size = 0;
+    bool follows_gap = false;
   };
   // `suffix` stands behind the names of the files as long as a compaction is not done with them.
   Segment(LogDirectory& directory, std::string folder, wire::Offset base_offset,
@@ -95,6 +97,8 @@ class Segment {
   size_t gathered_bytes() const { return gathered_bytes_; }
   // Notes a batch whose bytes have been written: sizes, timestamps, index entries.
   void note_batch(const AppendedBatch& batch, int64_t index_interval_bytes);
+  // A gap follows the last batch.
+  void index_last_batch();
 
   // Notes an aborted transaction whose marker is in this segment, unless it is noted already.
   wire::Status note_aborted(const AbortedTransaction& aborted);
@@ -122,6 +126,10 @@ class Segment {
   // Where the last batch begins that the index knows and that begins at or before `position`; 0 if
   // it knows none.
   wire::Result<int64_t> last_indexed(int64_t position);
+  // Valid until the segment changes, or release_unused() is called.
+  wire::Result<IndexedOffsets> indexed_offsets();
+  // The batch at `position` is known to end at that offset.  REQUIRES: indexed_offsets() has it.
+  wire::Status correct_index(int64_t position, wire::Offset last_offset);
   // Where the records end: one past the last offset, the base offset if there are none.
   wire::Result<wire::Offset> read_next_offset();
   // What the time index says, as Kafka does: of a sealed segment that is the truth.
@@ -171,6 +179,7 @@ class Segment {
     int64_t size = 0;
     wire::Offset next_offset = 0;
     MaxTimestamp max_timestamp = {};
+    int64_t last_batch_size = 0;
   };
   // Changes nothing.
   wire::Result<Cut> find_cut(wire::Offset offset);
@@ -241,6 +250,11 @@ class Segment {
   TransactionIndex& transaction_index() { return transaction_index_; }
 
  private:
+  struct LastBatch {
+    wire::Offset last_offset = 0;
+    int64_t size = 0;  // 0: there is none, or it has not been read
+  };
+
   // A segment that another version wrote may hold offsets beyond the reach of its indexes
   // (KAFKA-5413).  Lookups scan for those.
   int32_t relative(wire::Offset offset) const {
@@ -259,6 +273,8 @@ class Segment {
     return index.take_edit(std::move(*file));
   }
   wire::Error corrupt(const SegmentScanner& scanner) const;
+  // Does nothing if the batch has one.
+  void add_index_entry(wire::Offset last_offset, int64_t position);
   void add_time_entry();
   wire::Result<std::vector<std::shared_ptr<File>>> write_back(bool even_if_empty);
   // Cuts both indexes down to what lies below `offset` and agrees with the file; the position to
@@ -281,6 +297,7 @@ class Segment {
   wire::TimestampMs created_ms_ = 0;
   wire::TimestampMs modified_ms_ = 0;
   int64_t bytes_since_index_entry_ = 0;
+  LastBatch last_batch_;
   std::optional<MaxTimestamp> max_timestamp_;
   int64_t unchecked_bytes_ = 0;
   wire::TimestampMs unchecked_until_ms_ = wire::kNoTimestamp;

@@ -111,6 +111,7 @@ wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery&
   size_ = *from;
   // The batch of the last entry kept is read again: it has its entry.
   bytes_since_index_entry_ = 0;
+  last_batch_ = {};
   wire::Offset next = std::max(base_offset_, *from == 0 ? how.expected_offset : base_offset_);
   std::optional<LogEntry> last;
   for (;;) {
@@ -138,7 +139,8 @@ wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery&
     }
     note_batch({.last_offset = entry.last_offset,
                 .max_timestamp = entry.max_timestamp,
-                .size = entry.size},
+                .size = entry.size,
+                .follows_gap = entry.magic == 2 && entry.base_offset > next},
                how.index_interval_bytes);
     next = entry.last_offset + 1;
     last = entry;

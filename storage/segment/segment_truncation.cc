@@ -57,6 +57,7 @@ wire::Result<Segment::Cut> Segment::find_cut(wire::Offset offset) {
     const LogEntry& entry = scanner.entry();
     if (!*more || entry.last_offset >= offset) return cut;
     cut.size = entry.end();
+    cut.last_batch_size = entry.size;
     cut.next_offset = entry.last_offset + 1;
     if (entry.max_timestamp > cut.max_timestamp.timestamp)
       cut.max_timestamp = {entry.max_timestamp, entry.last_offset};
@@ -69,6 +70,7 @@ void Segment::truncate(const Cut& cut) {
   offset_index_.truncate(count_below(offset_index_, cut.offset - base_offset_));
   time_index_.truncate(count_below(time_index_, cut.offset - base_offset_));
   size_ = cut.size;
+  last_batch_ = {cut.next_offset - 1, cut.last_batch_size};
   max_timestamp_ = cut.max_timestamp;
   if (size_ == 0) first_timestamp_.reset();
   // max_timestamp() will not know of what is misdated.

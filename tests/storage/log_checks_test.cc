@@ -193,6 +193,47 @@ TEST_F(LogChecksTest, ACompactedLogIsRepairedFromOneThatIsCompactedAlike) {
   EXPECT_TRUE(consume(0, 1 << 20) == all);
 }
 
+TEST_F(LogChecksTest, NoBatchMovesWithinAGap) {
+  options_.compact = true;
+  for (const std::vector<Offset>& offsets :
+       {std::vector<Offset>{0, 6, 8, 14, 20, 24}, {4, 10, 12, 14, 22, 24}}) {
+    log_.reset();
+    other_.reset();
+    for (const char* folder : {"/data/tweets-0", "/data/other-0"})
+      (void)remove_tree(files_, folder);
+    fill(offsets, offsets);
+    const std::string all = consume(0, 1 << 20);
+    for (size_t bit = 0; bit < size_t{5} * 8; ++bit) {
+      for (const int64_t max_bytes : {int64_t{1}, int64_t{1} << 20}) {
+        const size_t batch = bit / 8;
+        flip((batch * batch_size() + 7) * 8 + bit % 8);
+        const size_t first = max_bytes == 1 ? batch : 0;
+        ASSERT_TRUE(consume(offsets[first], max_bytes) == all.substr(first * batch_size()))
+            << "batch " << batch << ", bit " << bit % 8;
+        ASSERT_TRUE(content() == whole_);
+      }
+    }
+  }
+}
+
+TEST_F(LogChecksTest, AnotherReplicaShowsThatTheIndexIsWrongAboutAGap) {
+  options_.compact = true;
+  fill({0, 8, 16, 24}, {0, 8, 12, 24});
+  const std::string all = consume(0, 1 << 20);
+  for (int i = 0; i < 3; ++i) {
+    sync(*log_);
+    log_->sweep();
+  }
+  const char* const index = "/data/tweets-0/00000000000000000000.index";
+  const std::string whole_index(read_file(files_, index)->view());
+  write(OffsetIndexEntry::kSize + 3, std::string(1, static_cast<char>(11)), index);
+
+  EXPECT_EQ(error_at(8), ErrorCode::kKafkaStorageError);
+  EXPECT_EQ(repair(), Repair::kDone);
+  EXPECT_TRUE(consume(0, 1 << 20) == all);
+  EXPECT_EQ(read_file(files_, index)->view(), whole_index);
+}
+
 TEST_F(LogChecksTest, OtherBatchesOfTheSameSizeDoNotReplaceTheDamagedOne) {
   options_.compact = true;
   fill({0, 6, 12, 18, 24}, {0, 2, 4, 6, 8, 10, 12, 18, 24});

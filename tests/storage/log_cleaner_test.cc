@@ -251,6 +251,33 @@ TEST_F(LogCleanerTest, ADamagedOffsetInAReplicatedLogIsReportedAndNotCompacted) 
   EXPECT_EQ(*log->checks().locate_damage(*suspect), 0);
 }
 
+TEST_F(LogCleanerTest, ABatchThatHasMovedWithinItsGapIsReportedAndNotCompactedAgain) {
+  Log* log = create("tweets");
+  for (int i = 0; i < 12; ++i) append_keyed(*log, {{i % 4 == 0 ? std::to_string(i) : "k", "v"}});
+  append_keyed(*log, {{"12", "v"}});
+  seal_and_compact(*log);
+  ASSERT_EQ(contents(*log).size(), 5U);  // at 0, 4, 8, 11 and 12
+  append_keyed(*log, {{"13", "v"}});
+  seal(*log);
+  log->checks().set_listener([](wire::Offset) {});
+  const auto file = *files_.open("/data/tweets-0/00000000000000000000.log", OpenMode::kUpdate);
+  const auto size = static_cast<int64_t>(batches(*log).front().bytes().size());
+
+  struct Move {
+    int64_t batch;
+    char from, to;
+  };
+  for (const auto& [batch, from, to] :
+       {Move{0, 0, 2}, Move{1, 4, 5}, Move{2, 8, 6}, Move{3, 11, 9}}) {
+    ASSERT_TRUE(file->write(batch * size + 7, wire::Bytes::copy(std::string(1, to))).ok());
+    const auto refused = compact(*log);
+    ASSERT_FALSE(refused->result().ok()) << "batch " << batch;
+    EXPECT_TRUE(log->checks().locate_damage(refused->suspect_offset())->has_value());
+    ASSERT_TRUE(file->write(batch * size + 7, wire::Bytes::copy(std::string(1, from))).ok());
+  }
+  EXPECT_TRUE(compact(*log)->result().ok());
+}
+
 TEST_F(LogCleanerTest, TheThrottleWaitsForWhatWasReadAndWritten) {
   cleaner_options_.io_bytes_per_second = 1000;
   Log* log = create("tweets");

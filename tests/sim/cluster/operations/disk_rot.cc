@@ -103,7 +103,10 @@ class DiskRot final : public Operation {
       if (!file) continue;  // still in the queue
       const storage::SegmentBounds bounds{segment.base_offset(), segments.end_of(i),
                                           std::min(segment.size(), *(*file)->size())};
-      storage::CheckedScanner scanner(**file, bounds, log.leader_epochs(), 0, bounds.size);
+      storage::OffsetIndex index;
+      if (!index.load(broker.files(), segment.path(storage::kOffsetIndexSuffix))) continue;
+      storage::CheckedScanner scanner(**file, bounds, log.leader_epochs(),
+                                      {bounds.base_offset, index.entries()}, 0, bounds.size);
       while (*scanner.next()) continue;
       if (!scanner.damage().empty()) return scanner.next_offset();
     }
