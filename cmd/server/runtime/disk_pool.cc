@@ -1,6 +1,5 @@
 #include "cmd/server/runtime/disk_pool.h"
 
-#include <cstring>
 #include <utility>
 
 #include <sys/resource.h>
@@ -51,25 +50,17 @@ void DiskPool::run(wire::Callback<void()> work, wire::Callback<void()> done) {
   shard_.post(std::move(job.done));
 }
 
-// Not std::thread, which ends the program at a limit of threads, such as a container's pids.max.
 bool DiskPool::add_thread() {
-  const auto serve_pool = [](void* pool) -> void* {
-    static_cast<DiskPool*>(pool)->serve();
-    return nullptr;
-  };
-  pthread_t thread;
-  const int error = pthread_create(&thread, nullptr, serve_pool, this);
-  if (error == 0) {
-    threads_.push_back(thread);
+  const auto thread = os::start_worker_thread(name_, [this] { serve(); });
+  if (thread) {
+    threads_.push_back(*thread);
   } else if (!std::exchange(has_logged_limit_, true)) {
-    wire::log::warn("the pool '{}' goes on with {} threads: {}. Raise `ulimit -u` or pids.max",
-                    name_, threads_.size(), std::strerror(error));
+    wire::log::warn("{}. Its pool goes on with {} threads", thread.error().detail, threads_.size());
   }
-  return error == 0;
+  return thread.ok();
 }
 
 void DiskPool::serve() {
-  os::begin_worker_thread(name_);
   // Of this thread alone, on Linux; where it is refused, the work is done all the same.
   if (priority_ == Priority::kLow) (void)setpriority(PRIO_PROCESS, 0, kLowNiceness);
 

@@ -16,6 +16,8 @@ constexpr int kRoundsPerTurnMax = 16;
 // No further slice of background work begins in a turn after so long.
 constexpr uint64_t kBackgroundNs = 2'000'000;
 
+thread_local bool has_shard = false;
+
 }  // namespace
 
 wire::TimestampMs Shard::LoopClock::wall_ms() const {
@@ -24,7 +26,12 @@ wire::TimestampMs Shard::LoopClock::wall_ms() const {
   return static_cast<wire::TimestampMs>(now.tv_sec) * 1000 + now.tv_nsec / 1'000'000;
 }
 
+wire::DurationMs Shard::LoopClock::monotonic_ms() const {
+  return static_cast<wire::DurationMs>(has_shard ? uv_now(&loop_) : uv_hrtime() / 1'000'000);
+}
+
 Shard::Shard() : clock_(loop_), thread_(std::this_thread::get_id()) {
+  has_shard = true;
   CHECK(uv_loop_init(&loop_) == 0);
   CHECK(uv_async_init(&loop_, &wake_, [](uv_async_t* handle) {
           static_cast<Shard*>(handle->data)->drain_inbox();

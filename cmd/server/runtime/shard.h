@@ -65,6 +65,7 @@ class Shard final : public cluster::Timers {
   const api::LatencyHistogram& turn_lengths() const { return turns_.lengths(); }
 
   // Wall clock from the kernel; monotonic as of the beginning of this turn, or of update_clock().
+  // The threads of a pool may read it, too, and get the present time.
   const wire::Clock& clock() const { return clock_; }
   // In the middle of a turn that has taken long.
   void update_clock() { uv_update_time(&loop_); }
@@ -76,9 +77,7 @@ class Shard final : public cluster::Timers {
    public:
     explicit LoopClock(const uv_loop_t& loop) : loop_(loop) {}
     wire::TimestampMs wall_ms() const override;
-    wire::DurationMs monotonic_ms() const override {
-      return static_cast<wire::DurationMs>(uv_now(&loop_));
-    }
+    wire::DurationMs monotonic_ms() const override;
     int64_t precise_ns() const override { return static_cast<int64_t>(uv_hrtime()); }
 
    private:

@@ -1,7 +1,6 @@
 #include "cmd/server/runtime/watchdog.h"
 
 #include <chrono>
-#include <cstring>
 #include <utility>
 
 #include "cmd/os/worker_thread.h"
@@ -11,18 +10,13 @@ namespace server {
 
 Watchdog::Watchdog(const char* name, wire::DurationMs interval_ms, Check check)
     : check_(std::move(check)) {
-  using Body = wire::Callback<void()>;
-  const auto run = [](void* body) -> void* {
-    (*static_cast<Body*>(body))();
-    delete static_cast<Body*>(body);
-    return nullptr;
-  };
-  auto* const body = new Body([this, name, interval_ms] { watch(name, interval_ms); });
-  const int error = pthread_create(&thread_, nullptr, run, body);
-  has_thread_ = error == 0;
-  if (has_thread_) return;
-  delete body;
-  wire::log::warn("going on without the thread '{}': {}", name, std::strerror(error));
+  const auto thread = os::start_worker_thread(name, [this, interval_ms] { watch(interval_ms); });
+  has_thread_ = thread.ok();
+  if (has_thread_) {
+    thread_ = *thread;
+  } else {
+    wire::log::warn("{}. The node goes on without it", thread.error().detail);
+  }
 }
 
 Watchdog::~Watchdog() {
@@ -34,8 +28,7 @@ Watchdog::~Watchdog() {
   if (has_thread_) pthread_join(thread_, nullptr);
 }
 
-void Watchdog::watch(const char* name, wire::DurationMs interval_ms) {
-  os::begin_worker_thread(name);
+void Watchdog::watch(wire::DurationMs interval_ms) {
   std::unique_lock lock(mutex_);
   wire::DurationMs waited_ms = 0;
   while (

@@ -24,7 +24,7 @@ class Watchdog {
   Watchdog& operator=(const Watchdog&) = delete;
 
  private:
-  void watch(const char* name, wire::DurationMs interval_ms);
+  void watch(wire::DurationMs interval_ms);
 
   Check check_;
   std::mutex mutex_;
