@@ -1,6 +1,7 @@
 // Timers, as a port: libuv in the program, a queue of simulated events in tests.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -23,6 +24,8 @@ class Timers {
   virtual TimerId defer(const char* /*work*/, wire::Callback<void()> slice) {
     return schedule(0, std::move(slice));
   }
+  // How much a slice does, in any unit.  A simulation has little work, and makes slices smaller.
+  virtual size_t slice_size(size_t usual) const { return usual; }
   // Names what this turn of the loop does, for the log if the turn is long.  A literal.
   virtual void note_work(const char* /*work*/) {}
   // Forgets the timer; nothing happens if it has fired already or is kNoTimer.

@@ -203,25 +203,26 @@ Decision<wire::DeleteAclsResponse> delete_acls(const ControllerState& state,
   return decision;
 }
 
-wire::DescribeAclsResponse describe_acls(const metadata::AclsImage& acls,
-                                         const wire::DescribeAclsRequest& filter) {
-  using Resource = std::tuple<int8_t, std::string, int8_t>;
-  std::map<Resource, std::vector<wire::DescribeAclsResponse::AclDescription>> found;
-  for (const auto& [id, acl] : acls) {
-    if (!matches(filter, acl)) continue;
-    found[{acl.resource_type, acl.resource_name, acl.pattern_type}].push_back(
+bool AclListing::add(size_t count) {
+  for (; count > 0 && next_ != nullptr; --count, ++next_) {
+    const AclImage& acl = (*next_).second;
+    if (!matches(filter_, acl)) continue;
+    found_[{acl.resource_type, acl.resource_name, acl.pattern_type}].push_back(
         {.principal = acl.principal,
          .host = acl.host,
          .operation = acl.operation,
          .permission_type = acl.permission_type});
   }
-  wire::DescribeAclsResponse response;
-  for (auto& [key, descriptions] : found) {
-    auto& resource = response.resources.emplace_back();
-    std::tie(resource.resource_type, resource.resource_name, resource.pattern_type) = key;
-    resource.acls = std::move(descriptions);
+  if (next_ != nullptr) return true;
+  response_.resources.reserve(response_.resources.size() + found_.size());
+  for (; count > 0 && !found_.empty(); --count) {
+    auto found = found_.extract(found_.begin());
+    auto& resource = response_.resources.emplace_back();
+    std::tie(resource.resource_type, resource.resource_name, resource.pattern_type) =
+        std::move(found.key());
+    resource.acls = std::move(found.mapped());
   }
-  return response;
+  return !found_.empty();
 }
 
 }  // namespace cluster::controller

@@ -1,8 +1,12 @@
 // Decisions and questions: ACLs.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
 
 #include "cluster/controller/decision.h"
 #include "cluster/controller/state.h"
@@ -21,8 +25,24 @@ Decision<wire::DeleteAclsResponse> delete_acls(const ControllerState& state,
                                                const OperationContext& context,
                                                const wire::DeleteAclsRequest& request);
 
-// Those that the filter fits, by resource.
-wire::DescribeAclsResponse describe_acls(const metadata::AclsImage& acls,
-                                         const wire::DescribeAclsRequest& filter);
+// The ACLs that a filter fits, by resource.
+class AclListing {
+ public:
+  AclListing(metadata::AclsImage acls, wire::DescribeAclsRequest filter)
+      : acls_(std::move(acls)), filter_(std::move(filter)), next_(acls_.begin()) {}
+
+  // Takes so many steps: one for each ACL, then one for each resource.  False: the response is complete.
+  bool add(size_t count);
+  wire::DescribeAclsResponse take() { return std::move(response_); }
+
+ private:
+  using Resource = std::tuple<int8_t, std::string, int8_t>;
+
+  const metadata::AclsImage acls_;
+  const wire::DescribeAclsRequest filter_;
+  metadata::AclsImage::Iterator next_;
+  std::map<Resource, std::vector<wire::DescribeAclsResponse::AclDescription>> found_;
+  wire::DescribeAclsResponse response_;
+};
 
 }  // namespace cluster::controller

@@ -23,6 +23,9 @@ using wire::ErrorCode;
 constexpr int16_t kLeaveBatchVersion = 3;
 // KIP-559: since this version a sync must say which protocol it follows.
 constexpr int16_t kSyncProtocolVersion = 5;
+constexpr size_t kGroupsDeletedAtOnce = 8;
+// With 50 offsets that are not in the cache.
+constexpr Backlog::Micros kGroupDeletionMicros = 350;
 
 }  // namespace
 
@@ -41,6 +44,7 @@ GroupCoordinator::GroupCoordinator(GroupOptions options, GroupPorts ports)
 GroupCoordinator::~GroupCoordinator() {
   end_listings();
   resign_all();
+  deletions_.finish();  // with NOT_COORDINATOR
 }
 
 std::unique_ptr<GroupShard> GroupCoordinator::make_shard(wire::PartitionIndex partition,
@@ -211,23 +215,35 @@ void GroupCoordinator::delete_groups(wire::DeleteGroupsRequest request, const Re
   };
   const auto gathered = std::make_shared<Gathered>(std::move(reply));
   std::map<GroupShard*, std::vector<std::string>> by_shard;
-  for (std::string& group_id : request.groups_names) {
+  const auto add_step = [&](std::vector<std::string> group_ids) {
+    const Backlog::Micros cost = group_ids.size() * kGroupDeletionMicros;
+    deletions_.add(cost, [this, gathered, group_ids = std::move(group_ids)] {
+      auto& results = gathered->response.results;
+      const Lookup found = shard_for(group_ids.front());
+      if (found.shard == nullptr) {
+        for (const std::string& id : group_ids) results.push_back({id, found.error, std::nullopt});
+        return;
+      }
+      found.shard->delete_groups(group_ids, [gathered](GroupShard::DeleteResults deleted) {
+        for (auto& result : deleted) gathered->response.results.push_back(std::move(result));
+      });
+    });
+  };
+  std::set<std::string_view> named;  // a name counts once
+  for (const std::string& group_id : request.groups_names) {
     const Lookup found = shard_for(group_id);
     if (found.shard == nullptr) {
-      gathered->response.results.push_back({std::move(group_id), found.error, std::nullopt});
-      continue;
-    }
-    auto& of_shard = by_shard[found.shard];
-    // A name counts once.
-    if (std::find(of_shard.begin(), of_shard.end(), group_id) == of_shard.end()) {
-      of_shard.push_back(std::move(group_id));
+      gathered->response.results.push_back({group_id, found.error, std::nullopt});
+    } else if (named.insert(group_id).second) {
+      auto& of_shard = by_shard[found.shard];
+      of_shard.push_back(group_id);
+      if (of_shard.size() == kGroupsDeletedAtOnce) add_step(std::exchange(of_shard, {}));
     }
   }
-  for (const auto& [shard, group_ids] : by_shard) {
-    shard->delete_groups(group_ids, [gathered](GroupShard::DeleteResults results) {
-      for (auto& result : results) gathered->response.results.push_back(std::move(result));
-    });
+  for (auto& [shard, group_ids] : by_shard) {
+    if (!group_ids.empty()) add_step(std::move(group_ids));
   }
+  deletions_.start();
 }
 
 void GroupCoordinator::commit_offsets(wire::OffsetCommitRequest request,

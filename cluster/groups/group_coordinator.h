@@ -18,6 +18,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/backlog.h"
 #include "cluster/coordinator/leadership.h"
 #include "cluster/coordinator/partition_writer.h"
 #include "cluster/groups/group_options.h"
@@ -167,6 +168,7 @@ class GroupCoordinator final : public coordinator::Leadership<GroupShard> {
   std::set<std::shared_ptr<Listing>> listings_;  // those that wait for a slice
   GroupOptions options_;
   GroupPorts ports_;
+  Backlog deletions_{ports_.timers, "deleting groups"};
   std::unique_ptr<ClusterMetadata> metadata_;
   int32_t partition_count_;
 };

@@ -192,8 +192,10 @@ void BrokerLifecycle::set_cordoned(std::vector<wire::Uuid> directories) {
   communicate();
 }
 
-void BrokerLifecycle::on_image(const metadata::ImageChanges& changes, const metadata::ImagePtr&,
+void BrokerLifecycle::on_image(const metadata::ImageChanges& changes,
+                               const metadata::ImagePtr& previous,
                                const metadata::ImagePtr& image) {
+  if (previous != nullptr) previous_offset_ = previous->provenance().last_offset;
   if (state_ == State::kLeaving && registered_) {
     // The controller fences whom it lets go, and the metadata may say so before its answer does.
     // Not one request may be answered from an image that lacks this broker: a client that is told
@@ -304,7 +306,8 @@ void BrokerLifecycle::send_heartbeat(wire::NodeId controller) {
   wire::BrokerHeartbeatRequest request;
   request.broker_id = options_.node_id;
   request.broker_epoch = epoch_;
-  request.current_metadata_offset = loader_.image()->provenance().last_offset;
+  request.current_metadata_offset =
+      applied_offset_.value_or(loader_.image()->provenance().last_offset);
   request.want_fence = !ready_;
   request.want_shut_down = state_ == State::kLeaving;
   request.offline_log_dirs.assign(offline_.begin(), offline_.end());

@@ -88,6 +88,11 @@ class BrokerLifecycle final : public metadata::ImageListener {
 
   // This log directory failed: its replicas must be led elsewhere.
   void report_offline(const wire::Uuid& directory);
+  // While the newest image is still being applied, heartbeats name the offset of an earlier one: by it
+  // the controller lets a broker go whose partitions this one is to lead.
+  void set_behind(bool is_behind) {
+    applied_offset_ = is_behind ? std::optional(previous_offset_) : std::nullopt;
+  }
   // These take no new replicas (cordoned.log.dirs).
   void set_cordoned(std::vector<wire::Uuid> directories);
 
@@ -133,6 +138,8 @@ class BrokerLifecycle final : public metadata::ImageListener {
       false;  // the last controller that decided said that another process has the id
   int64_t epoch_ = -1;
   std::optional<int64_t> previous_epoch_;
+  wire::Offset previous_offset_ = wire::kNoOffset;  // of the image before the newest
+  std::optional<wire::Offset> applied_offset_;
   RetryBackoff retries_;
   bool again_ = false;  // something to tell came up while a request was in flight
   std::set<wire::Uuid> offline_;

@@ -1,7 +1,6 @@
 #include "cluster/replica/replica_set.h"
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "cluster/replica/follower/follower.h"
@@ -17,9 +16,11 @@ namespace {
 
 // Longer than a successor waits for the last records.
 constexpr wire::DurationMs kReleasedPartitionMs = 500;
-// Each takes some 50 microseconds.
-constexpr size_t kOpensAtOnce = 128;
-constexpr size_t kOpensPerSlice = 16;
+// What the steps take, with 20,000 partitions and one log directory.
+constexpr Backlog::Micros kChangeMicros = 20;
+constexpr Backlog::Micros kOpenMicros = 130;
+constexpr Backlog::Micros kRemovalMicros = 40;
+constexpr Backlog::Micros kTopicMicros = 20;  // and one for each partition
 // No directory has this id, so the controller takes a replica in it for offline.  It stands for one of
 // several, or for one whose id cannot be read.
 constexpr wire::Uuid kAnyOfflineDirectory{1, 0};
@@ -43,23 +44,6 @@ bool stands_in(const storage::Log* log, const storage::LogDirectories& directori
   return directory == nullptr || !directory->online();
 }
 
-std::vector<wire::NodeId> eligible_replicas(const metadata::PartitionImage& partition) {
-  std::vector<wire::NodeId> eligible = partition.isr;
-  eligible.insert(eligible.end(), partition.elr.begin(), partition.elr.end());
-  return eligible;
-}
-
-// Those on other brokers than `self` that are not fenced.
-std::vector<wire::NodeId> living_replicas(const metadata::PartitionImage& partition,
-                                          const metadata::MetadataImage& image, wire::NodeId self) {
-  std::vector<wire::NodeId> living = partition.replicas;
-  std::erase_if(living, [&](wire::NodeId replica) {
-    const metadata::BrokerImage* const broker = image.broker(replica);
-    return replica == self || broker == nullptr || broker->fenced;
-  });
-  return living;
-}
-
 }  // namespace
 
 ReplicaSet::ReplicaSet(wire::NodeId node_id, const wire::Clock& clock, Timers& timers,
@@ -73,12 +57,15 @@ ReplicaSet::ReplicaSet(wire::NodeId node_id, const wire::Clock& clock, Timers& t
                 .observer = this},
       directories_(directories),
       options_of_(std::move(options_of)),
-      moves_(timers, directories) {}
+      moves_(timers, directories),
+      unproven_(node_id),
+      changes_(timers, "applying metadata", [this] { report_backlog(); }),
+      log_changes_(timers, "opening and deleting partitions", [this] { report_backlog(); }),
+      in_sync_checks_(timers, "checking in-sync replicas") {}
 
 ReplicaSet::~ReplicaSet() {
   services_.timers.cancel(failure_timer_);
   services_.timers.cancel(in_sync_timer_);
-  services_.timers.cancel(open_timer_);
   for (const auto& [key, timer] : released_partitions_) services_.timers.cancel(timer);
   for (const auto& partition : all()) {
     if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
@@ -97,10 +84,25 @@ void ReplicaSet::replicate(ReplicaFetchers& fetchers, InSyncChanges& changes,
 // As Kafka, twice in the time that a follower may lag.
 void ReplicaSet::check_in_sync_later() {
   in_sync_timer_ = services_.timers.schedule(services_.replica_lag_time_max_ms / 2, [this] {
-    for (const auto& partition : all()) {
-      if (Leader* const leader = partition->as_leader()) leader->remove_lagging_followers();
-    }
     check_in_sync_later();
+    if (!in_sync_checks_.empty()) return;
+    for (const auto& [id, replicas] : by_id_)
+      add_topic_step(in_sync_checks_, *replicas, &ReplicaSet::remove_lagging_followers);
+    in_sync_checks_.start();
+  });
+}
+
+// NOLINTNEXTLINE(readability-convert-member-functions-to-static): for add_topic_step()
+void ReplicaSet::remove_lagging_followers(const TopicReplicas& replicas) {
+  for (const auto& [index, partition] : replicas.partitions) {
+    if (Leader* const leader = partition->as_leader()) leader->remove_lagging_followers();
+  }
+}
+
+void ReplicaSet::add_topic_step(Backlog& backlog, const TopicReplicas& replicas,
+                                void (ReplicaSet::*step)(const TopicReplicas&)) {
+  backlog.add(kTopicMicros + replicas.partitions.size(), [this, id = replicas.id, step] {
+    if (const auto found = by_id_.find(id); found != by_id_.end()) (this->*step)(*found->second);
   });
 }
 
@@ -139,75 +141,62 @@ void ReplicaSet::on_image(const metadata::ImageChanges& changes, const metadata:
                           const metadata::ImagePtr& image) {
   if (!is_running_) return;
   services_.image = image;
-  opens_left_ = on_opening_ ? kOpensAtOnce : SIZE_MAX;
   for (const auto& [id, name] : changes.deleted_topics) delete_topic(id);
   for (const auto& [id, change] : changes.topics) {
-    const metadata::TopicPtr topic = image->topic(id);
-    if (topic) apply_topic(*topic, change.partitions, *image);
+    if (const metadata::TopicPtr topic = image->topic(id))
+      add_topic_change(*topic, change.partitions);
   }
-  if (!changes.configs.empty()) refresh_options(changes, *image);
+  add_config_changes(changes);
+  for (Backlog* const backlog : {&changes_, &log_changes_})
+    on_behind_ ? backlog->start() : backlog->finish();
+  report_backlog();
   if (!strays_checked_) {
     strays_checked_ = true;
     set_strays_aside(*image);
   }
 }
 
-void ReplicaSet::apply_topic(const metadata::TopicImage& topic,
-                             const std::set<wire::PartitionIndex>& partitions,
-                             const metadata::MetadataImage& image) {
+void ReplicaSet::report_backlog() {
+  if (on_behind_ && is_behind() != was_behind_) on_behind_(was_behind_ = is_behind());
+}
+
+void ReplicaSet::add_topic_change(const metadata::TopicImage& topic,
+                                  const std::set<wire::PartitionIndex>& partitions) {
   auto& slot = by_id_[topic.id];
   if (!slot) {
     slot = std::make_unique<TopicReplicas>(TopicReplicas{topic.name, topic.id, {}});
     by_name_[topic.name] = slot.get();
   }
-  for (const wire::PartitionIndex index : partitions) {
-    const metadata::PartitionImage* wanted = topic.partition(index);
-    if (wanted == nullptr) continue;
-    if (!wanted->has_replica(services_.node_id)) {
-      slot->unlocated.erase(index);
-      release_partition(*slot, index, *wanted);
-      continue;
-    }
-    if (!strays_checked_ && (wanted->directory(services_.node_id) == wire::kUnassignedDirectory ||
-                             directories_.has_lost({topic.name, index})))
-      slot->unlocated.insert(index);
-    // It comes back: from its leader, as any other.
-    if (released_partitions_.contains({topic.id, index}))
-      remove_partition(*slot, index, ErrorCode::kNotLeaderOrFollower);
-    if (!slot->partitions.contains(index)) {
-      if (opens_left_ == 0) {
-        open_later(topic.id, index);
-        continue;
-      }
-      --opens_left_;
-    }
-    apply_partition(*slot, index, *wanted, image);
-  }
+  for (const wire::PartitionIndex index : partitions)
+    changes_.add(kChangeMicros, [this, id = topic.id, index] { apply_change(id, index); });
 }
 
-void ReplicaSet::open_later(const wire::Uuid& topic_id, wire::PartitionIndex index) {
-  unopened_.emplace(topic_id, index);
-  if (open_timer_ != kNoTimer) return;
-  open_timer_ = services_.timers.defer("opening partitions", [this] { open_slice(); });
-  on_opening_(true);
-}
-
-// By the newest image, which may have taken the replica away again.
-void ReplicaSet::open_slice() {
+void ReplicaSet::apply_change(const wire::Uuid& topic_id, wire::PartitionIndex index) {
   const metadata::ImagePtr image = services_.image;
-  for (size_t i = 0; i < kOpensPerSlice && is_running_ && !unopened_.empty(); ++i) {
-    const auto [id, index] = unopened_.extract(unopened_.begin()).value();
-    const metadata::TopicPtr topic = image->topic(id);
-    const metadata::PartitionImage* const wanted = topic ? topic->partition(index) : nullptr;
-    if (wanted != nullptr && wanted->has_replica(services_.node_id) && find(id, index) == nullptr)
-      apply_partition(*by_id_.at(id), index, *wanted, *image);
+  const metadata::PartitionImage* const wanted = newest_image_of(topic_id, index);
+  if (wanted == nullptr) return;
+  TopicReplicas& replicas = *by_id_.at(topic_id);
+  if (!wanted->has_replica(services_.node_id)) {
+    replicas.unlocated.erase(index);
+    return release_partition(replicas, index, *wanted);
   }
-  if (is_running_ && !unopened_.empty()) {
-    open_timer_ = services_.timers.defer("opening partitions", [this] { open_slice(); });
-    return;
-  }
-  open_timer_ = kNoTimer;
-  on_opening_(false);
+  if (!strays_checked_ && (wanted->directory(services_.node_id) == wire::kUnassignedDirectory ||
+                           directories_.has_lost({replicas.name, index})))
+    replicas.unlocated.insert(index);
+  // It comes back: from its leader, as any other.
+  if (released_partitions_.contains({topic_id, index}))
+    remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
+  if (replicas.partitions.contains(index)) return apply_partition(replicas, index, *wanted, *image);
+  log_changes_.add(kOpenMicros, [this, topic_id, index] { open_if_assigned(topic_id, index); });
+  if (was_behind_) log_changes_.start(0);
+}
+
+void ReplicaSet::open_if_assigned(const wire::Uuid& topic_id, wire::PartitionIndex index) {
+  const metadata::ImagePtr image = services_.image;
+  const metadata::PartitionImage* const wanted = newest_image_of(topic_id, index);
+  if (is_running_ && wanted != nullptr && wanted->has_replica(services_.node_id) &&
+      find(topic_id, index) == nullptr)
+    apply_partition(*by_id_.at(topic_id), index, *wanted, *image);
 }
 
 void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
@@ -247,8 +236,7 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
         directories_.is_damaged() ||
         (services_.sync_queue != nullptr && directories_.previous_broker_epoch() < 0) ||
         stands_in(partition->log(), directories_, wanted.directory(services_.node_id));
-    if (is_suspect || directories_.has_crashed())
-      replicas.unproven.try_emplace(index, Unproven{.is_suspect = is_suspect});
+    if (is_suspect || directories_.has_crashed()) unproven_.add(*partition, is_suspect);
   }
   if (image.features().metadata_version().directory_assignment_supported())
     report_directory(partition, wanted.directory(services_.node_id));
@@ -257,25 +245,24 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
     partition->take_offline();
   if (!partition->accepts(wanted)) return;
   if (wanted.leader != services_.node_id) {
-    if (wanted.has_leader() && wanted.is_in_sync(services_.node_id)) replicas.unproven.erase(index);
-    // Its own election may make the metadata forget them.
-    if (const auto unproven = replicas.unproven.find(index); unproven != replicas.unproven.end())
-      unproven->second.eligible = eligible_replicas(wanted);
+    unproven_.note_following(*partition, wanted);
     return follow_partition(partition, wanted);
   }
   if (partition->state() == ReplicaState::kTakingOver &&
       partition->leader_epoch() == wanted.leader_epoch)
     return;
-  if (const auto others = witnesses(*partition, wanted); !others.empty())
+  if (const auto others = unproven_.witnesses(*partition, wanted, image);
+      fetchers_ != nullptr && !others.empty())
     return take_over(partition, others, TailReason::kCrash, wanted);
   if (const auto old = old_leader(*partition, wanted, image); old != wire::kNoNode)
     return take_over(partition, {old}, TailReason::kHandOver, wanted);
   lead_partition(partition, wanted);
 }
 
-const metadata::PartitionImage* ReplicaSet::newest_image_of(const Partition& partition) const {
-  const metadata::TopicPtr topic = services_.image->topic(partition.topic_id());
-  return topic ? topic->partition(partition.name().partition) : nullptr;
+const metadata::PartitionImage* ReplicaSet::newest_image_of(const wire::Uuid& topic_id,
+                                                            wire::PartitionIndex index) const {
+  const metadata::TopicPtr topic = services_.image->topic(topic_id);
+  return topic ? topic->partition(index) : nullptr;
 }
 
 // While the controller knows no directory, a new log whose disk fails can still begin on another one.
@@ -295,7 +282,7 @@ void ReplicaSet::report_directory(const std::shared_ptr<Partition>& partition,
 
 void ReplicaSet::on_placed(const Partition& partition, const wire::Status& status) {
   const wire::PartitionIndex index = partition.name().partition;
-  const metadata::PartitionImage* const wanted = newest_image_of(partition);
+  const metadata::PartitionImage* const wanted = newest_image_of(partition.topic_id(), index);
   if (!is_running_ || wanted == nullptr || !wanted->has_replica(services_.node_id) ||
       find(partition.topic_id(), index).get() != &partition) {
     return;
@@ -328,7 +315,7 @@ void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
                                 const metadata::PartitionImage& wanted) {
   if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
   const wire::PartitionIndex index = partition->name().partition;
-  by_id_.at(partition->topic_id())->unproven.erase(index);
+  unproven_.remove(*partition);
   const bool was_leader = partition->is_leader();
   const wire::Epoch old_epoch = partition->leader_epoch();
   const auto led = partition->lead(wanted);
@@ -340,30 +327,6 @@ void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
   // Others may have led in between, unnoticed here: what they have written is yet to be read.
   if (was_leader) listener->on_resigned(index);
   listener->on_elected(index, partition->leader_epoch());
-}
-
-std::vector<wire::NodeId> ReplicaSet::witnesses(const Partition& partition,
-                                                const metadata::PartitionImage& wanted) const {
-  const auto& unproven = by_id_.at(partition.topic_id())->unproven;
-  const auto found = unproven.find(partition.name().partition);
-  const storage::Log& log = *partition.log();
-  // Records of the old formats have no epochs, by which two logs are compared.
-  if (fetchers_ == nullptr || found == unproven.end() ||
-      (log.leader_epochs().empty() && !log.empty()))
-    return {};
-  const auto is_self = [&](wire::NodeId id) { return id == services_.node_id; };
-  std::vector<wire::NodeId> others = found->second.eligible;
-  std::erase_if(others, [&](wire::NodeId id) { return is_self(id) || !wanted.has_replica(id); });
-  if (!others.empty() || services_.image == nullptr) return others;
-  // They may be about to start.  A new replica would be the first to say that it has nothing more.
-  if (found->second.is_suspect || wanted.is_reassigning()) {
-    std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), [&](wire::NodeId id) {
-      return is_self(id) || std::ranges::count(wanted.adding_replicas, id) > 0;
-    });
-    if (!others.empty()) return others;
-  }
-  // An election before the last stop may have taken their eligibility, and left them their records.
-  return living_replicas(wanted, *services_.image, services_.node_id);
 }
 
 wire::NodeId ReplicaSet::old_leader(const Partition& partition,
@@ -388,7 +351,7 @@ void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
   if (reason == TailReason::kCrash) (void)partition->as_follower()->start();
   fetchers_->copy_tail(partition, sources, reason, [this, partition] {
     // Who is in sync may have changed since.
-    const auto* const newest = newest_image_of(*partition);
+    const auto* const newest = newest_image_of(partition->topic_id(), partition->name().partition);
     if (newest != nullptr && newest->leader == services_.node_id)
       lead_partition(partition, *newest);
   });
@@ -445,8 +408,11 @@ void ReplicaSet::delete_topic(const wire::Uuid& id) {
   if (found == by_id_.end()) return;
   TopicReplicas& replicas = *found->second;
   while (!replicas.partitions.empty()) {
-    remove_partition(replicas, replicas.partitions.begin()->first,
-                     ErrorCode::kUnknownTopicOrPartition);
+    const wire::PartitionIndex index = replicas.partitions.begin()->first;
+    close_partition(replicas, index, ErrorCode::kUnknownTopicOrPartition);
+    log_changes_.add(kRemovalMicros, [this, name = storage::TopicPartition{replicas.name, index}] {
+      remove_log(name);
+    });
   }
   const auto by_name = by_name_.find(replicas.name);
   if (by_name != by_name_.end() && by_name->second == &replicas) by_name_.erase(by_name);
@@ -455,11 +421,17 @@ void ReplicaSet::delete_topic(const wire::Uuid& id) {
 
 void ReplicaSet::remove_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                                   ErrorCode why) {
+  if (!replicas.partitions.contains(index)) return;
+  close_partition(replicas, index, why);
+  remove_log({replicas.name, index});
+}
+
+void ReplicaSet::close_partition(TopicReplicas& replicas, wire::PartitionIndex index,
+                                 ErrorCode why) {
   const auto found = replicas.partitions.find(index);
-  if (found == replicas.partitions.end()) return;
   const std::shared_ptr<Partition> partition = std::move(found->second);
   replicas.partitions.erase(found);
-  replicas.unproven.erase(index);
+  unproven_.remove(*partition);
   const auto released = released_partitions_.find({replicas.id, index});
   if (released != released_partitions_.end()) {
     services_.timers.cancel(released->second);
@@ -471,28 +443,32 @@ void ReplicaSet::remove_partition(TopicReplicas& replicas, wire::PartitionIndex 
   partition->close(why);
   LeadershipListener* listener = listener_of(replicas.name);
   if (was_leader && listener != nullptr) listener->on_resigned(index);
-  if (const auto status = directories_.remove(partition->name()); !status.ok()) {
-    wire::log::error("{} cannot be deleted: {}", partition->name().to_string(),
-                     status.error().detail);
-  }
-  if (listener != nullptr) listener->on_removed(index);
 }
 
-void ReplicaSet::refresh_options(const metadata::ImageChanges& changes,
-                                 const metadata::MetadataImage& image) {
+void ReplicaSet::remove_log(const storage::TopicPartition& name) {
+  if (const auto status = directories_.remove(name); !status.ok())
+    wire::log::error("{} cannot be deleted: {}", name.to_string(), status.error().detail);
+  if (LeadershipListener* listener = listener_of(name.topic)) listener->on_removed(name.partition);
+}
+
+void ReplicaSet::add_config_changes(const metadata::ImageChanges& changes) {
   using Type = metadata::ConfigResourceType;
-  const auto refresh = [&](const TopicReplicas& replicas) {
-    const PartitionOptions options = options_of_(replicas.name, image);
-    for (const auto& [index, partition] : replicas.partitions) partition->set_options(options);
-  };
   if (std::ranges::count(changes.configs, Type::kBroker, &metadata::ConfigResource::type) > 0) {
-    for (const auto& [name, replicas] : by_name_) refresh(*replicas);
+    for (const auto& [name, replicas] : by_name_)
+      add_topic_step(changes_, *replicas, &ReplicaSet::refresh_options);
     return;
   }
   for (const auto& [type, name] : changes.configs) {
     const auto found = type == Type::kTopic ? by_name_.find(name) : by_name_.end();
-    if (found != by_name_.end()) refresh(*found->second);
+    if (found != by_name_.end())
+      add_topic_step(changes_, *found->second, &ReplicaSet::refresh_options);
   }
+}
+
+void ReplicaSet::refresh_options(const TopicReplicas& replicas) {
+  if (replicas.partitions.empty()) return;
+  const PartitionOptions options = options_of_(replicas.name, *services_.image);
+  for (const auto& [index, partition] : replicas.partitions) partition->set_options(options);
 }
 
 void ReplicaSet::set_strays_aside(const metadata::MetadataImage& image) {
@@ -542,8 +518,7 @@ void ReplicaSet::on_damage(Partition& partition, wire::Offset offset) {
 
 bool ReplicaSet::has_unproven_logs() const {
   if (!strays_checked_) return directories_.has_crashed() || directories_.is_damaged();
-  return std::ranges::any_of(by_id_,
-                             [](const auto& each) { return !each.second->unproven.empty(); });
+  return !unproven_.empty();
 }
 
 void ReplicaSet::on_directory_failed(const storage::LogDirectory& directory) {
@@ -566,10 +541,16 @@ void ReplicaSet::take_failed_partitions_offline() {
 }
 
 void ReplicaSet::shut_down() {
-  if (!std::exchange(is_running_, false)) return;
+  if (!is_running_) return;
+  // Successors get the last records only from a partition that knows of them.
+  changes_.finish();
+  is_running_ = false;
   services_.timers.cancel(std::exchange(failure_timer_, kNoTimer));
   services_.timers.cancel(std::exchange(in_sync_timer_, kNoTimer));
+  in_sync_checks_.clear();
   // No start would know that they are to go.
+  log_changes_.finish();
+  report_backlog();
   while (!released_partitions_.empty()) {
     const auto [topic, index] = released_partitions_.begin()->first;
     remove_partition(*by_id_.at(topic), index, ErrorCode::kNotLeaderOrFollower);

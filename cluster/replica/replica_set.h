@@ -20,6 +20,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
+#include "cluster/backlog.h"
 #include "cluster/coordinator/leadership_listener.h"
 #include "cluster/metadata/image.h"
 #include "cluster/replica/directories/directory_assignments.h"
@@ -27,6 +28,7 @@
 #include "cluster/replica/partition.h"
 #include "cluster/replica/partition_services.h"
 #include "cluster/replica/produce/gathered_appends.h"
+#include "cluster/replica/unproven_logs.h"
 #include "storage/manager/log_directories.h"
 
 namespace cluster::replica {
@@ -82,10 +84,10 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // Large compressed batches are decompressed there from now on, so that no sync waits for that.
   // REQUIRES: before the first image; it outlives this.
   void validate_on(storage::DiskExecutor& threads) { services_.validation = &threads; }
-  // Of the new replicas of an image, only the first are opened at once from now on, and the others as
-  // background work.  `on_opening` is told when that begins and ends.
-  void open_in_slices(std::function<void(bool)> on_opening) { on_opening_ = std::move(on_opening); }
-  bool is_opening() const { return open_timer_ != kNoTimer; }
+  // From now on a large change of the metadata is applied as background work.  `on_behind` is told when
+  // that begins and ends.
+  void apply_in_slices(std::function<void(bool)> on_behind) { on_behind_ = std::move(on_behind); }
+  bool is_behind() const { return !changes_.empty() || !log_changes_.empty(); }
   // Between the log directories of this broker.
   ReplicaMoves& moves() { return moves_; }
 
@@ -116,25 +118,20 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   const ReplicaStateCounts& state_counts() const { return services_.state_counts; }
 
  private:
-  // A log that may lack records since the start, and was neither in sync nor a leader since.
-  struct Unproven {
-    std::vector<wire::NodeId> eligible = {};  // who has all committed records
-    bool is_suspect = false;  // there is more to it than a crash: any other replica may be better
-  };
   struct TopicReplicas {
     std::string name;
     wire::Uuid id;
     absl::flat_hash_map<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
-    absl::flat_hash_map<wire::PartitionIndex, Unproven> unproven = {};
     // Not opened yet.  The first image has no directory for them, or one that has lost their log.
     absl::flat_hash_set<wire::PartitionIndex> unlocated = {};
   };
 
-  void apply_topic(const metadata::TopicImage& topic,
-                   const std::set<wire::PartitionIndex>& partitions,
-                   const metadata::MetadataImage& image);
-  void open_later(const wire::Uuid& topic_id, wire::PartitionIndex index);
-  void open_slice();
+  void add_topic_change(const metadata::TopicImage& topic,
+                        const std::set<wire::PartitionIndex>& partitions);
+  // The steps of the backlogs go by the newest image, which may have taken the replica away again.
+  void apply_change(const wire::Uuid& topic_id, wire::PartitionIndex index);
+  void open_if_assigned(const wire::Uuid& topic_id, wire::PartitionIndex index);
+  void report_backlog();
   void apply_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                        const metadata::PartitionImage& wanted,
                        const metadata::MetadataImage& image);
@@ -145,9 +142,6 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // Who has led the partition until now and can still give its last records; kNoNode: nobody.
   wire::NodeId old_leader(const Partition& partition, const metadata::PartitionImage& wanted,
                           const metadata::MetadataImage& image) const;
-  // The other eligible replicas, if this one may have lost the end of its log in a crash.
-  std::vector<wire::NodeId> witnesses(const Partition& partition,
-                                      const metadata::PartitionImage& wanted) const;
   void take_over(const std::shared_ptr<Partition>& partition,
                  const std::vector<wire::NodeId>& sources, TailReason reason,
                  const metadata::PartitionImage& wanted);
@@ -156,7 +150,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // The directory that this broker has chosen has made the log, or has failed to.
   void on_placed(const Partition& partition, const wire::Status& status);
   // Null if the metadata no longer has it.
-  const metadata::PartitionImage* newest_image_of(const Partition& partition) const;
+  const metadata::PartitionImage* newest_image_of(const wire::Uuid& topic_id,
+                                                  wire::PartitionIndex index) const;
   // The replica has left this broker.  What has led until now stays for a moment, for its successor.
   void release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                          const metadata::PartitionImage& wanted);
@@ -167,7 +162,15 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
                                             const metadata::MetadataImage& image);
   void delete_topic(const wire::Uuid& id);
   void remove_partition(TopicReplicas& replicas, wire::PartitionIndex index, wire::ErrorCode why);
-  void refresh_options(const metadata::ImageChanges& changes, const metadata::MetadataImage& image);
+  // The two halves of that.
+  void close_partition(TopicReplicas& replicas, wire::PartitionIndex index, wire::ErrorCode why);
+  void remove_log(const storage::TopicPartition& name);
+  void add_config_changes(const metadata::ImageChanges& changes);
+  // Adds a step for the topic, unless it is gone by then.
+  void add_topic_step(Backlog& backlog, const TopicReplicas& replicas,
+                      void (ReplicaSet::*step)(const TopicReplicas&));
+  void refresh_options(const TopicReplicas& replicas);
+  void remove_lagging_followers(const TopicReplicas& replicas);
   void take_failed_partitions_offline();
   void check_in_sync_later();
   // Logs on the disk that no partition of the first image claims.
@@ -187,10 +190,12 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   TimerId failure_timer_ = kNoTimer;
   bool is_running_ = true;
   std::map<std::pair<wire::Uuid, wire::PartitionIndex>, TimerId> released_partitions_;
-  std::function<void(bool)> on_opening_;
-  std::set<std::pair<wire::Uuid, wire::PartitionIndex>> unopened_;
-  size_t opens_left_ = 0;  // for this image
-  TimerId open_timer_ = kNoTimer;
+  UnprovenLogs unproven_;
+  std::function<void(bool)> on_behind_;
+  bool was_behind_ = false;  // as on_behind_ was told
+  Backlog changes_;          // of open partitions: they do not wait for those of logs
+  Backlog log_changes_;      // in order, because a new log may take the name of a deleted one
+  Backlog in_sync_checks_;
   // Of two or three topics: quicker asked one by one than by a hash.
   std::vector<std::pair<std::string, LeadershipListener*>> listeners_;
   absl::flat_hash_map<wire::Uuid, std::unique_ptr<TopicReplicas>, std::hash<wire::Uuid>> by_id_;

@@ -25,6 +25,7 @@ namespace security {
 struct SaslSettings;
 }  // namespace security
 namespace cluster {
+class Backlog;
 class Timers;
 class Transport;
 namespace config {
@@ -144,6 +145,8 @@ struct Services {
   const wire::Clock* clock = nullptr;
   TestClock* test_clock = nullptr;  // null without odradek.test.control
   cluster::Timers* timers = nullptr;
+  // Long responses are made one after the other, so that one at a time takes memory.  Null: at once.
+  cluster::Backlog* listings = nullptr;
   storage::DiskExecutor* disk = nullptr;    // for reads that may block
   storage::DiskExecutor* logins = nullptr;  // for steps of a login that may block
 

@@ -54,10 +54,13 @@ class ActiveLogs {
   };
 
   // In no order.  A copy: the logs come and go meanwhile.
-  std::vector<Log*> all() const {
+  std::vector<Log*> all() const { return between(0, size()); }
+  size_t size() const { return places_.size(); }
+  // The last one takes the place of one that goes.  So who walks from the back misses none.
+  std::vector<Log*> between(size_t first, size_t end) const {
     std::vector<Log*> logs;
-    logs.reserve(places_.size());
-    for (const Place* place : places_) logs.push_back(&place->log_);
+    logs.reserve(end - first);
+    for (size_t i = first; i < end; ++i) logs.push_back(&places_[i]->log_);
     return logs;
   }
 

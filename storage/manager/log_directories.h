@@ -163,6 +163,9 @@ class LogDirectories {
   // logs are dirty, those with little to sync take turns: each has its own every few seconds.  With a
   // journal there are more turns.
   void checkpoint();
+  // The same in parts of so many logs.  The second is true until all are done.
+  void begin_checkpoint();
+  bool continue_checkpoint(size_t logs_max);
   // After load(), so that the manifests are not for long the only ones that know where logs start.
   void rewrite_damaged_checkpoints();
   // Several times a second: LogDirectory::watch() and check_in_place().

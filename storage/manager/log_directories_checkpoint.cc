@@ -58,6 +58,11 @@ bool LogDirectories::has_its_turn(const Log& log) const {
 }
 
 void LogDirectories::checkpoint() {
+  begin_checkpoint();
+  continue_checkpoint(SIZE_MAX);
+}
+
+void LogDirectories::begin_checkpoint() {
   // Of thousands of partitions most rest, and cost nothing but once a minute.
   const bool everything = checkpoints_++ % kCheckpointsOfEverything == 0;
   dirty_before_ = std::exchange(dirty_, 0);
@@ -71,11 +76,26 @@ void LogDirectories::checkpoint() {
         if (log != nullptr) log->folder().activity().take();
       }
     }
-    for (Log* log : state->directory->active_logs().all()) tend(*log);
+    state->unswept = state->directory->active_logs().size();
+  }
+}
+
+bool LogDirectories::continue_checkpoint(size_t logs_max) {
+  for (const auto& state : states_) {
+    if (!state->unswept) continue;
+    const ActiveLogs& active = state->directory->active_logs();
+    const size_t end = std::min(*state->unswept, active.size());
+    const size_t count = std::min(end, logs_max);
+    for (Log* log : active.between(end - count, end)) tend(*log);
+    logs_max -= count;
+    state->unswept = end - count;
+    if (end > count) return true;
+    state->unswept.reset();
     state->checkpoints.write_if_changed();
   }
   continue_promotions();
   remove_due_directories();
+  return false;
 }
 
 void LogDirectories::rewrite_damaged_checkpoints() {

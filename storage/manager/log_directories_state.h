@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,7 @@ struct LogDirectories::State {
   bool clean = false;  // the last stop was orderly
   bool has_crash_mark = false;
   std::vector<TopicPartition> resting = {};  // whose look of this minute is still to come
+  std::optional<size_t> unswept = {};        // of the active logs, while a checkpoint goes on
   bool has_damaged_checkpoint = false;
   bool has_kept_manifests = false;  // the last program that used it
   bool nothing_lost = false;        // or only the process died: see boot_mark.h

@@ -1,5 +1,6 @@
 #include "cluster/replica/fetch/session_partitions.h"
 
+#include <algorithm>
 #include <iterator>
 #include <string>
 #include <utility>
@@ -61,10 +62,12 @@ void SessionPartitions::move_to_end(const FetchTarget& target) {
 }
 
 void SessionPartitions::note_fetch(ReaderId reader, wire::TimestampMs now_ms) {
-  if (reader != reader_ || now_ms - all_active_at_ms_ >= kIdleMsMax) {
-    activate_all();
-    all_active_at_ms_ = now_ms;
+  if (reader != reader_) activate_all();
+  if (reader != reader_ || now_ms - looks_began_ms_ >= kIdleMsMax) {
+    looks_left_ = idle_.size();
+    looks_began_ms_ = now_ms;
   }
+  if (looks_left_ > 0) look_at_idle(now_ms - fetched_at_ms_);
   reader_ = reader;
   fetched_at_ms_ = now_ms;
 }
@@ -100,6 +103,13 @@ void SessionPartitions::activate(Entry& entry) {
                                                          : Isolation::kReadUncommitted,
                   .replica_id = reader_.replica_id});
   }
+}
+
+void SessionPartitions::look_at_idle(wire::DurationMs since_last_fetch_ms) {
+  const size_t share = size() * static_cast<size_t>(since_last_fetch_ms) / kIdleMsMax;
+  const size_t count = std::min({looks_left_, idle_.size(), std::max(kLooksAtOnce, share)});
+  for (size_t i = 0; i < count; ++i) activate(idle_.front());
+  looks_left_ = idle_.empty() ? 0 : looks_left_ - count;
 }
 
 void SessionPartitions::activate_all() {

@@ -26,6 +26,8 @@ class SessionPartitions {
   // An idle partition does not report every change: not that retention has deleted a segment, for
   // example.  A reader hears of those after this time at most.
   static constexpr wire::DurationMs kIdleMsMax = 5'000;
+  // If more are idle, the looks at them are spread over the fetches of that time, which doubles it.
+  static constexpr size_t kLooksAtOnce = 1'000;
 
   SessionPartitions() = default;
   SessionPartitions(const SessionPartitions&) = delete;
@@ -74,6 +76,7 @@ class SessionPartitions {
   Entry* find(const FetchTarget& target);
   // Does nothing to one that is active.
   void activate(Entry& entry);
+  void look_at_idle(wire::DurationMs since_last_fetch_ms);
   void activate_all();
 
   std::list<Entry> active_;
@@ -81,7 +84,8 @@ class SessionPartitions {
   std::unordered_map<FetchTarget, Entry*, FetchTargetHash> by_target_;
   ReaderId reader_;                      // of the last fetch
   wire::TimestampMs fetched_at_ms_ = 0;  // monotonic
-  wire::TimestampMs all_active_at_ms_ = 0;
+  wire::TimestampMs looks_began_ms_ = 0;
+  size_t looks_left_ = 0;  // at the first of idle_
   std::weak_ptr<ParkedFetch> parked_fetch_;
   uint64_t activations_ = 0;
   uint64_t responses_ = 0;

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "cluster/metadata/image.h"
-#include "cluster/replica/replica_set.h"
 #include "cmd/api/cluster/handlers.h"
 #include "storage/manager/log_directories.h"
 
@@ -50,15 +49,8 @@ void add_logs(const Services& services, const storage::LogDirectory& directory,
   for (const storage::Log* log : services.records.log_directories->logs()) {
     const storage::TopicPartition& name = log->name();
     if (asked && !asked->contains({name.topic, name.partition})) continue;
-    if (&log->directory() == &directory) {
-      const auto replica = services.records.replicas->find(name.topic, name.partition);
-      auto& partition = add(*log);
-      // How far this copy is behind what is committed.
-      if (replica != nullptr) {
-        partition.offset_lag =
-            std::max<int64_t>(0, replica->high_watermark() - log->log_end_offset());
-      }
-    }
+    // It has no lag: no replica's high watermark exceeds the end of its log.
+    if (&log->directory() == &directory) add(*log);
     const storage::Log* copy = services.records.log_directories->future(name);
     if (copy == nullptr || &copy->directory() != &directory) continue;
     auto& partition = add(*copy);

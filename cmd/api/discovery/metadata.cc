@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -23,6 +24,7 @@
 #include "cmd/api/discovery/handlers.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/leader_hint.h"
+#include "cmd/api/listing.h"
 #include "cmd/api/partition_view.h"
 #include "cmd/api/topics/image_watch.h"
 #include "cmd/api/topics/topic_creator.h"
@@ -83,8 +85,8 @@ MetadataResponse::MetadataResponsePartition describe_partition(const PendingMeta
   return described;
 }
 
+// Without its partitions.
 MetadataResponse::MetadataResponseTopic describe_topic(const PendingMetadata& pending,
-                                                       const MetadataImage& image,
                                                        const TopicImage& topic) {
   MetadataResponse::MetadataResponseTopic described;
   described.name = topic.name;
@@ -92,10 +94,6 @@ MetadataResponse::MetadataResponseTopic describe_topic(const PendingMetadata& pe
   described.is_internal = is_internal_topic(topic.name);
   described.topic_authorized_operations = topic_operations(pending);
   described.partitions.reserve(topic.partitions.size());
-  for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    described.partitions.push_back(
-        describe_partition(pending, image, static_cast<int32_t>(i), *topic.partitions[i]));
-  }
   return described;
 }
 
@@ -156,28 +154,88 @@ void add_cluster(const PendingMetadata& pending, const MetadataImage& image,
   }
 }
 
-MetadataResponse make_response(const PendingMetadata& pending,
-                               const TopicCreator::Failures& errors) {
-  const auto image = pending.services.image;
-  MetadataResponse response;
-  add_cluster(pending, *image, response);
-  if (pending.all_topics) {
-    for (const auto& [id, topic] : image->topics().by_id()) {
-      response.topics.push_back(describe_topic(pending, *image, *topic));
+// Makes a response from one image, all at once or in slices.
+class Listing {
+ public:
+  // REQUIRES: both outlive this.
+  Listing(const PendingMetadata& pending, const TopicCreator::Failures& errors)
+      : pending_(pending), errors_(errors), image_(pending.services.image) {
+    add_cluster(pending, *image_, response_);
+    if (pending.all_topics) next_of_all_.emplace(image_->topics().by_id().begin());
+  }
+
+  // Adds so many topics and partitions.  False: the response is complete.
+  bool add(size_t count) {
+    for (; count > 0; --count) {
+      if (add_partition() || add_topic()) continue;
+      add_unknown_ids();
+      return false;
+    }
+    return true;
+  }
+  MetadataResponse take() { return std::move(response_); }
+
+ private:
+  using Topics = cluster::metadata::PersistentMap<wire::Uuid, cluster::metadata::TopicPtr>;
+
+  bool add_partition() {
+    if (topic_ == nullptr) return false;
+    auto& described = response_.topics.back().partitions;
+    const size_t index = described.size();
+    if (index == topic_->partitions.size()) return false;
+    described.push_back(describe_partition(pending_, *image_, static_cast<int32_t>(index),
+                                           *topic_->partitions[index]));
+    return true;
+  }
+
+  bool add_topic() {
+    if (next_of_all_ && *next_of_all_ != nullptr) {
+      topic_ = (**next_of_all_).second.get();
+      ++*next_of_all_;
+      response_.topics.push_back(describe_topic(pending_, *topic_));
+      return true;
+    }
+    if (next_name_ == pending_.names.size()) return false;
+    const std::string& name = pending_.names[next_name_++];
+    topic_ = image_->topic(name).get();
+    response_.topics.push_back(topic_ != nullptr ? describe_topic(pending_, *topic_)
+                                                 : missing_topic(pending_, name, errors_));
+    return true;
+  }
+
+  void add_unknown_ids() {
+    for (const wire::Uuid& id : pending_.unknown_ids) {
+      auto& topic = response_.topics.emplace_back();
+      topic.error_code = ErrorCode::kUnknownTopicId;
+      topic.name = std::nullopt;
+      topic.topic_id = id;
     }
   }
-  for (const std::string& name : pending.names) {
-    const auto topic = image->topic(name);
-    response.topics.push_back(topic != nullptr ? describe_topic(pending, *image, *topic)
-                                               : missing_topic(pending, name, errors));
-  }
-  for (const wire::Uuid& id : pending.unknown_ids) {
-    auto& topic = response.topics.emplace_back();
-    topic.error_code = ErrorCode::kUnknownTopicId;
-    topic.name = std::nullopt;
-    topic.topic_id = id;
-  }
-  return response;
+
+  const PendingMetadata& pending_;
+  const TopicCreator::Failures& errors_;
+  const cluster::metadata::ImagePtr image_;
+  MetadataResponse response_;
+  std::optional<Topics::Iterator> next_of_all_;
+  size_t next_name_ = 0;
+  const TopicImage* topic_ = nullptr;  // the last one of the response
+};
+
+void respond(std::unique_ptr<PendingMetadata> pending, const TopicCreator::Failures& errors,
+             wire::Reply<MetadataResponse> reply) {
+  const Services& services = pending->services;
+  if (Listing listing(*pending, errors); !listing.add(listed_at_once(services)))
+    return reply(listing.take());
+  // It begins again in its turn: thousands of clients may wait, and must not hold a part each.
+  list_in_slices(
+      services,
+      [pending = std::move(pending), errors = std::make_unique<TopicCreator::Failures>(errors),
+       reply = std::move(reply), listing = std::unique_ptr<Listing>()](size_t count) mutable {
+        if (listing == nullptr) listing = std::make_unique<Listing>(*pending, *errors);
+        if (listing->add(count)) return true;
+        reply(listing->take());
+        return false;
+      });
 }
 
 // Names and ids asked for.  INVALID_REQUEST for what the version does not have.
@@ -273,12 +331,12 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   if (const auto& registry = context.services.clients.registry)
     registry->note_missing(context, missing_names(*pending), may_create(*pending));
   auto missing = may_create(*pending) ? missing_names(*pending) : std::vector<std::string>();
-  if (missing.empty()) return reply(make_response(*pending, {}));
+  if (missing.empty()) return respond(std::move(pending), {}, std::move(reply));
   context.services.topic_creator->create_automatic(
       context, missing,
       [pending = std::move(pending),
        reply = std::move(reply)](const TopicCreator::Failures& errors) mutable {
-        reply(make_response(*pending, errors));
+        respond(std::move(pending), errors, std::move(reply));
       });
 }
 

@@ -3,11 +3,13 @@
 // SECURITY_DISABLED without an authorizer.
 #include "wire/api/describe_acls.h"
 
+#include <memory>
 #include <utility>
 
 #include "cluster/controller/acls.h"
 #include "cluster/metadata/image.h"
 #include "cmd/api/api_dispatch.h"
+#include "cmd/api/listing.h"
 #include "cmd/api/security/handlers.h"
 #include "cmd/api/security/no_authorizer.h"
 
@@ -19,12 +21,23 @@ const char* unreadable(const wire::DescribeAclsRequest& request) {
 
 void handle_describe_acls(RequestContext& context, wire::DescribeAclsRequest request,
                           wire::Reply<wire::DescribeAclsResponse> reply) {
-  if (context.services.clients.access_control != nullptr)
-    return reply(cluster::controller::describe_acls(context.services.image->acls(), request));
-  wire::DescribeAclsResponse response;
-  response.error_code = wire::ErrorCode::kSecurityDisabled;
-  response.error_message = "No Authorizer is configured on the broker";
-  reply(std::move(response));
+  const Services& services = context.services;
+  if (services.clients.access_control == nullptr) {
+    wire::DescribeAclsResponse response;
+    response.error_code = wire::ErrorCode::kSecurityDisabled;
+    response.error_message = "No Authorizer is configured on the broker";
+    return reply(std::move(response));
+  }
+  const cluster::metadata::AclsImage& acls = services.image->acls();
+  auto slice = [listing =
+                    std::make_unique<cluster::controller::AclListing>(acls, std::move(request)),
+                reply = std::move(reply)](size_t count) mutable {
+    if (listing->add(count)) return true;
+    reply(listing->take());
+    return false;
+  };
+  if (acls.size() > listed_at_once(services)) return list_in_slices(services, std::move(slice));
+  slice(SIZE_MAX);
 }
 
 }  // namespace api

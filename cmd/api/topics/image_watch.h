@@ -27,7 +27,7 @@ class ImageWatch final : public cluster::metadata::ImageListener {
   // `timeout_ms`.
   void wait(const cluster::metadata::ImagePtr& now, Condition condition,
             wire::DurationMs timeout_ms, wire::Callback<void(bool met)> done);
-  // While the broker is still opening partitions of its image, no condition counts as met before its timeout.
+  // While the broker is still applying its image to partitions, no condition counts as met before its timeout.
   void hold(bool is_held);
 
   void on_image(const cluster::metadata::ImageChanges& changes,

@@ -224,7 +224,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
 
   bool is_reset() {
     if (services_.image->provenance().last_offset < reset_offset_ ||
-        services_.records.replicas->is_opening())
+        services_.records.replicas->is_behind())
       return false;
     services_.records.log_directories->remove_deleted_now();
     services_.quorum.raft->roll_if_large();

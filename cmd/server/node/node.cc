@@ -105,6 +105,7 @@ void Node::fill_services() {
   services_.clock = &machine_.clock();
   services_.test_clock = test_clock_.get();
   services_.timers = &timers_;
+  services_.listings = &listings_;
   services_.disk = threads_.reads.get();
   services_.logins = threads_.logins.get();
   services_.image_watch = &image_watch_;
@@ -141,6 +142,7 @@ Node::~Node() {
   routes_.reset();
   storage_->end_loading();
   threads_.stop();
+  listings_.clear();
   machine_.drop_pending();
   broker_.reset();
   machine_.drop_pending();
@@ -277,8 +279,10 @@ void Node::serve() {
   if (broker_ != nullptr) {
     if (auto serving = network_->serve(ListenerKind::kBroker); !serving.ok())
       return fail(serving.error());
-    services_.records.replicas->open_in_slices(
-        [this](bool is_opening) { image_watch_.hold(is_opening); });
+    services_.records.replicas->apply_in_slices([this](bool is_behind) {
+      broker_->lifecycle().set_behind(is_behind);
+      image_watch_.hold(is_behind);
+    });
   }
   state_ = State::kServing;
   has_served_ = true;

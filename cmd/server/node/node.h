@@ -25,6 +25,7 @@
 #include <memory>
 #include <string>
 
+#include "cluster/backlog.h"
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cluster/quota/client_quotas.h"
@@ -143,6 +144,7 @@ class Node final : private cluster::metadata::ImageListener {
   api::TopicCreator topic_creator_{services_};
   api::StartupTopics startup_topics_{services_};
   api::ImageWatch image_watch_;
+  cluster::Backlog listings_{timers_, "listing metadata"};
 
   // In the order of the start; destroyed in reverse.
   std::unique_ptr<NodeStorage> storage_;

@@ -17,6 +17,7 @@ namespace {
 
 // Without fsync, records are acknowledged for so long after their directory has vanished.
 constexpr wire::DurationMs kWatchIntervalMs = 250;
+constexpr size_t kLogsPerSlice = 500;
 // The upper limit of num.recovery.threads.per.data.dir, for all directories together.
 constexpr int64_t kRecoveryThreadsMax = 256;
 
@@ -162,9 +163,15 @@ void NodeStorage::schedule_watch() {
 void NodeStorage::schedule_checkpoint() {
   checkpoint_timer_ = timers_.schedule(storage::kSweepIntervalMs, [this] {
     timers_.note_work("checkpoints");
-    directories_->checkpoint();
-    schedule_checkpoint();
+    directories_->begin_checkpoint();
+    continue_checkpoint();
   });
+}
+
+void NodeStorage::continue_checkpoint() {
+  if (!directories_->continue_checkpoint(timers_.slice_size(kLogsPerSlice)))
+    return schedule_checkpoint();
+  checkpoint_timer_ = timers_.defer("checkpoints", [this] { continue_checkpoint(); });
 }
 
 void NodeStorage::schedule_retention(wire::DurationMs delay_ms) {

@@ -76,6 +76,7 @@ class NodeStorage {
   wire::Status lock_metadata_directory();
   void schedule_watch();
   void schedule_checkpoint();
+  void continue_checkpoint();
   void schedule_retention(wire::DurationMs delay_ms);
   void start_cleaner();
   cluster::config::Layers layers() const;

@@ -1,4 +1,6 @@
 // When a partition has nothing for a reader that knows it from its session.
+#include <set>
+
 #include "cluster/replica/fetch/parked_fetch.h"
 #include "cluster/replica/fetch/session_partitions.h"
 #include "tests/cluster/replica/partition_fixture.h"
@@ -138,6 +140,26 @@ class IdleSession : public IdlePartitionTest {
   std::optional<AppendOutcome> outcome_;
   int woken_ = 0;
 };
+
+TEST_F(IdleSession, TheLooksAtManyIdlePartitionsAreSpreadOverFetches) {
+  constexpr size_t kCount = 2 * SessionPartitions::kLooksAtOnce + 1;
+  while (session_->size() < kCount) {
+    ++asked_.target.partition;
+    session_->upsert(asked_);
+    session_->set_idle(asked_.target);
+  }
+  std::set<wire::PartitionIndex> seen;
+  for (wire::DurationMs ms = 0; ms < 2 * SessionPartitions::kIdleMsMax; ms += 500) {
+    clock_.advance(500);
+    fetch();
+    ASSERT_LE(session_->active().size(), SessionPartitions::kLooksAtOnce);
+    for (const FetchPartition& each : session_->active()) {
+      seen.insert(each.target.partition);
+      session_->set_idle(each.target);
+    }
+  }
+  EXPECT_EQ(seen.size(), kCount);
+}
 
 TEST_F(IdlePartitionTest, AFetchDoesNotReadAgainWhatItHasSetIdle) {
   FetchSessionCache cache(1, clock_, random_);

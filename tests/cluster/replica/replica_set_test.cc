@@ -138,7 +138,7 @@ class AssignmentRecorder final : public Transport {
 TEST_F(ReplicaSetTest, ManyNewPartitionsAreOpenedInSlicesByTheNewestImage) {
   publish_topic("tweets");
   std::vector<bool> opening;
-  replicas_->open_in_slices([&opening](bool is_opening) { opening.push_back(is_opening); });
+  replicas_->apply_in_slices([&opening](bool is_opening) { opening.push_back(is_opening); });
   metadata::MetadataDelta growth(image_);
   wire::PartitionRecord partition;
   partition.topic_id = kTopicId;

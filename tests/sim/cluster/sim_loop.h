@@ -49,6 +49,11 @@ class SimLoop final : public cluster::Timers {
     scheduler_.after(std::clamp<wire::DurationMs>(delay_ms, 0, kNeverMs), [this, id] { fire(id); });
     return id;
   }
+  cluster::TimerId defer(const char* /*work*/, wire::Callback<void()> slice) override {
+    const uint64_t delay_ms = is_busy_ ? random_.below(3) : 0;
+    return schedule(static_cast<wire::DurationMs>(delay_ms), std::move(slice));
+  }
+  size_t slice_size(size_t usual) const override { return is_busy_ ? (usual + 99) / 100 : usual; }
   void cancel(cluster::TimerId id) override {
     const auto found = actions_.find(id);
     if (found == actions_.end()) return;
@@ -85,7 +90,10 @@ class SimLoop final : public cluster::Timers {
   std::function<wire::DurationMs()> after_disk_work;
   void set_disk_ms(uint64_t most) { disk_ms_ = most; }
 
-  void open() { open_ = true; }
+  void open() {
+    open_ = true;
+    is_busy_ = random_.below(3) == 0;
+  }
   void close() {
     open_ = paused_ = false;
     frozen_.clear();
@@ -123,6 +131,7 @@ class SimLoop final : public cluster::Timers {
   uint64_t disk_ms_ = 0;
   uint64_t turns_ = 0;
   bool is_in_disk_work_ = false;
+  bool is_busy_ = false;  // as on a large broker: other events come between the steps of a slice
   bool open_ = false;
   bool paused_ = false;
 };

@@ -1,0 +1,55 @@
+#include "cluster/backlog.h"
+
+#include <cstdint>
+#include <utility>
+
+namespace cluster {
+namespace {
+
+constexpr Backlog::Micros kSliceMicros = 1'000;
+
+}  // namespace
+
+void Backlog::add(Micros cost, wire::Callback<void()> step) {
+  add_repeated(cost, [step = std::move(step)]() mutable {
+    step();
+    return false;
+  });
+}
+
+void Backlog::add_repeated(Micros cost, wire::Callback<bool()> step) {
+  steps_.push_back({cost, std::move(step)});
+}
+
+void Backlog::start(Micros at_once) {
+  if (timer_ != kNoTimer) return;
+  run(timers_.slice_size(at_once));
+  if (steps_.empty() || timer_ != kNoTimer) return;
+  timer_ = timers_.defer(work_, [this] {
+    timer_ = kNoTimer;
+    start(kSliceMicros);
+    if (steps_.empty() && on_empty_) on_empty_();
+  });
+}
+
+void Backlog::finish() {
+  timers_.cancel(std::exchange(timer_, kNoTimer));
+  run(SIZE_MAX);
+}
+
+void Backlog::clear() {
+  timers_.cancel(std::exchange(timer_, kNoTimer));
+  // The destructor of a step may add another.
+  while (!steps_.empty()) std::exchange(steps_, {});
+}
+
+void Backlog::run(Micros budget) {
+  for (Micros used = 0; used < budget && !steps_.empty();) {
+    Step step = std::move(steps_.front());
+    steps_.pop_front();
+    used += step.cost;
+    if (step.run()) steps_.push_front(std::move(step));
+  }
+}
+
+}  // namespace cluster

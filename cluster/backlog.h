@@ -1,0 +1,57 @@
+// Work that is too long for one turn of the loop, as a queue of steps that run in slices.
+//
+// Each step comes with an estimate of its time.  No clock is read, so a simulation takes the same course
+// on every machine.
+#pragma once
+
+#include <cstddef>
+#include <deque>
+#include <utility>
+
+#include "cluster/timers.h"
+#include "wire/base/callback.h"
+
+namespace cluster {
+
+class Backlog {
+ public:
+  using Micros = size_t;
+  // Enough for what a small cluster brings at once: its work is done when the request is.
+  static constexpr Micros kAtOnceMicros = 8'000;
+
+  // `work` is a literal for the log.  `on_empty` follows a slice that has left no step.
+  // REQUIRES: timers outlives this.
+  Backlog(Timers& timers, const char* work, wire::Callback<void()> on_empty = nullptr)
+      : timers_(timers), work_(work), on_empty_(std::move(on_empty)) {}
+  ~Backlog() { clear(); }
+  Backlog(const Backlog&) = delete;
+  Backlog& operator=(const Backlog&) = delete;
+
+  // Steps run in this order, once start() or finish() is called.
+  void add(Micros cost, wire::Callback<void()> step);
+  // Runs before all later steps, for as long as it returns true.
+  void add_repeated(Micros cost, wire::Callback<bool()> step);
+  // Runs the first steps now, and the others in slices.
+  void start(Micros at_once = kAtOnceMicros);
+  // Runs all steps now.
+  void finish();
+  // Drops the steps.
+  void clear();
+  bool empty() const { return steps_.empty(); }
+
+ private:
+  struct Step {
+    Micros cost;
+    wire::Callback<bool()> run;
+  };
+
+  void run(Micros budget);
+
+  Timers& timers_;
+  const char* const work_;
+  wire::Callback<void()> on_empty_;
+  std::deque<Step> steps_;
+  TimerId timer_ = kNoTimer;
+};
+
+}  // namespace cluster

@@ -1,0 +1,51 @@
+// The logs that may lack records since this broker's start, and were neither in sync nor led since.
+//
+// Such a log does not lead before other replicas were asked for more records.
+#pragma once
+
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "cluster/metadata/image.h"
+#include "cluster/replica/partition.h"
+
+namespace cluster::replica {
+
+// Those on other brokers than `self` that are not fenced.
+std::vector<wire::NodeId> living_replicas(const metadata::PartitionImage& partition,
+                                          const metadata::MetadataImage& image, wire::NodeId self);
+
+class UnprovenLogs {
+ public:
+  explicit UnprovenLogs(wire::NodeId self) : self_(self) {}
+
+  // `is_suspect`: there is more to it than a crash, so any other replica may be better.
+  void add(const Partition& partition, bool is_suspect) {
+    logs_.try_emplace(key_of(partition), Unproven{.is_suspect = is_suspect});
+  }
+  void remove(const Partition& partition) { logs_.erase(key_of(partition)); }
+  // REQUIRES: another broker leads it, or none.
+  void note_following(const Partition& partition, const metadata::PartitionImage& wanted);
+  bool empty() const { return logs_.empty(); }
+  // Whom to ask before it leads; none if it is proven.  REQUIRES: it has a log.
+  std::vector<wire::NodeId> witnesses(const Partition& partition,
+                                      const metadata::PartitionImage& wanted,
+                                      const metadata::MetadataImage& image) const;
+
+ private:
+  using Key = std::pair<wire::Uuid, wire::PartitionIndex>;
+  struct Unproven {
+    std::vector<wire::NodeId> eligible = {};  // who has all committed records
+    bool is_suspect = false;
+  };
+
+  static Key key_of(const Partition& partition) {
+    return {partition.topic_id(), partition.name().partition};
+  }
+
+  const wire::NodeId self_;
+  std::map<Key, Unproven> logs_;
+};
+
+}  // namespace cluster::replica
