@@ -190,12 +190,18 @@ ssize_t TlsStream::receive(std::span<const iovec> pieces) {
 
 // Encrypts the next record of the pieces, from behind the first `skip` bytes.
 bool TlsStream::encrypt(std::span<const iovec>& pieces, size_t& skip, size_t& taken) {
-  std::array<char, kRecordBytes> record;
+  std::array<char, kRecordBytes> gathered;
+  const char* record = gathered.data();
   size_t filled = 0;
-  while (!pieces.empty() && filled < record.size()) {
+  while (!pieces.empty() && filled < kRecordBytes) {
     const iovec& piece = pieces.front();
-    const size_t part = std::min(piece.iov_len - skip, record.size() - filled);
-    std::memcpy(record.data() + filled, static_cast<const char*>(piece.iov_base) + skip, part);
+    const char* const from = static_cast<const char*>(piece.iov_base) + skip;
+    const size_t part = std::min(piece.iov_len - skip, kRecordBytes - filled);
+    if (part == kRecordBytes) {
+      record = from;
+    } else {
+      std::memcpy(gathered.data() + filled, from, part);
+    }
     filled += part;
     skip += part;
     if (skip < piece.iov_len) break;
@@ -206,7 +212,7 @@ bool TlsStream::encrypt(std::span<const iovec>& pieces, size_t& skip, size_t& ta
   ERR_clear_error();
   errno = 0;
   size_t written = 0;
-  const int status = SSL_write_ex(ssl_, record.data(), filled, &written);
+  const int status = SSL_write_ex(ssl_, record, filled, &written);
   if (status != 1) {
     result_of(status);
     return false;
