@@ -78,6 +78,7 @@ rocksdb::BlockBasedTableOptions table_options() {
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
+  table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
   table.cache_index_and_filter_blocks = true;
   table.cache_index_and_filter_blocks_with_high_priority = true;
   table.pin_top_level_index_and_filter = true;
@@ -95,6 +96,9 @@ rocksdb::Options store_options() {
   options.write_buffer_size = 4 * kMiB;
   options.arena_block_size = 256 * 1024;  // else an eighth of the buffer is touched at once
   options.max_write_buffer_number = 3;
+  // A read of a row that is in a table skips the search of the buffers.
+  options.memtable_whole_key_filtering = true;
+  options.memtable_prefix_bloom_size_ratio = 0.02;
   options.max_total_wal_size = 16 * kMiB;
   options.max_background_jobs = 2;
   options.max_bgerror_resume_count = 0;  // a failed write is the last: see move_to_memory()
