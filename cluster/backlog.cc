@@ -3,6 +3,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "wire/base/check.h"
+
 namespace cluster {
 namespace {
 
@@ -18,16 +20,23 @@ void Backlog::add(Micros cost, wire::Callback<void()> step) {
 }
 
 void Backlog::add_repeated(Micros cost, wire::Callback<bool()> step) {
+  CHECK(cost > 0);
   steps_.push_back({cost, std::move(step)});
+  cost_ += cost;
 }
 
 void Backlog::start(Micros at_once) {
   if (timer_ != kNoTimer) return;
-  run(timers_.slice_size(at_once));
+  if (cost_ <= timers_.slice_size(at_once)) run(cost_);
+  defer_slice();
+}
+
+void Backlog::defer_slice() {
   if (steps_.empty() || timer_ != kNoTimer) return;
   timer_ = timers_.defer(work_, [this] {
+    run(timers_.slice_size(kSliceMicros));
     timer_ = kNoTimer;
-    start(kSliceMicros);
+    defer_slice();
     if (steps_.empty() && on_empty_) on_empty_();
   });
 }
@@ -41,6 +50,7 @@ void Backlog::clear() {
   timers_.cancel(std::exchange(timer_, kNoTimer));
   // The destructor of a step may add another.
   while (!steps_.empty()) std::exchange(steps_, {});
+  cost_ = 0;
 }
 
 void Backlog::run(Micros budget) {
@@ -48,7 +58,10 @@ void Backlog::run(Micros budget) {
     Step step = std::move(steps_.front());
     steps_.pop_front();
     used += step.cost;
-    if (step.run()) steps_.push_front(std::move(step));
+    cost_ -= step.cost;
+    if (!step.run()) continue;
+    cost_ += step.cost;
+    steps_.push_front(std::move(step));
   }
 }
 

@@ -31,7 +31,7 @@ class Backlog {
   void add(Micros cost, wire::Callback<void()> step);
   // Runs before all later steps, for as long as it returns true.
   void add_repeated(Micros cost, wire::Callback<bool()> step);
-  // Runs the first steps now, and the others in slices.
+  // Runs the steps now if together they take no longer than `at_once`, else in slices.
   void start(Micros at_once = kAtOnceMicros);
   // Runs all steps now.
   void finish();
@@ -46,11 +46,13 @@ class Backlog {
   };
 
   void run(Micros budget);
+  void defer_slice();
 
   Timers& timers_;
   const char* const work_;
   wire::Callback<void()> on_empty_;
   std::deque<Step> steps_;
+  Micros cost_ = 0;  // of all steps
   TimerId timer_ = kNoTimer;
 };
 

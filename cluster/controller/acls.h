@@ -1,13 +1,13 @@
 // Decisions and questions: ACLs.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "cluster/controller/decision.h"
 #include "cluster/controller/state.h"
 #include "cluster/metadata/security.h"
@@ -41,7 +41,7 @@ class AclListing {
   const metadata::AclsImage acls_;
   const wire::DescribeAclsRequest filter_;
   metadata::AclsImage::Iterator next_;
-  std::map<Resource, std::vector<wire::DescribeAclsResponse::AclDescription>> found_;
+  absl::btree_map<Resource, std::vector<wire::DescribeAclsResponse::AclDescription>> found_;
   wire::DescribeAclsResponse response_;
 };
 

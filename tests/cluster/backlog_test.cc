@@ -33,13 +33,13 @@ TEST_F(BacklogTest, LittleWorkIsDoneAtOnce) {
   EXPECT_EQ(timers_.pending(), 0U);
 }
 
-TEST_F(BacklogTest, LaterStepsWaitBehindThoseThatAreLeft) {
+TEST_F(BacklogTest, MuchWorkWaitsForSlicesAndLaterStepsWaitBehindIt) {
   add(1, Backlog::kAtOnceMicros);
   add(2, Backlog::kAtOnceMicros);
   backlog_.start();
   add(3, 10);
   backlog_.start();
-  EXPECT_THAT(ran_, ElementsAre(1));
+  EXPECT_TRUE(ran_.empty());
   timers_.run_due();
   EXPECT_THAT(ran_, ElementsAre(1, 2, 3, kEmptied));
 }
