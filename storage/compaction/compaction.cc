@@ -113,10 +113,11 @@ wire::Result<bool> Compaction::next_entry() {
 
 // The first pass need not ask: a batch that moves within its gap keeps its place in the order.
 wire::Status Compaction::check_place(const LogEntry& previous, wire::Offset free_until) const {
+  if (!plan_.has_other_replicas || previous.size == 0) return {};
   const IndexedOffsets indexed{plan_.sources[source_].base_offset, source_index_.entries()};
-  if (!plan_.has_other_replicas || previous.size == 0 ||
-      !indexed.has_moved(previous, suspect_offset_, free_until))
-    return {};
+  const auto has_moved = indexed.has_moved(*file_, previous, suspect_offset_, free_until);
+  if (!has_moved) return has_moved.error();
+  if (!*has_moved) return {};
   return corrupt(
       fmt::format("the index has the batch of offset {} at another one", previous.base_offset));
 }

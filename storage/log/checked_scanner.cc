@@ -25,6 +25,13 @@ wire::Result<bool> CheckedScanner::next() {
   is_scanner_ahead_ = *has_following;
   damage_ = find_fault(entry, *has_following ? &scanner_.entry() : nullptr);
   if (!damage_.empty()) return false;
+  const auto has_moved = indexed_.has_moved(
+      file_, entry, next_offset_, *has_following ? scanner_.entry().base_offset : end_offset_);
+  if (!has_moved) return has_moved.error();
+  if (*has_moved) {
+    damage_ = kMoved;
+    return false;
+  }
   entry_ = entry;
   position_ = entry.end();
   next_offset_ = entry.last_offset + 1;
@@ -38,9 +45,6 @@ std::string_view CheckedScanner::find_fault(const LogEntry& entry,
                            following->base_offset <= entry.last_offset;
   if (entry.base_offset < next_offset_ || entry.last_offset >= end_offset_ || is_too_high)
     return "the offsets are out of order";
-  if (indexed_.has_moved(entry, next_offset_,
-                         following != nullptr ? following->base_offset : end_offset_))
-    return kMoved;
   if (has_expected_epoch(entry, epochs_)) return {};
   // The table alone is no proof: other versions have left epochs out.  A neighbour would show that.
   const auto shares_it = [&](const LogEntry* other) {

@@ -31,7 +31,8 @@ class CheckedScanner {
   // REQUIRES: `file`, `epochs` and the entries of the index outlive this.
   CheckedScanner(const File& file, const SegmentBounds& bounds, const LeaderEpochs& epochs,
                  IndexedOffsets indexed, int64_t from, int64_t window_bytes)
-      : scanner_(file, from, bounds.size, window_bytes),
+      : file_(file),
+        scanner_(file, from, bounds.size, window_bytes),
         epochs_(epochs),
         indexed_(indexed),
         end_offset_(bounds.end_offset),
@@ -51,6 +52,7 @@ class CheckedScanner {
   // `following` is null if no header follows.
   std::string_view find_fault(const LogEntry& entry, const LogEntry* following) const;
 
+  const File& file_;
   SegmentScanner scanner_;
   const LeaderEpochs& epochs_;
   const IndexedOffsets indexed_;

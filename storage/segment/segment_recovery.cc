@@ -24,6 +24,24 @@ wire::Result<bool> has_raised_offset(const File& file, const LogEntry& entry,
          (*following)->base_offset == expected + (entry.last_offset - entry.base_offset) + 1;
 }
 
+// Whether the last of the entries is that of a batch which has moved within its gap.
+wire::Result<bool> ends_with_moved_batch(const File& file, int64_t size, IndexedOffsets indexed) {
+  const size_t count = indexed.entries.size();
+  const int64_t position = indexed.entries.back().position;
+  SegmentScanner scanner(file, count > 1 ? indexed.entries[count - 2].position : 0, size,
+                         SegmentScanner::Read::kHeaders);
+  wire::Offset free_from = indexed.base_offset;
+  wire::Result<bool> more = scanner.next();
+  for (; more && *more && scanner.entry().position < position; more = scanner.next())
+    free_from = scanner.entry().last_offset + 1;
+  if (!more || !*more) return more;
+  const LogEntry entry = scanner.entry();
+  more = scanner.next();
+  if (!more) return more;
+  return indexed.has_moved(file, entry, free_from,
+                           *more ? scanner.entry().base_offset : entry.last_offset + 1);
+}
+
 }  // namespace
 
 wire::Result<int64_t> Segment::trim_indexes(wire::Offset offset) {
@@ -40,7 +58,12 @@ wire::Result<int64_t> Segment::trim_indexes(wire::Offset offset) {
     const auto more = scanner.next();
     if (!more) return more.error();
     const bool agrees = *more && scanner.entry().last_offset == base_offset_ + last.relative_offset;
-    if (!agrees) keep = offsets.begin();
+    // The entry stays: by it a read finds the damage, and another replica repairs it.
+    const auto has_moved =
+        agrees ? false
+               : ends_with_moved_batch(**open, size_, {base_offset_, {offsets.begin(), keep}});
+    if (!has_moved) return has_moved.error();
+    if (!agrees && !*has_moved) keep = offsets.begin();
   }
   offset_index_.truncate(static_cast<size_t>(keep - offsets.begin()));
   const int32_t last_kept = offsets.empty() ? -1 : offsets.back().relative_offset;

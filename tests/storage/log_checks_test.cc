@@ -216,6 +216,39 @@ TEST_F(LogChecksTest, NoBatchMovesWithinAGap) {
   }
 }
 
+TEST_F(LogChecksTest, ARecoveryKeepsTheEntryThatShowsAMovedBatch) {
+  options_.compact = true;
+  fill({0, 8, 16, 18}, {0, 8, 16, 18});
+  const std::string all = consume(0, 1 << 20);
+  ASSERT_TRUE(log_->segments().active().write_indexes().ok());
+  write(2 * batch_size() + 7, std::string(1, static_cast<char>(12)));
+
+  const auto recovered = log_->segments().active().recover(
+      {.trusted_offset = 18, .index_interval_bytes = 200}, [](const wire::RecordBatchView&) {});
+
+  ASSERT_EQ(recovered->cut_bytes, 0);
+  clock_.advance(60'000);
+  EXPECT_TRUE(consume(0, 1 << 20) == all);
+}
+
+TEST_F(LogChecksTest, AnEntryMayHaveTheOffsetOfTheLastRecordThatCompactionHasLeft) {
+  wire::BatchOptions options;
+  options.base_offset = 10;
+  wire::RecordBatchBuilder builder(std::move(options));
+  builder.append(0, "key", "value");
+  builder.override_last_offset(12);
+  const wire::Bytes batch = builder.build();
+  ASSERT_TRUE(replace_file(files_, "/data/batch", batch).ok());
+  const auto file = *files_.open("/data/batch", OpenMode::kRead);
+  const LogEntry entry = **read_log_entry(batch.span(), 0);
+
+  for (const int32_t offset : {9, 10, 11, 12, 13}) {
+    const OffsetIndexEntry indexed{.relative_offset = offset};
+    const auto has_moved = IndexedOffsets{0, {&indexed, 1}}.has_moved(*file, entry, 0, 20);
+    EXPECT_EQ(*has_moved, offset != 10 && offset != 12) << offset;
+  }
+}
+
 TEST_F(LogChecksTest, AnotherReplicaShowsThatTheIndexIsWrongAboutAGap) {
   options_.compact = true;
   fill({0, 8, 16, 24}, {0, 8, 12, 24});
