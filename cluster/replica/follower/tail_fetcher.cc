@@ -19,6 +19,8 @@ constexpr wire::DurationMs kTailPatienceMs = 200;
 constexpr size_t kPartitionsPerMs = 5;
 // The old leader is about to read the metadata that this broker has read.
 constexpr wire::DurationMs kTailRetryMs = 2;
+// While it answers that it has not read it yet, it acknowledges records, and is waited for longer.
+constexpr wire::DurationMs kUninformedPatienceMs = 5'000;
 // After a crash: the brokers of a cluster that has lost its power start together.
 constexpr wire::DurationMs kCrashDeadlineMs = 5'000;
 // One of several will come soon, and the only other replica may be gone for good.
@@ -80,16 +82,21 @@ void TailFetcher::check_progress() {
     if (tail.reason == TailReason::kHandOver) waiting.push_back(key);
   }
   if (waiting.empty()) return;
-  const wire::DurationMs left_ms = kTailPatienceMs +
-                                   static_cast<wire::DurationMs>(hand_overs_ / kPartitionsPerMs) -
-                                   (ports_.clock.precise_ns() - progress_ns_) / 1'000'000;
+  const auto since = [now_ns = ports_.clock.precise_ns()](int64_t then_ns) {
+    return (now_ns - then_ns) / 1'000'000;
+  };
+  const auto for_size_ms = static_cast<wire::DurationMs>(hand_overs_ / kPartitionsPerMs);
+  const wire::DurationMs left_ms =
+      for_size_ms + std::min(kTailPatienceMs - since(std::max(progress_ns_, not_yet_ns_)),
+                             kUninformedPatienceMs - since(progress_ns_));
   if (left_ms > 0) {
     progress_timer_ = ports_.timers.schedule(left_ms, [this] { check_progress(); });
     return;
   }
-  wire::log::info("{} and {} more: broker {} does not give its last records in time",
-                  tails_.at(waiting.front()).partition->name().to_string(), waiting.size() - 1,
-                  source_);
+  wire::log::warn(
+      "{} and {} more: broker {} does not give its last records in time. Those that it has "
+      "acknowledged with acks=1 may be lost",
+      tails_.at(waiting.front()).partition->name().to_string(), waiting.size() - 1, source_);
   for (const Key& key : waiting) finish(key, false);
 }
 
@@ -154,6 +161,8 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
         // What was added since the request is asked for by the next one.
         if (tail == tails_.end() || !session_.sent(key)) continue;
         const bool is_after_crash = tail->second.reason == TailReason::kCrash;
+        if (data.error_code == ErrorCode::kUnknownLeaderEpoch && !is_after_crash)
+          not_yet_ns_ = ports_.clock.precise_ns();
         const Next next = take(key, tail->second, std::move(data), is_full);
         if (next == Next::kFetchLater) delay_ms = is_after_crash ? kCrashRetryMs : kTailRetryMs;
         has_progress |= next != Next::kFetchLater && !is_after_crash;
@@ -180,8 +189,7 @@ TailFetcher::Next TailFetcher::take(const Key& key, const Tail& tail,
         data.diverging_epoch.epoch != wire::kNoEpoch)
       return Next::kComplete;
     if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
-    if (!brings_records(data))
-      return is_full && tail.reason == TailReason::kCrash ? Next::kFetch : Next::kComplete;
+    if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
     const auto appended = follower->apply(
         {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});
     if (!appended.ok()) {

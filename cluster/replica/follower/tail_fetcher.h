@@ -80,6 +80,7 @@ class TailFetcher {
   TimerId timer_ = kNoTimer;
   TimerId progress_timer_ = kNoTimer;
   int64_t progress_ns_ = 0;  // precise, because a turn that applies an image may be long
+  int64_t not_yet_ns_ = 0;   // when the source last said that it has not heard of a hand-over
   size_t hand_overs_ = 0;    // since the timer was set
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -138,6 +138,50 @@ TEST_F(HandoverTest, GoesOnWithoutAnOldLeaderThatIsSilent) {
   EXPECT_EQ(broker(2).end(), 1);
 }
 
+TEST_F(HandoverTest, WaitsLongerForAnOldLeaderThatHasNotHeardOfIt) {
+  take_over();
+  settle(4'000);
+  EXPECT_FALSE(broker(2).partition->is_leader());
+  settle(1'100);
+  EXPECT_TRUE(broker(2).partition->is_leader());
+}
+
+TEST_F(HandoverTest, APartitionWithoutRoomInTheResponseIsAskedForAgain) {
+  // Gives the records of the fixture's partition to another one first.
+  class Crowded final : public Transport {
+   public:
+    void send(Peer, PeerRequest request,
+              wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+      const auto& asked = std::get<wire::FetchRequest>(request).topics.front();
+      wire::FetchResponse response;
+      auto& topic = response.responses.emplace_back();
+      topic.topic_id = asked.topic_id;
+      topic.partitions.emplace_back().partition_index = asked.partitions.front().partition;
+      if (++fetches == 1) {
+        auto& other = topic.partitions.emplace_back();
+        other.partition_index = 99;
+        other.records = wire::Bytes::copy(std::string_view("records"));
+      }
+      done(PeerResponse(std::move(response)));
+    }
+    int fetches = 0;
+  } source;
+  const ReplicaFetcher::Ports ports{
+      .clock = clock_, .timers = timers_, .transport = source, .node_id = 2, .broker_epoch = [] {
+        return int64_t{1};
+      }};
+  const ReplicaFetchOptions options;
+  TailFetcher fetcher(ports, options, 1);
+  broker(2).partition->prepare_to_lead(image_);
+  int fetches_until_done = 0;
+
+  fetcher.add(broker(2).partition, TailReason::kHandOver, 1,
+              [&](bool) { fetches_until_done = source.fetches; });
+  timers_.run_due();
+
+  EXPECT_EQ(fetches_until_done, 2);
+}
+
 TEST_F(HandoverTest, ALeaderThatStopsBeforeItHearsOfItsSuccessorServesItsEnd) {
   broker(1).partition->retire();
   FetchPartition request;
