@@ -38,6 +38,7 @@ class Backlog {
   // Drops the steps.
   void clear();
   bool empty() const { return steps_.empty(); }
+  size_t size() const { return steps_.size(); }
 
  private:
   struct Step {
