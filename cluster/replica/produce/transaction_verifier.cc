@@ -52,7 +52,7 @@ void TransactionVerifier::ask(const std::shared_ptr<Question>& question) {
   const TransactionalProducer& producer = question->producer;
   question->answers.assign(question->targets.size(), {});
   question->leader_epochs.assign(question->targets.size(), wire::kNoEpoch);
-  std::map<std::string, std::vector<wire::PartitionIndex>> asked;
+  std::map<std::pair<std::string, wire::Uuid>, std::vector<wire::PartitionIndex>> asked;
   for (size_t i = 0; i < question->targets.size(); ++i) {
     const VerificationTarget& target = question->targets[i];
     if (!question->adds() && !target.partition->options().log.verify_transactions) continue;
@@ -70,7 +70,7 @@ void TransactionVerifier::ask(const std::shared_ptr<Question>& question) {
     question->answers[i].guard = *guard;
     question->leader_epochs[i] = target.partition->leader_epoch();
     const storage::TopicPartition& name = target.partition->name();
-    asked[name.topic].push_back(name.partition);
+    asked[{name.topic, target.partition->topic_id()}].push_back(name.partition);
   }
   if (asked.empty()) return settle(question);
 
@@ -86,7 +86,7 @@ void TransactionVerifier::ask(const std::shared_ptr<Question>& question) {
   transaction.producer_epoch = producer.epoch;
   transaction.verify_only = !question->adds();
   for (auto& [topic, partitions] : asked) {
-    transaction.topics.push_back({topic, std::move(partitions)});
+    transaction.topics.push_back({topic.first, std::move(partitions), topic.second});
   }
   ports_.transport.send(broker_peer(coordinator), std::move(request),
                         [self = self_, question](wire::Result<PeerResponse> answer) {

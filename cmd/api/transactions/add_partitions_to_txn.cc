@@ -22,10 +22,14 @@ using wire::ErrorCode;
 // Versions below name one transaction at the top of the request.
 constexpr int16_t kAddBatchVersion = 4;
 
-bool has_partition(const cluster::metadata::MetadataImage& image, const std::string& topic,
+// A marker names only the topic.  If this broker knows another topic of that name than the partition's
+// leader does, the marker would go astray, and the transaction would stay open for ever.
+bool has_partition(const cluster::metadata::MetadataImage& image,
+                   const wire::AddPartitionsToTxnRequest::AddPartitionsToTxnTopic& topic,
                    wire::PartitionIndex partition) {
-  const auto found = image.topic(topic);
-  return found != nullptr && found->partition(partition) != nullptr;
+  const auto found = image.topic(topic.name);
+  return found != nullptr && found->partition(partition) != nullptr &&
+         (topic.odradek_topic_id.is_zero() || topic.odradek_topic_id == found->id);
 }
 
 // The refusal of the whole transaction if one of its partitions is unknown or internal; nothing if
@@ -52,7 +56,7 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
       ErrorCode error = ErrorCode::kOperationNotAttempted;
       if (version < kAddBatchVersion && is_internal_topic(topic.name)) {
         error = ErrorCode::kTopicAuthorizationFailed;
-      } else if (!has_partition(image, topic.name, partition)) {
+      } else if (!has_partition(image, topic, partition)) {
         error = ErrorCode::kUnknownTopicOrPartition;
       }
       refuses = refuses || error != ErrorCode::kOperationNotAttempted;

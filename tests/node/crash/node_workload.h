@@ -242,8 +242,8 @@ class NodeWorkload final : public storage::testing::CrashWorkload {
     request.transactional_id = kTransactionalId;
     request.producer_id = producer.id;
     request.producer_epoch = producer.epoch;
-    request.topics.push_back({"tweets", {0, 1}});
-    request.topics.push_back({std::string(groups::kOffsetsTopic), {0}});
+    request.topics.push_back({"tweets", {0, 1}, {}});
+    request.topics.push_back({std::string(groups::kOffsetsTopic), {0}, {}});
     bool added = false;
     node_->transactions().add_partitions(
         std::move(request), 3, [&](transactions::TransactionCoordinator::AddResult result) {

@@ -55,7 +55,7 @@ class TransactionHandlersTest : public cluster::transactions::TransactionFixture
     request.v3_and_below_transactional_id = "tx";
     request.v3_and_below_producer_id = producer.id;
     request.v3_and_below_producer_epoch = producer.epoch;
-    request.v3_and_below_topics.push_back({"topic", std::move(partitions)});
+    request.v3_and_below_topics.push_back({"topic", std::move(partitions), {}});
     return request;
   }
 
@@ -99,6 +99,17 @@ TEST_F(TransactionHandlersTest, OneUnknownPartitionRefusesTheWholeTransaction) {
   EXPECT_EQ(state(), "Empty");
 }
 
+TEST_F(TransactionHandlersTest, APartitionOfAnotherTopicWithThatNameIsNotAdded) {
+  const ProducerIdAndEpoch one = producer("one");
+  wire::AddPartitionsToTxnRequest request;
+  request.transactions.push_back({"one", one.id, one.epoch, false, {{"topic", {0}, {77, 77}}}});
+  const auto added = call(handle_add_partitions_to_txn, request, 5);
+  const auto& topic = added.results_by_transaction.at(0).topic_results.at(0);
+  EXPECT_EQ(topic.results_by_partition.at(0).partition_error_code,
+            ErrorCode::kUnknownTopicOrPartition);
+  EXPECT_EQ(state("one"), "Empty");
+}
+
 TEST_F(TransactionHandlersTest, ABatchIsAnsweredWhenTheLastTransactionIs) {
   const ProducerIdAndEpoch one = producer("one");
   const ProducerIdAndEpoch two = producer("two");
@@ -108,9 +119,9 @@ TEST_F(TransactionHandlersTest, ABatchIsAnsweredWhenTheLastTransactionIs) {
     transaction.transactional_id = id;
     transaction.producer_id = producer.id;
     transaction.producer_epoch = producer.epoch;
-    transaction.topics.push_back({"topic", {0}});
+    transaction.topics.push_back({"topic", {0}, {}});
   }
-  request.transactions.push_back({"none", 1, 0, true, {{"topic", {0}}}});
+  request.transactions.push_back({"none", 1, 0, true, {{"topic", {0}, {}}}});
   const auto added = call(handle_add_partitions_to_txn, request, 5);
   ASSERT_EQ(added.results_by_transaction.size(), 3U);
   EXPECT_EQ(state("one"), "Ongoing");
