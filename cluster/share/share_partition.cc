@@ -52,6 +52,12 @@ bool is_fenced_by(ErrorCode code) {
          code == ErrorCode::kInvalidRequest;
 }
 
+// Behind the last record that the state knows of.
+Offset end_of(const ShareState& state) {
+  const Offset last = state.batches.empty() ? wire::kNoOffset : state.batches.back().last_offset;
+  return std::max(state.start_offset, std::min(last, INT64_MAX - 1) + 1);
+}
+
 // The last offset before the first that has a record to deliver.
 Offset last_undeliverable(std::span<const storage::BatchExtent> batches) {
   for (const storage::BatchExtent& batch : batches) {
@@ -93,6 +99,7 @@ void SharePartition::load() {
 
 void SharePartition::on_loaded(StateResult stored) {
   if (!check_open()) return;
+  if (stored && end_of(*stored) > partition_->log()->log_end_offset()) return rewind(*stored);
   const wire::Status restored = restore(stored);
   if (restored) return after_change();
   storage::LogDirectory& directory = partition_->log()->directory();
@@ -102,11 +109,31 @@ void SharePartition::on_loaded(StateResult stored) {
       if (const auto self = weak.lock()) self->on_loaded(std::move(stored));
     });
   }
-  // The members get the error, and each of their fetches tries again.
-  log_share_failure(wire::log::Level::kDebug, key_, *partition_, "load its state",
-                    restored.error());
+  // Each fetch of the members tries again.  They are not told of an outage, which has lasted long by now.
   load_error_ = restored.error().code;
+  log_share_failure(load_error_ == ErrorCode::kCoordinatorNotAvailable ? wire::log::Level::kWarn
+                                                                       : wire::log::Level::kDebug,
+                    key_, *partition_, "load its state", restored.error());
   close();
+}
+
+// After an unclean election new records take offsets that the group is done with.  Apache Kafka skips them.
+void SharePartition::rewind(const ShareState& stored) {
+  const Offset end = partition_->log()->log_end_offset();
+  const Offset start = std::min(stored.start_offset, end);
+  wire::log::warn(
+      "share group {} has got to offset {} of {}, but the log ends at {}. It goes on from offset "
+      "{}",
+      wire::log::printable(key_.group_id), end_of(stored), partition_->name().to_string(), end,
+      start);
+  // The coordinator takes a lower start offset only with a new state.
+  ports_.persister.submit(share_state::Operation::kInitialize, key_,
+                          {.state_epoch = stored.state_epoch, .start_offset = start},
+                          [weak = weak_from_this()](StateResult result) {
+                            const auto self = weak.lock();
+                            if (self == nullptr) return;
+                            result ? self->load() : self->on_loaded(std::move(result));
+                          });
 }
 
 wire::Status SharePartition::restore(const StateResult& stored) {

@@ -95,6 +95,7 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
   enum class State : uint8_t { kLoading, kActive, kClosed };
 
   void on_loaded(share_state::StateResult stored);
+  void rewind(const share_state::ShareState& stored);
   wire::Status restore(const share_state::StateResult& stored);
   wire::Result<wire::Offset> reset_offset() const;
   wire::Offset next_offset();

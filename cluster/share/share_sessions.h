@@ -51,8 +51,9 @@ struct ShareSession {
   uint64_t connection_id = 0;
   int32_t epoch = 1;  // of the next request
   std::map<TopicIdPartition, SessionPartition> partitions = {};
-  // The next fetch begins behind this partition, so that each has its turn.
-  TopicIdPartition last_fetched = {};
+  // The first that had records for the last fetch.  The next one begins behind it, so that each comes first
+  // in turn: only there a batch of any size fits.
+  TopicIdPartition first_offered = {};
 };
 
 class ShareSessions final : public metadata::ImageListener {

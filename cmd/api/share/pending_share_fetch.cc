@@ -77,7 +77,7 @@ bool PendingShareFetch::check_partitions(const Access& access) {
   for (auto at = partitions.begin(); at != partitions.end();) {
     auto& [id, entry] = *at;
     Item& item = items_.emplace_back(Item{id, &entry, check(id)});
-    if (id <= session_->last_fetched) first_item_ = items_.size();
+    if (id <= session_->first_offered) first_item_ = items_.size();
     // Apache Kafka's session remembers the name of a deleted topic.
     if (item.error != ErrorCode::kUnknownTopicId) {
       entry.has_existed = true;
@@ -223,17 +223,21 @@ void PendingShareFetch::park(const Outcome& outcome, wire::DurationMs wait_ms) {
 }
 
 void PendingShareFetch::acquire_all(size_t bytes) {
+  for (size_t i = 0; i < items_.size(); ++i) {
+    const Item& item = items_[(first_item_ + i) % items_.size()];
+    if (item.offer.count == 0) continue;
+    session_->first_offered = item.id;
+    break;
+  }
   // A throttled member gets no records, so others can have them.
   if (charge_ != nullptr && !charge_->may_fetch(bytes)) return finish_part();
-  for (size_t i = 0; i < items_.size(); ++i) {
-    Item& item = items_[(first_item_ + i) % items_.size()];
+  for (Item& item : items_) {
+    // Java's consumer ends at this error.  Its next fetch loads the state again.
+    if (item.error == ErrorCode::kCoordinatorNotAvailable) item.error = ErrorCode::kNone;
     item.is_in_response = item.error != ErrorCode::kNone;
     if (item.entry == nullptr) continue;
     if (item.was_read) {
-      if (item.offer.count > 0) {
-        item.entry->state->acquire(item.offer);
-        session_->last_fetched = item.id;
-      }
+      if (item.offer.count > 0) item.entry->state->acquire(item.offer);
       item.entry->state->partition()->count_fetch(item.offer.records.size(), item.is_in_response);
       if (item.offer.count > 0 || item.entry->is_due) item.is_in_response = true;
     }

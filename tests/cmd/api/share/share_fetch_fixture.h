@@ -240,6 +240,7 @@ class ShareFetchFixture : public ReplicasInMemory,
               ShareState state, cluster::share_state::StateCallback done) override {
     if (operation == cluster::share_state::Operation::kSummarize)
       return summaries_.push_back(std::move(done));
+    if (operation == cluster::share_state::Operation::kInitialize) stored_ = state;
     state_requests_.push_back(
         {operation == cluster::share_state::Operation::kRead, std::move(state), std::move(done)});
   }

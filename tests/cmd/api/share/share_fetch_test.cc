@@ -238,16 +238,27 @@ TEST_F(ShareFetch, AfterAPauseItFindsThatTheGroupWasDeletedAndUsedAgain) {
   EXPECT_EQ(acquired(anna_), "0-9x1");
 }
 
-TEST_F(ShareFetch, AFailedLoadIsReportedAtTheTimeoutAndRepeated) {
+TEST_F(ShareFetch, AnOutageOfTheCoordinatorEndsNoConsumer) {
   produce(1);
   completes_by_itself_ = false;
   fetch(anna_);
   complete(ErrorCode::kCoordinatorLoadInProgress);
   EXPECT_EQ(acquired(anna_), "pending");
   timers_.advance(500);
-  EXPECT_EQ(anna_.partition().error_code, ErrorCode::kCoordinatorNotAvailable);
+  EXPECT_EQ(acquired(anna_), "");
+  for (const auto& topic : anna_.response->responses)
+    EXPECT_EQ(topic.partitions.at(0).error_code, ErrorCode::kNone);
   completes_by_itself_ = true;
   EXPECT_EQ(fetch(anna_), "0-0x1");
+}
+
+TEST_F(ShareFetch, AGroupThatIsAheadOfTheLogGetsItsNewRecords) {
+  produce(2);
+  stored_.start_offset = 10;
+  EXPECT_EQ(fetch(anna_), "pending");
+  produce(1);
+  settle();
+  EXPECT_EQ(acquired(anna_), "2-2x1");
 }
 
 TEST_F(ShareFetch, LocksSurviveANewEpochButNotAnotherLeader) {
