@@ -59,6 +59,8 @@ class PlainDecompressor final : public Decompressor {
 
 namespace {
 
+constexpr std::string_view kInflatesTooFar = "Compressed data inflates to more than";
+
 constexpr std::array<std::string_view, 5> kNames = {"none", "gzip", "snappy", "lz4", "zstd"};
 
 int level_of(const Compression& compression) {
@@ -146,13 +148,16 @@ Result<Bytes> decompress(CompressionType type, std::span<const uint8_t> input, s
     if (!got.ok()) return got.error();
     used += *got;
     if (used > limit) {
-      return Error{ErrorCode::kInvalidRecord,
-                   fmt::format("Compressed data inflates to more than {} bytes", limit)};
+      return Error{ErrorCode::kInvalidRecord, fmt::format("{} {} bytes", kInflatesTooFar, limit)};
     }
     if (used < plain.size()) break;
   }
   plain.resize(used);
   return Bytes::adopt(std::move(plain));
+}
+
+bool exceeds_inflate_limit(const Error& error) {
+  return error.detail.starts_with(kInflatesTooFar);
 }
 
 }  // namespace wire

@@ -21,13 +21,17 @@ struct TelemetryPush {
   cluster::telemetry::ClientIdentity client;
   cluster::telemetry::Subscription subscription;
   std::optional<cluster::telemetry::PushedSamples> samples;  // nothing: the payload is invalid
+  bool is_too_large = false;
 };
 
 void read_telemetry_payload(TelemetryPush& push, size_t bytes_max, bool is_exported) {
   const auto plain =
       wire::decompress(static_cast<wire::CompressionType>(push.request.compression_type),
                        push.request.metrics.span(), bytes_max);
-  if (!plain.ok()) return;
+  if (!plain.ok()) {
+    push.is_too_large = wire::exceeds_inflate_limit(plain.error());
+    return;
+  }
   push.samples =
       is_exported ? cluster::telemetry::read_samples(plain->view(), push.request.client_instance_id,
                                                      push.client, push.subscription)
@@ -35,11 +39,19 @@ void read_telemetry_payload(TelemetryPush& push, size_t bytes_max, bool is_expor
 }
 
 wire::ErrorCode export_telemetry(TelemetryPush& push, const Services& services) {
+  // After this error a client goes on pushing, and after INVALID_RECORD it never does (KAFKA-21076).
+  if (push.is_too_large) {
+    wire::log::warn(
+        "the metrics of the client \"{}\" at {} inflate to more than {} bytes. Subscribe to fewer, "
+        "or raise telemetry.max.bytes",
+        wire::log::printable(push.client.client_id.value_or("")), push.client.source_address,
+        services.clients.telemetry->limits().push_bytes_max);
+    return wire::ErrorCode::kTelemetryTooLarge;
+  }
   if (!push.samples) {
-    wire::log::debug(
-        "the metrics of the client \"{}\" at {} are not OTLP, or inflate beyond "
-        "telemetry.max.bytes",
-        wire::log::printable(push.client.client_id.value_or("")), push.client.source_address);
+    wire::log::warn("the metrics of the client \"{}\" at {} are not OTLP",
+                    wire::log::printable(push.client.client_id.value_or("")),
+                    push.client.source_address);
     return wire::ErrorCode::kInvalidRecord;
   }
   if (services.clients.telemetry_series != nullptr) {

@@ -65,8 +65,7 @@ TEST_F(ClientMetricsTest, EachCodecIsReadUpToTheLimit) {
   for (int8_t codec = 0; codec <= 4; ++codec) {
     EXPECT_EQ(push(payloads::gauge("a", payloads::point(1)), codec), wire::ErrorCode::kNone);
     EXPECT_EQ(push("not protobuf", codec), wire::ErrorCode::kInvalidRecord);
-    EXPECT_EQ(push(large, codec),
-              codec == 0 ? wire::ErrorCode::kTelemetryTooLarge : wire::ErrorCode::kInvalidRecord);
+    EXPECT_EQ(push(large, codec), wire::ErrorCode::kTelemetryTooLarge);
   }
   EXPECT_EQ(series(), 10u);
 }
