@@ -21,6 +21,7 @@ inline constexpr size_t kMaxRecordsPerOperation = 10'000;
 struct ControllerOptions {
   wire::NodeId node_id = wire::kNoNode;
   std::string cluster_id;
+  wire::ProducerId producer_id_min = 0;
   int32_t default_partitions = 1;                      // num.partitions
   int16_t default_replication_factor = 1;              // default.replication.factor
   int32_t default_min_insync_replicas = 1;             // min.insync.replicas

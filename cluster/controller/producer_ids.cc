@@ -15,8 +15,8 @@ Decision<wire::AllocateProducerIdsResponse> allocate_producer_ids(
   auto& response = decision.response;
   response.error_code = check_broker_epoch(state, request.broker_id, request.broker_epoch);
   if (response.error_code != ErrorCode::kNone) return decision;
-  const wire::ProducerId first =
-      std::max<wire::ProducerId>(state.image->producer_ids().next_producer_id, 0);
+  const wire::ProducerId first = std::max<wire::ProducerId>(
+      state.image->producer_ids().next_producer_id, state.options.producer_id_min);
   if (first > std::numeric_limits<wire::ProducerId>::max() - kProducerIdBlockSize) {
     response.error_code = ErrorCode::kUnknownServerError;
     return decision;

@@ -43,8 +43,14 @@ Partitions known_offset(wire::PartitionIndex partition, const CommittedOffset& c
 }
 
 // A topic of that name may have been deleted and made again since the commit.
+// Its offsets are still there if the coordinator has moved before it had deleted them.
 bool is_of_other_topic(const wire::Uuid& committed, const wire::Uuid& asked) {
   return !committed.is_zero() && !asked.is_zero() && committed != asked;
+}
+
+wire::Uuid id_of(const metadata::MetadataImage& image, const std::string& topic) {
+  const wire::Uuid* const id = image.topics().by_name().find(topic);
+  return id == nullptr ? wire::Uuid() : *id;
 }
 
 }  // namespace
@@ -88,7 +94,7 @@ ErrorCode GroupOffsets::validate_commit(const wire::TxnOffsetCommitRequest& requ
   if (group == nullptr) {
     if (parts_.runtime.state().damaged()) return parts_.runtime.availability();
     if (request.generation_id_or_member_epoch >= 0)
-      return known_to_producer(ErrorCode::kGroupIdNotFound);
+      return known_to_producer(parts_.options.missing_group_error);
     group = &parts_.groups.put_simple(request.group_id);
   }
   const Committer committer{request.member_id, request.group_instance_id,
@@ -190,7 +196,7 @@ ErrorCode GroupOffsets::validate_commit(const wire::OffsetCommitRequest& request
   if (group == nullptr) {
     if (parts_.runtime.state().damaged()) return parts_.runtime.availability();
     if (request.generation_id_or_member_epoch >= 0) {
-      return identity.api_version >= kGroupIdNotFoundVersion ? ErrorCode::kGroupIdNotFound
+      return identity.api_version >= kGroupIdNotFoundVersion ? parts_.options.missing_group_error
                                                              : ErrorCode::kIllegalGeneration;
     }
     // A consumer that assigns its partitions itself keeps offsets under a group that nobody joins.
@@ -323,6 +329,8 @@ GroupOffsets::FetchedGroup GroupOffsets::read(const FetchGroup& group, bool requ
     answer.name = topic.name;
     answer.topic_id = topic.topic_id;
     answer.partitions.reserve(topic.partition_indexes.size());
+    const wire::Uuid topic_id =
+        topic.topic_id.is_zero() ? id_of(parts_.metadata.image(), topic.name) : topic.topic_id;
     for (const wire::PartitionIndex partition : topic.partition_indexes) {
       const std::string key = offset_key(group.group_id, topic.name, partition);
       if (unstable.contains(key)) {
@@ -332,7 +340,7 @@ GroupOffsets::FetchedGroup GroupOffsets::read(const FetchGroup& group, bool requ
       const std::optional<std::string> row = state.get(view, key);
       const auto committed = row ? parse_offset_value(*row) : std::nullopt;
       answer.partitions.push_back(committed && !deleted_topics_.contains(committed->topic_id) &&
-                                          !is_of_other_topic(committed->topic_id, topic.topic_id)
+                                          !is_of_other_topic(committed->topic_id, topic_id)
                                       ? known_offset(partition, *committed)
                                       : unknown_offset(partition));
     }
@@ -353,7 +361,9 @@ GroupOffsets::FetchedGroup GroupOffsets::read_all(const FetchGroup& group,
   for (; walk.valid(); walk.next()) {
     const std::optional<OffsetKey> key = parse_offset_key(walk.key());
     const std::optional<CommittedOffset> committed = parse_offset_value(walk.value());
-    if (!key || !committed || deleted_topics_.contains(committed->topic_id)) continue;
+    if (!key || !committed || deleted_topics_.contains(committed->topic_id) ||
+        is_of_other_topic(committed->topic_id, id_of(parts_.metadata.image(), key->topic)))
+      continue;
     if (fetched.topics.empty() || fetched.topics.back().name != key->topic) {
       fetched.topics.emplace_back().name = key->topic;
     }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "wire/base/types.h"
+#include "wire/error_code.h"
 #include "wire/records/compression.h"
 
 namespace cluster::groups {
@@ -31,6 +32,9 @@ struct MemberOptions {
 
 struct GroupOptions {
   wire::NodeId node_id = wire::kNoNode;
+  // For a member whose group is gone.  Clients end at Kafka's error, and join again at UNKNOWN_MEMBER_ID:
+  // that is for a broker on which a reset, skipped time or a restart removes groups that are in use.
+  wire::ErrorCode missing_group_error = wire::ErrorCode::kGroupIdNotFound;
 
   int32_t group_min_session_timeout_ms = 6'000;
   int32_t group_max_session_timeout_ms = 1'800'000;

@@ -74,6 +74,8 @@ void read_streams_options(const config::BrokerConfig& config, groups::GroupOptio
 groups::GroupOptions group_options(const config::BrokerConfig& config) {
   groups::GroupOptions options;
   options.node_id = config.node_id();
+  if (config.get_bool("odradek.test.control") || config.durability() == config::Durability::kMemory)
+    options.missing_group_error = wire::ErrorCode::kUnknownMemberId;
   options.group_min_session_timeout_ms = config.get_int("group.min.session.timeout.ms");
   options.group_max_session_timeout_ms = config.get_int("group.max.session.timeout.ms");
   options.group_initial_rebalance_delay_ms = config.get_int("group.initial.rebalance.delay.ms");

@@ -97,6 +97,12 @@ wire::Status check_epoch(const CurrentAssignment& current, int32_t epoch,
                      "all its partitions and rejoin."};
 }
 
+// A static member has not got the response to its join.  Apache Kafka 4.4 takes it for a second instance.
+bool repeats_join(const Member& member, const HeartbeatRequest& request) {
+  return member.id == request.member_id && !member.is_classic() &&
+         member.current.epoch != kStaticLeaveEpoch;
+}
+
 wire::Status check_member(const ConsumerGroup& group, const HeartbeatRequest& request,
                           const PartitionSet* owned) {
   const Member* member = sender_of(group, request);
@@ -106,7 +112,7 @@ wire::Status check_member(const ConsumerGroup& group, const HeartbeatRequest& re
   }
   // A classic static member does not leave when it stops.
   if (!request.instance_id || member == nullptr || member->is_classic() ||
-      member->current.epoch == kStaticLeaveEpoch) {
+      member->current.epoch == kStaticLeaveEpoch || repeats_join(*member, request)) {
     return {};
   }
   return wire::Error{
@@ -238,8 +244,9 @@ void ConsumerProtocol::serve(Heartbeat& heartbeat, const std::string& regex_prob
   const bool is_new = group == nullptr;
   if (is_new && request.member_epoch != kJoinEpoch) {
     if (found != nullptr) return refuse(not_a_consumer_group(group_id), std::move(reply));
-    return refuse({ErrorCode::kGroupIdNotFound, "Consumer group " + group_id + " not found."},
-                  std::move(reply));
+    return refuse(
+        {parts_.options.missing_group_error, "Consumer group " + group_id + " not found."},
+        std::move(reply));
   }
   // A new group enters the table after the checks, so a refused member disturbs no classic group.
   std::unique_ptr<ConsumerGroup> made;
@@ -285,7 +292,8 @@ HeartbeatResponse ConsumerProtocol::apply(ConsumerGroup& group, Heartbeat& heart
   const Member* sender = sender_of(group, request);
   if (sender == nullptr) {
     sender = &group.add_member(request.member_id);
-  } else if (request.instance_id && request.member_epoch == kJoinEpoch) {
+  } else if (request.instance_id && request.member_epoch == kJoinEpoch &&
+             !repeats_join(*sender, request)) {
     sender = &replace_static_member(group, *sender, request.member_id, records);
   }
   const Member& member = *sender;
@@ -325,7 +333,7 @@ HeartbeatResponse ConsumerProtocol::apply(ConsumerGroup& group, Heartbeat& heart
 void ConsumerProtocol::serve_leave(const HeartbeatRequest& request, HeartbeatReply reply) {
   Group* found = parts_.groups.find(request.group_id);
   if (found == nullptr) {
-    return refuse({ErrorCode::kGroupIdNotFound, "Group " + request.group_id + " not found."},
+    return refuse({parts_.options.missing_group_error, "Group " + request.group_id + " not found."},
                   std::move(reply));
   }
   ConsumerGroup* group = group_as<ConsumerGroup>(found);

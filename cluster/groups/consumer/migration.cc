@@ -141,6 +141,9 @@ wire::Status ConsumerProtocol::copy_classic_group(const Group& found, ConsumerGr
     problem = add_classic_members(group, classic, parts_.metadata.image());
   }
   if (problem != nullptr) {
+    // librdkafka drops the text of the response.
+    wire::log::warn("group {} cannot be upgraded to the consumer protocol, because {}",
+                    wire::log::printable(group.group_id()), problem);
     return wire::Error{wire::ErrorCode::kGroupIdNotFound,
                        "Cannot upgrade classic group " + group.group_id() +
                            " to consumer group because " + problem + "."};

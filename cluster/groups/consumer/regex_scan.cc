@@ -1,5 +1,7 @@
 #include "cluster/groups/consumer/regex_scan.h"
 
+#include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include <re2/re2.h>
@@ -14,11 +16,39 @@ constexpr size_t kSliceStepsMax = 2'000'000;
 // Each costs the shard a look at the ACLs.
 constexpr size_t kSliceMatchesMax = 500;
 
+// RE2 before 2023 knows a named group only as (?P<name>...), and Java writes (?<name>...).
+std::string with_old_group_names(std::string_view pattern) {
+  std::string old;
+  size_t class_begin = std::string_view::npos;  // of the members of the class that is open
+  for (size_t at = 0, size = 1; at < pattern.size(); at += size) {
+    const std::string_view rest = pattern.substr(at);
+    const bool is_in_class = class_begin != std::string_view::npos;
+    size = 1;
+    if (rest.starts_with("\\Q")) {
+      size = std::min(rest.find("\\E"), rest.size());
+    } else if (rest.starts_with('\\')) {
+      size = 2;
+    } else if (is_in_class && rest.starts_with("[:") && rest.find(":]") != std::string_view::npos) {
+      size = rest.find(":]") + 2;
+    } else if (is_in_class) {
+      if (rest.starts_with(']') && at > class_begin) class_begin = std::string_view::npos;
+    } else if (rest.starts_with('[')) {
+      class_begin = at + (rest.starts_with("[^") ? 2 : 1);
+    } else if (rest.starts_with("(?<") && !rest.starts_with("(?<=") && !rest.starts_with("(?<!")) {
+      old += "(?P";
+      size = 2;
+      continue;
+    }
+    old += rest.substr(0, size);
+  }
+  return old;
+}
+
 std::unique_ptr<re2::RE2> compile_regex(const std::string& pattern) {
   re2::RE2::Options options;
   options.set_log_errors(false);
   options.set_max_mem(kRegexMemoryMax);
-  return std::make_unique<re2::RE2>(pattern, options);
+  return std::make_unique<re2::RE2>(with_old_group_names(pattern), options);
 }
 
 }  // namespace

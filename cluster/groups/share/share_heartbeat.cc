@@ -103,7 +103,7 @@ wire::Error ShareProtocol::check_heartbeat(const wire::ShareGroupHeartbeatReques
   const bool leaves = request.member_epoch == kLeaveEpoch;
   if (group == nullptr) {
     if (joins) return {ErrorCode::kNone, {}};
-    return {ErrorCode::kGroupIdNotFound,
+    return {parts_.options.missing_group_error,
             (leaves ? "Group " : "Share group ") + request.group_id + " not found."};
   }
   const auto member = group->members.find(request.member_id);

@@ -150,7 +150,7 @@ wire::Status StreamsProtocol::find_group(Heartbeat& heartbeat) {
       !(heartbeat.is_join() && found->type() == GroupType::kClassic && found->is_empty()))
     return not_a_streams_group(id);
   if (!heartbeat.is_join()) {
-    return wire::Error{ErrorCode::kGroupIdNotFound,
+    return wire::Error{parts_.options.missing_group_error,
                        (heartbeat.is_leave() ? "Group " : "Streams group ") + id + " not found."};
   }
   heartbeat.is_new_id = found == nullptr;

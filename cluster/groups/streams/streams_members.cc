@@ -48,7 +48,10 @@ wire::Status StreamsProtocol::check_sender(const HeartbeatRequest& request,
   const StreamsMember* member = group.find_member(request.member_id);
   if (request.member_epoch == kJoinEpoch) {
     if (instance_owner != nullptr) {
-      if (group.find_member(*instance_owner)->current.epoch == kStaticLeaveEpoch) return {};
+      // With its own id it has not got the response to its join.
+      if (*instance_owner == request.member_id ||
+          group.find_member(*instance_owner)->current.epoch == kStaticLeaveEpoch)
+        return {};
       return wire::Error{ErrorCode::kUnreleasedInstanceId,
                          static_sender(request) +
                              " cannot join the group because the instance id is owned by " +

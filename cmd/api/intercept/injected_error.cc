@@ -1,5 +1,6 @@
 #include "cmd/api/intercept/injected_error.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace api::tree {
@@ -108,6 +109,11 @@ void refuse_entry(const InjectedError& error, Value& entry) {
 
 size_t refuse_selected(const InjectedError& error, Value& entry, Conditions met, bool is_spared) {
   met |= error.selector.met_by(entry);
+  if (error.level == ErrorLevel::kInnermost) {
+    is_spared = std::ranges::any_of(entry.items, [](const Value& field) {
+      return field.is_array && has_error_code(*field.field);
+    });
+  }
   const bool is_selected = met == error.selector.wanted() && !is_spared;
   for (const Value& field : entry.items) {
     if (!is_selected || field.field->kind != FieldKind::kError) continue;
@@ -132,7 +138,7 @@ void add_entries(const Value& request, int16_t version, Value& response) {
 }
 
 size_t InjectedError::put_into(Value& response) const {
-  return refuse_selected(*this, response, met_by_request, spares_top_level);
+  return refuse_selected(*this, response, met_by_request, level == ErrorLevel::kBelowTop);
 }
 
 }  // namespace api::tree

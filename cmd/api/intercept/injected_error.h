@@ -16,13 +16,16 @@ namespace api::tree {
 // Adds the entries that `request` asks for to `response`, with the schema's defaults.
 void add_entries(const Value& request, int16_t version, Value& response);
 
+// Of the entries of a response that have an error code and are selected.
+enum class ErrorLevel : uint8_t { kOutermost, kBelowTop, kInnermost };
+
 struct InjectedError {
   wire::ErrorCode code = wire::ErrorCode::kNone;
   std::string message = {};
   int16_t version = 0;
   Selector selector = {};
   Conditions met_by_request = 0;  // a response does not repeat the group of its request
-  bool spares_top_level = false;
+  ErrorLevel level = ErrorLevel::kOutermost;
 
   // Returns how many entries have the error.  They keep only the fields that identify them.
   size_t put_into(Value& response) const;

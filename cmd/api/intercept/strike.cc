@@ -18,11 +18,31 @@ tree::Value empty_response(wire::ApiKey key, int16_t version) {
   return tree::make_struct(tree::schema_of(key, tree::Side::kResponse), version);
 }
 
-// Clients of these two APIs expect only a few errors at the top level.
-bool belongs_below_top_level(wire::ApiKey key, wire::ErrorCode code) {
-  if (key == wire::ApiKey::kMetadata) return code != wire::ErrorCode::kRebootstrapRequired;
-  return key == wire::ApiKey::kFetch &&
-         wire::error_name(code).find("FETCH_SESSION") == std::string_view::npos;
+bool is_about_partitions(wire::ErrorCode code) {
+  using enum wire::ErrorCode;
+  return code == kUnstableOffsetCommit || code == kUnknownTopicOrPartition ||
+         code == kUnknownTopicId || code == kTopicAuthorizationFailed ||
+         code == kGroupSubscribedToTopic || code == kNotLeaderOrFollower ||
+         code == kFencedLeaderEpoch || code == kUnknownLeaderEpoch;
+}
+
+// Clients expect an error only where a broker puts it.
+tree::ErrorLevel level_of(wire::ApiKey key, wire::ErrorCode code) {
+  using enum tree::ErrorLevel;
+  switch (key) {
+    case wire::ApiKey::kMetadata:
+      return code == wire::ErrorCode::kRebootstrapRequired ? kOutermost : kBelowTop;
+    case wire::ApiKey::kFetch:
+      return wire::error_name(code).find("FETCH_SESSION") == std::string_view::npos ? kBelowTop
+                                                                                    : kOutermost;
+    case wire::ApiKey::kOffsetFetch:
+    case wire::ApiKey::kOffsetDelete:
+    case wire::ApiKey::kDescribeShareGroupOffsets:
+    case wire::ApiKey::kAlterShareGroupOffsets:
+      return is_about_partitions(code) ? kInnermost : kOutermost;
+    default:
+      return kOutermost;
+  }
 }
 
 bool asks_for_all_topics(const Intercepted& request, const tree::Value& body) {
@@ -45,7 +65,7 @@ bool Strike::plan(const Fault& fault, const Intercepted& request, const tree::Va
             .version = request.version,
             .selector = selector,
             .met_by_request = selector.met_by(body),
-            .spares_top_level = belongs_below_top_level(key_, fault.error)};
+            .level = level_of(key_, fault.error)};
   if (describes_topics(key_)) selector.partition = -1;
   const bool is_for_all = asks_for_all_topics(request, body);
   if (!is_for_all && !selector.is_in(body)) return false;
@@ -59,7 +79,7 @@ bool Strike::plan(const Fault& fault, const Intercepted& request, const tree::Va
   rest_ = body;
   tree::Share share = selector.take(rest_, failed_);
   if (describes_topics(key_))
-    return !error_.spares_top_level || !failed_.find("topics")->items.empty();
+    return error_.level == tree::ErrorLevel::kOutermost || !failed_.find("topics")->items.empty();
   // A share session remembers its partitions, so none can be left out of a ShareFetch.
   if (key_ == wire::ApiKey::kShareFetch || !has_place_for_error()) {
     error_.selector = {};

@@ -195,6 +195,9 @@ void NodeQuorum::make_controller() {
   options.local_incarnation_id = ports_.incarnation_id;
   options.controller_listeners = ports_.network.endpoints(ListenerKind::kController);
   options.bootstrap_records = bootstrap_records_;
+  // Producers outlive a restart that forgets their ids.  No cluster gives out a block a millisecond.
+  if (config_.durability() == cluster::config::Durability::kMemory)
+    options.producer_id_min = clock.wall_ms() * cluster::metadata::kProducerIdBlockSize;
   controller_ = std::make_unique<cluster::controller::Controller>(
       std::move(options), *raft_, *loader_, validator_, clock, timers_, ports_.machine.random());
   controller_->set_delegation_tokens(

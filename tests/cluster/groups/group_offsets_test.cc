@@ -293,6 +293,13 @@ TEST_F(GroupOffsetsTest, OffsetOfADeletedTopicsNamesakeIsNotShown) {
   EXPECT_EQ(pending->topics.at(0).partitions.at(0).committed_offset, -1);
 }
 
+// The coordinator has moved before it had deleted them.
+TEST_F(GroupOffsetsTest, ANamesakeIsKnownByTheMetadataIfTheRequestHasNoId) {
+  commit(commit_request(7));
+  set_topic("topic", {9, 9}, 1);
+  EXPECT_EQ(fetched(), -1);
+}
+
 TEST_F(GroupOffsetsTest, FetchOfAllTopicsListsThem) {
   commit(commit_request(1, "group", "a", 0));
   commit(commit_request(2, "group", "a", 3));

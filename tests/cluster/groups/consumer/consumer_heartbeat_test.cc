@@ -91,6 +91,19 @@ TEST_F(ConsumerHeartbeat, UnknownGroupsAndMembersAreRefused) {
   EXPECT_EQ(error_at({"a", "instance"}, 2), ErrorCode::kUnknownMemberId);
 }
 
+TEST_F(ConsumerHeartbeat, ABrokerForTestsLetsTheMemberOfAMissingGroupJoinAgain) {
+  options_.missing_group_error = ErrorCode::kUnknownMemberId;
+  restart();
+  EXPECT_EQ(error_at({"a"}, 2), ErrorCode::kUnknownMemberId);
+}
+
+TEST_F(ConsumerHeartbeat, AStaticMemberMayRepeatItsJoin) {
+  const Consumer first = joined("a", "instance");
+  const Consumer again = joined("a", "instance");
+  EXPECT_EQ(again.owned, first.owned);
+  EXPECT_EQ(described().members.size(), 1U);
+}
+
 TEST_F(ConsumerHeartbeat, FieldsMustFitTheEpoch) {
   const auto problem = [&](void (*change)(Request&), int16_t version = 1) {
     Request request = request_of({"a"});

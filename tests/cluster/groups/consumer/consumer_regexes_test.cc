@@ -50,6 +50,14 @@ TEST_F(ConsumerRegexes, AnInvalidOneChangesNothing) {
   EXPECT_EQ(described().members.at(0).subscribed_topic_regex, "");
 }
 
+TEST_F(ConsumerRegexes, GroupsMayBeNamedAsInJava) {
+  Consumer a = subscribed("a", "(?<kind>top)ic");
+  beat(a);
+  EXPECT_EQ(a.owned.size(), 4U);
+  EXPECT_EQ(regex_problem("[(?<]a"), "");
+  EXPECT_NE(regex_problem("(?<=a)b"), "");
+}
+
 TEST_F(ConsumerRegexes, TheirCompiledSizeIsLimited) {
   EXPECT_EQ(regex_problem(std::string(32'767, 'a')), "");
   std::string large;
