@@ -88,9 +88,13 @@ wire::Status ClientPool::secure(const OwnListener& listener,
   if (listener.has_tls) {
     if (auto loaded = load_tls(); !loaded.ok()) return loaded;
     own.tls = own_tls_;
+    others.tls = broker != nullptr && broker->tls != nullptr ? broker->tls : public_tls_;
     // Without SASL the broker's certificate could make the person a broker.
-    const bool may_share = others.login != nullptr && broker != nullptr && broker->tls != nullptr;
-    others.tls = may_share ? broker->tls : public_tls_;
+    if (others.login == nullptr && !others.tls->keys().empty()) {
+      auto anonymous = others.tls->without_keys();
+      if (!anonymous.ok()) return anonymous.error();
+      others.tls = *std::move(anonymous);
+    }
   }
   options.security = std::make_shared<security::ClientSecurity>(std::move(others));
   options.own_security = std::make_shared<security::ClientSecurity>(std::move(own));

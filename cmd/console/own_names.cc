@@ -43,12 +43,15 @@ std::string OwnNames::refusal(const http::ServerRequest& request) const {
     return fmt::format(
         "{} is none of this broker's names; if it is one, add it to odradek.http.hosts", name);
   }
-  if (request.origin.empty()) return {};
+  // No page can set Sec-Fetch-Site.  Unlike Host, a proxy passes it on as it is.
+  if (request.origin.empty() || request.fetch_site == "same-origin") return {};
   const std::string origin = wire::to_lower(request.origin);
   const size_t scheme_end = origin.find("://");
   const bool is_own =
       scheme_end != std::string::npos && std::string_view(origin).substr(scheme_end + 3) == host;
-  return is_own ? std::string() : "web pages of other sites may not read this";
+  return is_own ? std::string()
+                : "web pages of other sites may not read this. A proxy must pass Host on with its "
+                  "port";
 }
 
 }  // namespace console

@@ -28,6 +28,9 @@ std::optional<std::string> Call::find(const char* name) {
   }
   if (member->is_string()) return member->get_ref<const std::string&>();
   if (member->is_structured()) reject(fmt::format("{} must be a text or a number", name));
+  // The parser has rounded it.
+  if (member->is_number_float())
+    reject(fmt::format("{} is no whole number of 64 bits: put it in quotes", name));
   return member->is_null() ? std::nullopt : std::optional(wire::json_text(*member));
 }
 

@@ -352,4 +352,19 @@ wire::Result<std::shared_ptr<const TlsContext>> TlsContext::for_client(const Tls
   return std::shared_ptr<const TlsContext>(context);
 }
 
+wire::Result<std::shared_ptr<const TlsContext>> TlsContext::without_keys() const {
+  const std::shared_ptr<TlsContext> context(new TlsContext(SSL_CTX_new(TLS_client_method())));
+  if (auto set = context->set_rules({}); !set.ok()) return set.error();
+  for (const auto& certificate : trusted_)
+    context->trusted_.emplace_back(X509_dup(certificate.get()));
+  if (trusted_.empty()) {
+    trust_system(context->context_);
+  } else {
+    SSL_CTX_set_cert_verify_callback(context->context_, verify, &context->trusted_);
+  }
+  SSL_CTX_set_verify(context->context_, SSL_VERIFY_PEER, nullptr);
+  context->checks_host_ = checks_host_;
+  return std::shared_ptr<const TlsContext>(context);
+}
+
 }  // namespace tls

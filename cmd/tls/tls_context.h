@@ -23,6 +23,8 @@ class TlsContext {
                                                                     const ReadFile& read_file);
   static wire::Result<std::shared_ptr<const TlsContext>> for_client(const TlsSettings& settings,
                                                                     const ReadFile& read_file);
+  // One that trusts whom this one trusts, and shows no certificate.  REQUIRES: this is a client's.
+  wire::Result<std::shared_ptr<const TlsContext>> without_keys() const;
   ~TlsContext();
   TlsContext(const TlsContext&) = delete;
   TlsContext& operator=(const TlsContext&) = delete;

@@ -421,10 +421,15 @@ Result<Offset> Leader::delete_records_before(Offset offset) {
                  fmt::format("The offset {} for partition {} is not valid", offset,
                              partition_.name().to_string())};
   }
-  const auto moved = log().increment_log_start_offset(target);
+  if (auto moved = move_log_start(target); !moved.ok()) return moved.error();
+  return target;
+}
+
+wire::Status Leader::move_log_start(Offset offset) {
+  const auto moved = log().increment_log_start_offset(offset);
   if (!moved.ok()) return moved.error();
   if (*moved) partition_.parked_fetches().wake_followers();
-  return target;
+  return {};
 }
 
 }  // namespace cluster::replica

@@ -110,6 +110,8 @@ class Leader {
   wire::Offset replicated_end(Isolation isolation) const;
   // DeleteRecords: moves the log start; -1 means the high watermark.  Returns the offset to wait for.
   wire::Result<wire::Offset> delete_records_before(wire::Offset offset);
+  // The same whatever the cleanup policy.  REQUIRES: `offset` is not above the high watermark.
+  wire::Status move_log_start(wire::Offset offset);
   PendingDeletes& pending_deletes() { return deletes_; }
 
  private:

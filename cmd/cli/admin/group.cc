@@ -4,6 +4,7 @@
 #include <set>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
 #include "cmd/cli/admin/offsets_file.h"
@@ -30,6 +31,7 @@ struct GroupOptions {
   std::vector<std::string> groups;
   std::vector<std::string> topics;
   std::string to;
+  std::string type;
   int64_t shift_by = 0;
   bool dry_run = false;
 };
@@ -237,8 +239,13 @@ wire::Result<std::set<client::TopicPartition>> scope_of(client::Client& client,
 }
 
 int reset_offsets(client::Client& client, const GroupOptions& options) {
-  const auto group = client::or_new_group(describe_group(client, options.group), options.group);
+  auto group = client::or_new_group(describe_group(client, options.group), options.group);
   if (!group.ok()) return fail(group.error());
+  if (group->type.empty() && options.type == "share") group->type = options.type;
+  if (!options.type.empty() && group->is_share() != (options.type == "share")) {
+    return fail(fmt::format("group \"{}\" is a {} group: leave --type out, or use another id",
+                            options.group, group->type));
+  }
   if (!group->members.empty()) {
     return fail("group \"" + options.group + "\" is " + group->state +
                 ": its offsets can be reset only when it has no members");
@@ -345,13 +352,15 @@ Examples:
   add_name(*verbs.add("members", "Show the members and what they hold",
                       "  odradek group members analytics\n", members),
            options);
-  auto* reset = verbs.add("reset-offsets", "Set where a group without members goes on",
-                          "  odradek group reset-offsets analytics --to start --dry-run\n"
-                          "  odradek group reset-offsets analytics --to -100 -t tweets:0,1\n"
-                          "  odradek group reset-offsets analytics --to @2026-01-31T12:00:00Z\n"
-                          "  odradek group reset-offsets analytics --to group:reports\n"
-                          "  odradek group reset-offsets analytics --shift-by -10\n",
-                          reset_offsets);
+  auto* reset =
+      verbs.add("reset-offsets", "Set where a group without members goes on",
+                "  odradek group reset-offsets analytics --to start --dry-run\n"
+                "  odradek group reset-offsets analytics --to -100 -t tweets:0,1\n"
+                "  odradek group reset-offsets analytics --to @2026-01-31T12:00:00Z\n"
+                "  odradek group reset-offsets analytics --to group:reports\n"
+                "  odradek group reset-offsets analytics --shift-by -10\n"
+                "  odradek group reset-offsets workers --type share --to start -t tweets\n",
+                reset_offsets);
   add_name(*reset, options);
   auto* to = reset->add_option(
       "--to", options.to,
@@ -361,6 +370,10 @@ Examples:
                                   "So many records on, or back if it is below 0");
   to->excludes(shift);
   add_topics(*reset, options);
+  reset
+      ->add_option("--type", options.type,
+                   "Of a group that does not exist yet: consumer (the default) or share")
+      ->check(CLI::IsMember({"consumer", "share"}));
   reset->add_flag("--dry-run", options.dry_run, "Show what would be set, and set nothing");
   auto* deleted = verbs.add("delete", "Delete groups and their offsets",
                             "  odradek group delete analytics reports\n", remove_groups);

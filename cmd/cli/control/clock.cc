@@ -78,6 +78,21 @@ int reset_cluster(const ControlOptions& options) {
   return kDone;
 }
 
+int empty_topics(const ControlOptions& options) {
+  const auto ports = find_control_ports(options);
+  if (!ports.ok()) return fail(ports.error());
+  for (const ControlPort& port : *ports) {
+    if (const auto done = port.call("POST", "/api/v1/empty", "{}"); !done.ok())
+      return fail(done.error());
+  }
+  if (options.surface.json()) {
+    print_json({{"brokers", ports->size()}});
+  } else {
+    print_output("all topics are empty\n");
+  }
+  return kDone;
+}
+
 }  // namespace
 
 void add_clock(CLI::App& app, int& exit_code) {
@@ -111,11 +126,17 @@ and takes back `odradek clock advance`. The topics of odradek.create.topics and 
 first start are there again. The broker must run with `odradek dev --test` or `odradek up --test`.
 
 Examples:
+  odradek reset --records
   odradek reset
 )");
   const auto options = std::make_shared<ControlOptions>();
   add_control_options(*command, *options);
-  command->callback([options, &exit_code] { exit_code = reset_cluster(*options); });
+  const CLI::Option* records =
+      command->add_flag("--records")
+          ->description("Delete only records and faults. Topics, offsets and members stay");
+  command->callback([options, records, &exit_code] {
+    exit_code = records->count() > 0 ? empty_topics(*options) : reset_cluster(*options);
+  });
 }
 
 }  // namespace cli

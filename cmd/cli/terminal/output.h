@@ -14,7 +14,8 @@ class Table {
  public:
   explicit Table(std::vector<std::string> header) { rows_.push_back(std::move(header)); }
 
-  void add(std::vector<std::string> row) { rows_.push_back(std::move(row)); }
+  // Control characters become escapes: a name must not steer the terminal.
+  void add(std::vector<std::string> row);
   std::string text() const;
   void print(std::FILE* to = stdout) const;
 

@@ -25,6 +25,7 @@ constexpr ConsolePath kConsolePaths[] = {
     {.path = "/api/v1/clients", .get = get_clients, .need = Need::kDescribeCluster},
     {.path = "/api/v1/topics", .get = get_topics, .post = post_topic},
     {.path = "/api/v1/topic", .get = get_topic, .remove = remove_topic},
+    {.path = "/api/v1/topic/config", .post = change_topic_config, .remove = change_topic_config},
     {.path = "/api/v1/records", .get = get_records, .post = get_records},
     {.path = "/api/v1/records/delete", .post = remove_records},
     {.path = "/api/v1/record", .get = get_record},

@@ -98,7 +98,7 @@ wire::Result<wire::Uuid> check_topic_id(client::Client& client, const std::strin
   if (topic->id.to_string() == id) return topic->id;
   return wire::Error{wire::ErrorCode::kInconsistentTopicId,
                      fmt::format("The topic \"{}\" was deleted and created again, or its id is not "
-                                 "{}. Nothing was deleted.",
+                                 "{}. Nothing was changed.",
                                  name, id)};
 }
 

@@ -40,10 +40,19 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
   int64_t records = 0;
   int64_t read = 0;
   int64_t without_offset = 0;
+  bool is_known = true;
   for (const client::PartitionState& partition : topic.partitions) {
     const client::TopicPartition name{topic.name, partition.index};
     const Extent& extent = extents.at(name);
-    if (extent.start < 0 || extent.end < 0) continue;
+    if (extent.start < 0 || extent.end < 0) {
+      is_known = false;
+      findings.push_back({"no_leader",
+                          fmt::format("{} has no leader that responds. Nobody can read it, and its "
+                                      "lag is not known.",
+                                      name.to_string()),
+                          topic.name});
+      continue;
+    }
     records += extent.records();
     const auto found = group.committed.find(name);
     const wire::Offset offset = found == group.committed.end() ? -1 : found->second.offset;
@@ -64,7 +73,7 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
                           topic.name});
     }
   }
-  if (records > 0 && read == records) {
+  if (is_known && records > 0 && read == records) {
     findings.push_back(
         {"at_end",
          fmt::format("The group's offsets are at the end of \"{}\", so it gets only "

@@ -21,6 +21,8 @@ int64_t total_lag(const GroupFacts& group, const Extents& extents) {
   for (const auto& [partition, offset] : group.committed) {
     const int64_t lag = lag_in(group, partition, extents);
     if (lag >= 0) total = std::max<int64_t>(total, 0) + lag;
+    // The offsets of a deleted topic go a moment later.
+    if (lag < 0 && extents.contains(partition)) return -1;
   }
   return total;
 }
@@ -144,6 +146,7 @@ http::ServerResponse get_groups(Call& call, History&) {
   const auto all = client::list_groups(call.client);
   if (!all.ok()) return error_response(all.error());
   std::vector<GroupFacts> page;
+  std::vector<bool> is_described;
   Partitions partitions;
   int64_t total = 0;
   for (const client::GroupListing& listing : *all) {
@@ -153,6 +156,7 @@ http::ServerResponse get_groups(Call& call, History&) {
       return error_response(group.error());
     // It is gone, or the person may only list it.
     GroupFacts& facts = page.emplace_back(group.ok() ? *std::move(group) : GroupFacts());
+    is_described.push_back(group.ok());
     facts.description.id = listing.id;
     facts.description.type = listing.type;
     facts.description.state = listing.state;
@@ -162,10 +166,12 @@ http::ServerResponse get_groups(Call& call, History&) {
   if (!extents.ok()) return error_response(extents.error());
   JsonWriter json;
   json.object().field("total", total).array("groups");
-  for (const GroupFacts& group : page) {
+  for (size_t i = 0; i < page.size(); ++i) {
+    const GroupFacts& group = page[i];
     const client::GroupDescription& described = group.description;
     json.object().field("id", described.id).field("type", described.type);
-    json.field("state", described.state).field("members", described.members.size());
+    json.field("state", described.state)
+        .known("members", is_described[i] ? int64_t{std::ssize(described.members)} : -1);
     json.field("topics", group.topics).known("lag", total_lag(group, *extents)).end();
   }
   return json_response(json.take());

@@ -11,6 +11,7 @@ using Handler = http::ServerResponse(Call& call, History& history);
 
 Handler get_session, get_connect, get_clients;                 // clients.cc
 Handler get_topics, get_topic, post_topic, remove_topic;       // topics.cc
+Handler change_topic_config;                                   // topics.cc
 Handler get_records, get_record, post_record, remove_records;  // records.cc
 Handler get_groups, get_group, post_reset, remove_group;       // groups.cc
 Handler get_transactions, post_abort;                          // transactions.cc

@@ -70,9 +70,12 @@ void LagSampler::sample(client::Client& client, wire::TimestampMs now) {
   std::map<std::string, std::string> ids;
   for (const client::TopicDescription& topic : *topics) ids[topic.name] = topic.id.to_string();
   for (size_t i = 0; i < groups.size(); ++i) {
+    const auto is_unknown = [&](const auto& entry) {
+      return ends->at(entry.first).error != wire::ErrorCode::kNone;
+    };
+    if (std::ranges::any_of(committed[i], is_unknown)) continue;
     for (const auto& [partition, offset] : committed[i]) {
       const client::ListedOffset& end = ends->at(partition);
-      if (end.error != wire::ErrorCode::kNone) continue;
       history_.add_lag(groups[i], ids[partition.topic], now,
                        std::max<int64_t>(offset.lag_to(end.offset), 0));
     }

@@ -5,11 +5,14 @@
 #include <utility>
 
 #include <fmt/core.h>
+#include <nlohmann/json.hpp>
 
+#include "cmd/console/api/transaction_outcomes.h"
 #include "cmd/console/json.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
+#include "wire/json/json_text.h"
 
 namespace console {
 namespace {
@@ -19,6 +22,7 @@ constexpr wire::DurationMs kStepMs = 250;
 // A window that takes longer is given up; the first must end, or there would be no progress.
 constexpr wire::DurationMs kWindowMs = 750;
 constexpr wire::DurationMs kFirstWindowMs = 5'000;
+constexpr wire::DurationMs kOutcomesMs = 500;
 constexpr int64_t kWindowGrowth = 8;
 constexpr int64_t kWindowBytesMax = int64_t{8} << 20;
 constexpr int64_t kWindowRecordsMax = 100'000;
@@ -32,6 +36,7 @@ struct Hit {
   wire::Offset offset = 0;
   wire::TimestampMs timestamp = 0;
   std::string json;
+  wire::ProducerId transactional_producer = wire::kNoProducerId;
 };
 
 // The scan of one partition.
@@ -43,6 +48,10 @@ struct Lane {
   std::vector<Hit> hits = {};
   std::vector<Hit> window = {};  // backwards: those of the window that is being read
   size_t taken = 0;
+  // Of the record furthest in the direction of the scan, whether it is a hit or not.
+  std::optional<wire::TimestampMs> reached_time = {};
+  std::optional<wire::TimestampMs> window_time = {};
+  bool has_moved = false;
 };
 
 void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::string_view> bytes,
@@ -61,11 +70,32 @@ void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::str
   json.end();
 }
 
+// Python's json.dumps() writes "Z\u00fcrich", and the page shows "Zürich".
+bool has_text_in_escaped_string(std::string_view bytes, std::string_view part) {
+  if (bytes.find('\\') == std::string_view::npos) return false;
+  for (size_t begin = bytes.find('"'); begin != std::string_view::npos;) {
+    size_t end = begin + 1;
+    bool has_escape = false;
+    for (; end < bytes.size() && bytes[end] != '"'; ++end) {
+      if (bytes[end] != '\\') continue;
+      has_escape = true;
+      ++end;
+    }
+    if (has_escape) {
+      const auto text = wire::parse_json(bytes.substr(begin, end + 1 - begin));
+      if (text.is_string() && has_text(text.get_ref<const std::string&>(), part)) return true;
+    }
+    begin = bytes.find('"', end + 1);
+  }
+  return false;
+}
+
 bool matches(const wire::RecordView& record, const ScanOptions& options) {
   if (options.key && record.key != std::string_view(*options.key)) return false;
   if (options.text.empty()) return true;
   const auto has = [&](std::optional<std::string_view> bytes) {
-    return bytes && has_text(*bytes, options.text);
+    return bytes &&
+           (has_text(*bytes, options.text) || has_text_in_escaped_string(*bytes, options.text));
   };
   for (const wire::RecordHeader& header : record.headers) {
     if (has(header.key) || has(header.value)) return true;
@@ -83,10 +113,13 @@ Hit hit_of(const client::FetchedRecord& fetched, size_t limit) {
   json.field("header_count", record.headers.size()).array("headers");
   for (size_t i = 0; i < std::min(record.headers.size(), kHeadersShownMax); ++i) {
     json.object().field("key", record.headers[i].key.substr(0, kHeaderBytesShownMax));
+    if (record.headers[i].key.size() > kHeaderBytesShownMax) json.field("key_cut", true);
     write_bytes(json, "value", record.headers[i].value, std::min(limit, kHeaderBytesShownMax));
     json.end();
   }
-  return {record.offset, record.timestamp, json.take()};
+  const bool is_transactional = fetched.batch != nullptr && fetched.batch->is_transactional();
+  return {record.offset, record.timestamp, json.take(),
+          is_transactional ? fetched.batch->producer_id() : wire::kNoProducerId};
 }
 
 class Scan {
@@ -117,6 +150,14 @@ class Scan {
     hits.push_back(hit_of(fetched, options_.value_bytes));
     hit_bytes_ += hits.back().json.size();
   }
+  // The lane may have records that come before one of that time, and has not read them yet.
+  bool holds_back(const Lane& lane, wire::TimestampMs time) const {
+    if (lane.taken < lane.hits.size() || !is_open(lane)) return false;
+    return !lane.reached_time ||
+           (options_.is_backwards ? *lane.reached_time > time : *lane.reached_time < time);
+  }
+  // Of the hits that are taken.
+  void add_outcomes(Lane& lane, const client::Wait& budget);
   bool is_full() const { return hit_bytes_ > kHitBytesMax; }
   // From these offsets up to the lanes' positions.
   wire::Status read_window(Offsets next, wire::DurationMs limit_ms);
@@ -132,19 +173,15 @@ class Scan {
 };
 
 wire::Status Scan::read_forwards() {
-  size_t hits = 0;
   const auto visit = [&](const client::FetchedRecord& fetched) {
     Lane& lane = lane_of(fetched.partition);
     if (lane.hits.size() > quota_) return true;
     ++scanned_;
-    if (matches(fetched.record, options_)) {
-      add_hit(fetched, lane.hits);
-      ++hits;
-    }
+    lane.reached_time = fetched.record.timestamp;
+    if (matches(fetched.record, options_)) add_hit(fetched, lane.hits);
     return !is_full() && (lanes_.size() > 1 || lane.hits.size() <= quota_);
   };
-  for (bool is_first = true; is_first || (hits < options_.limit && !step_.is_over() && !is_full());
-       is_first = false) {
+  for (bool is_first = true; is_first || (!step_.is_over() && !is_full()); is_first = false) {
     Offsets next;
     for (const Lane& lane : lanes_) {
       if (is_open(lane)) next[lane.name] = lane.position;
@@ -158,7 +195,10 @@ wire::Status Scan::read_forwards() {
                                 brief_reader(options_.isolation, waits ? options_.wait_ms : 0));
     reader.assign(next);
     if (auto polled = reader.poll(visit); !polled.ok()) return polled;
-    for (const auto& [name, offset] : reader.positions()) lane_of(name).position = offset;
+    for (const auto& [name, offset] : reader.positions()) {
+      Lane& lane = lane_of(name);
+      lane.has_moved |= std::exchange(lane.position, offset) != offset;
+    }
   }
   return {};
 }
@@ -168,6 +208,7 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
     Lane& lane = lane_of(fetched.partition);
     if (fetched.record.offset >= lane.position) return next.size() > 1;
     ++scanned_;
+    if (!lane.window_time) lane.window_time = fetched.record.timestamp;
     window_bytes_ += static_cast<int64_t>(fetched.record.size);
     if (!matches(fetched.record, options_)) return true;
     // Only the newest count.  They are dropped in bulk, which is cheaper.
@@ -213,6 +254,8 @@ wire::Status Scan::read_backwards() {
     for (const auto& [name, offset] : from) {
       Lane& lane = lane_of(name);
       lane.position = offset;
+      lane.has_moved = true;
+      if (lane.window_time) lane.reached_time = std::exchange(lane.window_time, std::nullopt);
       for (; !lane.window.empty(); lane.window.pop_back())
         lane.hits.push_back(std::move(lane.window.back()));
     }
@@ -225,11 +268,36 @@ wire::Status Scan::read_backwards() {
   return {};
 }
 
+void Scan::add_outcomes(Lane& lane, const client::Wait& budget) {
+  TransactionalRecords records;
+  for (size_t i = 0; i < lane.taken; ++i) {
+    if (lane.hits[i].transactional_producer != wire::kNoProducerId)
+      records[lane.hits[i].offset] = lane.hits[i].transactional_producer;
+  }
+  if (records.empty()) return;
+  const bool are_committed = options_.isolation == client::Isolation::kReadCommitted;
+  const auto outcomes = transaction_outcomes(
+      client_, lane.name, are_committed ? TransactionalRecords() : records, budget);
+  for (size_t i = 0; i < lane.taken; ++i) {
+    Hit& hit = lane.hits[i];
+    if (!records.contains(hit.offset)) continue;
+    const auto found = outcomes.find(hit.offset);
+    const std::string_view unfound = are_committed ? "committed" : "unknown";
+    hit.json.insert(
+        hit.json.size() - 1,
+        fmt::format(R"(,"transaction":"{}")", found != outcomes.end() ? found->second : unfound));
+  }
+}
+
 // By timestamp, but in the order of offsets within a partition.
 ScanStep Scan::merge() {
   ScanStep step;
   const bool is_backwards = options_.is_backwards;
-  while (step.records.size() < options_.limit) {
+  // A step that is held back must not end where it began, or the next one would, too.
+  const bool has_progress = std::ranges::any_of(
+      lanes_, [](const Lane& lane) { return lane.has_moved && lane.hits.empty(); });
+  std::vector<Hit*> merged;
+  while (merged.size() < options_.limit) {
     Lane* best = nullptr;
     for (Lane& lane : lanes_) {
       if (lane.taken == lane.hits.size()) continue;
@@ -238,8 +306,15 @@ ScanStep Scan::merge() {
       if (best == nullptr || (is_backwards ? time >= rival : time < rival)) best = &lane;
     }
     if (best == nullptr || best->taken == quota_) break;
-    step.records.push_back(std::move(best->hits[best->taken++].json));
+    const wire::TimestampMs time = best->hits[best->taken].timestamp;
+    if ((has_progress || !merged.empty()) &&
+        std::ranges::any_of(lanes_, [&](const Lane& lane) { return holds_back(lane, time); }))
+      break;
+    merged.push_back(&best->hits[best->taken++]);
   }
+  const client::Wait budget(client_.caller(), kOutcomesMs);
+  for (Lane& lane : lanes_) add_outcomes(lane, budget);
+  for (Hit* hit : merged) step.records.push_back(std::move(hit->json));
   if (is_backwards) std::reverse(step.records.begin(), step.records.end());
   for (const Lane& lane : lanes_) {
     const bool has_more = lane.taken < lane.hits.size();

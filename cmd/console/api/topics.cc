@@ -159,9 +159,34 @@ http::ServerResponse post_topic(Call& call, History&) {
   topic.partitions = static_cast<int32_t>(call.integer("partitions", -1, 1, INT32_MAX));
   topic.replication_factor =
       static_cast<int16_t>(call.integer("replication_factor", -1, 1, INT16_MAX));
-  call.allow_only({"name", "partitions", "replication_factor"});
+  if (const auto policy = call.find("cleanup_policy"))
+    topic.configs.emplace_back("cleanup.policy", *policy);
+  call.allow_only({"name", "partitions", "replication_factor", "cleanup_policy"});
   if (!call.status.ok()) return error_response(call.status.error());
   return topic_outcome(client::create_topics(call.client, {topic}));
+}
+
+http::ServerResponse change_topic_config(Call& call, History&) {
+  using Operation = client::ConfigChange::Operation;
+  const std::string topic = call.required("topic");
+  const auto id = call.find("topic_id");
+  client::ConfigChange change{
+      .name = call.required("name"), .operation = Operation::kDelete, .value = {}};
+  if (call.request.method == "DELETE") {
+    call.allow_only({"topic", "topic_id", "name"});
+  } else {
+    change.operation = Operation::kSet;
+    change.value = call.required("value");
+    call.allow_only({"topic", "topic_id", "name", "value"});
+  }
+  if (!call.status.ok()) return error_response(call.status.error());
+  // A shorter retention deletes records.
+  const auto checked = id ? check_topic_id(call.client, topic, *id) : wire::Uuid();
+  if (!checked.ok()) return error_response(checked.error());
+  const wire::Status changed =
+      client::alter_configs(call.client, client::ConfigResourceType::kTopic, topic, {change});
+  if (!changed.ok()) return error_response(changed.error());
+  return json_response(JsonWriter().object().field("name", change.name).take());
 }
 
 http::ServerResponse remove_topic(Call& call, History&) {

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/core.h>
+
 #include "cluster/coordinator/partition_hash.h"
 #include "cluster/metadata/image.h"
 #include "cluster/security/authorizer.h"
@@ -24,7 +26,7 @@ constexpr size_t kOpenShownMax = 200;  // transactions, and partitions
 struct OpenPart {
   client::TopicPartition partition;
   client::ProducerState producer;
-  int64_t held_back = 0;
+  int64_t held_back = -1;  // not known
   bool hangs = false;
 };
 
@@ -180,10 +182,31 @@ wire::Result<std::vector<OpenPart>> open_parts(Call& call, const Partitions& par
   return parts;
 }
 
+// Why there may be more open transactions than are listed.
+wire::Result<std::vector<std::string>> why_incomplete(
+    Call& call, const std::vector<client::TopicDescription>& topics, size_t listed) {
+  std::vector<std::string> reasons;
+  const auto sees_all = may_describe_all_transactions(call);
+  if (!sees_all.ok()) return sees_all.error();
+  if (!*sees_all) reasons.emplace_back("You may not describe all transactional ids.");
+  const auto epochs = coordinator_epochs(call);
+  if (!epochs.ok()) return epochs.error();
+  const auto have_loaded =
+      *epochs >= 0 && *sees_all ? coordinators_have_loaded(call) : *epochs >= 0;
+  if (!have_loaded.ok()) return have_loaded.error();
+  if (!*have_loaded) reasons.emplace_back("A transaction coordinator is down, or still loading.");
+  const auto is_offline = [](const client::TopicDescription& topic) {
+    return std::ranges::count(topic.partitions, wire::kNoNode, &client::PartitionState::leader) > 0;
+  };
+  if (std::ranges::any_of(topics, is_offline)) reasons.emplace_back("A partition has no leader.");
+  if (listed >= kOpenShownMax) reasons.push_back(fmt::format("Only {} are listed.", kOpenShownMax));
+  return reasons;
+}
+
 void write_part(const OpenPart& part, JsonWriter& json) {
   json.object().field("topic", part.partition.topic).field("partition", part.partition.partition);
   json.known("first_offset", part.producer.current_txn_start_offset);
-  json.field("held_back", part.held_back).end();
+  json.known("held_back", part.held_back).end();
 }
 
 }  // namespace
@@ -197,8 +220,10 @@ http::ServerResponse get_transactions(Call& call, History&) {
   if (!parts.ok()) return error_response(parts.error());
   const auto open = open_transactions(call.client, {});
   if (!open.ok()) return error_response(open.error());
+  const auto reasons = why_incomplete(call, *topics, std::max(open->size(), parts->size()));
+  if (!reasons.ok()) return error_response(reasons.error());
   JsonWriter json;
-  json.object().array("transactions");
+  json.object().field("incomplete", *reasons).array("transactions");
   for (const OpenPart& part : *parts) {
     if (!part.hangs) continue;
     json.object().key("transactional_id").null().field("producer_id", part.producer.producer_id);

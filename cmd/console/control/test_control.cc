@@ -20,6 +20,7 @@
 #include "cmd/api/intercept/faults.h"
 #include "cmd/api/test_clock.h"
 #include "cmd/api/topics/topic_creator.h"
+#include "cmd/console/control/topic_emptying.h"
 #include "cmd/console/json.h"
 #include "cmd/console/routes.h"
 #include "storage/manager/log_directories.h"
@@ -82,6 +83,18 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     });
   }
 
+  void empty(const http::ServerRequest& request, Reply reply) {
+    std::optional<int64_t> none;
+    if (auto refusal = check(request, "/api/v1/empty", "", none)) return reply(*std::move(refusal));
+    auto emptying = TopicEmptying::begin(services_, kTimeoutMs);
+    if (!emptying.ok()) return reply(error_response(emptying.error()));
+    wire::log::info("reset: all records are deleted");
+    emptying_ = *std::move(emptying);
+    begin(std::move(reply));
+    if (services_.clients.faults != nullptr) services_.clients.faults->clear();
+    wait_for(&TestControl::is_emptied, "a leader has moved, or its followers are behind");
+  }
+
  private:
   // True if it has responded or begun the next wait; otherwise it is called again.
   using Check = bool (TestControl::*)();
@@ -107,6 +120,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     const auto body = parse_body(request);
     if (!body.ok()) return error_response(body.error());
     for (auto member = body->begin(); member != body->end(); ++member) {
+      if (name.empty()) return invalid("this path takes no members");
       if (member.key() != name) return invalid(fmt::format("the only member is {}", name));
       number = member->is_number_integer() ? member->get<int64_t>() : -1;
       if (*number < 0) return invalid(fmt::format("{} is a whole number, 0 or more", name));
@@ -235,6 +249,15 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     return true;
   }
 
+  bool is_emptied() {
+    const wire::Result<bool> is_done = emptying_->advance();
+    if (is_done.ok() && !*is_done) return false;
+    JsonWriter json;
+    finish(is_done.ok() ? json_response(json.object().field("node_id", services_.node_id).take())
+                        : error_response(is_done.error()));
+    return true;
+  }
+
   api::Services& services_;
   // Of the operation under way.
   std::optional<Reply> reply_;
@@ -248,6 +271,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   wire::DurationMs step_ms_ = 0;
   wire::TimestampMs skip_at_ms_ = 0;
   wire::Offset reset_offset_ = 0;
+  std::optional<TopicEmptying> emptying_;
 };
 
 }  // namespace
@@ -259,6 +283,11 @@ void add_test_control(Routes& routes, api::Services& services) {
               .option = "`odradek dev --test` or `odradek up --test`"};
   route.on_shard = [control](const http::ServerRequest& request, TestControl::Reply reply) {
     control->clock(request, std::move(reply));
+  };
+  routes.add(route);
+  route.path = "/api/v1/empty";
+  route.on_shard = [control](const http::ServerRequest& request, TestControl::Reply reply) {
+    control->empty(request, std::move(reply));
   };
   routes.add(route);
   route.path = "/api/v1/reset";

@@ -2,6 +2,7 @@
 /** @import { Data } from './types.js' */
 import { messageOf } from './api.js';
 import { copy } from './dialog.js';
+import { download } from './download.js';
 import { beginning, lines, size, text } from './format.js';
 import { JsonNode, isJsonContainer } from './json_tree.js';
 import { html, nothing } from './lit.js';
@@ -109,9 +110,7 @@ export class DataViewer {
 
     async #download() {
         if (!(await this.#load())) return;
-        const url = URL.createObjectURL(new Blob([this.#bytes], { type: 'application/octet-stream' }));
-        Object.assign(document.createElement('a'), { href: url, download: this.fileName }).click();
-        setTimeout(() => URL.revokeObjectURL(url), 60_000);
+        download(this.fileName, [this.#bytes]);
     }
 
     #format() {

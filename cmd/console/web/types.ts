@@ -26,11 +26,12 @@ export interface Topic extends TopicFigures { id: string; partitions: Partition[
 export interface Data { size: number; text?: string; base64?: string; cut?: boolean }
 export interface KafkaRecord {
   partition: number; offset: number; timestamp: number; key: Data | null; value: Data | null;
-  headers: { key: string; value: Data | null }[]; header_count: number;
+  headers: { key: string; key_cut?: boolean; value: Data | null }[]; header_count: number;
+  transaction?: 'committed' | 'aborted' | 'open' | 'unknown';
 }
 export interface RecordStep { records: KafkaRecord[]; before: string; after: string; scanned: number; remaining: number }
 
-export interface GroupRow { id: string; type: string; state: string; members: number; topics: string[]; lag: number | null }
+export interface GroupRow { id: string; type: string; state: string; members: number | null; topics: string[]; lag: number | null }
 export interface TopicPartition { topic: string; partition: number }
 export interface Member { id: string; instance_id: string | null; client_id: string; host: string; subscription: string[]; assignment: TopicPartition[] }
 export interface GroupPartition extends TopicPartition {

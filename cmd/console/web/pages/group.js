@@ -15,6 +15,7 @@ const MAX_FINDINGS = 8;
 const FINDINGS = new Map([
     ['missing_topic', { title: 'The topic does not exist', isCalm: false }],
     ['empty_topic', { title: 'The topic has no records', isCalm: false }],
+    ['no_leader', { title: 'A partition has no leader', isCalm: false }],
     ['out_of_range', { title: 'The committed offset is out of range', isCalm: false }],
     ['idle_member', { title: 'A member has no partition', isCalm: false }],
     ['no_offset', { title: 'The group has no committed offset', isCalm: false }],

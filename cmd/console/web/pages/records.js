@@ -1,18 +1,26 @@
 // The records of a topic: browse, search and follow. The whole query is in the address.
 /** @import { Page } from '../page.js' */
 /** @import { Data, KafkaRecord, Topic } from '../types.js' */
-import { getBytes } from '../api.js';
+import { getBytes, messageOf } from '../api.js';
 import { DataViewer, preview } from '../data_viewer.js';
-import { copy } from '../dialog.js';
+import { copy, toast } from '../dialog.js';
+import { exportRecords } from '../download.js';
 import { count, counted, dateTime, size, text } from '../format.js';
 import { html, nothing, repeat } from '../lit.js';
 import { act, redraw } from '../page.js';
 import { MAX_RECORDS, RecordFeed } from '../record_feed.js';
-import { empty, failure, fieldsOf, loading, muted, optionalNumber, options, recordHref } from '../widgets.js';
+import { badge, empty, failure, fieldsOf, loading, muted, optionalNumber, options, recordHref } from '../widgets.js';
 import { deleteRecords, partitionOptions } from './topic_dialogs.js';
 
 /** @param {KafkaRecord} record */
 const idOf = (record) => `${record.partition}:${record.offset}`;
+
+/** Consumers with read_committed do not get such a record. @param {KafkaRecord} record */
+function outcomeBadge({ transaction }) {
+    if (transaction === 'aborted') return html`${badge('aborted', 'bad')} `;
+    if (transaction === 'open') return html`${badge('open transaction', 'warn')} `;
+    return transaction === 'unknown' ? html`${badge('outcome unknown')} ` : nothing;
+}
 
 /** The choice in the form for a parameter "from". @param {string} from */
 const startOf = (from) => (from === '' || from === 'start' ? from : from.startsWith('@') ? 'time' : 'offset');
@@ -112,7 +120,7 @@ export function recordsTab(page) {
                     <span class="position"><span class="muted">${record.partition}:</span>${record.offset}</span>
                     <span class="time muted">${dateTime(record.timestamp)}</span>
                     <span class="key">${preview(record.key)}</span>
-                    <span class="value">${preview(record.value, 'null (tombstone)')}</span>
+                    <span class="value">${outcomeBadge(record)}${preview(record.value, 'null (tombstone)')}</span>
                     <span class="size muted">${record.value ? size(record.value.size) : ''}</span>
                 </button>
                 ${details?.view(deleteUpTo)}
@@ -135,7 +143,7 @@ export function recordsTab(page) {
                 <div class="record-row titles" aria-hidden="true"><span>Partition:offset</span><span>Time</span><span>Key</span><span>Value</span><span class="size">Size</span></div>
                 <ol aria-label="Records">${repeat(feed.records, idOf, (record) => row(topic, record))}</ol>
             </div>
-            ${footer(feed, !!page.get('live'))}` : none()}`;
+            ${footer(feed, topicName, !!page.get('live'))}` : none()}`;
 
     return { view, reload };
 }
@@ -154,8 +162,9 @@ function searchProgress(feed) {
         </div>`;
 }
 
-/** @param {RecordFeed} feed @param {boolean} isLive */
-function footer(feed, isLive) {
+/** @param {RecordFeed} feed @param {string} topic @param {boolean} isLive */
+function footer(feed, topic, isLive) {
+    const exportListed = () => exportRecords(topic, feed.isForwards ? [...feed.records] : feed.records.toReversed()).catch((error) => toast(failure(messageOf(error))));
     const hasMore = !isLive && !feed.hasGap && (feed.isForwards || !!feed.remaining);
     return html`
         <div class="pager">
@@ -165,6 +174,7 @@ function footer(feed, isLive) {
                 feed.hasSkipped ? 'Records arrive faster than it shows them, so it has left some out.' : '',
                 feed.remaining === 0 && !feed.hasGap && !isLive ? (feed.isForwards ? 'There are no newer ones.' : 'There are no older ones.') : '',
             ].join(' '))}
+            <button class="quiet" @click=${exportListed}>Export</button>
             ${hasMore ? html`<button aria-busy=${feed.isReading} @click=${() => feed.readMore()}>${feed.isForwards ? 'Load newer' : 'Load older'}</button>` : nothing}
         </div>`;
 }

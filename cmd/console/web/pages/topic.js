@@ -8,7 +8,7 @@ import {
     badge, empty, filterInput, groupLink, heading, leaderOf, list, loaded, muted, pagedTable, recordHref, replicaBadges, stats, table,
 } from '../widgets.js';
 import { recordsTab } from './records.js';
-import { createTopic, deleteRecords, deleteTopic, produceRecord } from './topic_dialogs.js';
+import { createTopic, deleteRecords, deleteTopic, editConfig, produceRecord } from './topic_dialogs.js';
 
 /** @param {Page} page */
 export function topicPage(page) {
@@ -38,7 +38,7 @@ export function topicPage(page) {
     /** @param {Topic} data */
     function tabView(data) {
         if (tab === 'partitions') return partitionsView(page, data);
-        if (tab === 'configs') return html`<div class="bar toolbar">${configFilter}</div>${configsView(data.configs, page.get('filter'))}`;
+        if (tab === 'configs') return html`<div class="bar toolbar">${configFilter}</div>${configsView(data.configs, page.get('filter'), (config) => editConfig(data, config, changed))}`;
         if (recordsOf !== data.id) records?.reload();
         recordsOf = data.id;
         return (records ??= recordsTab(page)).view(data);
@@ -85,15 +85,19 @@ function readable({ name, value }) {
 /** The topic's own configs come first, then the broker's, then defaults. @param {Config} config */
 const rank = (config) => (config.is_default ? 2 : /topic/i.test(config.source) ? 0 : 1);
 
-/** @param {Config[]} configs @param {string} filter */
-function configsView(configs, filter) {
+/** @param {Config[]} configs @param {string} filter @param {(config: Config) => void} edit */
+function configsView(configs, filter, edit) {
     const shown = configs
         .filter(({ name, documentation }) => `${name} ${documentation}`.toLowerCase().includes(filter.toLowerCase()))
         .sort((one, other) => rank(one) - rank(other) || one.name.localeCompare(other.name));
     if (!shown.length) return empty(filter ? 'No config matches the filter' : 'No configs to show', filter ? '' : 'They need the permission DescribeConfigs on the topic.');
     return table('Configs', shown, (config) => config.name, [
         { title: 'Config', kind: 'wide', cell: (config) => html`<code>${config.name}</code><small class="muted">${config.documentation}</small>` },
-        { title: 'Value', cell: (config) => html`<code>${text(config.value ?? 'null')}</code><small class="muted">${readable(config)}</small>` },
+        {
+            title: 'Value',
+            cell: (config) => html`<code>${text(config.value ?? 'null')}</code>
+                <button class="link" aria-label="Change ${config.name}" @click=${() => edit(config)}>Change</button><small class="muted">${readable(config)}</small>`,
+        },
         { title: 'Source', kind: 'minor', cell: (config) => (config.is_default ? muted('default') : badge(config.source.toLowerCase().replaceAll('_', ' '), rank(config) ? 'plain' : 'good')) },
     ]);
 }

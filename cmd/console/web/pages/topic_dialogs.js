@@ -1,5 +1,5 @@
 // The dialogs that change a topic.
-/** @import { Topic } from '../types.js' */
+/** @import { Config, Topic } from '../types.js' */
 import { post, remove } from '../api.js';
 import { openDialog, toast } from '../dialog.js';
 import { counted, text } from '../format.js';
@@ -20,12 +20,35 @@ export function createTopic(name = '', created) {
             <div class="fields">
                 ${field('Partitions', html`<input name="partitions" type="number" min="1" placeholder="broker's default">`)}
                 ${field('Replication factor', html`<input name="replicas" type="number" min="1" placeholder="broker's default">`)}
-            </div>`,
+            </div>
+            ${field('Cleanup policy', html`<select name="policy">${options([
+                ['', "Broker's default"], ['delete', 'Delete old records'], ['compact', 'Compact: keep the last record of each key'], ['compact,delete', 'Both'],
+            ])}</select>`)}`,
         action: () => ({ label: 'Create' }),
         async submit(fields) {
-            await post('topics', { name: fields.name, partitions: optionalNumber(fields.partitions), replication_factor: optionalNumber(fields.replicas) });
+            await post('topics', {
+                name: fields.name, partitions: optionalNumber(fields.partitions), replication_factor: optionalNumber(fields.replicas), cleanup_policy: fields.policy || undefined,
+            });
             location.hash = href('topic', { name: fields.name });
             created?.();
+        },
+    });
+}
+
+/** @param {Topic} topic @param {Config} config @param {() => void} changed */
+export function editConfig({ name: topic, id }, { name, value, source, documentation }, changed) {
+    openDialog({
+        title: html`Change <code>${name}</code>`,
+        body: () => html`
+            <p>${documentation}</p>
+            ${field('Value', html`<input name="value" class="code" value=${/topic/i.test(source) ? value ?? '' : ''} placeholder=${value ?? ''} autocapitalize="off">`,
+                "Leave it empty for the broker's default.")}`,
+        action: () => ({ label: 'Save' }),
+        async submit(fields) {
+            const config = { topic, topic_id: id, name };
+            await (fields.value ? post('topic/config', { ...config, value: fields.value }) : remove('topic/config', config));
+            toast(html`Changed <code>${name}</code>.`);
+            changed();
         },
     });
 }
@@ -54,9 +77,9 @@ export function deleteRecords(topic, changed, preset) {
 
     function affected() {
         const limit = partition && before ? Number(before) : Infinity;
-        return topic.partitions
-            .filter((row) => !partition || row.partition === Number(partition))
-            .reduce((sum, row) => sum + Math.max(0, Math.min(row.end ?? 0, limit) - (row.start ?? 0)), 0);
+        const rows = topic.partitions.filter((row) => !partition || row.partition === Number(partition));
+        if (rows.some((row) => row.start === null || row.end === null)) return 'an unknown number of records';
+        return counted(rows.reduce((sum, row) => sum + Math.max(0, Math.min(row.end ?? 0, limit) - (row.start ?? 0)), 0), 'record');
     }
 
     openDialog({
@@ -69,7 +92,7 @@ export function deleteRecords(topic, changed, preset) {
                 ${partition ? field('Before offset', html`<input type="number" min="0" placeholder="the end" value=${before}
                     @input=${(/** @type {Event} */ event) => { before = valueOf(event); redraw(); }}>`) : nothing}
             </div>
-            ${notice('warn', `This deletes ${counted(affected(), 'record')}${partition && before ? '' : ', and any that have arrived since'}. It cannot be undone.`)}`,
+            ${notice('warn', `This deletes ${affected()}${partition && before ? '' : ', and any that have arrived since'}. It cannot be undone.`)}`,
         action: () => ({ label: 'Delete records', danger: true }),
         async submit() {
             await post('records/delete', {

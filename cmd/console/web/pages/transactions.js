@@ -11,7 +11,7 @@ import { badge, empty, heading, list, loaded, muted, notice, pagedTable, recordH
 /** @param {Page} page */
 export function transactionsPage(page) {
     page.title = 'Transactions';
-    /** @type {Resource<{transactions: Transaction[]}>} */
+    /** @type {Resource<{transactions: Transaction[], incomplete: string[]}>} */
     const open = page.watch('transactions');
 
     /** @param {Transaction[]} transactions */
@@ -25,7 +25,7 @@ export function transactionsPage(page) {
             },
             { title: 'State', cell: (row) => (row.hanging ? html`${badge('hanging', 'bad')} <button class="danger" @click=${() => abort(row, () => open.refresh())}>Abort</button>` : badge(row.state)) },
             { title: 'Partitions', cell: (row) => list(row.partitions, partitionLink) },
-            { title: 'Records held back', kind: 'number', cell: (row) => count(row.partitions.reduce((sum, { held_back }) => sum + (held_back ?? 0), 0)) },
+            { title: 'Records held back', kind: 'number', cell: (row) => count(heldBack(row)) },
             { title: 'Open for', kind: 'number minor', cell: (row) => age(row.start) },
             { title: 'Timeout', kind: 'number minor', cell: (row) => duration(row.timeout_ms) },
         ])}`;
@@ -33,8 +33,14 @@ export function transactionsPage(page) {
     return () => html`
         ${heading('Open transactions')}
         <p class="lead muted">A consumer with <code>isolation.level=read_committed</code> reads nothing past the first record of an open transaction.</p>
-        ${loaded(open, ({ transactions }) => (transactions.length ? view(transactions) : empty('No transaction is open')))}`;
+        ${loaded(open, ({ transactions, incomplete }) => html`
+            ${incomplete.length ? notice('warn', `This list may be incomplete. ${incomplete.join(' ')}`) : nothing}
+            ${transactions.length ? view(transactions) : empty(incomplete.length ? 'No open transaction is known' : 'No transaction is open')}`)}`;
 }
+
+/** Null if it is not known for a partition. @param {Transaction} transaction */
+const heldBack = ({ partitions }) =>
+    (partitions.some(({ held_back }) => held_back === null) ? null : partitions.reduce((sum, { held_back }) => sum + (held_back ?? 0), 0));
 
 /** @param {HeldPartition} held */
 const partitionLink = ({ topic, partition, first_offset: first }) =>
