@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# build.sh PROGRAM DIR: a wheel, an npm package and a Debian package in DIR, each with this program, which is linked statically, and with
+# build.sh PROGRAM DIR: a wheel, an npm package, Maven artifacts and a Debian package in DIR, each with this program, which is linked statically, and with
 # odradek-kerberos, which lies beside it and is not.  The packages are for the program's architecture, which need not be this machine's.
 set -euo pipefail
 program=$(realpath "$1"); kerberos=${program%/*}/odradek-kerberos; mkdir -p "$2"; out=$(realpath "$2")
@@ -25,6 +25,14 @@ trap 'rm -rf "$work"' EXIT
 rm -f "$out"/odradek-*_"$wheel_arch".whl
 "$python" -m wheel tags --remove --platform-tag "manylinux2014_$wheel_arch" "$work"/odradek-*.whl >/dev/null
 mv "$work"/odradek-*.whl "$out"
+
+# For other systems, without the program: there the package attaches to a container.
+"$python" -m wheel unpack --dest "$work/any" "$out"/odradek-"$version"-*_"$wheel_arch".whl >/dev/null
+rm -r "$work"/any/*/odradek/bin
+sed -i 's/^Tag: .*/Tag: py3-none-any/; s/^Root-Is-Purelib: .*/Root-Is-Purelib: true/' "$work"/any/*/*.dist-info/WHEEL
+"$python" -m wheel pack --dest-dir "$out" "$work"/any/* >/dev/null
+
+jvm/build.sh "$program" "$wheel_arch" "$version" "$out/maven"
 
 cp -r npm "$work"
 install -D "$program" "$work/npm/bin/odradek"

@@ -1,4 +1,4 @@
-# Sourced: pytest, confluent-kafka and the package `odradek` from its sources, around $ODRADEK or the release build.
+# Sourced: pytest, confluent-kafka, kafka-python and the package `odradek` from its sources, around $ODRADEK or the release build.
 #
 #   run_pytest ARGUMENT...
 source "$(dirname "${BASH_SOURCE[0]}")/venv.sh"
@@ -7,7 +7,7 @@ ODRADEK=$(realpath "${ODRADEK:-build/release/odradek}")
 export ODRADEK
 
 run_pytest() (
-  venv fixtures confluent-kafka==2.16.1 pytest==8.4.2
+  venv fixtures confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2
   package=$(mktemp -d)
   trap 'rm -rf "$package"' EXIT
   cp -r packaging/python/odradek "$package"

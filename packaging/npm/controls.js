@@ -63,8 +63,8 @@ function controlsOf (running, down, login) {
   const unless = pattern => error => {
     if (!pattern.test(error.code)) throw error
   }
-  // Resolves to undefined if the node has forgotten what the path names.
-  const callIfThere = (node, method, path) => call(node, method, path).catch(unless(/NOT_FOUND$/))
+  // Resolves to undefined if the node does not run, or has forgotten what the path names.
+  const callIfThere = async (node, method, path) => running().has(node) ? call(node, method, path).catch(unless(/NOT_FOUND$/)) : undefined
 
   async function fail (api, { node, ...options } = {}) {
     const id = crypto.randomBytes(6).toString('hex')
@@ -77,25 +77,36 @@ function controlsOf (running, down, login) {
       })
     }
     const counts = new Map()
+    const unknown = new Set() // nodes whose last count is not known
+    let isCleared = false
+    const knownCount = async () => {
+      for (const each of isCleared ? [] : reached) {
+        const found = await callIfThere(each, 'GET', `faults/${id}`)
+        if (found) counts.set(each, found.struck)
+        found ? unknown.delete(each) : unknown.add(each)
+      }
+      return [...counts.values()].reduce((sum, count) => sum + count, 0)
+    }
     const fault = {
-      // On all brokers together.  Once it is cleared, the last number seen.
+      // On all brokers together.  Rejects if one is down, or has forgotten the fault before clear().
       async struck () {
-        for (const each of running().keys()) {
-          const found = await callIfThere(each, 'GET', `faults/${id}`)
-          if (found) counts.set(each, found.struck)
-        }
-        return [...counts.values()].reduce((sum, count) => sum + count, 0)
+        const count = await knownCount()
+        if (unknown.size === 0) return count
+        throw new Error(`the fault has struck at least ${count} times, but the nodes ${[...unknown].join(', ')} are down or have forgotten it. ` +
+          'Read the count before a stop, a reset or faults.clear()')
       },
       async wait (times = 1, timeoutMs = 10000) {
-        for (const deadline = now() + timeoutMs; await fault.struck() < times; await sleep(10)) {
+        for (const deadline = now() + timeoutMs; await knownCount() < times; await sleep(10)) {
           if (now() > deadline) throw new Error(`the fault has struck ${await fault.struck()} times, not ${times}`)
         }
       },
+      // Resolves to how often it has struck; undefined if that is not known.
       async clear () {
-        const struck = await fault.struck()
+        const count = await knownCount()
+        isCleared = true
         warnOfDownNodes('it keeps the fault if it only hangs', reached)
-        for (const each of running().keys()) await callIfThere(each, 'DELETE', `faults/${id}`)
-        return struck
+        for (const each of reached) await callIfThere(each, 'DELETE', `faults/${id}`)
+        return unknown.size === 0 ? count : undefined
       }
     }
     return fault
@@ -117,10 +128,19 @@ function controlsOf (running, down, login) {
     }
   }
 
+  // A broker has room for 8 taps.  It does not close them itself, because `odradek tap` watches many tests.
+  async function closeTaps () {
+    for (const close of taps.splice(0)) await close()
+  }
+
+  async function emptyTopics () {
+    await closeTaps()
+    for (const node of nodes()) await call(node, 'POST', 'empty', {})
+  }
+
   // The active controller changes the metadata, and then the others wait for them.
   async function reset () {
-    // A broker has room for 8 taps.  It does not close them itself, because `odradek tap` watches many tests.
-    for (const close of taps.splice(0)) await close()
+    await closeTaps()
     for (const deadline = now() + ELECTION_SECONDS * 1000; now() < deadline; await sleep(50)) {
       for (const node of nodes()) {
         const done = await call(node, 'POST', 'reset', {}).catch(unless(/^NOT_CONTROLLER$/))
@@ -136,13 +156,14 @@ function controlsOf (running, down, login) {
     const paths = new Map()
     const body = { api: api && String(api), idle_ms: UNITS.hours, ...inSnakeCase(filter) }
     for (const node of nodes()) paths.set(node, `tap/${(await call(node, 'POST', 'tap', body)).id}`)
-    const open = () => [...paths].filter(([node]) => running().has(node))
+    const unread = new Set() // nodes whose last events are not known
     let seen = []
     let dropped = 0
     const read = async () => {
-      for (const [node, path] of open()) {
+      for (const [node, path] of paths) {
         const more = await callIfThere(node, 'GET', `${path}?wait_ms=0`)
-        if (!more) continue // the node has started again
+        more ? unread.delete(node) : unread.add(node)
+        if (!more) continue
         seen = seen.concat(more.events)
         dropped += more.dropped
       }
@@ -150,19 +171,23 @@ function controlsOf (running, down, login) {
     const events = async () => {
       await read()
       if (dropped > 0) throw new Error(`the tap has lost ${dropped} events: give it a filter, or read it more often`)
+      if (unread.size > 0) {
+        throw new Error(`the tap lacks the events of the nodes ${[...unread].join(', ')}, which are down or have restarted. ` +
+          'Close it before a node ends, and open another one afterwards')
+      }
       return [...seen].sort((one, other) => one.time - other.time)
     }
     const only = direction => async () => (await events()).filter(event => event.direction === direction)
     const close = async () => {
       await read()
-      for (const [node, path] of open()) await callIfThere(node, 'DELETE', path)
+      for (const [node, path] of paths) await callIfThere(node, 'DELETE', path)
       paths.clear()
     }
     taps.push(close)
     return { events, requests: only('request'), responses: only('response'), close }
   }
 
-  return { faults: { fail, clear }, clock: { advance }, reset, tap }
+  return { faults: { fail, clear }, clock: { advance }, reset, emptyTopics, tap }
 }
 
 module.exports = { controlsOf }

@@ -94,6 +94,9 @@ function kafkajsConfig (bootstrap, login) {
 // `odradek` with some arguments, ended with this process.
 class Program {
   constructor (name, options, ownOption) {
+    if (process.platform !== 'linux') {
+      throw new Error(`Odradek runs on Linux only, and this is ${process.platform}. Start its container image, and call attach() with the mapped ports`)
+    }
     const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', ownOption]
     const unknown = Object.keys(options).find(option => !known.includes(option))
     if (unknown !== undefined) throw new TypeError(`${name} has no option ${unknown}; it has ${known.join(', ')}`)
@@ -252,6 +255,7 @@ async function startBroker (options = {}) {
   const broker = {
     ...controls,
     reset: () => running.inTurn(() => start().then(controls.reset)),
+    emptyTopics: () => running.inTurn(() => start().then(controls.emptyTopics)),
     log: () => running.log(),
     // A clean stop would first write to the disk what is about to be removed.
     close: () => running.inTurn(() => running.end('SIGKILL').then(() => running.close())),
@@ -287,12 +291,14 @@ async function startCluster (options = {}) {
     return Object.assign(cluster, running.addresses(bootstrap))
   }
   const controls = running.controls(() => cluster.httpLogin)
+  const revived = action => () => running.inTurn(async () => {
+    if (!running.child || running.down.size > 0) await startAll()
+    await action()
+  })
   const cluster = {
     ...controls,
-    reset: () => running.inTurn(async () => {
-      if (!running.child || running.down.size > 0) await startAll()
-      await controls.reset()
-    }),
+    reset: revived(controls.reset),
+    emptyTopics: revived(controls.emptyTopics),
     log: () => running.log(),
     close: () => running.inTurn(() => running.close()),
     start: node => node === undefined ? running.inTurn(startAll) : command('start')(node),
@@ -303,6 +309,19 @@ async function startCluster (options = {}) {
     resume: command('start')
   }
   return cluster.start()
+}
+
+// The controls of brokers that run with `odradek dev --test` or `odradek up --test`, as in a container.  This works on macOS and Windows, too.
+function attach (bootstrap, ...httpUrls) {
+  const addresses = new Map(httpUrls.map((url, index) => [index + 1, new URL(url).host]))
+  const attached = {
+    ...controlsOf(() => addresses, new Set(), () => attached.httpLogin),
+    bootstrap,
+    brokers: bootstrap.split(','),
+    httpUrls,
+    kafkajs: kafkajsConfig(bootstrap)
+  }
+  return attached
 }
 
 // withBroker([options], test): the log goes into the error of a test that fails, because test runners have no common hook for it.
@@ -322,4 +341,8 @@ const around = start => async (options, test) => {
   }
 }
 
-module.exports = { startBroker, startCluster, withBroker: around(startBroker), withCluster: around(startCluster), program }
+const withBroker = around(startBroker)
+const withCluster = around(startCluster)
+
+// Plain names only: else Node.js does not find them for `import`.
+module.exports = { startBroker, startCluster, withBroker, withCluster, attach, program }

@@ -1,4 +1,10 @@
 // Each Kafka fixture of Testcontainers for Java, started with our image; a round trip through what it says is the address.
+import io.odradek.Odradek;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +59,27 @@ public class Fixtures {
         }
     }
 
+    /** As on macOS and Windows, where the controls reach the container by a remapped port. */
+    static String useControls(KafkaContainer container) {
+        String url = "http://" + container.getHost() + ":" + container.getMappedPort(9644);
+        try (Odradek broker = Odradek.attach(container.getBootstrapServers(), url)) {
+            var fault = broker.fault("produce").error("NOT_LEADER_OR_FOLLOWER").times(1).inject();
+            var tap = broker.tap("produce").open();
+            broker.records().send("orders", "old");
+            if (fault.struck() != 1 || tap.requests().size() != 2) throw new IllegalStateException("the tap has " + tap.events());
+            broker.advanceClock(Duration.ofDays(8));
+            if (!broker.records().await("orders", 0).isEmpty()) throw new IllegalStateException("retention has not deleted the record");
+            // The console reads by the broker's own listener, not by the remapped one.
+            var topics = HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url + "/api/v1/topics")).build(), BodyHandlers.ofString());
+            if (!topics.body().contains("orders")) throw new IllegalStateException("the console says " + topics.body());
+            broker.emptyTopics();
+            broker.reset();
+        } catch (IOException | InterruptedException error) {
+            throw new IllegalStateException(error);
+        }
+        return container.getBootstrapServers();
+    }
+
     @SuppressWarnings("deprecation")
     public static void main(String[] arguments) {
         var apache = new KafkaContainer(IMAGE.asCompatibleSubstituteFor("apache/kafka"));
@@ -63,6 +90,13 @@ public class Fixtures {
         check("containers.KafkaContainer", old, old::getBootstrapServers);
         var kraft = new org.testcontainers.containers.KafkaContainer(IMAGE.asCompatibleSubstituteFor("confluentinc/cp-kafka")).withKraft();
         check("containers, with KRaft", kraft, kraft::getBootstrapServers);
+        var controlled = new KafkaContainer(IMAGE.asCompatibleSubstituteFor("apache/kafka"))
+                .withEnv("KAFKA_ODRADEK_TEST_CONTROL", "true")
+                .withEnv("KAFKA_ODRADEK_TEST_FAULTS", "true")
+                .withEnv("KAFKA_ODRADEK_HTTP_CONSOLE", "true")
+                .withEnv("KAFKA_ODRADEK_HTTP_LISTENER", "0.0.0.0:9644")
+                .withExposedPorts(9092, 9644);
+        check("the controls and the console", controlled, () -> useControls(controlled));
         System.out.printf("%d passed, %d failed%n", passed, failed);
         System.exit(failed == 0 ? 0 : 1);
     }

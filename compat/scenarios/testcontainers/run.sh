@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source compat/lib/venv.sh
+source compat/lib/jvm_packages.sh
 
 ((EUID == 0)) || { echo "compat/scenarios/testcontainers needs root, see compat/scenarios/images/run.sh" >&2; exit 1; }
 work=$PWD/build/compat/testcontainers
@@ -13,6 +14,8 @@ mkdir -p "$work"
 compat/scenarios/images/setup.sh
 venv testcontainers testcontainers==4.13.3 packaging==25.0 kafka-python==2.0.2 six==1.17.0
 libs=$(compat/lib/jars.sh testcontainers org.testcontainers:kafka:1.21.3 "org.apache.kafka:kafka-clients:$(<compat/lib/apache_release)" org.slf4j:slf4j-simple:1.7.36)
+jvm_packages
+libs=$odradek_jars$libs
 javac -d "$work" -cp "$libs/*" compat/scenarios/testcontainers/Fixtures.java
 ./dev image -q >/dev/null
 # By a name as the modules expect it; they look at the release in the tag.

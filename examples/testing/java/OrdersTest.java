@@ -2,6 +2,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.odradek.Broker;
+import io.odradek.Fault;
+import io.odradek.junit.OdradekTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,40 +21,31 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The tests of docs/testing.md, with Apache Kafka's own clients. */
 @Timeout(60)
+@OdradekTest(topics = "orders:1")
 class OrdersTest {
     static final TopicPartition ORDERS = new TopicPartition("orders", 0);
-    static Odradek broker;
+    final Broker broker;
 
-    @BeforeAll
-    static void start() throws Exception {
-        broker = new Odradek("--set", "odradek.create.topics=orders:1");
+    OrdersTest(Broker broker) {
+        this.broker = broker;
     }
 
-    @AfterAll
-    static void stop() {
-        broker.close();
-    }
-
-    @BeforeEach
-    void reset() {
-        broker.reset();
+    @Test
+    void aRecordArrives() {
+        broker.records().send("orders", "a");
+        assertEquals("a", broker.records().await("orders").value());
     }
 
     @Test
     void aRetryDoublesARecord() throws Exception {
-        String writtenButTimedOut = """
-                {"api": "produce", "after_append": true, "times": 1}""";
-        broker.fail(writtenButTimedOut);
+        broker.fault("produce").afterAppend().times(1).inject(); // written, but told a timeout
         send(false, "a");
-        broker.fail(writtenButTimedOut);
+        broker.fault("produce").afterAppend().times(1).inject();
         send(true, "b");
         assertEquals(List.of("a", "a", "b"), stored());
     }
@@ -61,7 +55,7 @@ class OrdersTest {
         send(true, "a", "b");
         try (var slow = member()) {
             assertEquals(List.of("a", "b"), take(slow, 2));
-            broker.advance(Duration.ofMinutes(1)); // its session times out
+            broker.advanceClock(Duration.ofMinutes(1)); // its session times out
             assertThrows(CommitFailedException.class, slow::commitSync);
             assertEquals(List.of("a", "b"), take(slow, 2));
         }
@@ -72,8 +66,7 @@ class OrdersTest {
         send(true, "a");
         try (var consumer = member()) {
             take(consumer, 1);
-            broker.fail("""
-                    {"api": "offset-commit", "group": "billing", "error": "GROUP_AUTHORIZATION_FAILED"}""");
+            broker.fault("offset-commit").group("billing").error("GROUP_AUTHORIZATION_FAILED").inject();
             assertThrows(GroupAuthorizationException.class, consumer::commitSync);
             assertNull(committed(consumer));
         }
@@ -84,10 +77,9 @@ class OrdersTest {
         send(true, "a");
         try (var consumer = member()) {
             take(consumer, 1);
-            String fault = broker.fail("""
-                    {"api": "offset-commit", "error": "NOT_COORDINATOR", "times": 2}""");
+            Fault fault = broker.fault("offset-commit").error("NOT_COORDINATOR").times(2).inject();
             consumer.commitSync(); // the client finds it again
-            assertEquals(2, broker.struck(fault));
+            assertEquals(2, fault.struck());
             assertEquals(1, committed(consumer).offset());
         }
     }
@@ -98,7 +90,7 @@ class OrdersTest {
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", "a")).get();
-            broker.advance(Duration.ofMinutes(2)); // beyond transaction.timeout.ms
+            broker.advanceClock(Duration.ofMinutes(2)); // beyond transaction.timeout.ms
             assertThrows(KafkaException.class, producer::commitTransaction);
         }
         send(true, "b");
@@ -108,37 +100,37 @@ class OrdersTest {
     @Test
     void eightDaysLater() throws Exception {
         send(true, "old");
-        broker.advance(Duration.ofDays(8));
+        broker.advanceClock(Duration.ofDays(8));
         send(true, "new");
         assertEquals(List.of("new"), stored());
     }
 
     @Test
     void anOldReleaseLacksTheConsumerProtocol() throws Exception {
-        try (var old = new Odradek("--as-version", "2.8"); var consumer = consumer(old, "consumer")) {
+        try (var old = Broker.builder().asVersion("2.8").start(); var consumer = consumer(old, "consumer")) {
             consumer.subscribe(List.of("orders"));
             assertThrows(UnsupportedVersionException.class, () -> take(consumer, 1));
         }
     }
 
-    static KafkaProducer<String, String> producer(String config, Object value) {
-        return new KafkaProducer<>(Map.of("bootstrap.servers", broker.bootstrapServers, config, value), new StringSerializer(),
+    KafkaProducer<String, String> producer(String config, Object value) {
+        return new KafkaProducer<>(Map.of("bootstrap.servers", broker.bootstrapServers(), config, value), new StringSerializer(),
                 new StringSerializer());
     }
 
-    static void send(boolean idempotent, String... values) throws Exception {
+    void send(boolean idempotent, String... values) throws Exception {
         try (var producer = producer("enable.idempotence", idempotent)) {
             for (String value : values) producer.send(new ProducerRecord<>("orders", value)).get();
         }
     }
 
-    static KafkaConsumer<String, String> consumer(Odradek of, String protocol) {
-        return new KafkaConsumer<>(Map.of("bootstrap.servers", of.bootstrapServers, "group.id", "billing", "group.protocol", protocol,
+    KafkaConsumer<String, String> consumer(Broker of, String protocol) {
+        return new KafkaConsumer<>(Map.of("bootstrap.servers", of.bootstrapServers(), "group.id", "billing", "group.protocol", protocol,
                 "auto.offset.reset", "earliest", "enable.auto.commit", false, "isolation.level", "read_committed", "fetch.max.wait.ms", 10),
                 new StringDeserializer(), new StringDeserializer());
     }
 
-    static KafkaConsumer<String, String> member() {
+    KafkaConsumer<String, String> member() {
         var consumer = consumer(broker, "classic");
         consumer.subscribe(List.of("orders"));
         return consumer;
@@ -155,7 +147,7 @@ class OrdersTest {
     }
 
     /** All that a reader of committed records finds. */
-    static List<String> stored() {
+    List<String> stored() {
         try (var consumer = consumer(broker, "classic")) {
             consumer.assign(List.of(ORDERS));
             consumer.seekToBeginning(List.of(ORDERS));

@@ -3,7 +3,7 @@ import re
 import subprocess
 from typing import Dict, Mapping, Optional
 
-from odradek import PROGRAM
+from odradek import PROGRAM, program
 from odradek._program import Program, Topics, last_lines, text_of
 from odradek.controls import BrokerError
 
@@ -32,6 +32,7 @@ class Broker(Program):
         """It serves when this returns.  After `stop` or `kill` it has the same port and data."""
         if self._runs():
             return self
+        program()  # fails before anything is made on a system that cannot run it
         # Loopback only, in a container too.
         settings: Dict[str, object] = {'odradek.advertised.rescue': False, **self.settings}
         port = self._ports()[0] if self._has_served else '0'
@@ -63,10 +64,8 @@ class Broker(Program):
         self.stop()
         return self.start()
 
-    def reset(self) -> None:
-        """Topics, records, groups, configs, faults and the clock are as at the start.  It starts the broker if that has ended."""
+    def _revive(self) -> None:
         self.start()
-        self._reset()
 
     def __enter__(self) -> 'Broker':
         return self.start()
@@ -93,6 +92,7 @@ class Cluster(Program):
         if node is not None or self._runs():
             self._command('start', node)
             return self
+        program()
         ports = ['--ports', ','.join(self._ports())] if self._has_served else ['--port', '0']
         said = self._begin(['up', str(self.brokers), '--data', self._data(), *ports], dict(self.settings))
         self.bootstrap_servers = BOOTSTRAP.findall(said)[0]
@@ -120,11 +120,9 @@ class Cluster(Program):
     def resume(self, node: Optional[int] = None) -> None:
         self._command('start', node)
 
-    def reset(self) -> None:
-        """As that of Broker.  It starts the nodes that have ended or hang."""
+    def _revive(self) -> None:
         if self._down or not self._runs():
             self.start()
-        self._reset()
 
     def _command(self, verb: str, node: Optional[int]) -> None:
         if not self._runs():
@@ -142,3 +140,28 @@ class Cluster(Program):
 
     def __enter__(self) -> 'Cluster':
         return self.start()
+
+
+class Attached(Program):
+    """What `attach` returns."""
+
+    def __init__(self, bootstrap_servers: str, *http_urls: str) -> None:
+        super().__init__(None, '', secure=False, strict=True, log_level='info', as_version=None)
+        self.bootstrap_servers = bootstrap_servers
+        self.http_urls = [url.rstrip('/') for url in http_urls]
+        for node in self._http().nodes():
+            self._http().call(node, 'GET', 'node')
+
+    def _runs(self) -> bool:
+        return True
+
+    def __enter__(self) -> 'Attached':
+        return self
+
+
+def attach(bootstrap_servers: str, *http_urls: str) -> Attached:
+    """The controls of brokers that run with `odradek dev --test` or `odradek up --test`, as in a container.  This works on macOS and Windows, too.
+
+    http_urls: one for each broker, such as 'http://localhost:9644'.
+    """
+    return Attached(bootstrap_servers, *http_urls)

@@ -9,9 +9,10 @@ import time
 import weakref
 from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Set, Tuple, Union
 
-from odradek import PROGRAM
+from odradek import _records, program
+from odradek._records import Data, Record
 from odradek._scratch import Scratch, may_use_ram_disk, remove_home
-from odradek.controls import BrokerError, Clock, Faults, Ports, Tap
+from odradek.controls import BrokerError, Clock, Duration, Faults, Ports, Tap
 
 START_SECONDS = 30
 STOP_SECONDS = 10
@@ -114,16 +115,37 @@ class Program:
         self._taps.append(tap)
         return tap
 
-    def _reset(self) -> None:
+    def send(self, topic: str, value: Union[str, bytes], key: Data = None) -> None:
+        """Returns when the record is acknowledged."""
+        _records.send(self._http(), topic, value, key)
+
+    def await_records(self, topic: str, count: int = 1, timeout: Duration = 10) -> List[Record]:
+        """All committed records of the topic, once there are at least `count`; by partition and offset."""
+        return _records.await_records(self._http(), topic, count, timeout)
+
+    def reset(self) -> None:
+        """Topics, records, groups, configs, faults and the clock are as at the start.  It starts what has ended or hangs."""
+        self._prepare_reset()
+        self._http().reset()
+
+    def empty_topics(self) -> None:
+        """Deletes only records and faults.  Topics, offsets and the members of groups stay, so a running application notices nothing."""
+        self._prepare_reset()
+        self._http().empty_topics()
+
+    def _revive(self) -> None:
+        """Starts what has ended or hangs."""
+
+    def _prepare_reset(self) -> None:
+        self._revive()
         # A broker has room for 8 taps.  It does not close them itself, because `odradek tap` watches many tests.
         while self._taps:
             self._taps.pop().close()
-        self._http().reset()
 
     def _begin(self, arguments: List[str], settings: Dict[str, object]) -> str:
         """Returns what the program has printed until it serves."""
         # However this process ends, the program does; so it does if a worker of pytest-xdist goes on without its runner.
-        command = [PROGRAM, *arguments, '--log-level', self.log_level, '--parent', str(os.getpid())]
+        command = [program(), *arguments, '--log-level', self.log_level, '--parent', str(os.getpid())]
         if 'PYTEST_XDIST_WORKER' in os.environ and os.getppid() > 1:
             command += ['--parent', str(os.getppid())]
         command += ['--test'] + ['--secure'] * self.secure + ['--strict'] * self.strict

@@ -6,7 +6,7 @@ import json
 import time
 import uuid
 import warnings
-from typing import Any, Callable, Dict, Iterable, List, Optional, Tuple, Union
+from typing import Any, Callable, Dict, Iterable, List, Optional, Set, Tuple, Union
 
 HTTP_SECONDS = 30
 ELECTION_SECONDS = 15
@@ -103,6 +103,10 @@ class Ports:
             time.sleep(0.05)
         raise BrokerError('reset: none of the brokers has been the active controller for %d s' % ELECTION_SECONDS)
 
+    def empty_topics(self) -> None:
+        for node in self.nodes():
+            self.call(node, 'POST', 'empty', {})
+
 
 class Fault:
     """What `Faults.fail` returns.  The end of a `with` clears it."""
@@ -111,31 +115,44 @@ class Fault:
         self._ports = ports
         self._path = 'faults/' + fault_id
         self._struck = dict.fromkeys(nodes, 0)
+        self._unknown: Set[int] = set()  # nodes whose last count is not known
+        self._is_cleared = False
 
-    @property
-    def struck(self) -> int:
-        """How many requests it has struck, on all brokers together.  Once it is cleared, the last number seen."""
-        for node in self._struck:
+    def _known_count(self) -> int:
+        for node in [] if self._is_cleared else self._struck:
             fault = self._ports.call_if_there(node, 'GET', self._path)
             if fault:
                 self._struck[node] = fault['struck']
+                self._unknown.discard(node)
+            else:
+                self._unknown.add(node)
         return sum(self._struck.values())
+
+    @property
+    def struck(self) -> int:
+        """How many requests it has struck, on all brokers together.  Raises BrokerError if one is down, or has forgotten it before `clear`."""
+        count = self._known_count()
+        if self._unknown:
+            raise BrokerError('the fault has struck at least %d times, but the nodes %s are down or have forgotten it. Read the count before a stop, '
+                              'a reset or faults.clear()' % (count, sorted(self._unknown)))
+        return count
 
     def wait(self, times: int = 1, timeout: Duration = 10) -> None:
         """Returns when it has struck so often."""
         deadline = time.monotonic() + _milliseconds(timeout) / 1000
-        while self.struck < times:
+        while self._known_count() < times:
             if time.monotonic() > deadline:
                 raise BrokerError('the fault has struck %d times, not %d' % (self.struck, times))
             time.sleep(0.01)
 
-    def clear(self) -> int:
-        """Returns how often it has struck."""
-        struck = self.struck
+    def clear(self) -> Optional[int]:
+        """Returns how often it has struck; None if that is not known."""
+        count = self._known_count()
+        self._is_cleared = True
         self._ports.warn_of_down_nodes('it keeps the fault if it only hangs', self._struck)
         for node in self._struck:
             self._ports.call_if_there(node, 'DELETE', self._path)
-        return struck
+        return None if self._unknown else count
 
     def __enter__(self) -> 'Fault':
         return self
@@ -212,6 +229,7 @@ class Tap:
         self._paths = {node: 'tap/%s' % ports.call(node, 'POST', 'tap', body)['id'] for node in ports.nodes()}
         self._events: List[Dict[str, Any]] = []
         self._dropped = 0
+        self._unread: Set[int] = set()  # nodes whose last events are not known
 
     def _read(self) -> None:
         for node, path in self._paths.items():
@@ -219,6 +237,9 @@ class Tap:
             if read:
                 self._events += read['events']
                 self._dropped += read['dropped']
+                self._unread.discard(node)
+            else:
+                self._unread.add(node)
 
     @property
     def events(self) -> List[Dict[str, Any]]:
@@ -226,6 +247,9 @@ class Tap:
         self._read()
         if self._dropped:
             raise BrokerError('the tap has lost %d events: give it a filter, or read it more often' % self._dropped)
+        if self._unread:
+            raise BrokerError('the tap lacks the events of the nodes %s, which are down or have restarted. Close it before a node ends, and open '
+                              'another one afterwards' % sorted(self._unread))
         return sorted(self._events, key=lambda event: event['time'])
 
     @property

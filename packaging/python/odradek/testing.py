@@ -13,6 +13,8 @@
     broker.faults.fail('produce', error='NOT_LEADER_OR_FOLLOWER', times=3)
     broker.clock.advance(days=8)
     broker.reset()
+    broker.send('orders', 'a')
+    broker.await_records('invoices', 1)
 
 With pytest the fixtures `odradek_broker` and `odradek_secure_broker` are one each for the session, and `odradek_fresh_broker` is one that is
 reset before each test.  Their settings are what the fixture `odradek_settings` returns, which a conftest.py may define anew.  A test that
@@ -21,11 +23,14 @@ fails shows the logs of its brokers.
 from typing import Any, Dict, Generator, Iterator, List, Tuple
 
 from odradek import PROGRAM as PROGRAM
+from odradek._brokers import Attached as Attached
 from odradek._brokers import Broker as Broker
 from odradek._brokers import Cluster as Cluster
+from odradek._brokers import attach as attach
 from odradek._program import Login as Login
 from odradek._program import Program, last_lines
 from odradek._program import Topics as Topics
+from odradek._records import Record as Record
 from odradek._scratch import Scratch
 from odradek.controls import BrokerError as BrokerError
 from odradek.controls import Clock as Clock

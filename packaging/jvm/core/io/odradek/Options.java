@@ -1,0 +1,72 @@
+package io.odradek;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** What the builders of {@link Broker} and {@link Cluster} share. */
+public abstract class Options<B extends Options<B>> {
+    static final String TOPICS = "odradek.create.topics";
+
+    final Map<String, String> settings = new LinkedHashMap<>();
+    boolean isSecure;
+    private boolean isStrict = true;
+    private String logLevel = "info";
+    private String release;
+
+    Options() {}
+
+    abstract B self();
+
+    /** Topics that exist when the start returns: {@code name[:partitions[:replicas[:cleanup.policy]]]}. */
+    public B topics(String... topics) {
+        for (String topic : topics) set(TOPICS, topic);
+        return self();
+    }
+
+    /** A broker property, over those of {@code odradek dev}. */
+    public B set(String name, Object value) {
+        String text = Objects.requireNonNull(value, () -> "the setting " + name + " is null: give it a value, or leave it out").toString();
+        settings.merge(name, text, (old, given) -> name.equals(TOPICS) ? old + "," + given : given);
+        return self();
+    }
+
+    public B settings(Map<String, ?> settings) {
+        settings.forEach(this::set);
+        return self();
+    }
+
+    /** With TLS and a login, which {@link Odradek#clientProperties} has. */
+    public B secure() {
+        isSecure = true;
+        return self();
+    }
+
+    /** By default an unknown property, or a topic that cannot be created, fails the start. With false it is only logged. */
+    public B strict(boolean isStrict) {
+        this.isStrict = isStrict;
+        return self();
+    }
+
+    /** One of trace, debug, info (the default), warn, error and off. */
+    public B logLevel(String level) {
+        logLevel = level;
+        return self();
+    }
+
+    /** The release of Apache Kafka that it acts as, such as "2.8". */
+    public B asVersion(String release) {
+        this.release = release;
+        return self();
+    }
+
+    List<String> flags() {
+        List<String> flags = new ArrayList<>(List.of("--test", "--log-level", logLevel));
+        if (isSecure) flags.add("--secure");
+        if (isStrict) flags.add("--strict");
+        if (release != null) flags.addAll(List.of("--as-version", release));
+        return flags;
+    }
+}

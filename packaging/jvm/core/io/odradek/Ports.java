@@ -1,0 +1,105 @@
+package io.odradek;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/** The HTTP ports of the brokers, which are numbered from 1 on. */
+final class Ports {
+    private static final int TIMEOUT_MS = 30_000;
+
+    /** The nodes that the test has ended or paused. */
+    final Set<Integer> down = new ConcurrentSkipListSet<>();
+    private volatile List<String> urls = List.of();
+    private volatile String authorization;
+
+    /** None while the program does not run. */
+    void open(List<String> urls) {
+        this.urls = List.copyOf(urls);
+        down.clear();
+    }
+
+    List<String> urls() {
+        return urls;
+    }
+
+    void logIn(String user, String password) {
+        authorization = "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    boolean runs(int node) {
+        return node >= 1 && node <= urls.size() && !down.contains(node);
+    }
+
+    List<Integer> running() {
+        List<Integer> nodes = new ArrayList<>();
+        for (int node = 1; node <= urls.size(); node++) {
+            if (runs(node)) nodes.add(node);
+        }
+        if (nodes.isEmpty()) throw new OdradekException("no broker with an HTTP port runs: start() it, and leave odradek.http.listener as it is");
+        return nodes;
+    }
+
+    void warnOfDownNodes(String consequence) {
+        for (int node : down) System.getLogger("io.odradek").log(System.Logger.Level.WARNING, "node " + node + " is down, so " + consequence);
+    }
+
+    Map<String, Object> post(int node, String path, Map<String, ?> body) {
+        return call(node, "POST", path, Json.write(body));
+    }
+
+    /** Empty if the node does not run, or has forgotten what the path names. */
+    Optional<Map<String, Object>> callIfThere(int node, String method, String path) {
+        try {
+            return runs(node) ? Optional.of(call(node, method, path, null)) : Optional.empty();
+        } catch (OdradekException refusal) {
+            if (refusal.error().endsWith("NOT_FOUND")) return Optional.empty();
+            throw refusal;
+        }
+    }
+
+    private Map<String, Object> call(int node, String method, String path, String body) {
+        if (!runs(node)) throw new OdradekException("node " + node + " does not run; these do: " + running());
+        try {
+            HttpURLConnection connection = send(URI.create(urls.get(node - 1) + "/api/v1/" + path), method, body);
+            boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+            String text;
+            try (InputStream content = isDone ? connection.getInputStream() : connection.getErrorStream()) {
+                text = content == null ? connection.getResponseMessage() : new String(content.readAllBytes(), StandardCharsets.UTF_8);
+            }
+            if (isDone) return Json.parseObject(text);
+            Map<String, Object> refusal = text.startsWith("{") ? Json.parseObject(text) : Map.of("error", "", "message", text);
+            throw new OdradekException((String) refusal.get("error"), (String) refusal.get("message"), null);
+        } catch (IOException error) {
+            throw new OdradekException("node " + node + " does not respond to " + method + " " + path + ": " + error, error);
+        }
+    }
+
+    private HttpURLConnection send(URI address, String method, String body) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setConnectTimeout(TIMEOUT_MS);
+        connection.setReadTimeout(TIMEOUT_MS);
+        // Java would send a request again whose kept connection has ended, also one that has taken effect.
+        connection.setRequestProperty("Connection", "close");
+        if (authorization != null) connection.setRequestProperty("Authorization", authorization);
+        if (body == null) return connection;
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setDoOutput(true);
+        try (OutputStream request = connection.getOutputStream()) {
+            request.write(body.getBytes(StandardCharsets.UTF_8));
+        }
+        return connection;
+    }
+}

@@ -1,0 +1,132 @@
+// The types of index.js and controls.js.
+
+type Setting = string | number | boolean
+
+export interface Options {
+  /** They exist when the start resolves: `name[:partitions[:replicas[:cleanup.policy]]]`. */
+  topics?: string | string[]
+  /** Broker properties, over those of `odradek dev`. */
+  settings?: Record<string, Setting | Setting[]>
+  /** With TLS and a login. */
+  secure?: boolean
+  /** By default an unknown property, or a topic that cannot be created, fails the start. */
+  strict?: boolean
+  logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off'
+  /** The release of Apache Kafka that it acts as, such as '2.8'. */
+  asVersion?: string
+}
+export interface BrokerOptions extends Options {
+  /** No data on the disk, and none after a restart. */
+  memory?: boolean
+}
+export interface ClusterOptions extends Options {
+  /** 3 by default. */
+  brokers?: number
+}
+
+/** Requests that match all that is set. */
+export interface Filter {
+  topic?: string
+  partition?: number
+  group?: string
+  transactionalId?: string
+  clientId?: string
+}
+
+export interface FaultOptions extends Filter {
+  /** One of Kafka's, such as 'NOT_LEADER_OR_FOLLOWER'. */
+  error?: string
+  delayMs?: number
+  dropConnection?: boolean
+  /** The request takes effect before it fails. */
+  afterAppend?: boolean
+  /** Each broker counts its own `skip` and `times`. */
+  skip?: number
+  times?: number
+  node?: number
+}
+export interface Fault {
+  /** Rejects if a broker is down, or has forgotten the fault before `clear`. */
+  struck (): Promise<number>
+  wait (times?: number, timeoutMs?: number): Promise<void>
+  /** Resolves to how often it has struck; undefined if that is not known. */
+  clear (): Promise<number | undefined>
+}
+
+export interface TapEvent {
+  direction: 'request' | 'response'
+  api: string
+  version: number
+  node_id: number
+  time: number
+  client_id: string | null
+  errors?: string[]
+  body: any
+}
+/** Its lists reject if events are lost, as by a restart. */
+export interface Tap {
+  events (): Promise<TapEvent[]>
+  requests (): Promise<TapEvent[]>
+  responses (): Promise<TapEvent[]>
+  close (): Promise<void>
+}
+
+/** A number is milliseconds. */
+export type Duration = number | Partial<Record<'days' | 'hours' | 'minutes' | 'seconds' | 'milliseconds', number>>
+
+export interface Controls {
+  readonly bootstrap: string
+  readonly brokers: string[]
+  /** Of the console and the JSON API, one for each broker. */
+  readonly httpUrls: string[]
+  /** For `new Kafka()`. */
+  readonly kafkajs: { brokers: string[], ssl?: { ca: string[] }, sasl?: { mechanism: 'plain', username: string, password: string } }
+  /** For the controls, where the settings ask for a login. */
+  httpLogin?: { user: string, password: string }
+  readonly faults: {
+    fail (api: string, options?: FaultOptions): Promise<Fault>
+    clear (): Promise<void>
+  }
+  readonly clock: { advance (duration: Duration): Promise<void> }
+  tap (filter?: Filter & { api?: string | string[] }): Promise<Tap>
+  /** Everything is as at the start. */
+  reset (): Promise<void>
+  /** Deletes only records and faults. Topics, offsets and the members of groups stay. */
+  emptyTopics (): Promise<void>
+}
+
+interface Started extends Controls {
+  /** If it is secure. `authority` is the file with the certificate to trust. */
+  readonly login?: { user: string, password: string, authority: string }
+  log (): string
+  /** Ends it, and removes its data. */
+  close (): Promise<void>
+}
+export interface Broker extends Started {
+  start (): Promise<Broker>
+  /** Resolves to the exit code. */
+  stop (): Promise<number | null>
+  kill (): Promise<unknown>
+  restart (): Promise<Broker>
+}
+/** Nodes are numbered from 1 on. Without one, a method acts on all. */
+export interface Cluster extends Started {
+  start (node?: number): Promise<unknown>
+  stop (node?: number): Promise<unknown>
+  kill (node?: number): Promise<unknown>
+  restart (node?: number): Promise<unknown>
+  pause (node?: number): Promise<unknown>
+  resume (node?: number): Promise<unknown>
+}
+
+export function startBroker (options?: BrokerOptions): Promise<Broker>
+export function startCluster (options?: ClusterOptions): Promise<Cluster>
+/** The error of a test that fails gets the broker's log. */
+export function withBroker<T> (test: (broker: Broker) => T | Promise<T>): Promise<T>
+export function withBroker<T> (options: BrokerOptions, test: (broker: Broker) => T | Promise<T>): Promise<T>
+export function withCluster<T> (test: (cluster: Cluster) => T | Promise<T>): Promise<T>
+export function withCluster<T> (options: ClusterOptions, test: (cluster: Cluster) => T | Promise<T>): Promise<T>
+/** Brokers that run already, as in a container. `httpUrls` has one for each broker. */
+export function attach (bootstrap: string, ...httpUrls: string[]): Controls
+/** The path of `odradek`. */
+export const program: string
