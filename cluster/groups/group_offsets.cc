@@ -286,6 +286,8 @@ ErrorCode GroupOffsets::validate_fetch(const FetchGroup& request) const {
   parts_.groups.peek(request.group_id, [&](const Group& group) {
     error = group.validate_fetch(request.member_id, request.member_epoch);
   });
+  // On a broker for tests its heartbeat tells a removed member: Java's consumer ends if it hears it here.
+  if (error == parts_.options.missing_group_error) return ErrorCode::kNone;
   // Such a group has no offsets, which is no error.
   return error == ErrorCode::kGroupIdNotFound ? ErrorCode::kNone : error;
 }

@@ -58,6 +58,14 @@ Offset end_of(const ShareState& state) {
   return std::max(state.start_offset, std::min(last, INT64_MAX - 1) + 1);
 }
 
+ShareState below(ShareState state, Offset end) {
+  state.start_offset = std::min(state.start_offset, end);
+  state.delivery_complete_count = -1;
+  std::erase_if(state.batches, [end](const auto& batch) { return batch.first_offset >= end; });
+  for (auto& batch : state.batches) batch.last_offset = std::min(batch.last_offset, end - 1);
+  return state;
+}
+
 // The last offset before the first that has a record to deliver.
 Offset last_undeliverable(std::span<const storage::BatchExtent> batches) {
   for (const storage::BatchExtent& batch : batches) {
@@ -120,19 +128,24 @@ void SharePartition::on_loaded(StateResult stored) {
 // After an unclean election new records take offsets that the group is done with.  Apache Kafka skips them.
 void SharePartition::rewind(const ShareState& stored) {
   const Offset end = partition_->log()->log_end_offset();
-  const Offset start = std::min(stored.start_offset, end);
   wire::log::warn(
-      "share group {} has got to offset {} of {}, but the log ends at {}. It goes on from offset "
-      "{}",
-      wire::log::printable(key_.group_id), end_of(stored), partition_->name().to_string(), end,
-      start);
-  // The coordinator takes a lower start offset only with a new state.
+      "share group {} has got to offset {} of {}, but goes back to the end of the log, {}",
+      wire::log::printable(key_.group_id), end_of(stored), partition_->name().to_string(), end);
+  ShareState kept = below(stored, end);
+  kept.leader_epoch = leader_epoch_;
+  // The coordinator forgets offsets only with a new state.  A crash in between repeats records.
   ports_.persister.submit(share_state::Operation::kInitialize, key_,
-                          {.state_epoch = stored.state_epoch, .start_offset = start},
-                          [weak = weak_from_this()](StateResult result) {
+                          {.state_epoch = kept.state_epoch, .start_offset = kept.start_offset},
+                          [weak = weak_from_this(), kept](StateResult begun) {
                             const auto self = weak.lock();
                             if (self == nullptr) return;
-                            result ? self->load() : self->on_loaded(std::move(result));
+                            if (!begun) return self->on_loaded(std::move(begun));
+                            self->ports_.persister.submit(
+                                share_state::Operation::kWrite, self->key_, kept,
+                                [weak](StateResult written) {
+                                  if (const auto alive = weak.lock())
+                                    written ? alive->load() : alive->on_loaded(std::move(written));
+                                });
                           });
 }
 

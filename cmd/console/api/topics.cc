@@ -179,6 +179,8 @@ http::ServerResponse change_topic_config(Call& call, History&) {
     change.value = call.required("value");
     call.allow_only({"topic", "topic_id", "name", "value"});
   }
+  if (api::is_internal_topic(topic))
+    call.reject("the console does not change " + topic + ": all groups or transactions need it");
   if (!call.status.ok()) return error_response(call.status.error());
   // A shorter retention deletes records.
   const auto checked = id ? check_topic_id(call.client, topic, *id) : wire::Uuid();

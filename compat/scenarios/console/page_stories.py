@@ -57,7 +57,7 @@ def topics_by_keyboard(tab: Tab) -> None:
     tab.follow('orders', 'Partitions')
     expect(tab.rows('Partitions')).to_have_count(3)
     tab.follow('Configs')
-    expect(tab.rows('Configs').first).to_contain_text(re.compile(r'retention\.ms\w.{20,}86400000\s*1 d', re.S))
+    expect(tab.rows('Configs').first).to_contain_text(re.compile(r'retention\.ms\w.{20,}86400000\s*Change\s*1 d', re.S))
     tab.screenshot('configs')
     tab.open('topic', name='ordrs')
     expect(tab.main.get_by_role('alert')).to_contain_text(re.compile('Did you mean.*orders'))

@@ -207,5 +207,32 @@ def ten_million_records(tab: Tab) -> None:
     tab.sees(re.compile(r'Searched [2-9],\d+,\d+ of'))
 
 
-STORIES = [browse_search_and_follow, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes]
+def compact_configure_and_export(tab: Tab) -> None:
+    tab.open('topic', name='state')
+    tab.press('Create this topic')
+    tab.input('Cleanup policy').select_option('compact')
+    tab.confirm('Create')
+    producer = tab.broker.producer(transactional_id='marks')
+    producer.init_transactions(30)
+    for value, end in ('kept', producer.commit_transaction), ('dropped', producer.abort_transaction), ('pending', producer.flush):
+        producer.begin_transaction()
+        producer.produce('state', value, 'key')
+        producer.flush(30)
+        end(30)
+    tab.page.reload()
+    expect(tab.records.locator('.value')).to_have_text([re.compile(rf'^\s*{text}\s*$') for text in (r'open transaction\s+pending', r'aborted\s+dropped', 'kept')])
+    with tab.page.expect_download() as download:
+        tab.press('Export')
+    assert [json.loads(line)['value'] for line in download.value.path().read_text().splitlines()] == ['kept', 'dropped', 'pending']
+    producer.abort_transaction(30)
+    tab.open('topic', name='state', tab='configs')
+    tab.press('Change segment.ms')
+    tab.dialog.get_by_role('textbox').fill('123456')
+    tab.confirm('Save')
+    configs = tab.broker.command('kafka-configs', '--describe', '--topic', 'state', '--bootstrap-server', tab.broker.bootstrap)
+    assert 'cleanup.policy=compact' in configs and 'segment.ms=123456' in configs, configs
+
+
+STORIES = [browse_search_and_follow, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes,
+           compact_configure_and_export]
 LONG_STORIES = [ten_million_records]

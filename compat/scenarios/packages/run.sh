@@ -48,13 +48,26 @@ suffix=
 [[ $(uname -m) != aarch64 ]] || suffix=-arm64
 (
   cd "$work/npm"
-  npm install --silent --no-audit --no-fund "$OLDPWD/build/packages/odradek-$version$suffix.tgz" kafkajs@2.2.4 >/dev/null
+  npm install --silent --no-audit --no-fund "$OLDPWD/build/packages/odradek-$version$suffix.tgz" kafkajs@2.2.4 typescript@7.1.2 >/dev/null
   [[ $(npx odradek --version) == "odradek $version" ]]
   has_kerberos node_modules/.bin/odradek
-  cp ../../../../compat/scenarios/packages/*.js .
+  cp ../../../../compat/scenarios/packages/*.{js,mts} .
+  npx tsc --noEmit --strict --module nodenext --target es2022 types.mts
   timeout 60 node round_trip.js
   timeout 300 node lifecycle.js
 )
+passed=$((passed + 1))
+
+# For other systems pip takes the wheel without the program.
+"$work/venv/bin/pip" install -q --disable-pip-version-check --no-index --find-links build/packages --only-binary :all: --platform macosx_14_0_arm64 \
+  --target "$work/macos" odradek
+[[ -e $work/macos/odradek/testing.py && ! -e $work/macos/odradek/bin ]]
+passed=$((passed + 1))
+
+# Maven: the program in the jar runs.
+(cd "$work" && jar --extract --file "$OLDPWD/build/packages/maven/io/odradek/odradek-program/$version/odradek-program-$version-linux-$(uname -m).jar" io)
+chmod +x "$work"/io/odradek/program/*/odradek*
+has_kerberos "$work"/io/odradek/program/*/odradek
 passed=$((passed + 1))
 
 # Debian: into a root of its own, with dpkg's own database.

@@ -95,6 +95,15 @@ TEST_F(ConsumerHeartbeat, ABrokerForTestsLetsTheMemberOfAMissingGroupJoinAgain) 
   options_.missing_group_error = ErrorCode::kUnknownMemberId;
   restart();
   EXPECT_EQ(error_at({"a"}, 2), ErrorCode::kUnknownMemberId);
+
+  joined("b");
+  wire::OffsetFetchRequest::OffsetFetchRequestGroup request;
+  request.group_id = "group";
+  request.member_id = "a";
+  request.member_epoch = 2;
+  Pending<FetchedGroup> offsets;
+  coordinator_->fetch_offsets(request, false, identity(9), offsets.reply());
+  EXPECT_EQ(offsets->error_code, ErrorCode::kNone);
 }
 
 TEST_F(ConsumerHeartbeat, AStaticMemberMayRepeatItsJoin) {

@@ -252,6 +252,14 @@ TEST_F(ShareFetch, AnOutageOfTheCoordinatorEndsNoConsumer) {
   EXPECT_EQ(fetch(anna_), "0-0x1");
 }
 
+TEST_F(ShareFetch, AGroupThatIsAheadOfTheLogKeepsTheStateOfTheRecordsThatAreLeft) {
+  produce(3);
+  stored_.batches = {{1, 9, 2, 1}};
+  fetch(anna_);
+  const std::vector<cluster::share_state::StateBatch> kept = {{1, 2, 2, 1}};
+  EXPECT_EQ(written_.at(1).batches, kept);
+}
+
 TEST_F(ShareFetch, AGroupThatIsAheadOfTheLogGetsItsNewRecords) {
   produce(2);
   stored_.start_offset = 10;
