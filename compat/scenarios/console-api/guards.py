@@ -1,5 +1,6 @@
 """Who may not use the console: anybody in `serve`, foreign pages, hostile clients, and people without a login or the rights."""
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -14,9 +15,14 @@ from console import Api, Broker, odradek, until
 
 JSON = 'application/json'
 PATHS = ('session', 'connect', 'clients', 'topics', 'topic', 'records', 'records/delete', 'record', 'produce', 'groups', 'group', 'group/reset',
-         'transactions', 'transactions/abort', 'cluster')
+         'transactions', 'transactions/abort', 'cluster', 'topic/config')
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
-CONTROLS = ('faults', 'tap', 'clock', 'reset')
+CONTROLS = ('faults', 'tap', 'clock', 'reset', 'empty')
+
+
+def lists_none_but_says_why(api: Api) -> bool:
+    listed = json.loads(api.send('GET', '/api/v1/transactions')[1])
+    return listed.get('transactions') == [] and bool(listed['incomplete'])
 
 
 def serve(home: str, properties: dict[str, object]) -> tuple[harness.Odradek, Api]:
@@ -158,7 +164,7 @@ def check_logins(home: str) -> None:
         until(lambda: anna.send('GET', '/api/v1/records?topic=public')[0].status == 200, "anna's rights on both brokers")
         assert [(topic['name'], topic['records'], topic['bytes']) for topic in anna.get('topics')['topics']] == [('public', 2, None)]
         assert anna.get('topic', name='public')['configs'] == [] and anna.get('groups')['total'] == 0
-        assert anna.get('cluster')['quorum'] is None and anna.get('transactions') == {'transactions': []}
+        assert anna.get('cluster')['quorum'] is None and lists_none_but_says_why(anna)
         assert 'secret' not in anna.get('topic', 403, name='secrte')['message']
         anna.get('records', 403, topic='secret')
         anna.get('record', 403, topic='secret', partition=0, offset=0)
@@ -228,7 +234,7 @@ def check_hidden_transaction(home: str) -> None:
         assert producer.flush(30) == 0
         alive, = dev.get('transactions')['transactions']
         anna.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
-        assert anna.get('transactions') == {'transactions': []}
+        assert lists_none_but_says_why(anna)
         odradek(broker.bootstrap, 'acl', 'add', 'User:anna', 'describe', '--transactional-id', '*', environment=as_dev)
         for hiding in ['alive'], ['al', '--prefixed']:
             until(lambda: anna.get('transactions')['transactions'], 'her right for all ids')
@@ -264,7 +270,7 @@ def check_coordinator_that_is_down(home: str) -> None:
         anna.port = int(ports[coordinator % 3])
         first_port = broker.bootstrap.split(',')[0].rpartition(':')[2]
         subprocess.run([harness.Odradek.program, 'up', 'stop', str(coordinator), '--port', first_port], check=True, timeout=60, stdout=subprocess.DEVNULL)
-        until(lambda: anna.send('GET', '/api/v1/transactions')[1].strip() == b'{"transactions":[]}', 'no transaction, and no hanging one')
+        until(lambda: lists_none_but_says_why(anna), 'no transaction, and no hanging one')
         abort = f'/api/v1/transactions/abort?topic=ledger&partition=0&producer_id={alive["producer_id"]}'
         assert anna.send('POST', abort, Content_Type=JSON)[0].status != 200
 
@@ -284,7 +290,7 @@ def check_coordinator_that_cannot_load(home: str) -> None:
         segment.write(b'\x40')
     with Broker(f'{home}-again', 'dev', '--data', os.path.abspath(f'{home}/data')) as broker:
         harness.wait_for_log(broker.process, f'{broker.home}/broker.log', 'could not be loaded', 30)
-        until(lambda: broker.api.send('GET', '/api/v1/transactions')[1].strip() == b'{"transactions":[]}', 'no hanging transaction')
+        until(lambda: lists_none_but_says_why(broker.api), 'no hanging transaction')
         broker.api.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
 
 
