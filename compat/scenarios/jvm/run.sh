@@ -12,10 +12,10 @@ jvm_packages
 export ODRADEK_REPOSITORY=$repository
 outside=$(mktemp -d)
 trap 'rm -rf "$outside"' EXIT
+cp -r examples/testing/{spring,scala} "$outside"
 
 # Prints the output only of a failure.
 in_copy_of() {  # EXAMPLE COMMAND...
-  [[ -d $outside/$1 ]] || cp -r "examples/testing/$1" "$outside"
   (cd "$outside/$1" && timeout 900 "${@:2}") >"$outside/log" 2>&1 </dev/null || { tail -150 "$outside/log"; return 1; }
   grep -E 'Tests run:|Tests: succeeded|Passed: Total' "$outside/log"
 }
@@ -25,9 +25,10 @@ core() { run_junit compat/scenarios/jvm/BrokerTest.java; }
 spring() {
   # Maven takes a release that it has seen for unchanged.
   rm -rf ~/.m2/repository/io/odradek
+  cp compat/scenarios/jvm/KitTest.java "$outside/spring/src/test/java/example"
   in_copy_of spring mvn -B test
   # Spring Boot 3 has no starter for Kafka, and its @EmbeddedKafka needs Apache's broker.
-  rm -r "$outside/spring/target" "$outside/spring/src/test/java/example/EmbeddedKafkaTest.java"
+  rm -r "$outside/spring/target" "$outside"/spring/src/test/java/example/{EmbeddedKafka,Kit}Test.java
   sed -i -e 's/4\.2\.0/3.5.16/; s/starter-kafka/starter/' \
     -e '/<dependencies>/a <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId></dependency>' "$outside/spring/pom.xml"
   in_copy_of spring mvn -B test

@@ -64,7 +64,7 @@ public final class Records {
         try (Consumer<String, String> consumer = new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
             if (!Waits.until(timeout, 5, () -> read(consumer, topic, records) && records.size() >= count)) {
                 throw new OdradekException(consumer.assignment().isEmpty() ? "there is no topic " + topic + " after " + timeout.toMillis() + " ms"
-                        : topic + " has " + records.size() + " of " + count + " records after " + timeout.toMillis() + " ms");
+                        : topic + " has " + records.size() + " of " + count + " records after " + timeout.toMillis() + " ms, not counting those behind an open transaction");
             }
         }
         records.sort(Comparator.comparingInt(ConsumerRecord::partition));

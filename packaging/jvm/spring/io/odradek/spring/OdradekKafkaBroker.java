@@ -31,6 +31,7 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
     // Tests give them to Spring's own broker, which chooses them by itself, too.
     private static final Set<String> CHOSEN_HERE = Set.of("log.dir", "log.dirs", "broker.id", "node.id");
+    private static final String PROTOCOLS = "listener.security.protocol.map";
     private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofSeconds(60);
 
     private final int count;
@@ -61,7 +62,7 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
     public void start() {
         if (odradek != null) return;
         if (count == 1) {
-            odradek = configure(Broker.builder().port(ports[0])).start();
+            odradek = configure(Broker.builder().port(ports[0]).set("node.id", 0)).start();
         } else {
             boolean areFree = IntStream.of(ports).allMatch(port -> port == 0);
             odradek = configure(Cluster.builder(count).ports(areFree ? new int[0] : ports)).start();
@@ -216,6 +217,9 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
         properties.forEach((name, value) -> {
             if (!CHOSEN_HERE.contains(name)) builder.set(name, value);
         });
+        if (properties.containsKey("listeners") && !properties.containsKey(PROTOCOLS)) {
+            builder.set(PROTOCOLS, "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL");
+        }
         for (String topic : topics) builder.topics(topic + ":" + partitions + ":" + count);
         return builder.strict(false);
     }

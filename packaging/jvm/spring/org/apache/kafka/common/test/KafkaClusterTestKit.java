@@ -47,7 +47,7 @@ public final class KafkaClusterTestKit implements AutoCloseable {
     public void waitForReadyBrokers() {}
 
     public String bootstrapServers() {
-        return broker.getBrokersAsString();
+        return broker.getBrokersAsString().replace("127.0.0.1", "localhost"); // tests compare the text
     }
 
     public Properties clientProperties() {
