@@ -183,6 +183,9 @@ void Partition::enter_without_leadership(ReplicaState state) {
   bool keeps_produces = state == ReplicaState::kLeaderless || state == ReplicaState::kRetired;
   if (const std::unique_ptr<Leader> leader = std::move(leader_)) {
     leader->resign();
+    // Its successor is about to ask.
+    if (state == ReplicaState::kFollower && high_watermark() < log()->log_end_offset())
+      services_.tail_asked_ms = services_.clock.monotonic_ms();
     leader->pending_deletes().fail_all(ErrorCode::kNotLeaderOrFollower);
     keeps_produces = keeps_produces && leader->in_sync().is_leader_alone() &&
                      !leader->in_sync().is_under_minimum();
@@ -289,6 +292,8 @@ wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request
   wire::FetchResponse::PartitionData data = without_records(name_.partition);
   const wire::Epoch epoch = expected_epoch_of(request);
   if (is_successor(limits.replica_id, epoch)) {
+    if (request.fetch_offset < log_->log().log_end_offset())
+      services_.tail_asked_ms = services_.clock.monotonic_ms();
     const size_t cold_before = limits.cold.size();
     log_->read(request, log_->log().log_end_offset(), limits, data);
     // A response without records would say that there are no more.

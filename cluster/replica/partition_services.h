@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "cluster/replica/read_error_log.h"
 #include "cluster/replica/replica_state.h"
@@ -59,7 +60,9 @@ struct PartitionServices {
   // Consumers read from followers, so followers learn of each new high watermark at once.
   bool tells_high_watermark = false;
   ReplicationQuota* quota_as_leader = nullptr;  // if null, no follower is throttled
-  Traffic traffic = {};                         // includes partitions that have left
+  // When a successor last asked for records that it lacks.  Monotonic.
+  std::optional<wire::TimestampMs> tail_asked_ms = {};
+  Traffic traffic = {};  // includes partitions that have left
   ReplicaStateCounts state_counts = {};
   ReadErrorLog read_errors = {};
 };

@@ -14,8 +14,8 @@ using wire::ErrorCode;
 
 namespace {
 
-// Longer than a successor waits for the last records.
-constexpr wire::DurationMs kReleasedPartitionMs = 500;
+// A successor that has not asked for records for so long has them all, or has given up.
+constexpr wire::DurationMs kSuccessorSilenceMs = 500;
 // What the steps take, with 20,000 partitions and one log directory.
 constexpr Backlog::Micros kChangeMicros = 20;
 constexpr Backlog::Micros kOpenMicros = 130;
@@ -211,10 +211,29 @@ void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex
   moves_.cancel(found->second->name());
   found->second->follow(wanted);
   found->second->retire();
-  released_partitions_[key] =
-      services_.timers.schedule(kReleasedPartitionMs, [this, &replicas, index] {
+  remove_after_hand_over(replicas, index);
+}
+
+void ReplicaSet::remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index) {
+  released_partitions_[{replicas.id, index}] =
+      services_.timers.schedule(kSuccessorSilenceMs, [this, &replicas, index] {
+        if (is_handing_over()) return remove_after_hand_over(replicas, index);
         remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
       });
+}
+
+void ReplicaSet::expect_successors() {
+  const auto has_tail = [](const std::shared_ptr<Partition>& partition) {
+    return partition->is_leader() && partition->as_leader()->in_sync().members().size() > 1 &&
+           partition->high_watermark() < partition->log()->log_end_offset();
+  };
+  if (std::ranges::any_of(all(), has_tail))
+    services_.tail_asked_ms = services_.clock.monotonic_ms();
+}
+
+bool ReplicaSet::is_handing_over() const {
+  return services_.tail_asked_ms &&
+         services_.clock.monotonic_ms() - *services_.tail_asked_ms < kSuccessorSilenceMs;
 }
 
 void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex index,

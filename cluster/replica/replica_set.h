@@ -101,6 +101,10 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // offline and their listeners are told: a directory fails in the middle of some append, and who made it
   // may be among those to be destroyed.
   void on_directory_failed(const storage::LogDirectory& directory);
+  // At a stop: the controller may have chosen some that the image does not have yet.
+  void expect_successors();
+  // Successors are copying the last records of partitions that this broker has led.
+  bool is_handing_over() const;
   // Stops all fetchers and moves.  Pending requests fail with NOT_LEADER_OR_FOLLOWER, unless they
   // wait only for a sync.
   void shut_down();
@@ -155,6 +159,7 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // The replica has left this broker.  What has led until now stays for a moment, for its successor.
   void release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                          const metadata::PartitionImage& wanted);
+  void remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index);
   // Opens or creates the log; null, and one log line, if that failed.
   std::shared_ptr<Partition> open_partition(const TopicReplicas& replicas,
                                             wire::PartitionIndex index,

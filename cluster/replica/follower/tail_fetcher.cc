@@ -59,6 +59,7 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
     progress_ns_ = ports_.clock.precise_ns();
     if (progress_timer_ == kNoTimer) {
       hand_overs_ = 0;
+      has_failed_ = false;
       progress_timer_ = ports_.timers.schedule(kTailPatienceMs, [this] { check_progress(); });
     }
     ++hand_overs_;
@@ -145,11 +146,17 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
   std::vector<std::pair<Key, bool>> finished;
   wire::DurationMs delay_ms = 0;
   bool has_progress = false;
-  if (response == nullptr || response->error_code != ErrorCode::kNone) {
-    delay_ms = kCrashRetryMs;
+  const bool has_failed = response == nullptr || response->error_code != ErrorCode::kNone;
+  // The transport fails a request when the source is fenced.  One that stops still serves then.
+  const bool is_gone = std::exchange(has_failed_, has_failed);
+  if (has_failed) {
+    delay_ms = is_gone ? kCrashRetryMs : 0;
     for (const auto& [key, tail] : tails_) {
-      if (tail.reason == TailReason::kHandOver) finished.emplace_back(key, false);
+      if (is_gone && tail.reason == TailReason::kHandOver) finished.emplace_back(key, false);
     }
+    if (!finished.empty())
+      wire::log::info("broker {} has gone before it has handed over {} partitions", source_,
+                      finished.size());
   } else {
     const bool is_full = std::ranges::any_of(response->responses, [](const auto& topic) {
       return std::ranges::any_of(topic.partitions, brings_records);

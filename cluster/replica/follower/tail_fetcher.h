@@ -81,6 +81,7 @@ class TailFetcher {
   TimerId progress_timer_ = kNoTimer;
   int64_t progress_ns_ = 0;  // precise, because a turn that applies an image may be long
   int64_t not_yet_ns_ = 0;   // when the source last said that it has not heard of a hand-over
+  bool has_failed_ = false;  // the last request
   size_t hand_overs_ = 0;    // since the timer was set
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

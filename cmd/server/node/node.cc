@@ -37,6 +37,9 @@ using cluster::config::BrokerConfig;
 
 // How long a stop waits for clients to read their responses.
 constexpr wire::DurationMs kDrainTimeoutMs = 1'000;
+// And before that, for successors to copy the last records.
+constexpr wire::DurationMs kSuccessorsTimeoutMs = 10'000;
+constexpr wire::DurationMs kSuccessorsCheckMs = 50;
 
 void warn_of_unreachable_address(const api::AddressWatch::UnreachedAddress& address) {
   wire::log::warn(
@@ -371,19 +374,38 @@ void Node::stop(wire::Callback<void()> stopped) {
   if (!stopped_) stopped_ = std::move(stopped);
   if (state_ == State::kLoadingLogs) return wire::log::info("the stop waits for the logs to load");
   state_ = State::kLeaving;
-  network_->stop_accepting(ListenerKind::kBroker);
+  // Successors may have to connect for the last records.
+  if (broker_ == nullptr || !has_served_) network_->stop_accepting(ListenerKind::kBroker);
   storage_->stop_retention();
   startup_topics_.stop();
   access_.stop_waiting();
   if (broker_ == nullptr) return resign();
   if (services_.coordinators.groups != nullptr) services_.coordinators.groups->finish_deletions();
   quorum_->on_quorum_ended([this] { broker_->lifecycle().on_quorum_ended(); });
-  broker_->lifecycle().begin_shutdown([this] { drain_clients(); });
+  broker_->lifecycle().begin_shutdown([this] {
+    broker_->expect_successors();
+    await_successors(kSuccessorsTimeoutMs);
+  });
+}
+
+void Node::await_successors(wire::DurationMs left_ms) {
+  if (state_ != State::kLeaving) return;
+  if (!broker_->is_handing_over()) return drain_clients();
+  if (left_ms <= 0) {
+    wire::log::warn(
+        "the stop waits no longer than {} ms for new leaders to copy the last records. Those "
+        "acknowledged with acks=1 may be lost",
+        kSuccessorsTimeoutMs);
+    return drain_clients();
+  }
+  timers_.schedule(kSuccessorsCheckMs,
+                   [this, left_ms] { await_successors(left_ms - kSuccessorsCheckMs); });
 }
 
 // Reading ends at once, because no request may be served from an image that lacks this broker.
 void Node::drain_clients() {
   state_ = State::kDraining;
+  if (has_served_) network_->stop_accepting(ListenerKind::kBroker);
   timers_.schedule(0, [this] { broker_->stop_replicas(); });
   if (!has_served_) return next_turn(&Node::resign);
   network_->drain_clients([this] { next_turn(&Node::resign); });

@@ -106,6 +106,7 @@ class Node final : private cluster::metadata::ImageListener {
   void start_replicas();
   void serve();
 
+  void await_successors(wire::DurationMs left_ms);
   void drain_clients();
   void resign();
   void close_listeners();

@@ -330,6 +330,14 @@ void NodeBroker::make_share_sessions() {
 
 // --- Stop ----------------------------------------------------------------------------------------
 
+void NodeBroker::expect_successors() {
+  if (has_replicas()) replicas_->expect_successors();
+}
+
+bool NodeBroker::is_handing_over() const {
+  return has_replicas() && replicas_->is_handing_over();
+}
+
 void NodeBroker::stop_replicas() {
   cut_off_watch_.reset();
   if (has_replicas()) replicas_->shut_down();

@@ -73,6 +73,9 @@ class NodeBroker {
   // REQUIRES: the logs are loaded; no image is being published.
   void start_replicas();
   bool has_replicas() const { return replicas_ != nullptr; }
+  // See ReplicaSet.
+  void expect_successors();
+  bool is_handing_over() const;
   // The steps of a stop, in this order.  Each does nothing before start_replicas().
   // Stops leading and following.  Pending requests get their responses.
   void stop_replicas();

@@ -498,6 +498,26 @@ TEST_F(LeaderChangeTest, ALogThatHasLedStaysForAMomentWhenItsReplicaLeaves) {
   EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
 }
 
+TEST_F(LeaderChangeTest, ItStaysWhileItsSuccessorAsksForRecords) {
+  const auto partition = replicas_->find("tweets", 0);
+  wire::RecordBatchBuilder builder{wire::BatchOptions()};
+  builder.append(0, "key", "value");
+  partition->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+                    [](const auto&) {});
+  elect(kOtherBroker, {kOtherBroker});
+  FetchPartition request;
+  request.current_leader_epoch = partition->leader_epoch();
+  request.max_bytes = 1 << 20;
+  for (int round = 0; round < 5; ++round) {
+    timers_.advance(400);
+    ASSERT_NE(replicas_->find("tweets", 0), nullptr);
+    ReadLimits limits{.max_bytes = 1 << 20, .at_least_one_batch = true, .replica_id = kOtherBroker};
+    EXPECT_FALSE(partition->read(request, limits).records->empty());
+  }
+  timers_.advance(1'000);
+  EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+}
+
 TEST_F(LeaderChangeTest, AReplicaThatComesBackBeginsAnew) {
   elect(kOtherBroker, {kOtherBroker});
   elect(kOtherBroker, {kOtherBroker, kThisBroker});

@@ -146,12 +146,14 @@ TEST_F(HandoverTest, WaitsLongerForAnOldLeaderThatHasNotHeardOfIt) {
   EXPECT_TRUE(broker(2).partition->is_leader());
 }
 
-TEST_F(HandoverTest, APartitionWithoutRoomInTheResponseIsAskedForAgain) {
+TEST_F(HandoverTest, AsksAgainAfterAFailureAndAfterAResponseWithoutRoom) {
   // Gives the records of the fixture's partition to another one first.
   class Crowded final : public Transport {
    public:
     void send(Peer, PeerRequest request,
               wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+      if (std::exchange(is_being_fenced, false))
+        return done(wire::Error{ErrorCode::kNetworkException, {}});
       const auto& asked = std::get<wire::FetchRequest>(request).topics.front();
       wire::FetchResponse response;
       auto& topic = response.responses.emplace_back();
@@ -164,6 +166,7 @@ TEST_F(HandoverTest, APartitionWithoutRoomInTheResponseIsAskedForAgain) {
       }
       done(PeerResponse(std::move(response)));
     }
+    bool is_being_fenced = true;
     int fetches = 0;
   } source;
   const ReplicaFetcher::Ports ports{
