@@ -155,8 +155,8 @@ http::ServerResponse get_groups(Call& call, History&) {
     if (!group.ok() && group.error().code == wire::ErrorCode::kNetworkException)
       return error_response(group.error());
     // It is gone, or the person may only list it.
-    GroupFacts& facts = page.emplace_back(group.ok() ? *std::move(group) : GroupFacts());
     is_described.push_back(group.ok());
+    GroupFacts& facts = page.emplace_back(group.ok() ? *std::move(group) : GroupFacts());
     facts.description.id = listing.id;
     facts.description.type = listing.type;
     facts.description.state = listing.state;
