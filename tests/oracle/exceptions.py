@@ -23,6 +23,9 @@ FLOORS = {}
 
 INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS = 48, 51
 CLUSTER_AUTHORIZATION_FAILED = 31
+INVALID_RECORD, UNRELEASED_INSTANCE_ID, TELEMETRY_TOO_LARGE = 87, 111, 118
+# After these the two brokers have different states, so the episode ends.
+DIVERGING = {'repeated static join'}
 
 Rule = collections.namedtuple('Rule', 'name apis reason allows')
 
@@ -156,6 +159,13 @@ def has_only_unknown_topics(step, difference):
     return difference.name() == 'responses' and apache['responses'] == [] and all(topic['error_code'] == 3 for topic in ours['responses'])
 
 
+def repeats_static_join(step, difference):
+    """Apache's message names the owner of the instance id."""
+    apache, ours = difference.answers
+    return (isinstance(apache, dict) and isinstance(ours, dict) and (apache['error_code'], ours['error_code']) == (UNRELEASED_INSTANCE_ID, 0) and
+            ('owned by %s member' % step.value.get('member_id')) in str(apache['error_message']))
+
+
 EXCEPTIONS = [
     Rule('error messages', 'all', 'whether there is a message is compared, its words are not', message_text),
     Rule('broker clock', 'all', 'timestamps that a broker takes from its own clock', broker_times),
@@ -188,6 +198,11 @@ EXCEPTIONS = [
          lambda step, difference: difference.name() == 'error_code' and (difference.apache, difference.ours) == (INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS)),
     Rule('lost assignments', ('StreamsGroupHeartbeat',), 'if a member reports other tasks than it was assigned, as after a lost response, Odradek sends its assignment '
          'again; Apache Kafka does not', is_sent_again),
+    Rule('repeated static join', ('ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'), 'a static member that has lost the response to its join repeats it with '
+         'the same member id; Odradek takes it, and Apache Kafka ends it with UNRELEASED_INSTANCE_ID', repeats_static_join),
+    Rule('large compressed metrics', ('PushTelemetry',), 'for a push that inflates beyond `telemetry.max.bytes` Odradek returns TELEMETRY_TOO_LARGE; Apache Kafka '
+         'returns INVALID_RECORD, after which a client never pushes again',
+         lambda step, difference: difference.name() == 'error_code' and (difference.apache, difference.ours) == (INVALID_RECORD, TELEMETRY_TOO_LARGE)),
     Rule('share groups without offsets', ('DeleteShareGroupOffsets',), 'for a group that never had a partition Apache Kafka returns no topic; Odradek returns '
          'UNKNOWN_TOPIC_OR_PARTITION for each, as both do for other groups', has_only_unknown_topics),
     Rule('configs of 3.9.2', ('DescribeConfigs',), 'version 0 is compared with 3.9.2: configs that were added, removed or changed between 3.9.2 and 4.4.0, and those of groups, '

@@ -25,7 +25,7 @@ ALL_QUOTAS = steps.Step(0, schema.APIS['DescribeClientQuotas'], 1, {'components'
 
 class Result:
     def __init__(self, step, apache, differences_, used, reordered, place_):
-        self.place, self.diverged = place_, not used.isdisjoint(release_exceptions.DIVERGING)
+        self.place, self.diverged = place_, not used.isdisjoint({*exceptions.DIVERGING, *release_exceptions.DIVERGING})
         self.step, self.apache, self.differences, self.used, self.reordered = step, apache, differences_, used, reordered
 
 

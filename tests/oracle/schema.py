@@ -33,7 +33,8 @@ class Field:
             key, self.kind = self.kind, 'struct'
             if fields is not None:
                 structs[key] = []
-                structs[key].extend(Field(field, structs) for field in fields)
+                # Apache Kafka skips the tags that only Odradek's brokers send to each other.
+                structs[key].extend(Field(field, structs) for field in fields if not field[0].startswith('odradek_'))
             self.struct = structs[key]
         elif self.kind == 'error':
             self.kind = 'int16'
