@@ -75,7 +75,8 @@ bool CompactionFilter::is_last_of_producer(const wire::RecordBatchView& batch) c
   const auto last = last_records_.find(batch.producer_id());
   if (last == last_records_.end()) return false;
   if (last->second.data_offset != wire::kNoOffset) {
-    return batch.last_offset() == last->second.data_offset;
+    return batch.last_offset() == last->second.data_offset ||
+           batch.last_offset() == last->second.committed_offset;
   }
   return batch.is_control() && batch.producer_epoch() == last->second.epoch;
 }

@@ -32,6 +32,8 @@ namespace storage {
 struct LastRecord {
   wire::Offset data_offset = wire::kNoOffset;  // of its last batch; none: only a marker is known
   wire::ProducerEpoch epoch = wire::kNoProducerEpoch;
+  // Of the batch that is its last if an election takes away what is not committed.
+  wire::Offset committed_offset = wire::kNoOffset;
 };
 using LastRecords = absl::flat_hash_map<wire::ProducerId, LastRecord>;
 

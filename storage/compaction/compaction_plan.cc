@@ -115,10 +115,16 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
     if (!complete) return complete.error();
     if (*complete) break;
   }
+  const wire::Offset committed_end = std::max(log.noted_high_watermark(), what.upper_bound_offset);
   for (const auto& [id, state] : log.producers().all()) {
     plan.last_records[id] = {
         .data_offset = state.has_batches() ? state.last_batch().last_offset : wire::kNoOffset,
         .epoch = state.epoch};
+    if (!plan.has_other_replicas) continue;
+    for (const ProducedBatch& batch : state.batches()) {
+      if (batch.last_offset < committed_end)
+        plan.last_records[id].committed_offset = batch.last_offset;
+    }
   }
   return plan;
 }

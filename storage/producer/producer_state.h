@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -43,6 +44,7 @@ class ProducerState {
 
   bool has_batches() const { return count_ != 0; }
   size_t batch_count() const { return count_; }
+  std::span<const ProducedBatch> batches() const { return {batches_.data(), count_}; }
   // REQUIRES: has_batches().
   const ProducedBatch& last_batch() const { return batches_[count_ - 1]; }
   int32_t last_sequence() const {

@@ -144,6 +144,24 @@ TEST_F(CompactionTest, TheLastBatchOfAProducerStaysEmptyWithItsSequence) {
   append_keyed(*again, {{"c", "1"}}, options);
 }
 
+TEST_F(CompactionTest, AReplicaKeepsTheLastCommittedBatchOfAProducer) {
+  const auto log = open();
+  log->checks().set_listener([](wire::Offset) {});
+  wire::BatchOptions options = of_producer(77, 0, 2);
+  append_keyed(*log, {{"a", "1"}}, options);
+  append_keyed(*log, {{"a", "2"}});
+  seal(*log);
+  log->note_high_watermark(2);
+  options.base_sequence = 1;
+  append_keyed(*log, {{"b", "1"}}, options);
+
+  ASSERT_TRUE(compact(*log)->result().ok());
+
+  const auto first = batches(*log).at(0);
+  EXPECT_EQ(first.producer_id(), 77);
+  EXPECT_EQ(first.record_count(), 0);
+}
+
 TEST_F(CompactionTest, TheLastBatchOfTheRoundStaysToKeepTheEnd) {
   const auto log = open();
   append_keyed(*log, {{"a", "1"}});
