@@ -110,6 +110,13 @@ void Partition::set_replicated(bool is_replicated) {
   });
 }
 
+void Partition::set_leader(wire::NodeId leader, wire::Epoch epoch) {
+  const bool was_other = leader_id_ != wire::kNoNode && leader_id_ != services_.node_id;
+  if (was_other && leader != leader_id_) previous_leader_ = leader_id_;
+  leader_id_ = leader;
+  leader_epoch_ = epoch;
+}
+
 wire::Status Partition::lead(const metadata::PartitionImage& image) {
   if (!accepts(image)) return {};
   set_replicated(image.replicas.size() > 1);
@@ -123,8 +130,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
         std::make_unique<Leader>(Leader::Parts{*this, services_, *log_, *produces_, traffic_});
     enter(ReplicaState::kLeader);
   }
-  leader_id_ = services_.node_id;
-  leader_epoch_ = image.leader_epoch;
+  set_leader(services_.node_id, image.leader_epoch);
   wire::Status status = is_replicated_ ? wire::Status() : log()->give_up_missing_records();
   if (status) status = leader_->apply(image);
   if (!status) {
@@ -140,8 +146,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
 void Partition::prepare_to_lead(const metadata::PartitionImage& image) {
   if (!accepts(image)) return;
   set_replicated(image.replicas.size() > 1);
-  leader_id_ = image.leader;
-  leader_epoch_ = image.leader_epoch;
+  set_leader(image.leader, image.leader_epoch);
   follower_ = std::make_unique<Follower>(*this, services_, *log_);
   enter_without_leadership(ReplicaState::kTakingOver);
 }
@@ -158,10 +163,17 @@ void Partition::follow(const metadata::PartitionImage& image) {
     };
     if (!has_this(image.isr) && !has_this(image.elr)) follower_->ask_for_gaps();
   }
-  leader_id_ = image.leader;
-  leader_epoch_ = image.leader_epoch;
+  set_leader(image.leader, image.leader_epoch);
   enter_without_leadership(image.has_leader() ? ReplicaState::kFollower
                                               : ReplicaState::kLeaderless);
+}
+
+void Partition::wait_to_follow(const metadata::PartitionImage& image) {
+  if (!accepts(image)) return;
+  set_replicated(image.replicas.size() > 1);
+  follower_.reset();
+  set_leader(image.leader, image.leader_epoch);
+  enter_without_leadership(ReplicaState::kLeaderless);
 }
 
 void Partition::hand_over() {
@@ -183,9 +195,9 @@ void Partition::enter_without_leadership(ReplicaState state) {
   bool keeps_produces = state == ReplicaState::kLeaderless || state == ReplicaState::kRetired;
   if (const std::unique_ptr<Leader> leader = std::move(leader_)) {
     leader->resign();
-    // Its successor is about to ask.
-    if (state == ReplicaState::kFollower && high_watermark() < log()->log_end_offset())
-      services_.tail_asked_ms = services_.clock.monotonic_ms();
+    const bool has_successor = leader_id_ != wire::kNoNode && leader_id_ != services_.node_id;
+    note_successor_at(has_successor ? high_watermark() : log()->log_end_offset());
+    keeps_produces = keeps_produces && !has_successor;
     leader->pending_deletes().fail_all(ErrorCode::kNotLeaderOrFollower);
     keeps_produces = keeps_produces && leader->in_sync().is_leader_alone() &&
                      !leader->in_sync().is_under_minimum();
@@ -280,11 +292,29 @@ void Partition::append(wire::Bytes records, const AppendRequest& request, Append
 // Whether the fetch is that of the next leader, which copies the last records: see TailFetcher.
 bool Partition::is_successor(wire::NodeId replica, wire::Epoch current_leader_epoch) const {
   if (replica < 0 || is_leader() || log_ == nullptr) return false;
-  if (leader_id_ != services_.node_id)
+  if (leader_id_ != services_.node_id) {
+    // A replica that has left hears of no later election.
+    if (state_ == ReplicaState::kRetired && current_leader_epoch > leader_epoch_) return true;
     return replica == leader_id_ && current_leader_epoch == leader_epoch_;
+  }
   // It has stopped leading before the metadata named a successor.  No other broker fetches from it
   // in the next epoch.
   return state_ != ReplicaState::kTakingOver && current_leader_epoch == leader_epoch_ + 1;
+}
+
+void Partition::note_successor_at(Offset offset) {
+  const HandOvers::Key key{topic_id_, name_.partition};
+  if (offset >= log()->log_end_offset()) return services_.hand_overs.end(key);
+  services_.hand_overs.extend(key, services_.clock.monotonic_ms());
+}
+
+void Partition::read_for_successor(const FetchPartition& request, ReadLimits& limits,
+                                   wire::FetchResponse::PartitionData& data) {
+  note_successor_at(request.fetch_offset);
+  const size_t cold_before = limits.cold.size();
+  log_->read(request, log()->log_end_offset(), limits, data);
+  // A response without records would say that there are no more.
+  if (limits.cold.size() > cold_before) data.error_code = ErrorCode::kOffsetNotAvailable;
 }
 
 wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request,
@@ -292,12 +322,7 @@ wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request
   wire::FetchResponse::PartitionData data = without_records(name_.partition);
   const wire::Epoch epoch = expected_epoch_of(request);
   if (is_successor(limits.replica_id, epoch)) {
-    if (request.fetch_offset < log_->log().log_end_offset())
-      services_.tail_asked_ms = services_.clock.monotonic_ms();
-    const size_t cold_before = limits.cold.size();
-    log_->read(request, log_->log().log_end_offset(), limits, data);
-    // A response without records would say that there are no more.
-    if (limits.cold.size() > cold_before) data.error_code = ErrorCode::kOffsetNotAvailable;
+    read_for_successor(request, limits, data);
     return data;
   }
   const bool from_follower = limits.replica_id >= 0;

@@ -62,6 +62,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   // As of the last image that applied.  kNoNode: there is no leader.
   wire::NodeId leader() const { return leader_id_; }
   wire::Epoch leader_epoch() const { return leader_epoch_; }
+  // The other broker that has led before leader(), or kNoNode.
+  wire::NodeId previous_leader() const { return previous_leader_; }
   // Checks a request's leader epoch, or kNoEpoch, and that the replica is in service.
   wire::ErrorCode check_epoch(wire::Epoch current_leader_epoch) const;
   // Also NOT_LEADER_OR_FOLLOWER.  Without an error as_leader() is not null.
@@ -84,6 +86,8 @@ class Partition : public std::enable_shared_from_this<Partition> {
   void prepare_to_lead(const metadata::PartitionImage& image);
   // To kFollower, or to kLeaderless if the image has no leader.
   void follow(const metadata::PartitionImage& image);
+  // To kLeaderless, although the image has a leader: the replica must not fetch from it yet.
+  void wait_to_follow(const metadata::PartitionImage& image);
   // From kLeader to kHandedOver.
   void hand_over();
   // To kRetired.
@@ -134,10 +138,15 @@ class Partition : public std::enable_shared_from_this<Partition> {
  private:
   void enter(ReplicaState state);
   void set_replicated(bool is_replicated);
+  void set_leader(wire::NodeId leader, wire::Epoch epoch);
   void enter_without_leadership(ReplicaState state);
   void commit_when_synced();
   void drop_log(ReplicaState state, wire::ErrorCode why);
   bool is_successor(wire::NodeId replica, wire::Epoch current_leader_epoch) const;
+  void read_for_successor(const FetchPartition& request, ReadLimits& limits,
+                          wire::FetchResponse::PartitionData& data);
+  // Notes whether the next leader, which has the log up to `offset`, lacks records.
+  void note_successor_at(wire::Offset offset);
   void take_throttles();
 
   PartitionServices& services_;
@@ -152,6 +161,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   // What requests get once the replica is out of service.
   wire::ErrorCode refusal_ = wire::ErrorCode::kNotLeaderOrFollower;
   wire::NodeId leader_id_ = wire::kNoNode;
+  wire::NodeId previous_leader_ = wire::kNoNode;
   wire::Epoch leader_epoch_ = wire::kNoEpoch;
   bool is_replicated_ = false;
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <memory>
-#include <optional>
 
+#include "cluster/replica/hand_overs.h"
 #include "cluster/replica/read_error_log.h"
 #include "cluster/replica/replica_state.h"
 #include "cluster/replica/traffic.h"
@@ -60,8 +60,7 @@ struct PartitionServices {
   // Consumers read from followers, so followers learn of each new high watermark at once.
   bool tells_high_watermark = false;
   ReplicationQuota* quota_as_leader = nullptr;  // if null, no follower is throttled
-  // When a successor last asked for records that it lacks.  Monotonic.
-  std::optional<wire::TimestampMs> tail_asked_ms = {};
+  HandOvers hand_overs = {};
   Traffic traffic = {};  // includes partitions that have left
   ReplicaStateCounts state_counts = {};
   ReadErrorLog read_errors = {};

@@ -14,8 +14,6 @@ using wire::ErrorCode;
 
 namespace {
 
-// A successor that has not asked for records for so long has them all, or has given up.
-constexpr wire::DurationMs kSuccessorSilenceMs = 500;
 // What the steps take, with 20,000 partitions and one log directory.
 constexpr Backlog::Micros kChangeMicros = 20;
 constexpr Backlog::Micros kOpenMicros = 130;
@@ -199,43 +197,6 @@ void ReplicaSet::open_if_assigned(const wire::Uuid& topic_id, wire::PartitionInd
     apply_partition(*by_id_.at(topic_id), index, *wanted, *image);
 }
 
-void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
-                                   const metadata::PartitionImage& wanted) {
-  const std::pair key{replicas.id, index};
-  if (released_partitions_.contains(key)) return;
-  const auto found = replicas.partitions.find(index);
-  const bool has_successor = found != replicas.partitions.end() && found->second->is_leader() &&
-                             wanted.has_leader() && fetchers_ != nullptr &&
-                             listener_of(replicas.name) == nullptr;
-  if (!has_successor) return remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
-  moves_.cancel(found->second->name());
-  found->second->follow(wanted);
-  found->second->retire();
-  remove_after_hand_over(replicas, index);
-}
-
-void ReplicaSet::remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index) {
-  released_partitions_[{replicas.id, index}] =
-      services_.timers.schedule(kSuccessorSilenceMs, [this, &replicas, index] {
-        if (is_handing_over()) return remove_after_hand_over(replicas, index);
-        remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
-      });
-}
-
-void ReplicaSet::expect_successors() {
-  const auto has_tail = [](const std::shared_ptr<Partition>& partition) {
-    return partition->is_leader() && partition->as_leader()->in_sync().members().size() > 1 &&
-           partition->high_watermark() < partition->log()->log_end_offset();
-  };
-  if (std::ranges::any_of(all(), has_tail))
-    services_.tail_asked_ms = services_.clock.monotonic_ms();
-}
-
-bool ReplicaSet::is_handing_over() const {
-  return services_.tail_asked_ms &&
-         services_.clock.monotonic_ms() - *services_.tail_asked_ms < kSuccessorSilenceMs;
-}
-
 void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                                  const metadata::PartitionImage& wanted,
                                  const metadata::MetadataImage& image) {
@@ -273,8 +234,8 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
   if (const auto others = unproven_.witnesses(*partition, wanted, image);
       fetchers_ != nullptr && !others.empty())
     return take_over(partition, others, TailReason::kCrash, wanted);
-  if (const auto old = old_leader(*partition, wanted, image); old != wire::kNoNode)
-    return take_over(partition, {old}, TailReason::kHandOver, wanted);
+  if (const auto others = predecessors(*partition, wanted); !others.empty())
+    return take_over(partition, others, TailReason::kHandOver, wanted);
   lead_partition(partition, wanted);
 }
 
@@ -315,65 +276,6 @@ void ReplicaSet::on_placed(const Partition& partition, const wire::Status& statu
   TopicReplicas& replicas = *by_id_.at(partition.topic_id());
   remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
   apply_partition(replicas, index, *wanted, *services_.image);
-}
-
-void ReplicaSet::follow_partition(const std::shared_ptr<Partition>& partition,
-                                  const metadata::PartitionImage& wanted) {
-  const bool was_leader = partition->is_leader();
-  partition->follow(wanted);
-  if (LeadershipListener* listener = listener_of(partition->name().topic)) {
-    if (was_leader) listener->on_resigned(partition->name().partition);
-    listener->on_replicated(partition->name().partition);
-  }
-  if (fetchers_ == nullptr) return;
-  partition->state() == ReplicaState::kFollower ? fetchers_->follow(partition, wanted.leader)
-                                                : fetchers_->unfollow(*partition);
-}
-
-void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
-                                const metadata::PartitionImage& wanted) {
-  if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
-  const wire::PartitionIndex index = partition->name().partition;
-  unproven_.remove(*partition);
-  const bool was_leader = partition->is_leader();
-  const wire::Epoch old_epoch = partition->leader_epoch();
-  const auto led = partition->lead(wanted);
-  if (!led.ok())
-    wire::log::error("{} cannot be led: {}", partition->name().to_string(), led.error().detail);
-  LeadershipListener* const listener = listener_of(partition->name().topic);
-  const bool elected = !was_leader || old_epoch != partition->leader_epoch();
-  if (!partition->is_leader() || !elected || listener == nullptr) return;
-  // Others may have led in between, unnoticed here: what they have written is yet to be read.
-  if (was_leader) listener->on_resigned(index);
-  listener->on_elected(index, partition->leader_epoch());
-}
-
-wire::NodeId ReplicaSet::old_leader(const Partition& partition,
-                                    const metadata::PartitionImage& wanted,
-                                    const metadata::MetadataImage& image) const {
-  // Coordinators acknowledge nothing that only their leader has, and must not wait.
-  const bool may_lack_records =
-      fetchers_ != nullptr && partition.state() == ReplicaState::kFollower &&
-      listener_of(partition.name().topic) == nullptr &&
-      wanted.leader_epoch == partition.leader_epoch() + 1 &&
-      wanted.leader_recovery_state == metadata::LeaderRecoveryState::kRecovered;
-  if (!may_lack_records) return wire::kNoNode;
-  const metadata::BrokerImage* const old = image.broker(partition.leader());
-  return old != nullptr && !old->fenced && old->id != services_.node_id ? old->id : wire::kNoNode;
-}
-
-void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
-                           const std::vector<wire::NodeId>& sources, TailReason reason,
-                           const metadata::PartitionImage& wanted) {
-  partition->prepare_to_lead(wanted);
-  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
-  if (reason == TailReason::kCrash) (void)partition->as_follower()->start();
-  fetchers_->copy_tail(partition, sources, reason, [this, partition] {
-    // Who is in sync may have changed since.
-    const auto* const newest = newest_image_of(partition->topic_id(), partition->name().partition);
-    if (newest != nullptr && newest->leader == services_.node_id)
-      lead_partition(partition, *newest);
-  });
 }
 
 std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& replicas,

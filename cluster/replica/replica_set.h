@@ -143,9 +143,12 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
                         const metadata::PartitionImage& wanted);
   void lead_partition(const std::shared_ptr<Partition>& partition,
                       const metadata::PartitionImage& wanted);
-  // Who has led the partition until now and can still give its last records; kNoNode: nobody.
-  wire::NodeId old_leader(const Partition& partition, const metadata::PartitionImage& wanted,
-                          const metadata::MetadataImage& image) const;
+  // Whether the replica is to leave the eligible leader replicas before it follows.
+  bool must_resign_eligibility(const Partition& partition,
+                               const metadata::PartitionImage& wanted) const;
+  // The brokers that can still give the last records of the partition's former leaders.
+  std::vector<wire::NodeId> predecessors(const Partition& partition,
+                                         const metadata::PartitionImage& wanted) const;
   void take_over(const std::shared_ptr<Partition>& partition,
                  const std::vector<wire::NodeId>& sources, TailReason reason,
                  const metadata::PartitionImage& wanted);

@@ -25,7 +25,7 @@
 namespace cluster::replica {
 
 enum class ReplicaState : uint8_t {
-  kLeaderless,  // no broker leads; consumers may read what is committed
+  kLeaderless,  // has no leader that it may fetch from; consumers may read what is committed
   kFollower,    // fetches from the leader
   kTakingOver,  // elected; fetches the old leader's last records while produce requests wait
   kLeader,

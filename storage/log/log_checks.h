@@ -69,6 +69,7 @@ class LogChecks {
   // For a start, after Segment::set_loss().
   void note_missing_records() { may_miss_records_ = true; }
   void note_lasting_damage(wire::Offset offset) { finding_at(offset).is_lasting = true; }
+  bool has_lasting_damage() const;
   bool has_missing_records();
   // Tells the listener of them, now and then.
   void ask_for_missing_records();

@@ -40,6 +40,11 @@ void LogChecks::forget_gap(const Gap& gap) {
   folder_.activity().take();
 }
 
+bool LogChecks::has_lasting_damage() const {
+  return std::any_of(findings_.lower_bound(segments_.start_offset), findings_.end(),
+                     [](const auto& each) { return each.second.is_lasting; });
+}
+
 bool LogChecks::has_missing_records() {
   may_miss_records_ = may_miss_records_ && std::ranges::any_of(segments_.all(), has_loss);
   return may_miss_records_;

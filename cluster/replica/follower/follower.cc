@@ -67,6 +67,7 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
   if (data.diverging_epoch.epoch != wire::kNoEpoch)
     response.diverging = {data.diverging_epoch.epoch, data.diverging_epoch.end_offset};
   if (data.records) response.records = *std::move(data.records);
+  has_heard_leader_ = true;
   Result<Progress> progress = Progress{};
   if (asked_gap_) {
     progress = receive_gap(response, is_crowded);

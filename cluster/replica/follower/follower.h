@@ -55,6 +55,8 @@ class Follower {
   bool needs_checkpoint() const { return log_.durable_log_start() < log_.log().log_start_offset(); }
   void checkpoint(ReplicaLog::Done done) { log_.checkpoint_log_start(std::move(done)); }
 
+  // Whether the leader has responded as such, and so has ended its own take-over.
+  bool has_heard_leader() const { return has_heard_leader_; }
   // How many committed records were missing here at the last response.
   wire::Offset lag() const { return lag_; }
   // Whether it pauses while the quota of followers is used up.  One that is caught up never does.
@@ -82,6 +84,7 @@ class Follower {
   std::optional<AskedGap> asked_gap_;        // likewise
   wire::Offset lag_ = 0;
   bool is_caught_up_ = false;
+  bool has_heard_leader_ = false;
 };
 
 }  // namespace cluster::replica

@@ -52,8 +52,10 @@ void ReplicaFetchers::copy_tail(const std::shared_ptr<Partition>& partition,
   const auto copy = std::make_shared<Copy>(Copy{sources.size(), std::move(done)});
   for (const wire::NodeId source : sources) {
     TailFetcher& fetcher = tails_.try_emplace(source, ports_, options_, source).first->second;
-    fetcher.add(partition, reason, sources.size(), [this, partition, copy](bool is_complete) {
-      if (!is_complete && --copy->sources_left > 0) return;
+    // After a crash each source has all committed records.  In a hand-over any may have the most.
+    const bool is_one_enough = reason == TailReason::kCrash;
+    fetcher.add(partition, reason, sources.size(), [=, this](bool is_complete) {
+      if (--copy->sources_left > 0 && !(is_complete && is_one_enough)) return;
       forget_tail(*partition);
       copy->done();
     });

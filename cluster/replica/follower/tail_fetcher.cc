@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/metadata/topics.h"
 #include "cluster/replica/follower/follower.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
@@ -35,7 +36,30 @@ bool brings_records(const wire::FetchResponse::PartitionData& data) {
   return data.records && !data.records->empty();
 }
 
+// The source has not heard of this election yet, or this broker has not heard of the next one.
+bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReason reason) {
+  return data.error_code == ErrorCode::kUnknownLeaderEpoch ||
+         (data.error_code == ErrorCode::kFencedLeaderEpoch && reason == TailReason::kHandOver);
+}
+
 }  // namespace
+
+std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
+                                            const metadata::PartitionImage& elected) {
+  const Follower* const follower = partition.as_follower();
+  if (follower == nullptr ||
+      elected.leader_recovery_state != metadata::LeaderRecoveryState::kRecovered)
+    return {};
+  if (follower->has_heard_leader() && elected.leader_epoch == partition.leader_epoch() + 1)
+    return {partition.leader()};
+  std::vector<wire::NodeId> sources = elected.replicas;
+  for (const wire::NodeId former : {partition.leader(), partition.previous_leader()}) {
+    if (former != wire::kNoNode && std::ranges::count(sources, former) == 0)
+      sources.push_back(former);
+  }
+  std::erase(sources, self);
+  return sources;
+}
 
 TailFetcher::Key TailFetcher::key_of(const Partition& partition) {
   return {partition.topic_id(), partition.name().partition};
@@ -168,7 +192,7 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
         // What was added since the request is asked for by the next one.
         if (tail == tails_.end() || !session_.sent(key)) continue;
         const bool is_after_crash = tail->second.reason == TailReason::kCrash;
-        if (data.error_code == ErrorCode::kUnknownLeaderEpoch && !is_after_crash)
+        if (has_other_metadata(data, tail->second.reason) && !is_after_crash)
           not_yet_ns_ = ports_.clock.precise_ns();
         const Next next = take(key, tail->second, std::move(data), is_full);
         if (next == Next::kFetchLater) delay_ms = is_after_crash ? kCrashRetryMs : kTailRetryMs;
@@ -186,8 +210,7 @@ TailFetcher::Next TailFetcher::take(const Key& key, const Tail& tail,
                                     wire::FetchResponse::PartitionData data, bool is_full) {
   Follower* const follower = tail.partition->as_follower();
   if (follower == nullptr) return Next::kGiveUp;
-  if (data.error_code == ErrorCode::kUnknownLeaderEpoch ||
-      data.error_code == ErrorCode::kOffsetNotAvailable)
+  if (has_other_metadata(data, tail.reason) || data.error_code == ErrorCode::kOffsetNotAvailable)
     return Next::kFetchLater;
   // Otherwise another source was quicker.
   if (session_.sent(key) == follower->position()) {

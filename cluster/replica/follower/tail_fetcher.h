@@ -17,6 +17,7 @@
 
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "cluster/replica/follower/fetch_session_handler.h"
 #include "cluster/replica/follower/replica_fetcher.h"
@@ -29,6 +30,11 @@
 namespace cluster::replica {
 
 enum class TailReason : uint8_t { kHandOver, kCrash };
+
+// The brokers that may have records which this one, `self`, lacks when it is elected in `elected`.  That is the
+// last leader.  If that one may not have ended its own take-over, they are all that have a replica.
+std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
+                                            const metadata::PartitionImage& elected);
 
 class TailFetcher {
  public:

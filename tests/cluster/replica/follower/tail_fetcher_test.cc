@@ -195,6 +195,69 @@ TEST_F(HandoverTest, ALeaderThatStopsBeforeItHearsOfItsSuccessorServesItsEnd) {
   EXPECT_FALSE(broker(1).partition->read(request, limits).records->empty());
 }
 
+TEST_F(HandoverTest, OnlyALeaderThatHasRespondedIsTheOnlySource) {
+  const Partition& partition = *broker(2).partition;
+  image_.replicas = {2, 3};
+  EXPECT_EQ(hand_over_sources(partition, 2, image_), std::vector{1});
+  ++image_.leader_epoch;
+  EXPECT_EQ(hand_over_sources(partition, 2, image_), (std::vector{3, 1}))
+      << "it has missed an epoch";
+  image_.leader = 3;
+  broker(2).fetchers.unfollow(partition);
+  broker(2).partition->follow(image_);
+  image_.leader = 2;
+  ++image_.leader_epoch;
+  EXPECT_EQ(hand_over_sources(partition, 2, image_), (std::vector{3, 1}))
+      << "3 may still be copying from 1";
+}
+
+TEST_F(HandoverTest, ASecondElectionCopiesFromTheReplicaThatHasTheMost) {
+  brokers_[3] = std::make_unique<Broker>(3, clock_, timers_, static_cast<Transport&>(*this));
+  image_.replicas = {3, 2};
+  broker(1).fetchers.unfollow(*broker(1).partition);
+  broker(1).partition->follow(image_);
+  broker(1).partition->retire();
+  image_.leader = 3;
+  ++image_.leader_epoch;
+  broker(2).fetchers.unfollow(*broker(2).partition);
+  broker(2).partition->follow(image_);
+  broker(3).partition->prepare_to_lead(image_);
+  broker(3).fetchers.copy_tail(broker(3).partition, {2, 1}, TailReason::kHandOver,
+                               [this] { broker(3).become(image_); });
+  settle();
+  EXPECT_TRUE(broker(3).partition->is_leader());
+  EXPECT_EQ(broker(3).end(), 3);
+}
+
+TEST_F(HandoverTest, ASuccessorThatIsReplacedAlreadyDoesNotLead) {
+  metadata::PartitionImage later = image_;
+  later.leader = 3;
+  ++later.leader_epoch;
+  broker(1).partition->follow(later);
+  take_over();
+  settle(1'000);
+  EXPECT_FALSE(broker(2).partition->is_leader());
+}
+
+TEST_F(HandoverTest, TheOldLeaderIsNeededUntilItsSuccessorHasAllRecords) {
+  const HandOvers& hand_overs = broker(1).services->hand_overs;
+  broker(1).partition->follow(image_);
+  EXPECT_TRUE(hand_overs.is_any_open(clock_.monotonic_ms()));
+  EXPECT_FALSE(hand_overs.is_any_open(clock_.monotonic_ms() + HandOvers::kSilenceMs));
+  take_over();
+  settle();
+  EXPECT_FALSE(hand_overs.is_any_open(clock_.monotonic_ms()));
+}
+
+TEST(HandOvers, OtherPartitionsKeepOneOpenOnlyForALimitedTime) {
+  HandOvers hand_overs;
+  hand_overs.extend({kTopic, 0}, 0);
+  for (wire::TimestampMs now_ms = 0; now_ms <= HandOvers::kOwnSilenceMs; now_ms += 100) {
+    hand_overs.extend({kTopic, 1}, now_ms);
+    EXPECT_EQ(hand_overs.is_open({kTopic, 0}, now_ms), now_ms < HandOvers::kOwnSilenceMs);
+  }
+}
+
 TEST_F(HandoverTest, TheOldLeaderServesItsEndToNobodyElse) {
   broker(1).partition->follow(image_);
   broker(1).partition->retire();

@@ -1,0 +1,125 @@
+// ReplicaSet: how a replica becomes a follower or the leader, and hands its leadership over.
+#include <algorithm>
+#include <utility>
+
+#include "cluster/replica/follower/follower.h"
+#include "cluster/replica/follower/replica_fetchers.h"
+#include "cluster/replica/leader/leader.h"
+#include "cluster/replica/replica_set.h"
+#include "wire/base/log.h"
+
+namespace cluster::replica {
+
+using wire::ErrorCode;
+
+// A log with lasting damage is cut and copied again, which no replica may do that can be elected.  Only
+// before its first fetch in an epoch is it certain that the leader does not take it for in sync.
+bool ReplicaSet::must_resign_eligibility(const Partition& partition,
+                                         const metadata::PartitionImage& wanted) const {
+  const bool may_have_fetched =
+      partition.as_follower() != nullptr && partition.leader_epoch() == wanted.leader_epoch;
+  return wanted.has_leader() && std::ranges::count(wanted.elr, services_.node_id) > 0 &&
+         !may_have_fetched && assignments_ != nullptr &&
+         wanted.directory(services_.node_id) != wire::kLostDirectory &&
+         partition.log()->checks().has_lasting_damage();
+}
+
+void ReplicaSet::follow_partition(const std::shared_ptr<Partition>& partition,
+                                  const metadata::PartitionImage& wanted) {
+  const bool was_leader = partition->is_leader();
+  if (must_resign_eligibility(*partition, wanted)) {
+    partition->wait_to_follow(wanted);
+    moves_.report_missing(partition->topic_id(), partition->name().partition, wire::kLostDirectory);
+  } else {
+    partition->follow(wanted);
+  }
+  if (LeadershipListener* listener = listener_of(partition->name().topic)) {
+    if (was_leader) listener->on_resigned(partition->name().partition);
+    listener->on_replicated(partition->name().partition);
+  }
+  if (fetchers_ == nullptr) return;
+  partition->state() == ReplicaState::kFollower ? fetchers_->follow(partition, wanted.leader)
+                                                : fetchers_->unfollow(*partition);
+}
+
+void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
+                                const metadata::PartitionImage& wanted) {
+  if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
+  const wire::PartitionIndex index = partition->name().partition;
+  unproven_.remove(*partition);
+  const bool was_leader = partition->is_leader();
+  const wire::Epoch old_epoch = partition->leader_epoch();
+  const auto led = partition->lead(wanted);
+  if (!led.ok())
+    wire::log::error("{} cannot be led: {}", partition->name().to_string(), led.error().detail);
+  LeadershipListener* const listener = listener_of(partition->name().topic);
+  const bool elected = !was_leader || old_epoch != partition->leader_epoch();
+  if (!partition->is_leader() || !elected || listener == nullptr) return;
+  // Others may have led in between, unnoticed here: what they have written is yet to be read.
+  if (was_leader) listener->on_resigned(index);
+  listener->on_elected(index, partition->leader_epoch());
+}
+
+std::vector<wire::NodeId> ReplicaSet::predecessors(const Partition& partition,
+                                                   const metadata::PartitionImage& wanted) const {
+  // Coordinators acknowledge nothing that only their leader has, and must not wait.
+  if (fetchers_ == nullptr || listener_of(partition.name().topic) != nullptr) return {};
+  std::vector<wire::NodeId> sources = hand_over_sources(partition, services_.node_id, wanted);
+  std::erase_if(sources, [this](wire::NodeId id) {
+    const metadata::BrokerImage* const broker = services_.image->broker(id);
+    return broker == nullptr || broker->fenced;
+  });
+  return sources;
+}
+
+void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
+                           const std::vector<wire::NodeId>& sources, TailReason reason,
+                           const metadata::PartitionImage& wanted) {
+  partition->prepare_to_lead(wanted);
+  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
+  if (reason == TailReason::kCrash) (void)partition->as_follower()->start();
+  fetchers_->copy_tail(partition, sources, reason, [this, partition] {
+    // Who is in sync may have changed since.
+    const auto* const newest = newest_image_of(partition->topic_id(), partition->name().partition);
+    if (newest != nullptr && newest->leader == services_.node_id)
+      lead_partition(partition, *newest);
+  });
+}
+
+void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
+                                   const metadata::PartitionImage& wanted) {
+  const std::pair key{replicas.id, index};
+  if (released_partitions_.contains(key)) return;
+  const auto found = replicas.partitions.find(index);
+  const bool has_successor = found != replicas.partitions.end() && found->second->is_leader() &&
+                             wanted.has_leader() && fetchers_ != nullptr &&
+                             listener_of(replicas.name) == nullptr;
+  if (!has_successor) return remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
+  moves_.cancel(found->second->name());
+  found->second->follow(wanted);
+  found->second->retire();
+  remove_after_hand_over(replicas, index);
+}
+
+void ReplicaSet::remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index) {
+  released_partitions_[{replicas.id, index}] =
+      services_.timers.schedule(HandOvers::kSilenceMs, [this, &replicas, index] {
+        if (services_.hand_overs.is_open({replicas.id, index}, services_.clock.monotonic_ms()))
+          return remove_after_hand_over(replicas, index);
+        remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
+      });
+}
+
+void ReplicaSet::expect_successors() {
+  for (const auto& partition : all()) {
+    if (!partition->is_leader() || partition->as_leader()->in_sync().members().size() < 2) continue;
+    services_.hand_overs.extend({partition->topic_id(), partition->name().partition},
+                                services_.clock.monotonic_ms());
+  }
+}
+
+bool ReplicaSet::is_handing_over() const {
+  return services_.hand_overs.is_any_open(services_.clock.monotonic_ms());
+}
+
+}  // namespace cluster::replica
