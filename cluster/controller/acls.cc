@@ -207,22 +207,19 @@ bool AclListing::add(size_t count) {
   for (; count > 0 && next_ != nullptr; --count, ++next_) {
     const AclImage& acl = (*next_).second;
     if (!matches(filter_, acl)) continue;
-    found_[{acl.resource_type, acl.resource_name, acl.pattern_type}].push_back(
-        {.principal = acl.principal,
-         .host = acl.host,
-         .operation = acl.operation,
-         .permission_type = acl.permission_type});
+    const auto [position, is_new] = positions_.try_emplace(
+        Resource(acl.resource_type, acl.resource_name, acl.pattern_type), positions_.size());
+    if (is_new) {
+      auto& resource = response_.resources.emplace_back();
+      std::tie(resource.resource_type, resource.resource_name, resource.pattern_type) =
+          position->first;
+    }
+    response_.resources[position->second].acls.push_back({.principal = acl.principal,
+                                                          .host = acl.host,
+                                                          .operation = acl.operation,
+                                                          .permission_type = acl.permission_type});
   }
-  if (next_ != nullptr) return true;
-  response_.resources.reserve(response_.resources.size() + found_.size());
-  for (; count > 0 && !found_.empty(); --count) {
-    auto found = found_.extract(found_.begin());
-    auto& resource = response_.resources.emplace_back();
-    std::tie(resource.resource_type, resource.resource_name, resource.pattern_type) =
-        std::move(found.key());
-    resource.acls = std::move(found.mapped());
-  }
-  return !found_.empty();
+  return next_ != nullptr;
 }
 
 }  // namespace cluster::controller

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/btree_map.h"
+#include "absl/container/flat_hash_map.h"
 #include "cluster/controller/decision.h"
 #include "cluster/controller/state.h"
 #include "cluster/metadata/security.h"
@@ -31,17 +31,17 @@ class AclListing {
   AclListing(metadata::AclsImage acls, wire::DescribeAclsRequest filter)
       : acls_(std::move(acls)), filter_(std::move(filter)), next_(acls_.begin()) {}
 
-  // Takes so many steps: one for each ACL, then one for each resource.  False: the response is complete.
+  // Looks at so many ACLs.  False: the response is complete.
   bool add(size_t count);
   wire::DescribeAclsResponse take() { return std::move(response_); }
 
  private:
-  using Resource = std::tuple<int8_t, std::string, int8_t>;
+  using Resource = std::tuple<int8_t, std::string_view, int8_t>;
 
   const metadata::AclsImage acls_;
   const wire::DescribeAclsRequest filter_;
   metadata::AclsImage::Iterator next_;
-  absl::btree_map<Resource, std::vector<wire::DescribeAclsResponse::AclDescription>> found_;
+  absl::flat_hash_map<Resource, size_t> positions_;  // in the response
   wire::DescribeAclsResponse response_;
 };
 

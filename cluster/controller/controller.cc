@@ -10,6 +10,7 @@
 #include "cluster/controller/configs.h"
 #include "cluster/controller/deadline.h"
 #include "cluster/controller/features.h"
+#include "cluster/controller/leader_election.h"
 #include "cluster/controller/partitions.h"
 #include "cluster/controller/producer_ids.h"
 #include "cluster/controller/reassignments.h"
@@ -28,6 +29,9 @@ using metadata::MetadataRecord;
 using wire::ErrorCode;
 
 namespace {
+
+// An election takes about 14 µs: to decide, to append and to apply.
+constexpr size_t kElectionsPerPart = 400;
 
 // A run of elections that has reached its limit goes on soon, as in Apache Kafka.
 wire::DurationMs next_run_ms(const std::vector<MetadataRecord>& elections,
@@ -126,9 +130,42 @@ void Controller::update_features(const OperationContext& context,
           });
 }
 
-void Controller::elect_leaders(const OperationContext& context, wire::ElectLeadersRequest request,
+void Controller::elect_leaders(const OperationContext& /*context*/,
+                               wire::ElectLeadersRequest request,
                                wire::Reply<wire::ElectLeadersResponse> reply) {
-  operate(context, request, reply, controller::elect_leaders);
+  if (!is_active()) return reply(refused(request, ErrorCode::kNotController));
+  if (is_out_of_time(request)) {
+    ++counts_.operations_timed_out;
+    return reply(refused(request, ErrorCode::kRequestTimedOut));
+  }
+  elect_in_parts(std::make_unique<LeaderElection>(*state_, std::move(request)), std::move(reply));
+}
+
+// Each part waits until the last one is committed, so that no node has to apply them all at once.
+void Controller::elect_in_parts(std::unique_ptr<LeaderElection> election,
+                                wire::Reply<wire::ElectLeadersResponse> reply) {
+  if (!append(election->decide(fresh_state(), timers_.slice_size(kElectionsPerPart)), false))
+    return reply(election->refusal());
+  auto go_on = [this, election = std::move(election),
+                reply = std::move(reply)](bool is_still_active) mutable {
+    if (!is_still_active) return reply(election->refusal());
+    if (election->is_decided()) return reply(election->take_response());
+    defer("electing leaders",
+          [this, election = std::move(election), reply = std::move(reply)](bool may_go_on) mutable {
+            may_go_on ? elect_in_parts(std::move(election), std::move(reply))
+                      : reply(election->refusal());
+          });
+  };
+  when_committed(std::move(go_on));
+}
+
+void Controller::defer(const char* work, wire::Callback<void(bool is_active)> step) {
+  const auto deferred = deferred_.insert(deferred_.end(), {kNoTimer, std::move(step)});
+  deferred->timer = timers_.defer(work, [this, deferred] {
+    auto due = std::move(deferred->step);
+    deferred_.erase(deferred);
+    due(true);
+  });
 }
 
 void Controller::unregister_broker(const OperationContext& context,
@@ -386,6 +423,10 @@ void Controller::resign() {
   timers_.cancel(std::exchange(growth_timer_, kNoTimer));
   auto waiting = std::exchange(pending_, {});
   for (Pending& pending : waiting) pending.finish(false);
+  for (Deferred& deferred : std::exchange(deferred_, {})) {
+    timers_.cancel(deferred.timer);
+    deferred.step(false);
+  }
 }
 
 void Controller::schedule_session_check() {

@@ -14,6 +14,7 @@
 
 #include <deque>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,6 +54,8 @@
 #include "wire/base/reply.h"
 
 namespace cluster::controller {
+
+class LeaderElection;
 
 // Since the process began.
 struct ControllerCounts {
@@ -177,9 +180,19 @@ class Controller final : public metadata::MetadataLogListener {
     wire::Callback<void(bool committed)> finish;
   };
 
+  // The next part of an operation, which waits for its turn.
+  struct Deferred {
+    TimerId timer;
+    wire::Callback<void(bool is_active)> step;
+  };
+
   template <typename Request, typename Response, typename Decide>
   void operate(const OperationContext& context, const Request& request,
                wire::Reply<Response>& reply, Decide decide);
+  void elect_in_parts(std::unique_ptr<LeaderElection> election,
+                      wire::Reply<wire::ElectLeadersResponse> reply);
+  // Calls step(true) as background work, or step(false) when the controller resigns.
+  void defer(const char* work, wire::Callback<void(bool is_active)> step);
   // Brings clock and log end of the state up to date before a decision.
   ControllerState& fresh_state();
   TokenState token_state() const { return {tokens_, *state_->image, clock_.wall_ms()}; }
@@ -215,6 +228,7 @@ class Controller final : public metadata::MetadataLogListener {
   wire::Offset appended_ = -1;   // the last record of ours
   wire::Offset committed_ = -1;  // the last record that a majority has
   std::deque<Pending> pending_;  // by offset
+  std::list<Deferred> deferred_;
   TimerId session_timer_ = kNoTimer;
   wire::DurationMs session_check_ms_ = 0;  // when session_timer_ fires
   TimerId unclean_election_timer_ = kNoTimer;

@@ -11,7 +11,6 @@
 #include "cluster/controller/state.h"
 #include "wire/api/alter_partition.h"
 #include "wire/api/create_partitions.h"
-#include "wire/api/elect_leaders.h"
 
 namespace cluster::controller {
 
@@ -34,9 +33,6 @@ Decision<wire::CreatePartitionsResponse> create_partitions(
 Decision<wire::AlterPartitionResponse> alter_partition(const ControllerState& state,
                                                        const OperationContext& context,
                                                        const wire::AlterPartitionRequest& request);
-Decision<wire::ElectLeadersResponse> elect_leaders(const ControllerState& state,
-                                                   const OperationContext& context,
-                                                   const wire::ElectLeadersRequest& request);
 
 // A change of brokers and what it means for partitions.
 struct LeadershipCause {

@@ -1,5 +1,8 @@
 #include "cmd/client/admin/acls.h"
 
+#include <algorithm>
+#include <tuple>
+
 #include "wire/api/create_acls.h"
 #include "wire/api/delete_acls.h"
 #include "wire/api/describe_acls.h"
@@ -47,6 +50,10 @@ wire::Result<std::vector<AclImage>> describe_acls(Client& client, const AclFilte
                       .permission_type = acl.permission_type});
     }
   }
+  // Brokers list resources in any order.
+  std::ranges::stable_sort(acls, {}, [](const AclImage& acl) {
+    return std::tie(acl.resource_type, acl.resource_name, acl.pattern_type);
+  });
   return acls;
 }
 

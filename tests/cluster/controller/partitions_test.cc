@@ -429,6 +429,55 @@ TEST_F(ThreeReplicas, PreferredElectionGivesLeadershipBack) {
             ErrorCode::kElectionNotNeeded);
 }
 
+class ManyElections : public ThreeReplicas {
+ protected:
+  static constexpr int32_t kPartitions = 1'500;
+
+  // Broker 1 is in sync with all partitions of `wide`, and leads none.  Then all are to be elected.
+  ManyElections() {
+    cluster_.create("wide", kPartitions, 3);
+    fence(1);
+    unfence(1);
+    for (int32_t index = 0; index < kPartitions; ++index) {
+      const metadata::PartitionImage wide = cluster_.partition("wide", index);
+      wire::AlterPartitionRequest request = change_isr({1, 2, 3});
+      request.broker_id = wide.leader;
+      request.broker_epoch = cluster_.image().broker(wide.leader)->epoch;
+      request.topics[0].topic_id = cluster_.image().topic("wide")->id;
+      auto& change = request.topics[0].partitions[0];
+      change.partition_index = index;
+      change.leader_epoch = wide.leader_epoch;
+      change.partition_epoch = wide.partition_epoch;
+      alter(std::move(request));
+    }
+    wire::ElectLeadersRequest request;
+    request.topic_partitions.reset();
+    cluster_.controller.elect_leaders(
+        {}, request,
+        wire::Reply<wire::ElectLeadersResponse>(
+            [this](std::optional<wire::ElectLeadersResponse> response) {
+              response_ = std::move(response);
+            }));
+  }
+
+  std::optional<wire::ElectLeadersResponse> response_;
+};
+
+TEST_F(ManyElections, AreDecidedInSeveralTurns) {
+  EXPECT_FALSE(response_.has_value());
+  cluster_.timers.run_due();
+  ASSERT_TRUE(response_.has_value());
+  EXPECT_EQ(response_->replica_election_results.at(1).partition_result.size(), kPartitions / 3U);
+  for (int32_t index = 0; index < kPartitions; ++index)
+    EXPECT_TRUE(cluster_.partition("wide", index).has_preferred_leader());
+}
+
+TEST_F(ManyElections, EndWhenTheControllerResigns) {
+  cluster_.log.elect(FakeMetadataLog::kSelf + 1);
+  ASSERT_TRUE(response_.has_value());
+  EXPECT_EQ(response_->error_code, ErrorCode::kNotController);
+}
+
 TEST_F(ThreeReplicas, LeadershipGoesBackByItselfInTime) {
   fence(1);
   unfence(1);
