@@ -69,12 +69,18 @@ void read_streams_options(const config::BrokerConfig& config, groups::GroupOptio
       wire::join(config.get_list("group.streams.rack.aware.assignment.tags"), ",");
 }
 
+// By a reset, an advance of the clock or a restart.
+bool forgets_running_clients(const config::BrokerConfig& config) {
+  return config.get_bool("odradek.test.control") ||
+         config.durability() == config::Durability::kMemory;
+}
+
 }  // namespace
 
 groups::GroupOptions group_options(const config::BrokerConfig& config) {
   groups::GroupOptions options;
   options.node_id = config.node_id();
-  if (config.get_bool("odradek.test.control") || config.durability() == config::Durability::kMemory)
+  if (forgets_running_clients(config))
     options.missing_group_error = wire::ErrorCode::kUnknownMemberId;
   options.group_min_session_timeout_ms = config.get_int("group.min.session.timeout.ms");
   options.group_max_session_timeout_ms = config.get_int("group.max.session.timeout.ms");
@@ -98,6 +104,7 @@ groups::GroupOptions group_options(const config::BrokerConfig& config) {
 
 transactions::TransactionOptions transaction_options(const config::BrokerConfig& config) {
   transactions::TransactionOptions options;
+  options.adopts_producers = forgets_running_clients(config);
   options.transaction_max_timeout_ms = config.get_int("transaction.max.timeout.ms");
   options.transactional_id_expiration_ms = config.get_int("transactional.id.expiration.ms");
   options.request_timeout_ms = config.get_int("request.timeout.ms");

@@ -173,8 +173,9 @@ void TransactionCoordinator::add_partitions(AddTransaction transaction, int16_t 
   }
   const Lookup found = id.empty() ? Lookup{nullptr, ErrorCode::kInvalidRequest} : shard_for(id);
   if (transaction.verify_only) {
-    return done(found.shard == nullptr ? add_result(id, all_with(request.partitions, found.error))
-                                       : add_result(id, found.shard->verify_added(id, request)));
+    const auto errors = found.shard == nullptr ? all_with(request.partitions, found.error)
+                                               : found.shard->verify_added(id, request);
+    if (errors) return done(add_result(id, *errors));
   }
   if (found.shard == nullptr) return done(as_listed(transaction, found.error));
   found.shard->add(

@@ -18,6 +18,9 @@ struct TransactionOptions {
   // How long the removal of expired ids may wait for its commit.  What changes a transaction may wait
   // as long as the transaction.
   wire::DurationMs request_timeout_ms = 30'000;
+  // A broker for tests forgets transactional ids while their producers run.  It takes them in again,
+  // because INVALID_PRODUCER_ID_MAPPING would end them.
+  bool adopts_producers = false;
 };
 
 }  // namespace cluster::transactions

@@ -51,6 +51,7 @@ TransactionShard::TransactionShard(const TransactionOptions& options, Transactio
                   leader_epoch),
       upkeep_({options, ports.clock, timers_, outbox_, runtime_, transactions_},
               [this](const std::string& id) { abort_timed_out(id); }),
+      adoption_(options),
       self_(std::make_shared<TransactionShard*>(this)) {}
 
 TransactionShard::~TransactionShard() {
@@ -151,6 +152,14 @@ Transaction* TransactionShard::find_or_create(const std::string& id, const InitR
   return &transactions_.create(id, std::move(created));
 }
 
+Transaction* TransactionShard::find_or_adopt(const std::string& id,
+                                             const ProducerIdAndEpoch& producer) {
+  if (Transaction* found = transactions_.find(id)) return found;
+  if (runtime_.state().damaged()) return nullptr;
+  auto adopted = adoption_.adopt(id, producer, clock_.wall_ms());
+  return adopted ? &transactions_.create(id, *std::move(adopted)) : nullptr;
+}
+
 void TransactionShard::init_with(const std::string& id, const InitRequest& request,
                                  std::optional<wire::ProducerId> fresh, InitDone done) {
   Transaction* transaction = find_or_create(id, request, fresh);
@@ -211,7 +220,7 @@ void TransactionShard::add(const std::string& id, const AddRequest& request,
 
 void TransactionShard::add_now(const std::string& id, const AddRequest& request,
                                wire::Callback<void(ErrorCode)> done) {
-  Transaction* transaction = transactions_.find(id);
+  Transaction* transaction = find_or_adopt(id, request.producer);
   if (transaction == nullptr) return done(runtime_.if_intact(ErrorCode::kInvalidProducerIdMapping));
   AddDecision decision = decide_add(*transaction, request, clock_.wall_ms());
   if (const auto* refusal = std::get_if<Refusal>(&decision)) return done(refusal->error);
@@ -222,12 +231,13 @@ void TransactionShard::add_now(const std::string& id, const AddRequest& request,
                 });
 }
 
-std::map<TopicPartition, ErrorCode> TransactionShard::verify_added(const std::string& id,
-                                                                   const AddRequest& request) {
+std::optional<std::map<TopicPartition, ErrorCode>> TransactionShard::verify_added(
+    const std::string& id, const AddRequest& request) {
   coordinator::Outbox::Turn turn(outbox_);
-  if (const Transaction* transaction = transactions_.find(id)) {
-    return verify(*transaction, request);
-  }
+  const Transaction* const transaction = transactions_.find(id);
+  if (!runtime_.state().damaged() && adoption_.may_lack_partitions(id, transaction))
+    return std::nullopt;
+  if (transaction != nullptr) return verify(*transaction, request);
   std::map<TopicPartition, ErrorCode> errors;
   for (const TopicPartition& partition : request.partitions) {
     errors[partition] = runtime_.if_intact(ErrorCode::kInvalidProducerIdMapping);
@@ -242,7 +252,7 @@ void TransactionShard::end(const std::string& id, const EndRequest& request, End
 
 void TransactionShard::end_with(const std::string& id, const EndRequest& request,
                                 std::optional<wire::ProducerId> fresh, EndDone done) {
-  Transaction* transaction = transactions_.find(id);
+  Transaction* transaction = find_or_adopt(id, request.producer);
   if (transaction == nullptr)
     return done({runtime_.if_intact(ErrorCode::kInvalidProducerIdMapping), {}});
   EndDecision decision = decide_end(*transaction, request, fresh, clock_.wall_ms());
@@ -266,6 +276,7 @@ void TransactionShard::end_with(const std::string& id, const EndRequest& request
 
 void TransactionShard::write_end(const std::string& id, int16_t client_version, EndChange change,
                                  EndDone done) {
+  adoption_.on_ended(id);
   const bool keeps_epoch_if_failed = change.is_fence && client_version < kEpochBumpVersion;
   writer_.write(id, std::move(change.next),
                 [this, id, client_version, keeps_epoch_if_failed,
@@ -309,6 +320,8 @@ void TransactionShard::fence_timed_out(const std::string& id,
       transaction->committed().state != TransactionState::kOngoing) {
     return;
   }
+  adoption_.on_timed_out(
+      id, {transaction->committed().producer_id, transaction->committed().producer_epoch});
   EndRequest abort;
   abort.producer = {transaction->committed().producer_id, transaction->prepare_fence()};
   abort.from_client = false;

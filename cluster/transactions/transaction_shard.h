@@ -11,6 +11,7 @@
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
+#include "cluster/transactions/producer_adoption.h"
 #include "cluster/transactions/transaction_completion.h"
 #include "cluster/transactions/transaction_coordinator.h"
 #include "cluster/transactions/transaction_decisions.h"
@@ -48,8 +49,9 @@ class TransactionShard {
   void init(const std::string& id, const InitRequest& request, InitDone done);
   void add(const std::string& id, const AddRequest& request,
            wire::Callback<void(wire::ErrorCode)> done);
-  std::map<TopicPartition, wire::ErrorCode> verify_added(const std::string& id,
-                                                         const AddRequest& request);
+  // Nothing: they are to be added instead (producer_adoption.h).
+  std::optional<std::map<TopicPartition, wire::ErrorCode>> verify_added(const std::string& id,
+                                                                        const AddRequest& request);
   using EndDone = wire::Callback<void(EndAnswer)>;
   void end(const std::string& id, const EndRequest& request, EndDone done);
 
@@ -68,6 +70,7 @@ class TransactionShard {
   // Nothing of it is on its way to the log.
   bool is_settled(const std::string& id);
 
+  Transaction* find_or_adopt(const std::string& id, const ProducerIdAndEpoch& producer);
   void init_with(const std::string& id, const InitRequest& request,
                  std::optional<wire::ProducerId> fresh, InitDone done);
   Transaction* find_or_create(const std::string& id, const InitRequest& request,
@@ -97,6 +100,7 @@ class TransactionShard {
   TransactionWriter writer_;
   TransactionCompletion completion_;
   TransactionUpkeep upkeep_;
+  ProducerAdoption adoption_;
   // Producer ids that come after this is gone find it empty.
   std::shared_ptr<TransactionShard*> self_;
 };

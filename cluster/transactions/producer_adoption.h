@@ -1,0 +1,47 @@
+// A broker for tests takes in a producer whose transactional id it has forgotten: after a reset, after an
+// advance of the clock beyond the id's expiry, or after a restart in memory.
+//
+// Belongs to a TransactionShard.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include <absl/container/flat_hash_map.h>
+#include <absl/container/flat_hash_set.h>
+
+#include "cluster/transactions/transaction.h"
+#include "cluster/transactions/transaction_options.h"
+
+namespace cluster::transactions {
+
+class ProducerAdoption {
+ public:
+  // REQUIRES: options outlive this.
+  explicit ProducerAdoption(const TransactionOptions& options) : options_(options) {}
+
+  // The state to begin an unknown id with: an open transaction, since the producer may be in the middle
+  // of one.  Nothing if the producer is to be refused.
+  std::optional<TransactionMetadata> adopt(const std::string& id,
+                                           const ProducerIdAndEpoch& producer,
+                                           wire::TimestampMs now_ms);
+  // Whether the producer may have added partitions that the coordinator has forgotten.
+  bool may_lack_partitions(const std::string& id, const Transaction* known) const;
+
+  void on_ended(const std::string& id) { unfinished_.erase(id); }
+  // Its producer must never commit the rest of the transaction.
+  void on_timed_out(const std::string& id, const ProducerIdAndEpoch& producer);
+
+ private:
+  // Beyond so many, no producer is adopted.
+  static constexpr size_t kTimedOutMax = 10'000;
+
+  bool is_on() const { return options_.adopts_producers && timed_out_.size() < kTimedOutMax; }
+
+  const TransactionOptions& options_;
+  absl::flat_hash_set<std::string> unfinished_;  // still in the transaction of their adoption
+  absl::flat_hash_map<std::string, ProducerIdAndEpoch> timed_out_;
+};
+
+}  // namespace cluster::transactions
