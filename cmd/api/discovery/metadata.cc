@@ -243,13 +243,14 @@ ErrorCode read_topics(PendingMetadata& pending) {
   const auto& topics = pending.request.topics;
   pending.all_topics = !topics || (pending.version == 0 && topics->empty());
   if (pending.all_topics) return ErrorCode::kNone;
-  std::set<std::string> names;
+  std::set<std::string_view> names;
   std::set<wire::Uuid> ids;
   for (const auto& topic : *topics) {
     if (pending.version < 12 && (!topic.name || !topic.topic_id.is_zero()))
       return ErrorCode::kInvalidRequest;
     if (!topic.topic_id.is_zero()) ids.insert(topic.topic_id);
-    if (topic.name && names.insert(*topic.name).second) pending.names.push_back(*topic.name);
+    if (topic.name && (topics->size() == 1 || names.insert(*topic.name).second))
+      pending.names.push_back(*topic.name);
   }
   // A topic without name and id: Apache fails on the null.
   const bool is_nameless =
@@ -328,10 +329,12 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
     return reply(std::move(response));
   }
   watch(context, *pending);
-  if (const auto& registry = context.services.clients.registry)
-    registry->note_missing(context, missing_names(*pending), may_create(*pending));
-  auto missing = may_create(*pending) ? missing_names(*pending) : std::vector<std::string>();
-  if (missing.empty()) return respond(std::move(pending), {}, std::move(reply));
+  const auto& registry = context.services.clients.registry;
+  std::vector<std::string> missing;
+  if (registry || pending->request.allow_auto_topic_creation) missing = missing_names(*pending);
+  const bool creates = !missing.empty() && may_create(*pending);
+  if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
+  if (!creates) return respond(std::move(pending), {}, std::move(reply));
   context.services.topic_creator->create_automatic(
       context, missing,
       [pending = std::move(pending),
