@@ -181,9 +181,11 @@ void ReplicaSet::apply_change(const wire::Uuid& topic_id, wire::PartitionIndex i
   if (!strays_checked_ && (wanted->directory(services_.node_id) == wire::kUnassignedDirectory ||
                            directories_.has_lost({replicas.name, index})))
     replicas.unlocated.insert(index);
-  // It comes back: from its leader, as any other.
-  if (released_partitions_.contains({topic_id, index}))
+  // It comes back: from its leader, as any other, once that has the last records.
+  if (released_partitions_.contains({topic_id, index})) {
+    if (is_handing_over({topic_id, index})) return;
     remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
+  }
   if (replicas.partitions.contains(index)) return apply_partition(replicas, index, *wanted, *image);
   log_changes_.add(kOpenMicros, [this, topic_id, index] { open_if_assigned(topic_id, index); });
   if (was_behind_) log_changes_.start(0);

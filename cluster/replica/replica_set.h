@@ -162,6 +162,7 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // The replica has left this broker.  What has led until now stays for a moment, for its successor.
   void release_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                          const metadata::PartitionImage& wanted);
+  bool is_handing_over(const HandOvers::Key& key) const;
   void remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index);
   // Opens or creates the log; null, and one log line, if that failed.
   std::shared_ptr<Partition> open_partition(const TopicReplicas& replicas,

@@ -91,11 +91,12 @@ void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex
   const std::pair key{replicas.id, index};
   if (released_partitions_.contains(key)) return;
   const auto found = replicas.partitions.find(index);
-  const bool has_successor = found != replicas.partitions.end() && found->second->is_leader() &&
-                             wanted.has_leader() && fetchers_ != nullptr &&
-                             listener_of(replicas.name) == nullptr;
+  const bool has_successor =
+      found != replicas.partitions.end() && (found->second->is_leader() || is_handing_over(key)) &&
+      wanted.has_leader() && fetchers_ != nullptr && listener_of(replicas.name) == nullptr;
   if (!has_successor) return remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
   moves_.cancel(found->second->name());
+  fetchers_->unfollow(*found->second);
   found->second->follow(wanted);
   found->second->retire();
   remove_after_hand_over(replicas, index);
@@ -104,9 +105,9 @@ void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex
 void ReplicaSet::remove_after_hand_over(TopicReplicas& replicas, wire::PartitionIndex index) {
   released_partitions_[{replicas.id, index}] =
       services_.timers.schedule(HandOvers::kSilenceMs, [this, &replicas, index] {
-        if (services_.hand_overs.is_open({replicas.id, index}, services_.clock.monotonic_ms()))
-          return remove_after_hand_over(replicas, index);
+        if (is_handing_over({replicas.id, index})) return remove_after_hand_over(replicas, index);
         remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);
+        open_if_assigned(replicas.id, index);
       });
 }
 
@@ -116,6 +117,10 @@ void ReplicaSet::expect_successors() {
     services_.hand_overs.extend({partition->topic_id(), partition->name().partition},
                                 services_.clock.monotonic_ms());
   }
+}
+
+bool ReplicaSet::is_handing_over(const HandOvers::Key& key) const {
+  return services_.hand_overs.is_open(key, services_.clock.monotonic_ms());
 }
 
 bool ReplicaSet::is_handing_over() const {

@@ -96,6 +96,17 @@ class LeaderChangeTest : public ReplicaSetTest {
     publish(std::move(delta), 3);
   }
 
+  // With acks=1, and another replica that lacks it.
+  std::shared_ptr<Partition> append_uncommitted() {
+    elect(kThisBroker, {kThisBroker, kOtherBroker});
+    auto partition = replicas_->find("tweets", 0);
+    wire::RecordBatchBuilder builder{wire::BatchOptions()};
+    builder.append(0, "key", "value");
+    partition->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+                      [](const auto&) {});
+    return partition;
+  }
+
   SilentTransport transport_;
   InSyncChanges changes_{{.timers = timers_,
                           .transport = transport_,
@@ -137,6 +148,24 @@ TEST_F(LeaderChangeTest, ItStaysWhileItsSuccessorAsksForRecords) {
   }
   timers_.advance(1'000);
   EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+}
+
+TEST_F(LeaderChangeTest, AFormerLeaderThatLeavesKeepsItsLastRecords) {
+  const auto partition = append_uncommitted();
+  elect(kOtherBroker, {kThisBroker, kOtherBroker});
+  elect(kOtherBroker, {kOtherBroker});
+  ASSERT_NE(partition->log(), nullptr);
+  timers_.advance(1'000);
+  EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
+}
+
+TEST_F(LeaderChangeTest, AReplicaThatComesBackWaitsForItsSuccessor) {
+  const auto partition = append_uncommitted();
+  elect(kOtherBroker, {kOtherBroker});
+  elect(kOtherBroker, {kOtherBroker, kThisBroker});
+  ASSERT_NE(partition->log(), nullptr);
+  timers_.advance(1'000);
+  EXPECT_EQ(replicas_->find("tweets", 0)->state(), ReplicaState::kFollower);
 }
 
 TEST_F(LeaderChangeTest, AReplicaThatComesBackBeginsAnew) {
