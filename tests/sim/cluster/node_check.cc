@@ -176,7 +176,11 @@ void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& 
     world_.trace("node {} leads {} in epoch {}, log start {}, end {}, high watermark {}", node,
                  committed.name(), known.led_epoch, log->log_start_offset(), log->log_end_offset(),
                  high_watermark);
-    if (log->log_end_offset() < committed.end() && world_.leads_with_known_loss(node))
+    // Producers that have waited for the take-over have appended already.
+    const auto& epochs = log->leader_epochs().entries();
+    const wire::Offset inherited_end =
+        epochs.empty() ? log->log_end_offset() : epochs.back().start_offset;
+    if (inherited_end < committed.end() && world_.leads_with_known_loss(node))
       return world_.history.abandon();
     world_.history.on_leader(node, committed, known.led_epoch, log->log_end_offset());
   }
