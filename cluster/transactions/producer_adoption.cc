@@ -1,5 +1,7 @@
 #include "cluster/transactions/producer_adoption.h"
 
+#include <algorithm>
+
 namespace cluster::transactions {
 
 std::optional<TransactionMetadata> ProducerAdoption::adopt(const std::string& id,
@@ -7,13 +9,15 @@ std::optional<TransactionMetadata> ProducerAdoption::adopt(const std::string& id
                                                            wire::TimestampMs now_ms) {
   if (!is_on() || producer.id < 0 || producer.epoch < 0 || producer.epoch > kLastClientEpoch)
     return std::nullopt;
-  if (const auto late = timed_out_.find(id); late != timed_out_.end() && late->second == producer)
-    return std::nullopt;
+  const auto expired = expired_.find(id);
+  if (expired != expired_.end() && expired->second.producer != producer) return std::nullopt;
   unfinished_.insert(id);
   TransactionMetadata adopted;
   adopted.producer_id = producer.id;
   adopted.producer_epoch = producer.epoch;
-  adopted.timeout_ms = options_.transaction_max_timeout_ms;  // only InitProducerId has its own
+  adopted.timeout_ms = expired != expired_.end()
+                           ? expired->second.timeout_ms
+                           : std::min(kUsualTimeoutMs, options_.transaction_max_timeout_ms);
   adopted.state = TransactionState::kOngoing;
   adopted.start_ms = adopted.last_update_ms = now_ms;
   return adopted;
@@ -23,8 +27,8 @@ bool ProducerAdoption::may_lack_partitions(const std::string& id, const Transact
   return known == nullptr ? is_on() : unfinished_.contains(id);
 }
 
-void ProducerAdoption::on_timed_out(const std::string& id, const ProducerIdAndEpoch& producer) {
-  if (is_on()) timed_out_[id] = producer;
+void ProducerAdoption::on_expired(const std::string& id, const TransactionMetadata& last) {
+  if (is_on()) expired_[id] = {{last.producer_id, last.producer_epoch}, last.timeout_ms};
 }
 
 }  // namespace cluster::transactions

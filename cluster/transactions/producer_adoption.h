@@ -30,18 +30,25 @@ class ProducerAdoption {
   bool may_lack_partitions(const std::string& id, const Transaction* known) const;
 
   void on_ended(const std::string& id) { unfinished_.erase(id); }
-  // Its producer must never commit the rest of the transaction.
-  void on_timed_out(const std::string& id, const ProducerIdAndEpoch& producer);
+  // Only its last producer may come back: an earlier one was fenced, or has timed out.
+  void on_expired(const std::string& id, const TransactionMetadata& last);
 
  private:
   // Beyond so many, no producer is adopted.
-  static constexpr size_t kTimedOutMax = 10'000;
+  static constexpr size_t kExpiredMax = 100'000;
+  // The default of all clients.  Only InitProducerId tells a producer's own.
+  static constexpr int32_t kUsualTimeoutMs = 60'000;
 
-  bool is_on() const { return options_.adopts_producers && timed_out_.size() < kTimedOutMax; }
+  struct Expired {
+    ProducerIdAndEpoch producer;
+    int32_t timeout_ms = 0;
+  };
+
+  bool is_on() const { return options_.adopts_producers && expired_.size() < kExpiredMax; }
 
   const TransactionOptions& options_;
   absl::flat_hash_set<std::string> unfinished_;  // still in the transaction of their adoption
-  absl::flat_hash_map<std::string, ProducerIdAndEpoch> timed_out_;
+  absl::flat_hash_map<std::string, Expired> expired_;
 };
 
 }  // namespace cluster::transactions

@@ -49,9 +49,9 @@ TransactionShard::TransactionShard(const TransactionOptions& options, Transactio
               }),
       completion_({ports.clock, timers_, outbox_, markers, transactions_, writer_}, partition,
                   leader_epoch),
-      upkeep_({options, ports.clock, timers_, outbox_, runtime_, transactions_},
-              [this](const std::string& id) { abort_timed_out(id); }),
       adoption_(options),
+      upkeep_({options, ports.clock, timers_, outbox_, runtime_, transactions_, adoption_},
+              [this](const std::string& id) { abort_timed_out(id); }),
       self_(std::make_shared<TransactionShard*>(this)) {}
 
 TransactionShard::~TransactionShard() {
@@ -320,8 +320,6 @@ void TransactionShard::fence_timed_out(const std::string& id,
       transaction->committed().state != TransactionState::kOngoing) {
     return;
   }
-  adoption_.on_timed_out(
-      id, {transaction->committed().producer_id, transaction->committed().producer_epoch});
   EndRequest abort;
   abort.producer = {transaction->committed().producer_id, transaction->prepare_fence()};
   abort.from_client = false;

@@ -99,8 +99,8 @@ class TransactionShard {
   WaitingRequests waiting_;
   TransactionWriter writer_;
   TransactionCompletion completion_;
-  TransactionUpkeep upkeep_;
   ProducerAdoption adoption_;
+  TransactionUpkeep upkeep_;
   // Producer ids that come after this is gone find it empty.
   std::shared_ptr<TransactionShard*> self_;
 };

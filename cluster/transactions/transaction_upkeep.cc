@@ -117,6 +117,7 @@ void TransactionUpkeep::forget(std::vector<std::string> ids) {
       Transaction* transaction = parts_.transactions.find_in_use(id);
       if (transaction == nullptr || !transaction->is_pending(TransactionState::kDead)) continue;
       if (error == ErrorCode::kNone) {
+        parts_.adoption.on_expired(id, transaction->committed());
         parts_.transactions.erase(id);
       } else {
         // The next walk finds them again.

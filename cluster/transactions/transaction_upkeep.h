@@ -11,6 +11,7 @@
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/coordinator/outbox.h"
 #include "cluster/coordinator/partition_runtime.h"
+#include "cluster/transactions/producer_adoption.h"
 #include "cluster/transactions/transaction_options.h"
 #include "cluster/transactions/transaction_table.h"
 #include "wire/base/callback.h"
@@ -27,6 +28,7 @@ class TransactionUpkeep {
     coordinator::Outbox& outbox;
     coordinator::PartitionRuntime& runtime;
     TransactionTable& transactions;
+    ProducerAdoption& adoption;
   };
   // `abort_timed_out` ends an ongoing transaction in the coordinator's name.
   // REQUIRES: every part outlives this.

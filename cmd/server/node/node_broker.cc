@@ -5,6 +5,7 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/coordinator/partition_hash.h"
+#include "cluster/options/coordinator_options.h"
 #include "cluster/options/lifecycle_options.h"
 #include "cluster/options/replica_options.h"
 #include "cluster/replica/directories/directory_assignments.h"
@@ -266,9 +267,19 @@ void NodeBroker::make_transaction_verifier() {
                    .timers = timers_,
                    .transport = transport_,
                    .coordinator_of = [this](const std::string& transactional_id) {
+                     ensure_transaction_topic();
                      return transaction_coordinator(*services_.image, transactional_id);
                    }});
   services_.records.transaction_verifier = transaction_verifier_.get();
+}
+
+// FindCoordinator creates it.  But Java's producer does not ask again after a reset.
+void NodeBroker::ensure_transaction_topic() {
+  const std::string name(cluster::transactions::kTransactionTopic);
+  if (services_.image->topic(name) != nullptr ||
+      !cluster::options::transaction_options(config_).adopts_producers)
+    return;
+  services_.topic_creator->create_internal(name, [](const api::TopicCreator::Failures&) {});
 }
 
 void NodeBroker::make_coordinators() {

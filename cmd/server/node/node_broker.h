@@ -97,6 +97,7 @@ class NodeBroker {
   void watch_directories();
   void on_directory_failed(storage::LogDirectory& directory);
   void make_transaction_verifier();
+  void ensure_transaction_topic();
   void make_coordinators();
   void make_share_sessions();
   // From the controllers and its followers; else empty.

@@ -43,5 +43,15 @@ TEST_F(ProducerAdoptionTest, AProducerThatHasTimedOutCannotCommitTheRest) {
   EXPECT_EQ(end(late, true)->error_code, ErrorCode::kInvalidProducerIdMapping);
 }
 
+TEST_F(ProducerAdoptionTest, OnlyTheLastProducerOfAnExpiredIdComesBack) {
+  const ProducerIdAndEpoch zombie = producer();
+  const auto last = init("tx", {}, 5'000);
+  timers_.advance(options_.transactional_id_expiration_ms + options_.remove_expired_interval_ms);
+  ASSERT_EQ(describe().error_code, ErrorCode::kTransactionalIdNotFound);
+  EXPECT_EQ(add(zombie), ErrorCode::kInvalidProducerIdMapping);
+  EXPECT_EQ(add({last->producer_id, last->producer_epoch}), ErrorCode::kNone);
+  EXPECT_EQ(describe().transaction_timeout_ms, 5'000);
+}
+
 }  // namespace
 }  // namespace cluster::transactions
