@@ -106,6 +106,8 @@ struct Services {
     cluster::share_state::Persister* share_persister = nullptr;
     cluster::Transport* transport =
         nullptr;  // to the leaders of partitions, for a share group's lag
+    // This broker's session has run out, so others may have taken over what it coordinates.
+    std::function<bool()> may_be_replaced = [] { return false; };
   };
 
   // The metadata quorum and what decides about the cluster: of the role `controller`.

@@ -4,8 +4,8 @@
 
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/api/transactions/coordinator_errors.h"
 #include "cmd/api/transactions/handlers.h"
-#include "cmd/api/transactions/producer_fenced.h"
 
 namespace api {
 
@@ -15,7 +15,7 @@ void handle_add_offsets_to_txn(RequestContext& context, wire::AddOffsetsToTxnReq
       context.services.coordinators.groups->partition_for(request.group_id);
   context.services.coordinators.transactions->add_offsets(
       std::move(request), offsets_partition,
-      with_known_errors(std::move(reply), context.api_version, kFencedVersion));
+      with_known_errors(context.services, std::move(reply), context.api_version, kFencedVersion));
 }
 
 }  // namespace api

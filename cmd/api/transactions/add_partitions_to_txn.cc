@@ -10,8 +10,8 @@
 #include "cluster/metadata/image.h"
 #include "cluster/transactions/transaction_coordinator.h"
 #include "cmd/api/internal_topics.h"
+#include "cmd/api/transactions/coordinator_errors.h"
 #include "cmd/api/transactions/handlers.h"
-#include "cmd/api/transactions/producer_fenced.h"
 
 namespace api {
 namespace {
@@ -72,14 +72,15 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
 // Gathers the results of the transactions of one request; responds with the last one.
 class AddResults {
  public:
-  AddResults(size_t expected, int16_t version, wire::Reply<wire::AddPartitionsToTxnResponse> reply)
-      : missing_(expected), version_(version), reply_(std::move(reply)) {}
+  AddResults(const Services& services, size_t expected, int16_t version,
+             wire::Reply<wire::AddPartitionsToTxnResponse> reply)
+      : services_(services), missing_(expected), version_(version), reply_(std::move(reply)) {}
 
   void add(TransactionCoordinator::AddResult result) {
     for (auto& topic : result.topic_results) {
       for (auto& partition : topic.results_by_partition) {
         partition.partition_error_code =
-            known_to_client(partition.partition_error_code, version_, kFencedVersion);
+            known_to_client(services_, partition.partition_error_code, version_, kFencedVersion);
       }
     }
     if (version_ < kAddBatchVersion) {
@@ -91,6 +92,7 @@ class AddResults {
   }
 
  private:
+  const Services& services_;
   size_t missing_;
   int16_t version_;
   wire::AddPartitionsToTxnResponse response_;
@@ -125,7 +127,8 @@ void handle_add_partitions_to_txn(RequestContext& context, wire::AddPartitionsTo
   // Apache never responds to an empty batch.
   if (transactions.empty()) return reply({});
   const auto image = context.services.image;
-  const auto results = std::make_shared<AddResults>(transactions.size(), version, std::move(reply));
+  const auto results = std::make_shared<AddResults>(context.services, transactions.size(), version,
+                                                    std::move(reply));
   for (auto& transaction : transactions) {
     if (auto refused = refuse_partitions(*image, version, transaction)) {
       results->add(std::move(*refused));

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/api/transactions/coordinator_errors.h"
 #include "cmd/api/transactions/handlers.h"
-#include "cmd/api/transactions/producer_fenced.h"
 
 namespace api {
 
@@ -12,7 +12,8 @@ void handle_end_txn(RequestContext& context, wire::EndTxnRequest request,
                     wire::Reply<wire::EndTxnResponse> reply) {
   const int16_t version = context.api_version;
   context.services.coordinators.transactions->end_transaction(
-      std::move(request), version, with_known_errors(std::move(reply), version, kFencedVersion));
+      std::move(request), version,
+      with_known_errors(context.services, std::move(reply), version, kFencedVersion));
 }
 
 }  // namespace api

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/api/transactions/coordinator_errors.h"
 #include "cmd/api/transactions/handlers.h"
-#include "cmd/api/transactions/producer_fenced.h"
 
 namespace api {
 
@@ -13,8 +13,8 @@ void handle_init_producer_id(RequestContext& context, wire::InitProducerIdReques
                              wire::Reply<wire::InitProducerIdResponse> reply) {
   constexpr int16_t kInitFencedVersion = 4;
   context.services.coordinators.transactions->init_producer_id(
-      std::move(request),
-      with_known_errors(std::move(reply), context.api_version, kInitFencedVersion));
+      std::move(request), with_known_errors(context.services, std::move(reply), context.api_version,
+                                            kInitFencedVersion));
 }
 
 }  // namespace api

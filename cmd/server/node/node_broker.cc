@@ -301,6 +301,7 @@ void NodeBroker::make_coordinators() {
       config_);
   services_.coordinators.groups = &coordinators_->groups();
   services_.coordinators.transactions = &coordinators_->transactions();
+  services_.coordinators.may_be_replaced = [this] { return !why_not_active().empty(); };
   services_.coordinators.share = &coordinators_->share();
   services_.coordinators.share_persister = &coordinators_->persister();
   services_.coordinators.transport = &transport_;

@@ -64,6 +64,20 @@ class TransactionHandlersTest : public cluster::transactions::TransactionFixture
   UnusedSlot slot_;
 };
 
+TEST_F(TransactionHandlersTest, ACoordinatorThatMayBeReplacedEndsNoProducer) {
+  const ProducerIdAndEpoch known = producer();
+  wire::EndTxnRequest request;
+  request.transactional_id = "tx";
+  request.producer_id = known.id;
+  request.producer_epoch = known.epoch;
+  request.committed = true;
+  EXPECT_EQ(call(handle_end_txn, request, 3).error_code, ErrorCode::kInvalidTxnState);
+  services_.coordinators.may_be_replaced = [] { return true; };
+  EXPECT_EQ(call(handle_end_txn, request, 3).error_code, ErrorCode::kNotCoordinator);
+  ++request.producer_epoch;
+  EXPECT_EQ(call(handle_end_txn, request, 3).error_code, ErrorCode::kNotCoordinator);
+}
+
 TEST_F(TransactionHandlersTest, OldClientsHearOfFencingAsOfAnInvalidEpoch) {
   const ProducerIdAndEpoch first = producer();
   const ProducerIdAndEpoch old{first.id, static_cast<wire::ProducerEpoch>(first.epoch + 1)};
