@@ -184,6 +184,10 @@ void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& 
       return world_.history.abandon();
     world_.history.on_leader(node, committed, known.led_epoch, log->log_end_offset());
   }
+  // After a jump of the clock, a single replica may commit records and delete them within one turn.
+  if (world_.settings.replication_factor() == 1 && log->log_start_offset() > committed.end() &&
+      log->log_start_offset() <= high_watermark && known.directory == &log->directory())
+    return world_.history.abandon();
   const bool is_other_log = known.directory != &log->directory();
   if (is_other_log) {
     if (known.directory != nullptr) ++promoted_;
