@@ -16,6 +16,7 @@ dependencies:
   - krb5
   - libabseil
   - libboost-devel
+  - libprotobuf
   - libuv
   - lz4-c
   - nlohmann_json

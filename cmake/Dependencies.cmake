@@ -72,6 +72,23 @@ else()
   endforeach()
 endif()
 
+# Debian has no CMake files of libprotobuf, and the header of its parser in libprotoc-dev.  Its archive is taken, because the shared
+# library would slow the start of every command.
+add_library(deps_protobuf INTERFACE)
+find_package(protobuf CONFIG QUIET)
+if(protobuf_FOUND)
+  target_link_libraries(deps_protobuf INTERFACE protobuf::libprotobuf)
+else()
+  find_path(protobuf_headers google/protobuf/compiler/parser.h)
+  find_library(protobuf_library NAMES libprotobuf.a protobuf)
+  if(protobuf_headers AND protobuf_library)
+    target_include_directories(deps_protobuf SYSTEM INTERFACE "${protobuf_headers}")
+    target_link_libraries(deps_protobuf INTERFACE "${protobuf_library}")
+  else()
+    list(APPEND missing_libraries protobuf)
+  endif()
+endif()
+
 if(missing_libraries)
   list(JOIN missing_libraries ", " names)
   set(problem "These libraries are missing: ${names}.")

@@ -2,7 +2,7 @@
 # glibc's own resolver is in it, so that host names of /etc/hosts and DNS work; other name services of /etc/nsswitch.conf do not.
 list(TRANSFORM absl_components PREPEND absl_ OUTPUT_VARIABLE absl_modules)
 pkg_config_flags(library_flags --static --libs-only-L --libs-only-l
-  ${absl_modules} liblz4 libpcre2-8 libuv-static libxxhash libzstd openssl re2 rocksdb snappy yaml-cpp zlib)
+  ${absl_modules} liblz4 libpcre2-8 libuv-static libxxhash libzstd openssl protobuf re2 rocksdb snappy yaml-cpp zlib)
 set(can_link OFF)
 if(library_flags AND CMAKE_CROSSCOMPILING)
   set(can_link ON)  # the sysroot is Debian's

@@ -3,7 +3,7 @@ include("${PROJECT_SOURCE_DIR}/cmake/WebFiles.cmake")
 # Everything but the entry points is a library, so that tests link it.
 add_library(cmd STATIC)
 target_link_libraries(cmd PUBLIC cluster
-  PRIVATE deps_beast deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL CLI11::CLI11 nlohmann_json::nlohmann_json)
+  PRIVATE deps_beast deps_protobuf deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 # Ninja starts the batches in this order.  The long ones come first, so that no core waits at the end.
 add_batch(cmd node api/records api/groups api/discovery api/transactions api/access)
@@ -15,6 +15,9 @@ add_batch(cmd commands cli/admin cli/broker cli/control cli/records cli/perf)
 add_batch(cmd commands shims/kafka shims/kcat)
 add_batch(cmd commands shims cli/compose)
 add_batch(cmd commands cli)
+add_batch(cmd commands schema/protobuf)
+add_batch(cmd catching schema)
+add_batch(cmd node registry)
 add_batch(cmd node client)
 add_batch(cmd node security tls)
 add_batch(cmd catching console metrics)

@@ -50,6 +50,7 @@ add_batch(cmd_tests test cmd/cli cmd/shims)
 add_batch(cmd_tests test cmd/server/connections cmd/server/net cmd/server/runtime)
 add_batch(cmd_tests test cmd/server)
 add_batch(cmd_tests test cmd/client cmd/os)
+add_batch(cmd_tests test cmd/schema cmd/registry)
 add_batch(cmd_tests test cmd)
 add_dependencies(cmd_tests odradek_kerberos)  # beside them, as beside odradek
 

@@ -320,6 +320,12 @@ Status BrokerConfig::check_listeners() const {
     return invalid_config(fmt::format(
         "odradek.http.listener takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"", http));
   }
+  for (const std::string& registry : get_list("odradek.schema.registry.listener")) {
+    if (parse_host_and_port(registry)) continue;
+    return invalid_config(fmt::format(
+        "odradek.schema.registry.listener takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"",
+        registry));
+  }
   if (Status checked = check_assumed_protocol(*this); !checked.ok()) return checked;
   if (!is_broker_) return {};
   if (advertised_.empty()) {

@@ -238,10 +238,11 @@ void Controller::expire_delegation_token(const std::string& principal,
   });
 }
 
-void Controller::reset(const wire::CreateTopicsRequest& first_topics,
+void Controller::reset(const wire::CreateTopicsRequest& first_topics, std::string_view kept_topic,
                        wire::Callback<void(wire::Result<wire::Offset>)> done) {
   const wire::Error inactive{ErrorCode::kNotController, "this node is not the active controller"};
-  if (!is_active() || !append(reset_records(fresh_state()), false)) return done(inactive);
+  if (!is_active() || !append(reset_records(fresh_state(), kept_topic), false))
+    return done(inactive);
   constexpr int16_t kCreateTopicsVersion = 7;
   const auto created =
       controller::create_topics(fresh_state(), {.version = kCreateTopicsVersion}, first_topics);

@@ -136,7 +136,7 @@ class Controller final : public metadata::MetadataLogListener {
 
   // For tests (reset.h).  Creates `first_topics` in the same turn, before any client can.  `done` gets
   // the offset of the last record when that is committed.
-  void reset(const wire::CreateTopicsRequest& first_topics,
+  void reset(const wire::CreateTopicsRequest& first_topics, std::string_view kept_topic,
              wire::Callback<void(wire::Result<wire::Offset>)> done);
 
   // From brokers and controllers.

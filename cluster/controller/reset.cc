@@ -55,11 +55,13 @@ void reset_users(const ControllerState& state, std::vector<MetadataRecord>& reco
 
 }  // namespace
 
-std::vector<MetadataRecord> reset_records(const ControllerState& state) {
+std::vector<MetadataRecord> reset_records(const ControllerState& state,
+                                          std::string_view kept_topic) {
   const metadata::MetadataImage& image = *state.image;
   std::vector<MetadataRecord> records;
   reset_users(state, records);
   for (const auto& [id, topic] : image.topics().by_id()) {
+    if (topic->name == kept_topic) continue;
     wire::RemoveTopicRecord record;
     record.topic_id = id;
     records.push_back({record, 0});

@@ -67,6 +67,10 @@ class TransactionCoordinator;
 }
 }  // namespace cluster
 
+namespace console {
+class RegistryPort;
+}
+
 namespace api {
 
 class AccessControl;
@@ -128,7 +132,8 @@ struct Services {
     std::shared_ptr<cluster::telemetry::ClientInstances> telemetry;  // KIP-714
     // What clients have pushed.  Null without an HTTP port: then ApiVersions omits KIP-714's APIs.
     std::shared_ptr<cluster::telemetry::ClientSeries> telemetry_series;
-    std::shared_ptr<ClientRegistry> registry;  // null without the console
+    std::shared_ptr<ClientRegistry> registry;          // null without the console
+    console::RegistryPort* schema_registry = nullptr;  // null if it is off
     // The logins that a listener has now; null if it is gone.  Empty: they never change.
     std::function<std::shared_ptr<const security::SaslSettings>(const std::string& listener)>
         logins_of;

@@ -54,6 +54,7 @@ constexpr std::array kCommands = {
     Command{"topic", add_topic},
     Command{"produce", add_produce},
     Command{"consume", add_consume},
+    Command{"schema", add_schema},
     Command{"group", add_group},
     Command{"cluster", add_cluster},
     Command{"txn", add_txn},

@@ -49,6 +49,7 @@ void add_reset(CLI::App& app, int& exit_code);
 void add_doctor(CLI::App& app, int& exit_code);
 void add_perf(CLI::App& app, int& exit_code);
 void add_compose(CLI::App& app, int& exit_code);
+void add_schema(CLI::App& app, int& exit_code);
 void add_quota(CLI::App& app, int& exit_code);
 void add_user(CLI::App& app, int& exit_code);
 void add_acl(CLI::App& app, int& exit_code);

@@ -35,7 +35,7 @@ int http_status_of(wire::ErrorCode code) {
   if (wire::error_name(code).ends_with("_AUTHORIZATION_FAILED")) return 403;
   if (code == Code::kSaslAuthenticationFailed) return 401;
   if (code == Code::kUnknownTopicOrPartition || code == Code::kGroupIdNotFound ||
-      code == Code::kOffsetOutOfRange) {
+      code == Code::kOffsetOutOfRange || code == Code::kResourceNotFound) {
     return 404;
   }
   if (code == Code::kNonEmptyGroup || code == Code::kTopicAlreadyExists ||

@@ -84,6 +84,12 @@ wire::Status check_cluster_right(client::Client& client, Need need) {
       fmt::format("this needs the operation {} on the cluster", alters ? "Alter" : "Describe")};
 }
 
+bool may_send_password(const http::ServerRequest& request,
+                       const cluster::config::BrokerConfig& config) {
+  return request.has_tls || is_from_this_machine(request) ||
+         config.get_bool("odradek.http.remote.logins");
+}
+
 Router::~Router() {
   {
     const std::lock_guard lock(mutex_);
@@ -119,12 +125,13 @@ void Router::serve(const http::ServerRequest& request, wire::Reply<http::ServerR
     return serve_on_shard(*route, request, std::move(reply));
   auto listener = host_->listener_for_people();
   if (!listener.ok()) return reply(error_response(listener.error()));
-  if (has_logins && !is_from_this_machine(request) &&
-      !services_.config->get_bool("odradek.http.remote.logins")) {
+  if (has_logins && !may_send_password(request, *services_.config)) {
     return reply(error_response(
         403, "REMOTE_LOGIN",
-        "this port has no TLS, so it takes passwords only from the broker's own machine. Behind a "
-        "proxy with TLS, or for a container on your machine, set odradek.http.remote.logins=true"));
+        "this port has no TLS, so it takes passwords only from the broker's own machine. Set "
+        "odradek.http.tls.listener. Behind a proxy with TLS, or for a container on your machine, "
+        "set "
+        "odradek.http.remote.logins=true"));
   }
   auto person = has_logins ? parse_basic(request.authorization) : Credentials();
   if (!person) {

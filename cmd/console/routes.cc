@@ -4,6 +4,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cmd/console/api/console_api.h"
+#include "cmd/console/registry_port.h"
 #include "cmd/console/router.h"
 #include "cmd/console/web_files.h"
 #include "cmd/metrics/exposition.h"
@@ -24,7 +25,16 @@ Routes::Routes(api::Services& services, metrics::MetricsOptions metrics, WhyNotR
       why_not_ready_(std::move(why_not_ready)),
       router_(std::make_unique<Router>(services)) {}
 
-Routes::~Routes() = default;
+Routes::~Routes() {
+  router_->services().clients.schema_registry = nullptr;
+  if (registry_ != nullptr) registry_->cancel();
+}
+
+RegistryPort& Routes::open_registry(std::unique_ptr<Host> readers, std::unique_ptr<Host> writer) {
+  api::Services& services = router_->services();
+  registry_ = std::make_unique<RegistryPort>(services, std::move(readers), std::move(writer));
+  return *(services.clients.schema_registry = registry_.get());
+}
 
 void Routes::add(Route route) {
   router_->add(std::move(route));

@@ -25,6 +25,7 @@
 namespace console {
 
 class Host;
+class RegistryPort;
 class Router;
 
 enum class Readiness : uint8_t { kServing, kInSync };
@@ -46,11 +47,15 @@ class Routes {
   // The HTTP port is about to open.  Until then there is nothing under /api/.
   void open(std::unique_ptr<Host> host);
 
+  // Turns the schema registry on, which has ports of its own.
+  RegistryPort& open_registry(std::unique_ptr<Host> readers, std::unique_ptr<Host> writer);
+
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
  private:
   metrics::MetricsPage metrics_;
   const WhyNotReady why_not_ready_;
+  std::unique_ptr<RegistryPort> registry_;  // the router's threads use it
   const std::unique_ptr<Router> router_;
   bool has_console_ = false;
 };

@@ -16,6 +16,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/buffers_range.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -27,6 +28,7 @@
 #include "cmd/os/ip_address.h"
 #include "cmd/os/listen.h"
 #include "cmd/os/worker_thread.h"
+#include "cmd/tls/tls_stream.h"
 #include "wire/base/log.h"
 
 namespace http {
@@ -114,6 +116,7 @@ ServerRequest request_of(const RequestParser& parser, int socket) {
   request.origin = text_of(header[field::origin]);
   request.fetch_site = text_of(header["Sec-Fetch-Site"]);
   request.content_type = text_of(header[field::content_type]);
+  request.accept = text_of(header[field::accept]);
   request.authorization = text_of(header[field::authorization]);
   request.peer_ip = os::peer_address(socket).ip.text();
   request.local_ip = os::local_address(socket).ip.text();
@@ -186,10 +189,12 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
 
 class Server::Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(Loop& loop, uint64_t id, Socket socket)
+  Connection(Loop& loop, uint64_t id, Socket socket, std::shared_ptr<const tls::TlsContext> keys)
       : loop_(loop), id_(id), socket_(std::move(socket)), timeout_(loop.context_) {
     // One read takes all of a small request: a close with unread bytes resets the connection.
     received_.reserve(kHeaderBytesMax);
+    if (keys != nullptr)
+      tls_.emplace(std::move(keys), socket_.native_handle(), tls::TlsStream::Side::kServer);
   }
 
   void read() {
@@ -211,6 +216,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   }
 
   void close() {
+    if (tls_ && socket_.is_open()) tls_->finish();
     beast::error_code ignored;
     socket_.close(ignored);
     timeout_.cancel();
@@ -249,7 +255,39 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     read_more(&Connection::parse);
   }
 
+  // TlsStream uses the socket itself.  It may have bytes of which the socket says nothing, so it is asked first.
+  void decrypt_more(void (Connection::*step)()) {
+    const auto space = received_.prepare(kHeaderBytesMax);
+    const iovec piece{space.data(), space.size()};
+    const ssize_t size = tls_->receive({&piece, 1});
+    if (size == 0 || (size < 0 && errno != EAGAIN)) return close();
+    const auto go_on = [self = shared_from_this(), step, size](beast::error_code error = {}) {
+      if (!self->socket_.is_open()) return;
+      if (error) return self->close();
+      size > 0 ? (self.get()->*step)() : self->decrypt_more(step);
+    };
+    if (size < 0) return socket_.async_wait(Socket::wait_read, go_on);
+    received_.commit(static_cast<size_t>(size));
+    asio::post(loop_.context_, go_on);
+  }
+
+  void encrypt_more() {
+    beast::error_code error;
+    std::vector<iovec> pieces;
+    serializer_->next(error, [&pieces](beast::error_code& /*error*/, const auto& buffers) {
+      for (const asio::const_buffer buffer : beast::buffers_range_ref(buffers)) {
+        if (buffer.size() > 0) pieces.push_back({const_cast<void*>(buffer.data()), buffer.size()});
+      }
+    });
+    const ssize_t size = tls_->send(pieces);
+    if (error || (size < 0 && errno != EAGAIN)) return close();
+    if (size >= 0) serializer_->consume(static_cast<size_t>(size));
+    socket_.async_wait(Socket::wait_write, [written = then(&Connection::on_written)](
+                                               beast::error_code failure) { written(failure, 0); });
+  }
+
   void read_more(void (Connection::*step)()) {
+    if (tls_) return decrypt_more(step);
     socket_.async_read_some(
         received_.prepare(kHeaderBytesMax),
         Completion([self = shared_from_this(), step](beast::error_code failure, size_t size) {
@@ -272,9 +310,15 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (body_left_ > loop_.options_.body_bytes_max) return refuse(status::payload_too_large);
     if (body_left_ > 0 && beast::iequals(parser_->get()[field::expect], "100-continue")) {
       // If it does not fit in the socket, the client sends its body after a while all the same.
-      ::send(socket_.native_handle(), kContinue.data(), kContinue.size(), MSG_NOSIGNAL);
+      const iovec piece{const_cast<char*>(kContinue.data()), kContinue.size()};
+      if (!tls_) {
+        ::send(socket_.native_handle(), kContinue.data(), kContinue.size(), MSG_NOSIGNAL);
+      } else if (tls_->send({&piece, 1}) != std::ssize(kContinue)) {
+        return close();  // nothing else can follow a part of it
+      }
     }
     request_ = request_of(*parser_, socket_.native_handle());
+    request_.has_tls = tls_.has_value();
     read_body();
   }
 
@@ -310,6 +354,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
   void write_more() {
     arm_timeout();
+    if (tls_) return encrypt_more();
     beast::http::async_write_some(socket_, *serializer_, then(&Connection::on_written));
   }
 
@@ -329,6 +374,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   Loop& loop_;
   const uint64_t id_;
   Socket socket_;
+  std::optional<tls::TlsStream> tls_;
   asio::steady_timer timeout_;
   beast::flat_buffer received_{2 * kHeaderBytesMax};
   std::optional<RequestParser> parser_;
@@ -390,15 +436,20 @@ void Server::Loop::serve(int descriptor) {
     ::close(descriptor);
     return;
   }
+  auto keys = options_.keys ? options_.keys() : nullptr;
+  if (options_.keys) socket.non_blocking(true, error);
+  if (options_.keys && (error || keys == nullptr)) return;
   if (connections_.size() >= options_.connections_max) {
+    if (options_.keys) return;  // a response would need a hand-shake
     // Without a wait: the response fits in the buffer of a new socket.
     const ResponseMessage message = message_of(
-        plain_response(503, "too many connections: odradek.http.max.connections"), false);
+        plain_response(503, "too many connections: " + options_.connections_setting), false);
     socket.non_blocking(true, error);
     if (!error) beast::http::write(socket, message, error);
     return;
   }
-  const auto connection = std::make_shared<Connection>(*this, ++last_id_, std::move(socket));
+  const auto connection =
+      std::make_shared<Connection>(*this, ++last_id_, std::move(socket), std::move(keys));
   connections_.emplace(last_id_, connection);
   connection->read();
 }

@@ -1,4 +1,4 @@
-// An HTTP/1.1 server on a thread of its own.
+// An HTTP/1.1 server on a thread of its own, with or without TLS.
 //
 // A connection has one request in progress: the next one is read when the response is written.  A request
 // that is malformed or too large gets its 4xx status, and the connection is closed.  A body needs a
@@ -17,6 +17,10 @@
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
+namespace tls {
+class TlsContext;
+}
+
 namespace http {
 
 inline constexpr std::string_view kPlainText = "text/plain; charset=utf-8";
@@ -34,7 +38,9 @@ struct ServerRequest {
   std::string origin;      // the Origin header, which a browser sends for a script
   std::string fetch_site;  // Sec-Fetch-Site, which a browser sends for an image, too
   std::string content_type;
+  std::string accept;
   std::string authorization;
+  bool has_tls = false;
   // The two ends of the connection.
   std::string peer_ip;
   std::string local_ip;
@@ -58,6 +64,9 @@ struct ServerOptions {
   wire::DurationMs timeout_ms = 15'000;
   size_t body_bytes_max = size_t{64} << 10;
   bool keeps_alive = true;  // false: a connection is closed after its first response
+  std::string connections_setting = "odradek.http.max.connections";
+  // For TLS: the keys for a new connection, on the server's thread.  With null keys that is closed.
+  std::function<std::shared_ptr<const tls::TlsContext>()> keys = nullptr;
 };
 
 class Server {

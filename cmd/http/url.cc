@@ -5,6 +5,7 @@
 
 #include "cmd/http/client.h"
 #include "cmd/http/server.h"
+#include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
 
 namespace http {
@@ -17,19 +18,9 @@ bool is_port(std::string_view text) {
 }
 
 std::string decode_component(std::string_view text) {
-  std::string decoded;
-  for (size_t at = 0; at < text.size(); ++at) {
-    uint8_t byte = 0;
-    const char* const digits = text.data() + at + 1;
-    if (text[at] == '%' && at + 2 < text.size() &&
-        std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2) {
-      decoded += static_cast<char>(byte);
-      at += 2;
-    } else {
-      decoded += text[at] == '+' ? ' ' : text[at];
-    }
-  }
-  return decoded;
+  std::string spaced(text);
+  std::ranges::replace(spaced, '+', ' ');
+  return wire::percent_decoded(spaced);
 }
 
 }  // namespace

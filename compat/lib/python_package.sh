@@ -6,8 +6,10 @@ source "$(dirname "${BASH_SOURCE[0]}")/venv.sh"
 ODRADEK=$(realpath "${ODRADEK:-build/release/odradek}")
 export ODRADEK
 
+pytest_venv=(fixtures confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2)  # a caller may name another
+
 run_pytest() (
-  venv fixtures confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2
+  venv "${pytest_venv[@]}"
   package=$(mktemp -d)
   trap 'rm -rf "$package"' EXIT
   cp -r packaging/python/odradek "$package"

@@ -14,6 +14,8 @@ export interface Options {
   logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off'
   /** The release of Apache Kafka that it acts as, such as '2.8'. */
   asVersion?: string
+  /** With a schema registry, at `schemaRegistryUrl`. */
+  schemaRegistry?: boolean
 }
 export interface BrokerOptions extends Options {
   /** No data on the disk, and none after a restart. */
@@ -98,6 +100,8 @@ export interface Controls {
 interface Started extends Controls {
   /** If it is secure. `authority` is the file with the certificate to trust. */
   readonly login?: { user: string, password: string, authority: string }
+  /** If it has a schema registry. Of a cluster: one for each broker, separated by commas. */
+  readonly schemaRegistryUrl?: string
   log (): string
   /** Ends it, and removes its data. */
   close (): Promise<void>

@@ -35,6 +35,7 @@ const RAM_DISK_FREE_BYTES = 2 ** 30 // a container has only 64 MiB there
 const LISTENER = /^Listener (\S+) on (\S+):(\d+), advertised/gm
 const BOOTSTRAP = /^Clients: bootstrap\.servers=(\S+)$/m
 const HTTP = /^(?:HTTP:|Health and metrics on) (\S+)$/m
+const REGISTRY = /^Schema registry on (\S+)$/m
 const STARTED = /(Kafka Server|Cluster) started in .*\n/
 const LOGIN = /^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n/m
 const ROUTINE = /^(node \d+: )?\[[^\]]*\] (trace|debug|info) /
@@ -97,16 +98,18 @@ class Program {
     if (process.platform !== 'linux') {
       throw new Error(`Odradek runs on Linux only, and this is ${process.platform}. Start its container image, and call attach() with the mapped ports`)
     }
-    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', ownOption]
+    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', 'schemaRegistry', ownOption]
     const unknown = Object.keys(options).find(option => !known.includes(option))
     if (unknown !== undefined) throw new TypeError(`${name} has no option ${unknown}; it has ${known.join(', ')}`)
-    const { topics = '', settings = {}, secure = false, strict = true, logLevel = 'info', asVersion } = options
+    const { topics = '', settings = {}, secure = false, strict = true, logLevel = 'info', asVersion, schemaRegistry = false } = options
     this.settings = { ...settings }
     const listed = [settings['odradek.create.topics'], topics].flat().filter(Boolean)
     if (listed.length > 0) this.settings['odradek.create.topics'] = listed
     this.flags = ['--test', '--log-level', logLevel, ...(secure ? ['--secure'] : []), ...(strict ? ['--strict'] : [])]
     if (asVersion !== undefined) this.flags.push('--as-version', asVersion)
     this.secure = secure
+    this.hasRegistry = schemaRegistry
+    this.schemaRegistryUrl = undefined // of a cluster: one for each broker, separated by commas
     this.isSingle = name === 'startBroker'
     this.child = undefined // while it runs
     this.lastChild = undefined
@@ -150,6 +153,7 @@ class Program {
       if (value === undefined || value === null) throw new TypeError(`the setting ${name} is ${value}: give it a value, or leave it out`)
       return ['--set', `${name}=${value}`]
     })
+    if (this.hasRegistry) options.push('--schema-registry', this.hasServed ? this.schemaRegistryUrl.replace(/https?:[^,]*:/g, '') : '0')
     // However this process ends, the program does; so it does if a worker, as Jest forks them, goes on without its runner.
     const parents = process.connected && process.ppid > 1 ? [process.pid, process.ppid] : [process.pid]
     const { children, janitor } = getScratch()
@@ -177,6 +181,7 @@ class Program {
       this.login = told ? { user: told[1], password: told[2], authority: told[3] } : undefined
       const [, urls = ''] = HTTP.exec(said) || []
       this.httpUrls = urls.split(',').filter(Boolean).map(url => url.replace(/\/$/, '').replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:'))
+      this.schemaRegistryUrl = (REGISTRY.exec(said) || [])[1]
       this.down.clear()
       this.hasServed = true
       return said
@@ -227,13 +232,15 @@ class Program {
   }
 
   addresses (bootstrap) {
-    return { bootstrap, brokers: bootstrap.split(','), httpUrls: this.httpUrls, login: this.login, kafkajs: kafkajsConfig(bootstrap, this.login) }
+    const { httpUrls, login, schemaRegistryUrl } = this
+    return { bootstrap, brokers: bootstrap.split(','), httpUrls, login, schemaRegistryUrl, kafkajs: kafkajsConfig(bootstrap, login) }
   }
 }
 
 // settings: broker properties over those of `odradek dev`; topics: created at the start; secure: with TLS and a login, which is
 // `login` ({ user, password, authority }; this a file) of what it resolves to; strict: a wrong setting or topic is an error;
-// memory: no data on the disk, and none after a restart; asVersion: the release of Apache Kafka that it acts as, such as '2.8'.
+// memory: no data on the disk, and none after a restart; asVersion: the release of Apache Kafka that it acts as, such as '2.8';
+// schemaRegistry: with one, at `schemaRegistryUrl`.
 async function startBroker (options = {}) {
   const running = new Program('startBroker', options, 'memory')
   let listeners = []

@@ -11,8 +11,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const Variables variables = cli::compose::parse_env_file(text, {{"SET", "value"}});
   (void)cli::compose::interpolate(text, variables);
   // Whatever is extended or built is this text too.
-  (void)cli::compose::convert(text, {.variables = variables, .read = [&text](const std::string&) {
-                                       return wire::Result<std::string>(text);
-                                     }});
+  const auto read = [&text](const std::string&) { return wire::Result<std::string>(text); };
+  (void)cli::compose::convert(
+      text, {.variables = variables, .read = read, .replaces_schema_registries = true});
   return 0;
 }

@@ -20,7 +20,7 @@ FOLDER_ORDERS = {
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
                 'share_state', 'groups', 'share',
                 'transactions', 'telemetry', 'membership', 'options'],
-    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
+    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'schema', 'registry', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
     'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
     'cmd/shims': ['', 'kafka', 'kcat', 'rpk'],
 }

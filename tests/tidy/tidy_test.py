@@ -34,13 +34,13 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('folder order', 'cluster/raft/a.h', '#include "cluster/timers.h"\n#include "storage/log/log.h"\n')
 
     def test_the_folders_of_cmd_have_an_order(self) -> None:
-        order = ['os', 'tls', 'http', 'security', 'client', 'api', 'metrics', 'console', 'cli', 'shims']
+        order = ['os', 'tls', 'http', 'security', 'client', 'schema', 'registry', 'api', 'metrics', 'console', 'cli', 'shims']
         for lower, higher in itertools.combinations(order, 2):
             self.planted('folder order', f'cmd/{lower}/a.cc', f'#include "cmd/{higher}/a.h"\n')
             self.allowed('folder order', f'cmd/{higher}/a.cc', f'#include "cmd/{lower}/a.h"\n')
         self.planted('folder order', 'cmd/console/api/a.cc', '#include "cmd/server/node/node.h"\n')
         self.planted('folder order', 'cmd/server/node/a.cc', '#include "cmd/cli/cli.h"\n')
-        self.planted('folder order', 'cmd/registry/a.cc', '')
+        self.planted('folder order', 'cmd/unlisted/a.cc', '')
         self.allowed('folder order', 'cmd/main.cc', '#include "cmd/shims/shims.h"\n')
 
     def test_the_client_knows_no_terminal_signal_or_thread(self) -> None:

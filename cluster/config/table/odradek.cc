@@ -60,15 +60,23 @@ constexpr ConfigDef kOdradekRows[] = {
      "right people reach."},
     {"odradek.http.console", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether odradek.http.listener also has the web console and its JSON API, which read and "
-     "write records and reset offsets. It asks for a login if a listener does, in plain HTTP."},
+     "write records and reset offsets. It asks for a login if a listener does."},
+    {"odradek.http.console.schema.registry.url", Type::kPassword, "", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Another schema registry than the broker's own, by which the console decodes records: "
+     "http://HOST:PORT, or https://USER:PASSWORD@HOST:PORT."},
+    {"odradek.http.tls.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "A listener with TLS, whose keys and ssl.* settings odradek.http.listener uses. If empty, "
+     "that port speaks plain HTTP."},
     {"odradek.http.hosts", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
      "Names by which odradek.http.listener is called, beside the advertised ones and the "
      "machine's: "
      "a request for another may come from a foreign web page. Health and metrics need only public "
      "names here. *: any name."},
     {"odradek.http.remote.logins", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
-     "Whether odradek.http.listener takes passwords from other addresses than the machine's own. "
-     "It has no TLS: set this behind a proxy with TLS, or for a container on your own machine."},
+     "Whether an HTTP port without TLS takes passwords from other addresses than the machine's "
+     "own. "
+     "Set this behind a proxy with TLS, or for a container on your own machine."},
     {"odradek.http.max.connections", Type::kInt, "32", at_least(1), Update::kReadOnly, Effect::kYes,
      "Connections to odradek.http.listener; those beyond are answered 503."},
     {"odradek.http.timeout.ms", Type::kInt, "15000", at_least(100), Update::kReadOnly, Effect::kYes,
@@ -78,6 +86,16 @@ constexpr ConfigDef kOdradekRows[] = {
      Effect::kYes,
      "Series of topics, partitions and groups in one answer of /metrics; "
      "odradek_metrics_omitted_series says how many there are beyond."},
+    {"odradek.schema.registry.listener", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
+     "HOST:PORT of the schema registry, or several; port 0: any free one. If empty, there is none. "
+     "It asks for a login if a listener does, and keeps its schemas in the topic _schemas."},
+    {"odradek.schema.registry.tls.listener", Type::kString, "", any(), Update::kReadOnly,
+     Effect::kYes,
+     "A listener with TLS, whose keys and ssl.* settings the schema registry uses. If empty, it "
+     "speaks plain HTTP."},
+    {"odradek.schema.registry.max.connections", Type::kInt, "500", at_least(1), Update::kReadOnly,
+     Effect::kYes,
+     "Connections to each port of the schema registry; those beyond are answered 503."},
     {"odradek.telemetry.max.series", Type::kInt, "100000", at_least(0), Update::kReadOnly,
      Effect::kYes,
      "Series on /metrics that clients have pushed (KIP-714). With 0, or without "

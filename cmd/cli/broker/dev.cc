@@ -107,6 +107,11 @@ wire::Status apply_settings(const Properties& settings, Properties& properties) 
   return replaced;
 }
 
+void add_registry(const DevOptions& options, uint16_t port, Properties& properties) {
+  properties["odradek.schema.registry.listener"] = fmt::format("127.0.0.1:{}", port);
+  if (options.secure) properties["odradek.schema.registry.tls.listener"] = "SASL_SSL";
+}
+
 wire::Status choose_release(const DevOptions& options, Properties& properties) {
   if (options.as_version.empty()) return {};
   const auto release = cluster::config::find_release(options.as_version);
@@ -261,6 +266,10 @@ wire::Result<Properties> dev_properties(const DevOptions& options, const DevSecr
   if (auto chosen = choose_release(options, properties); !chosen.ok()) return chosen.error();
   if (!settings->contains("odradek.http.listener"))
     properties["odradek.http.listener"] = dev_http_listener(options, http_port);
+  if (options.registry_ports.size() > 1)
+    return cluster::config::invalid_config("--schema-registry takes one port for one broker");
+  if (!options.registry_ports.empty())
+    add_registry(options, options.registry_ports.front(), properties);
   if (secrets != nullptr) {
     secure_listeners(*secrets, properties);
     properties["advertised.listeners"] = fmt::format("SASL_SSL://localhost:{}", options.port);
@@ -326,6 +335,18 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
                   "Give clients the APIs, features and defaults of this release of Apache Kafka: "
                   "0.10.0 to 4.4")
       ->type_name("RELEASE");
+  command
+      .add_option(
+          "--schema-registry", options.registry_ports,
+          "Also run a schema registry, on port 8081 or this one; 0: any that is free. Further "
+          "brokers get the next ports, or those of a list")
+      ->type_name("[PORT]")
+      ->expected(0, 1)
+      ->delimiter(',')
+      ->take_all()
+      ->default_str("8081")
+      // `up --schema-registry 3` would be one broker.
+      ->check(CLI::IsMember({0}) | CLI::Range(80, UINT16_MAX));
   command.add_option("--set", options.settings, "key=value, over the defaults; may be given again")
       ->take_all();
   command.add_option("--log-level", options.log_level, "trace, debug, info, warn, error or off")

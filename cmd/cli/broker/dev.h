@@ -30,6 +30,8 @@ struct DevOptions {
   std::vector<pid_t> parents;
   std::vector<std::string> settings;  // --set
   std::string as_version;
+  // --schema-registry: one port, or one for each broker.  Empty: it is off.
+  std::vector<uint16_t> registry_ports;
   std::string log_level = "warn";
 };
 
@@ -44,6 +46,9 @@ wire::Result<cluster::config::Properties> parse_settings(const std::vector<std::
 // Puts them over the defaults, and replaces variables.
 wire::Status apply_settings(const cluster::config::Properties& settings,
                             cluster::config::Properties& properties);
+// For --schema-registry.
+void add_registry(const DevOptions& options, uint16_t port,
+                  cluster::config::Properties& properties);
 // For --as-version; fails for an unknown release.
 wire::Status choose_release(const DevOptions& options, cluster::config::Properties& properties);
 // For --secure: beside the data, or in the directory for temporary files.

@@ -68,13 +68,17 @@ void print_ready(const server::Node& node, const server::SocketNetwork& network,
   for (const std::string& line : network.listeners().describe()) std::printf("%s\n", line.c_str());
   if (const server::HttpServer* http = network.http()) {
     const std::string address = os::host_and_port(http->address(), http->port());
-    std::printf("Health and metrics on http://%s/\n", address.c_str());
+    std::printf("Health and metrics on %s://%s/\n", http->scheme(), address.c_str());
     if (node.config().is_broker() && node.config().get_bool("odradek.http.console")) {
       const auto ip = os::IpAddress::parse(http->address());
-      std::printf("Console on http://%s/\n",
+      std::printf("Console on %s://%s/\n", http->scheme(),
                   ip && ip->is_any() ? os::host_and_port("localhost", http->port()).c_str()
                                      : address.c_str());
     }
+  }
+  for (const auto& port : network.registry_ports()) {
+    std::printf("Schema registry on %s://%s\n", port->scheme(),
+                os::host_and_port(port->address(), port->port()).c_str());
   }
   if (const std::string version = node.config().get_string("odradek.as.version"); !version.empty())
     std::printf("Clients see Apache Kafka %s\n", version.c_str());

@@ -54,6 +54,7 @@ struct Layout {
   std::vector<uint16_t> client_ports;
   std::vector<uint16_t> controller_ports;
   std::vector<uint16_t> http_ports;  // of the brokers
+  std::vector<uint16_t> registry_ports = {};
 
   int nodes() const { return std::max(brokers, controllers); }
 };
@@ -62,6 +63,25 @@ wire::Result<std::vector<uint16_t>> free_ports(size_t count) {
   std::vector<uint16_t> ports = os::free_loopback_ports(count);
   if (ports.size() == count) return ports;
   return wire::Error{wire::ErrorCode::kUnknownServerError, "there are no free ports on 127.0.0.1"};
+}
+
+wire::Status add_registry_ports(const std::vector<uint16_t>& asked, Layout& layout) {
+  const auto brokers = static_cast<size_t>(layout.brokers);
+  std::vector<uint16_t>& ports = layout.registry_ports = asked;
+  if (asked.size() == 1 && asked.front() == 0) {
+    const auto spare = free_ports(3 * brokers + layout.controller_ports.size());
+    if (!spare.ok()) return spare.error();
+    ports = *spare;
+    for (const auto* taken : {&layout.client_ports, &layout.controller_ports, &layout.http_ports})
+      std::erase_if(ports, [taken](uint16_t port) { return std::ranges::count(*taken, port) > 0; });
+    ports.resize(brokers);
+  } else if (asked.size() == 1 && asked.front() + brokers <= kPortsEnd) {
+    ports.resize(brokers);
+    std::iota(ports.begin(), ports.end(), asked.front());
+  }
+  if (ports.empty() || ports.size() == brokers) return {};
+  return client::wrong(
+      fmt::format("--schema-registry takes the first of {0} ports, or a list of {0}", brokers));
 }
 
 wire::Result<Layout> lay_out(const UpOptions& options) {
@@ -103,6 +123,8 @@ wire::Result<Layout> lay_out(const UpOptions& options) {
         ports.front() == kKafkaPort && server::check_port_is_free("HTTP", "127.0.0.1", usual).ok();
     layout.http_ports.push_back(is_usual ? usual : port);
   }
+  if (auto added = add_registry_ports(options.broker.registry_ports, layout); !added.ok())
+    return added.error();
   return layout;
 }
 
@@ -150,6 +172,8 @@ Properties node_properties(const UpOptions& options, const Layout& layout, int i
   if (options.broker.test) properties.merge(test_defaults());
   if (id <= layout.brokers)
     properties["odradek.http.listener"] = fmt::format("127.0.0.1:{}", layout.http_ports[index]);
+  if (index < layout.registry_ports.size())
+    add_registry(options.broker, layout.registry_ports[index], properties);
   return properties;
 }
 
@@ -214,6 +238,10 @@ void print_cluster(const UpOptions& options, const Layout& layout, const DevSecr
     if (console == settings->end() || wire::equals_ignore_case(console->second, "true"))
       std::printf("Console on %s/\n", urls.front().c_str());
   }
+  urls.clear();
+  for (const uint16_t port : layout.registry_ports)
+    urls.push_back(fmt::format("{}://127.0.0.1:{}", secrets != nullptr ? "https" : "http", port));
+  if (!urls.empty()) std::printf("Schema registry on %s\n", wire::join(urls, ",").c_str());
   if (!options.broker.as_version.empty())
     std::printf("Clients see Apache Kafka %s\n", options.broker.as_version.c_str());
   std::printf("%s\n", options.broker.memory ? "Data in memory"

@@ -21,6 +21,7 @@ struct ConvertOptions {
   std::string image = "odradek";
   std::string env_file;
   bool keeps_zookeepers = false;
+  bool replaces_schema_registries = false;
 };
 
 // The variables that Docker Compose would replace: those of .env beside the file, and over them those of
@@ -54,7 +55,7 @@ int convert_file(const ConvertOptions& options) {
   const auto converted = compose::convert(
       text, {options.image, *std::move(variables),
              [&folder](const std::string& path) { return os::read_text((folder / path).string()); },
-             options.keeps_zookeepers});
+             options.keeps_zookeepers, options.replaces_schema_registries});
   if (!converted.ok()) return fail(options.file + ": " + converted.error().detail);
   for (const std::string& change : converted->changes) std::fprintf(stderr, "%s\n", change.c_str());
   for (const std::string& warning : converted->warnings)
@@ -120,6 +121,8 @@ Examples:
   convert->add_option("--env-file", told->env_file, "Instead of .env beside the file");
   convert->add_flag("--keep-zookeeper", told->keeps_zookeepers,
                     "Leave ZooKeeper as it is, for users that the file does not show");
+  convert->add_flag("--schema-registry", told->replaces_schema_registries,
+                    "Also replace cp-schema-registry: a broker takes its name and its port");
   convert->callback([told, &exit_code] { exit_code = convert_file(*told); });
 }
 

@@ -17,6 +17,7 @@
 #include "cmd/cli/compose/image_source.h"
 #include "cmd/cli/compose/kafka_service.h"
 #include "cmd/cli/compose/node_edits.h"
+#include "cmd/cli/compose/schema_registry.h"
 #include "cmd/cli/compose/zookeeper_plan.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "wire/base/text.h"
@@ -52,6 +53,7 @@ class Conversion {
       service.environment = environment_of(service.node, around_.variables, around_.read);
       if (service.role == Role::kBroker) examine(name, service);
     }
+    if (around_.replaces_schema_registries) drop_schema_registries(names);
     const ZookeeperPlan plan = plan_zookeepers(known_, around_);
     for (const ZookeeperCluster& cluster : plan.clusters) replace_zookeepers(cluster);
     drop_zookeepers(plan.dropped);
@@ -144,6 +146,17 @@ class Conversion {
       controller = add_controller(cluster, known_, root_, around_.image, converted_);
     }
     for (const std::string& name : cluster.brokers) replacements_[name].controller = controller;
+  }
+
+  void drop_schema_registries(std::vector<std::string>& names) {
+    const std::set<std::string> gone = replace_schema_registries(known_, converted_);
+    for (const std::string& name : gone) {
+      services_.remove(name);
+      known_.erase(name);
+      std::erase(names, name);
+    }
+    for (const auto& [name, service] : known_)
+      forget_services(name, service.node, gone, converted_);
   }
 
   void drop_zookeepers(const std::set<std::string>& names) {

@@ -19,6 +19,7 @@ struct Surroundings {
   };
   // For users of ZooKeeper that the file does not show.
   bool keeps_zookeepers = false;
+  bool replaces_schema_registries = false;
 };
 
 struct Converted {

@@ -16,6 +16,7 @@
 #include "cmd/client/properties.h"
 #include "cmd/http/client.h"
 #include "cmd/os/ip_address.h"
+#include "cmd/os/text_file.h"
 #include "cmd/security/client_login.h"
 #include "cmd/server/connections/advertised_address.h"
 #include "wire/base/base64.h"
@@ -31,7 +32,8 @@ constexpr wire::DurationMs kControlRequestMs = 5'000;
 
 // Sets the node id and the brokers, and returns the cluster id.  No login is sent: the port may be somebody else's.
 wire::Result<std::string> identify(ControlPort& port) {
-  const auto body = ControlPort{wire::kNoNode, port.url, {}}.call("GET", "/api/v1/node");
+  const auto body =
+      ControlPort{wire::kNoNode, port.url, {}, {}, port.tls}.call("GET", "/api/v1/node");
   if (!body.ok()) return body.error();
   const auto node = wire::parse_json(*body);
   if (!node.contains("node_id") || !node["node_id"].is_number_integer() ||
@@ -49,14 +51,16 @@ wire::Result<std::string> identify(ControlPort& port) {
 
 wire::Result<ControlPort> port_of_broker(client::Client& client, wire::NodeId id,
                                          const std::string& host, const std::string& cluster_id,
-                                         const std::string& login) {
+                                         const security::ClientSecurity& security) {
   const auto configs = describe_configs(client, client::ConfigResourceType::kBroker,
                                         std::to_string(id), client::ConfigDetail::kValues);
   if (!configs.ok()) return configs.error();
   std::string listener;
   bool has_controls = false;
+  bool has_tls = false;
   for (const client::ConfigEntry& config : *configs) {
     if (config.name == "odradek.http.listener") listener = config.value.value_or("");
+    if (config.name == "odradek.http.tls.listener") has_tls = !config.value.value_or("").empty();
     if (config.name == "odradek.test.faults" || config.name == "odradek.test.control")
       has_controls = has_controls || config.value != "false";
   }
@@ -71,9 +75,12 @@ wire::Result<ControlPort> port_of_broker(client::Client& client, wire::NodeId id
   }
   const auto ip = os::IpAddress::parse(where->host);
   if (where->host.empty() || where->host == "0.0.0.0" || (ip && ip->is_any())) where->host = host;
-  // HTTP has no TLS here, so a password leaves this machine only for a --url.
-  ControlPort port{id, "http://" + os::host_and_port(where->host, where->port),
-                   os::is_loopback_host(where->host) ? login : ""};
+  // Without TLS a password leaves this machine only for a --url.
+  ControlPort port{
+      .node_id = id,
+      .url = (has_tls ? "https://" : "http://") + os::host_and_port(where->host, where->port),
+      .login = has_tls || os::is_loopback_host(where->host) ? security.http_login : "",
+      .tls = security.tls};
   const auto found = identify(port);
   if (!found.ok() && !has_controls) {
     return refuse(
@@ -87,14 +94,14 @@ wire::Result<ControlPort> port_of_broker(client::Client& client, wire::NodeId id
       listener, found.ok() ? "another broker is at " + port.url : found.error().detail));
 }
 
-wire::Status ask_for_ports(client::Client& client, const std::string& login,
+wire::Status ask_for_ports(client::Client& client, const security::ClientSecurity& security,
                            std::vector<ControlPort>& ports) {
   ports.clear();
   const auto metadata = client.metadata(std::vector<std::string>());
   if (!metadata.ok()) return metadata.error();
   for (const auto& broker : metadata->brokers) {
     auto port = port_of_broker(client, broker.node_id, broker.host,
-                               metadata->cluster_id.value_or(""), login);
+                               metadata->cluster_id.value_or(""), security);
     if (!port.ok()) return port.error();
     auto place = ports.begin();
     while (place != ports.end() && place->node_id < port->node_id) ++place;
@@ -129,13 +136,18 @@ void add_control_options(CLI::App& command, ControlOptions& options) {
 wire::Result<std::string> ControlPort::call(std::string_view method, std::string_view path,
                                             std::string body) const {
   const auto parsed = http::parse_url(url + std::string(path));
-  if (!parsed || parsed->has_tls)
-    return client::wrong(url + std::string(path) + " is no http:// URL");
+  if (!parsed) return client::wrong(url + std::string(path) + " is no http:// or https:// URL");
+  http::ClientOptions options{.tls = tls, .body_bytes_max = kControlResponseBytesMax};
+  if (parsed->has_tls && tls == nullptr) {
+    auto context = tls::TlsContext::for_client({}, os::read_bytes);
+    if (!context.ok()) return context.error();
+    options.tls = *std::move(context);
+  }
   http::Request request{.method = std::string(method), .url = *parsed, .body = std::move(body)};
   request.headers.emplace_back("Content-Type", "application/json");
   if (!login.empty())
     request.headers.emplace_back("Authorization", "Basic " + wire::encode_base64(login));
-  auto response = http::send(request, {.body_bytes_max = kControlResponseBytesMax});
+  auto response = http::send(request, options);
   if (!response.ok()) {
     const std::string who =
         node_id == wire::kNoNode ? url : fmt::format("broker {} at {}", node_id, url);
@@ -164,12 +176,13 @@ wire::Result<std::vector<ControlPort>> find_control_ports(const ControlOptions& 
     warn_once("client.id has no effect: this command has an id of its own, which no fault strikes");
   connect->client_id = api::kControlClientId;
   connect->request_timeout_ms = std::min(connect->request_timeout_ms, kControlRequestMs);
-  const std::string login = connect->security ? connect->security->http_login : "";
+  const auto security = connect->security ? *connect->security : security::ClientSecurity();
   std::vector<ControlPort> ports;
   std::string cluster_id;
   for (const std::string_view url : wire::split_words(options.urls, ", ")) {
-    ports.push_back(
-        {wire::kNoNode, std::string(url.substr(0, url.find_last_not_of('/') + 1)), login});
+    ports.push_back({.url = std::string(url.substr(0, url.find_last_not_of('/') + 1)),
+                     .login = security.http_login,
+                     .tls = security.tls});
     const auto found = identify(ports.back());
     if (!found.ok()) return found.error();
     if (ports.size() == 1) cluster_id = *found;
@@ -187,7 +200,7 @@ wire::Result<std::vector<ControlPort>> find_control_ports(const ControlOptions& 
   if (!client.ok()) return client.error();
   // A broker that has just died is in Metadata until its session ends.
   const wire::Status found =
-      (*client)->retry([&] { return ask_for_ports(**client, login, ports); });
+      (*client)->retry([&] { return ask_for_ports(**client, security, ports); });
   if (!found.ok()) return found.error();
   warn_of_other_brokers(ports, "is down");
   return ports;

@@ -1,6 +1,7 @@
 // How `odradek fault`, `tap`, `clock` and `reset` reach the HTTP ports of all brokers of a cluster.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,6 +9,10 @@
 #include "cmd/cli/surface.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
+
+namespace tls {
+class TlsContext;
+}
 
 namespace cli {
 
@@ -25,6 +30,8 @@ struct ControlPort {
   std::string login;  // "user:password"; empty: none is sent
   // All that are registered with its cluster, also those that are down.
   std::vector<wire::NodeId> brokers = {};
+  // For https.  Null: the system's authorities count.
+  std::shared_ptr<const tls::TlsContext> tls = nullptr;
 
   // `path` may have a query.  Returns the body.  An error has the broker's message, and is
   // RESOURCE_NOT_FOUND for 404, INVALID_REQUEST for 400 and NETWORK_EXCEPTION without a response.

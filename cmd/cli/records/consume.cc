@@ -4,15 +4,19 @@
 #include <set>
 
 #include <CLI/CLI.hpp>
+#include <fmt/core.h>
 
+#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/records/format.h"
 #include "cmd/cli/records/print_records.h"
 #include "cmd/cli/records/record_properties.h"
+#include "cmd/cli/records/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/records/group_reader.h"
+#include "cmd/registry/reading/record_codec.h"
 
 namespace cli {
 namespace {
@@ -30,6 +34,8 @@ struct ConsumeOptions {
   bool exit_at_end = false;
   bool keys = false;
   bool offsets = false;
+  bool decode = false;
+  std::string registry;
 };
 
 // Prints records until there have been enough of them, or the end that was there at the start.
@@ -37,6 +43,11 @@ class Printer final : public RecordPrinter {
  public:
   static wire::Result<Printer> create(const ConsumeOptions& options) {
     Printer printer(options);
+    if (options.decode || !options.registry.empty()) {
+      auto registry = connect_registry(options.registry);
+      if (!registry.ok()) return registry.error();
+      printer.decoder_.emplace(*std::move(registry));
+    }
     if (options.format == "json") {
       printer.json_ = true;
       return printer;
@@ -68,14 +79,21 @@ class Printer final : public RecordPrinter {
     const auto end = ends_.find(fetched.partition);
     if (hides_beyond_ends_ && end != ends_.end() && fetched.record.offset >= end->second)
       return true;
-    if (json_) {
-      append_json(fetched, to);
-    } else {
-      format_.append(fetched, to);
-    }
-    ++printed_;
-    return true;
+    if (!decoder_) return append_text(fetched, to);
+    wire::RecordView record = fetched.record;
+    const auto key = decode(fetched, registry::Part::kKey);
+    const auto value = decode(fetched, registry::Part::kValue);
+    if (key) record.key = *key;
+    if (value) record.value = *value;
+    // A copy of the JSON must not name the schema.
+    std::erase_if(record.headers, [&](const wire::RecordHeader& header) {
+      return (key && header.key == "__key_schema_id") ||
+             (value && header.key == "__value_schema_id");
+    });
+    return outage_.ok() && append_text({fetched.partition, record, fetched.timestamp_type}, to);
   }
+  // Why it has refused a record.
+  const wire::Status& outage() const { return outage_; }
   bool has_enough() const override { return options_.count >= 0 && printed_ >= options_.count; }
   wire::Result<bool> is_at_end(const client::Positions& positions) override {
     return options_.exit_at_end && has_reached(positions, ends_);
@@ -84,7 +102,35 @@ class Printer final : public RecordPrinter {
  private:
   explicit Printer(const ConsumeOptions& options) : options_(options) {}
 
+  bool append_text(const client::FetchedRecord& fetched, std::string& to) {
+    json_ ? append_json(fetched, to) : format_.append(fetched, to);
+    ++printed_;
+    return true;
+  }
+
+  // Nothing: the bytes are printed as they are.
+  std::optional<std::string> decode(const client::FetchedRecord& fetched, registry::Part part) {
+    constexpr int kWarningsMax = 20;
+    auto decoded = decoder_->decode(fetched.partition.topic, fetched.record, part);
+    if (!decoded) return std::nullopt;
+    if (decoded->ok()) return std::move((*decoded)->json);
+    const wire::Error& error = decoded->error();
+    if (error.code == wire::ErrorCode::kNetworkException) {
+      outage_ = error;
+    } else if (++warnings_ <= kWarningsMax) {
+      warn_once(fmt::format("{}, offset {}: the {} does not decode by {}{}",
+                            fetched.partition.to_string(), fetched.record.offset,
+                            part == registry::Part::kKey ? "key" : "value",
+                            api::tree::escape_controls(error.detail),
+                            warnings_ == kWarningsMax ? ". Further ones are not reported" : ""));
+    }
+    return std::nullopt;
+  }
+
   const ConsumeOptions& options_;
+  std::optional<registry::RecordDecoder> decoder_;
+  wire::Status outage_;  // of the registry
+  int warnings_ = 0;
   RecordFormat format_;
   bool json_ = false;
   bool hides_beyond_ends_ = true;
@@ -202,6 +248,7 @@ int print_from(client::RecordSource& source, Printer& printer, const ConsumeOpti
   const auto done =
       print_records(source, printer, options.exit_at_end ? Outage::kFail : Outage::kWait);
   if (!done.ok()) return fail(done.error());
+  if (!printer.outage().ok()) return fail(printer.outage().error());
   const bool has_goal = options.exit_at_end || options.count >= 0;
   return *done || !has_goal ? kDone : unfinished_exit_code();
 }
@@ -277,6 +324,9 @@ Examples:
   command->add_option("--isolation-level", options->isolation, "read_uncommitted or read_committed")
       ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
       ->default_str("read_uncommitted");
+  command->add_flag("--decode", options->decode,
+                    "Print Avro, Protobuf and JSON Schema as JSON, by the schema registry");
+  add_registry_option(*command, options->registry);
   command->callback([options, &exit_code] {
     exit_code =
         with_client(options->surface, kConsumerProperties,

@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fcntl.h>
+#include <fmt/core.h>
 #include <unistd.h>
 
 #include "cmd/cli/cli.h"
@@ -13,9 +14,11 @@
 #include "cmd/cli/records/json_records.h"
 #include "cmd/cli/records/line_source.h"
 #include "cmd/cli/records/record_properties.h"
+#include "cmd/cli/records/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/client/records/producer.h"
+#include "cmd/registry/reading/record_codec.h"
 
 namespace cli {
 namespace {
@@ -32,6 +35,11 @@ struct ProduceOptions {
   std::string delimiter;
   int32_t partition = -1;
   bool json = false;
+  bool encode = false;
+  std::string key_subject;
+  std::string value_subject;
+  std::string message;
+  std::string registry;
 };
 
 wire::Result<client::ProducerOptions> producer_options(const ProduceOptions& options,
@@ -67,6 +75,7 @@ class LineRecords {
     }
     // A backslash that begins no escape stands for itself.
     records.key_separator_ = unescape(options.key_separator).value_or(options.key_separator);
+    if (auto found = records.find_schemas(); !found.ok()) return found.error();
     return records;
   }
 
@@ -84,12 +93,50 @@ class LineRecords {
     if (!record.key && !options_.key.empty()) record.key = options_.key;
     record.partition = options_.partition;
     record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
+    if (auto encoded = encode(key_encoder_, "key", record.key); !encoded.ok())
+      return encoded.error();
+    if (auto encoded = encode(value_encoder_, "value", record.value); !encoded.ok())
+      return encoded.error();
     return read;
   }
   wire::Status finish() const { return json_.finish(); }
 
  private:
   explicit LineRecords(const ProduceOptions& options) : options_(options) {}
+
+  wire::Status find_schemas() {
+    std::string value_subject = options_.value_subject;
+    if (value_subject.empty() && options_.encode) value_subject = options_.topic + "-value";
+    if (value_subject.empty() && !options_.message.empty())
+      return client::wrong("--message needs --encode or --value-subject");
+    if (value_subject.empty() && options_.key_subject.empty()) {
+      if (options_.registry.empty()) return {};
+      return client::wrong("--schema-registry needs --encode, --key-subject or --value-subject");
+    }
+    const auto registry = connect_registry(options_.registry);
+    if (!registry.ok()) return registry.error();
+    const auto find = [&](const std::string& subject, const std::string& message,
+                          std::optional<registry::RecordEncoder>& into) -> wire::Status {
+      if (subject.empty()) return {};
+      auto encoder = registry::RecordEncoder::of_subject(*registry, subject, message);
+      if (!encoder.ok()) return encoder.error();
+      into = *std::move(encoder);
+      return {};
+    };
+    if (auto found = find(options_.key_subject, "", key_encoder_); !found.ok()) return found;
+    return find(value_subject, options_.message, value_encoder_);
+  }
+
+  wire::Status encode(const std::optional<registry::RecordEncoder>& encoder, const char* part,
+                      std::optional<std::string>& bytes) const {
+    if (!encoder || !bytes) return {};
+    auto encoded = encoder->encode(*bytes);
+    if (!encoded.ok())
+      return client::wrong(
+          fmt::format("line {}, the {}: {}", line_number_, part, encoded.error().detail));
+    bytes = *std::move(encoded);
+    return {};
+  }
 
   client::OutgoingRecord split_line(std::string_view line) const {
     client::OutgoingRecord record;
@@ -106,6 +153,8 @@ class LineRecords {
   std::string key_separator_;
   decltype(client::OutgoingRecord::headers) headers_;
   JsonRecords json_;
+  std::optional<registry::RecordEncoder> key_encoder_;
+  std::optional<registry::RecordEncoder> value_encoder_;
   int64_t line_number_ = 0;
 };
 
@@ -164,6 +213,16 @@ int produce(client::Client& client, const ProduceOptions& options,
   return exit_code;
 }
 
+void add_encoding_options(CLI::App& command, ProduceOptions& options) {
+  command.add_flag("--encode", options.encode,
+                   "Values are JSON: encode them by the latest schema of the subject TOPIC-value");
+  command.add_option("--value-subject", options.value_subject, "The same with another subject");
+  command.add_option("--key-subject", options.key_subject, "The same for keys");
+  command.add_option("--message", options.message,
+                     "The message of a Protobuf schema for values (default: its first)");
+  add_registry_option(command, options.registry);
+}
+
 }  // namespace
 
 void add_produce(CLI::App& app, int& exit_code) {
@@ -205,6 +264,7 @@ Examples:
   command->add_option("-z,--codec", options->codec, "none, gzip, snappy, lz4 or zstd")
       ->default_str("none");
   command->add_option("--acks", options->acks, "all, 1 or 0")->default_str("all");
+  add_encoding_options(*command, *options);
   command->callback([options, &exit_code] {
     exit_code =
         with_client(options->surface, kProducerProperties,

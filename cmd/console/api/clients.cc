@@ -12,6 +12,7 @@
 #include "cmd/console/api/facts.h"
 #include "cmd/console/api/group_facts.h"
 #include "cmd/console/api/handlers.h"
+#include "cmd/console/api/schemas.h"
 #include "cmd/console/router.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/version/version.h"
@@ -124,7 +125,8 @@ http::ServerResponse get_session(Call& call, History&) {
   json.field("commit", version::commit());
   const bool has_run = call.on_shard([&](api::Services& services) {
     json.field("node_id", services.node_id).field("cluster_id", services.cluster_id);
-    json.field("now", services.clock->wall_ms());
+    json.field("now", services.clock->wall_ms())
+        .field("has_schemas", has_schema_registry(services));
   });
   return has_run ? json_response(json.take()) : stopping_response();
 }

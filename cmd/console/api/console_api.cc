@@ -35,6 +35,8 @@ constexpr ConsolePath kConsolePaths[] = {
     {.path = "/api/v1/group/reset", .post = post_reset},
     {.path = "/api/v1/transactions", .get = get_transactions},
     {.path = "/api/v1/transactions/abort", .post = post_abort},
+    {.path = "/api/v1/schemas", .get = get_subjects},
+    {.path = "/api/v1/schema", .get = get_subject},
     {.path = "/api/v1/cluster", .get = get_cluster},
 };
 

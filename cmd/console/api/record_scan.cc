@@ -54,8 +54,41 @@ struct Lane {
   bool has_moved = false;
 };
 
+using Decoding = std::optional<wire::Result<registry::Decoded>>;
+
+// The key and the value of a record, by their schemas.
+struct Decodings {
+  Decoding key;
+  Decoding value;
+
+  Decodings(const client::FetchedRecord& fetched, const ScanOptions& options) {
+    if (options.decoder == nullptr) return;
+    key = options.decoder->decode(fetched.partition.topic, fetched.record, registry::Part::kKey);
+    value =
+        options.decoder->decode(fetched.partition.topic, fetched.record, registry::Part::kValue);
+  }
+};
+
+std::optional<std::string_view> decoded_text(const Decoding& decoding) {
+  if (!decoding || !decoding->ok()) return std::nullopt;
+  return (*decoding)->json;
+}
+
+void write_decoding(JsonWriter& json, const Decoding& decoding, size_t limit) {
+  if (!decoding) return;
+  if (!decoding->ok()) return void(json.field("decode_error", decoding->error().detail));
+  const std::string_view text = (*decoding)->json;
+  json.object("decoded")
+      .field("schema", (*decoding)->schema)
+      .field("type", name_of((*decoding)->type));
+  json.field("size", text.size())
+      .field("text", text.substr(0, wire::utf8_prefix(text.substr(0, limit))));
+  if (text.size() > limit) json.field("cut", true);
+  json.end();
+}
+
 void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::string_view> bytes,
-                 size_t limit) {
+                 size_t limit, const Decoding& decoding = std::nullopt) {
   if (!bytes) return void(json.key(name).null());
   const std::string_view shown = bytes->substr(0, limit);
   const bool is_cut = shown.size() < bytes->size();
@@ -67,6 +100,7 @@ void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::str
     json.field("base64", wire::encode_base64(shown));
   }
   if (is_cut) json.field("cut", true);
+  write_decoding(json, decoding, limit);
   json.end();
 }
 
@@ -90,8 +124,15 @@ bool has_text_in_escaped_string(std::string_view bytes, std::string_view part) {
   return false;
 }
 
-bool matches(const wire::RecordView& record, const ScanOptions& options) {
-  if (options.key && record.key != std::string_view(*options.key)) return false;
+bool matches(const client::FetchedRecord& fetched, const ScanOptions& options) {
+  if (!options.key && options.text.empty()) return true;
+  const wire::RecordView& record = fetched.record;
+  const Decodings decodings(fetched, options);
+  const auto key = decoded_text(decodings.key);
+  // A key that is a string is found without its quotes, too.
+  if (options.key && record.key != *options.key && key != *options.key &&
+      key != '"' + *options.key + '"')
+    return false;
   if (options.text.empty()) return true;
   const auto has = [&](std::optional<std::string_view> bytes) {
     return bytes &&
@@ -100,16 +141,18 @@ bool matches(const wire::RecordView& record, const ScanOptions& options) {
   for (const wire::RecordHeader& header : record.headers) {
     if (has(header.key) || has(header.value)) return true;
   }
-  return has(record.key) || has(record.value);
+  return has(record.key) || has(record.value) || has(key) || has(decoded_text(decodings.value));
 }
 
-Hit hit_of(const client::FetchedRecord& fetched, size_t limit) {
+Hit hit_of(const client::FetchedRecord& fetched, const ScanOptions& options) {
+  const size_t limit = options.value_bytes;
+  const Decodings decodings(fetched, options);
   const wire::RecordView& record = fetched.record;
   JsonWriter json;
   json.object().field("partition", fetched.partition.partition).field("offset", record.offset);
   json.known("timestamp", record.timestamp);
-  write_bytes(json, "key", record.key, limit);
-  write_bytes(json, "value", record.value, limit);
+  write_bytes(json, "key", record.key, limit, decodings.key);
+  write_bytes(json, "value", record.value, limit, decodings.value);
   json.field("header_count", record.headers.size()).array("headers");
   for (size_t i = 0; i < std::min(record.headers.size(), kHeadersShownMax); ++i) {
     json.object().field("key", record.headers[i].key.substr(0, kHeaderBytesShownMax));
@@ -147,7 +190,7 @@ class Scan {
            (options_.is_backwards ? lane.position > lane.bound : lane.position < lane.bound);
   }
   void add_hit(const client::FetchedRecord& fetched, std::vector<Hit>& hits) {
-    hits.push_back(hit_of(fetched, options_.value_bytes));
+    hits.push_back(hit_of(fetched, options_));
     hit_bytes_ += hits.back().json.size();
   }
   // The lane may have records that come before one of that time, and has not read them yet.
@@ -178,7 +221,7 @@ wire::Status Scan::read_forwards() {
     if (lane.hits.size() > quota_) return true;
     ++scanned_;
     lane.reached_time = fetched.record.timestamp;
-    if (matches(fetched.record, options_)) add_hit(fetched, lane.hits);
+    if (matches(fetched, options_)) add_hit(fetched, lane.hits);
     return !is_full() && (lanes_.size() > 1 || lane.hits.size() <= quota_);
   };
   for (bool is_first = true; is_first || (!step_.is_over() && !is_full()); is_first = false) {
@@ -210,7 +253,7 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
     ++scanned_;
     if (!lane.window_time) lane.window_time = fetched.record.timestamp;
     window_bytes_ += static_cast<int64_t>(fetched.record.size);
-    if (!matches(fetched.record, options_)) return true;
+    if (!matches(fetched, options_)) return true;
     // Only the newest count.  They are dropped in bulk, which is cheaper.
     if (lane.window.size() > 2 * quota_)
       lane.window.erase(lane.window.begin(), lane.window.begin() + std::ssize(lane.window) / 2);

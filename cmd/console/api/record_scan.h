@@ -12,6 +12,7 @@
 
 #include "cmd/client/records/reader.h"
 #include "cmd/console/api/facts.h"
+#include "cmd/registry/reading/record_codec.h"
 
 namespace console {
 
@@ -25,8 +26,9 @@ struct ScanOptions {
   size_t value_bytes = 4096;  // keys and values are cut to this
   client::Isolation isolation = client::Isolation::kReadUncommitted;
   std::optional<std::string> key = {};
-  std::string text = {};  // in lower case
-  int32_t wait_ms = 0;    // forwards, if there is nothing to read
+  std::string text = {};                       // in lower case
+  int32_t wait_ms = 0;                         // forwards, if there is nothing to read
+  registry::RecordDecoder* decoder = nullptr;  // null: records stay as they are
 };
 
 struct ScanStep {

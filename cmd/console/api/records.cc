@@ -13,6 +13,7 @@
 #include "cmd/client/records/producer.h"
 #include "cmd/console/api/handlers.h"
 #include "cmd/console/api/record_scan.h"
+#include "cmd/console/api/schemas.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
 
@@ -43,6 +44,15 @@ ScanOptions scan_options(Call& call) {
   return options;
 }
 
+// Nothing unless the request asks for decoding.
+std::optional<registry::RecordDecoder> decoder_for(Call& call) {
+  if (!call.boolean("decode", false)) return std::nullopt;
+  auto registry = schema_registry(call);
+  if (registry.ok()) return registry::RecordDecoder(*std::move(registry));
+  call.reject(registry.error().detail);
+  return std::nullopt;
+}
+
 // Where the step begins.  It may be out of range, and lack partitions.
 wire::Result<Offsets> asked_positions(Call& call, const Partitions& partitions,
                                       ScanOptions& options) {
@@ -70,15 +80,31 @@ std::optional<std::string> bytes_to_write(Call& call, const std::string& name) {
   return bytes;
 }
 
+// With NAME_subject the bytes are JSON, which the latest schema of that subject encodes.
+wire::Status encode_by_schema(Call& call, const std::string& name,
+                              std::optional<std::string>& bytes) {
+  const auto subject = call.find((name + "_subject").c_str());
+  if (!subject || !bytes) return {};
+  const auto registry = schema_registry(call);
+  if (!registry.ok()) return registry.error();
+  const auto encoder = registry::RecordEncoder::of_subject(*registry, *subject, "");
+  auto encoded = encoder.ok() ? encoder->encode(*bytes) : encoder.error();
+  if (!encoded.ok())
+    return wire::Error{encoded.error().code, "the " + name + ": " + encoded.error().detail};
+  bytes = *std::move(encoded);
+  return {};
+}
+
 // A record without a value deletes its key in a compacted topic, so a slip must not make one.
 void check_record_parameters(Call& call) {
-  constexpr std::string_view kNames[] = {"topic", "partition",    "key",    "key_base64",
-                                         "value", "value_base64", "headers"};
+  constexpr std::string_view kNames[] = {"topic",      "partition",   "key",
+                                         "key_base64", "value",       "value_base64",
+                                         "headers",    "key_subject", "value_subject"};
   int values = 0;
   const auto check = [&](const std::string& name) {
     if (std::count(std::begin(kNames), std::end(kNames), name) == 0)
       call.reject("there is no parameter " + name);
-    if (name.starts_with("value")) ++values;
+    if (name == "value" || name == "value_base64") ++values;
   };
   for (auto member = call.body.begin(); member != call.body.end(); ++member) check(member.key());
   for (const auto& [name, value] : call.request.query) check(name);
@@ -104,6 +130,8 @@ http::ServerResponse get_records(Call& call, History&) {
   const std::string topic = call.required("topic");
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
   ScanOptions options = scan_options(call);
+  auto decoder = decoder_for(call);
+  if (decoder) options.decoder = &*decoder;
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
@@ -143,6 +171,7 @@ http::ServerResponse get_record(Call& call, History&) {
   if (index < 0 || offset < 0) call.reject("partition and offset are needed");
   if (part != "value" && part != "key" && part != "header")
     call.reject("part must be value, key or header");
+  auto decoder = decoder_for(call);
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
@@ -157,9 +186,17 @@ http::ServerResponse get_record(Call& call, History&) {
                        : part == "key"                  ? record.key
                        : header < record.headers.size() ? record.headers[header].value
                                                         : std::nullopt;
-    if (record.offset == offset && bytes) {
-      response = {.content_type = "application/octet-stream"};
-      response.body.emplace_back(*bytes);
+    if (record.offset != offset || !bytes) return false;
+    const auto decoded =
+        decoder && part != "header"
+            ? decoder->decode(topic, record,
+                              part == "key" ? registry::Part::kKey : registry::Part::kValue)
+            : std::nullopt;
+    response = {.content_type = "application/octet-stream"};
+    if (decoded && !decoded->ok()) {
+      response = error_response(decoded->error());
+    } else {
+      response.body.emplace_back(decoded ? (*decoded)->json : *bytes);
     }
     return false;
   });
@@ -175,6 +212,8 @@ http::ServerResponse post_record(Call& call, History&) {
   record.value = bytes_to_write(call, "value");
   read_headers(call, record);
   check_record_parameters(call);
+  if (call.status.ok()) call.status = encode_by_schema(call, "key", record.key);
+  if (call.status.ok()) call.status = encode_by_schema(call, "value", record.value);
   if (!call.status.ok()) return error_response(call.status.error());
   // A producer would create a topic that is misspelt.
   const auto partitions = find_partitions(call.client, options.topic, record.partition);

@@ -22,6 +22,7 @@
 #include "cmd/api/topics/topic_creator.h"
 #include "cmd/console/control/topic_emptying.h"
 #include "cmd/console/json.h"
+#include "cmd/console/registry_port.h"
 #include "cmd/console/routes.h"
 #include "storage/manager/log_directories.h"
 #include "wire/base/log.h"
@@ -70,17 +71,21 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     if (services_.clients.faults != nullptr) services_.clients.faults->clear();
     services_.test_clock->forget_skips();
     reset_offset_ = offset.value_or(INT64_MAX);
+    has_schemas_ = false;
     const uint64_t operation = operations_;
     wait_for(&TestControl::is_reset, "this broker has not got the metadata from the quorum");
     if (offset) return;
-    controller->reset(first_topics(), [weak = weak_from_this(),
-                                       operation](const wire::Result<wire::Offset>& result) {
-      const auto self = weak.lock();
-      if (self == nullptr || !self->reply_ || self->operations_ != operation) return;
-      if (!result.ok()) return self->finish(error_response(result.error()));
-      self->reset_offset_ = *result;
-      self->poll_after(0);
-    });
+    // The registry empties its topic by records, so that all brokers know which ids were given out.
+    has_schemas_ = services_.clients.schema_registry != nullptr;
+    controller->reset(
+        first_topics(), has_schemas_ ? registry::kSchemasTopic : "",
+        [weak = weak_from_this(), operation](const wire::Result<wire::Offset>& result) {
+          const auto self = weak.lock();
+          if (self == nullptr || !self->reply_ || self->operations_ != operation) return;
+          if (!result.ok()) return self->finish(error_response(result.error()));
+          self->reset_offset_ = *result;
+          self->poll_after(0);
+        });
   }
 
   void empty(const http::ServerRequest& request, Reply reply) {
@@ -240,6 +245,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     if (services_.image->provenance().last_offset < reset_offset_ ||
         services_.records.replicas->is_behind())
       return false;
+    if (has_schemas_) return empty_registry();
     services_.records.log_directories->remove_deleted_now();
     services_.quorum.raft->roll_if_large();
     if (services_.clients.registry != nullptr) services_.clients.registry->forget_missing();
@@ -248,6 +254,21 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
         json.object().field("node_id", services_.node_id).field("offset", reset_offset_).take()));
     return true;
   }
+
+  bool empty_registry() {
+    wait_for(&TestControl::is_registry_empty, "the topic _schemas cannot be written");
+    services_.clients.schema_registry->make_empty(
+        [weak = weak_from_this(), operation = operations_](const wire::Status& status) {
+          const auto self = weak.lock();
+          if (self == nullptr || !self->reply_ || self->operations_ != operation) return;
+          if (!status.ok()) return self->finish(error_response(status.error()));
+          self->has_schemas_ = false;
+          self->poll_after(0);
+        });
+    return true;
+  }
+
+  bool is_registry_empty() { return !has_schemas_ && is_reset(); }
 
   bool is_emptied() {
     const wire::Result<bool> is_done = emptying_->advance();
@@ -271,6 +292,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   wire::DurationMs step_ms_ = 0;
   wire::TimestampMs skip_at_ms_ = 0;
   wire::Offset reset_offset_ = 0;
+  bool has_schemas_ = false;  // that this reset has yet to delete
   std::optional<TopicEmptying> emptying_;
 };
 

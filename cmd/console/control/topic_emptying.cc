@@ -6,6 +6,7 @@
 #include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/internal_topics.h"
+#include "cmd/registry/state/records.h"
 
 namespace console {
 
@@ -13,7 +14,8 @@ wire::Result<TopicEmptying> TopicEmptying::begin(const api::Services& services,
                                                  wire::DurationMs timeout_ms) {
   TopicEmptying emptying(services, timeout_ms);
   for (const auto& [id, topic] : services.image->topics().by_id()) {
-    if (api::is_internal_topic(topic->name)) continue;
+    // A registry would go on with schemas that its next start lacks.
+    if (api::is_internal_topic(topic->name) || topic->name == registry::kSchemasTopic) continue;
     for (wire::PartitionIndex index = 0; index < std::ssize(topic->partitions); ++index) {
       storage::TopicPartition name{topic->name, index};
       const wire::NodeId leader = topic->partition(index)->leader;

@@ -3,11 +3,11 @@
 import { messageOf } from './api.js';
 import { copy } from './dialog.js';
 import { download } from './download.js';
-import { beginning, lines, size, text } from './format.js';
+import { beginning, lines, sentence, size, text } from './format.js';
 import { JsonNode, isJsonContainer } from './json_tree.js';
 import { html, nothing } from './lit.js';
 import { act, redraw } from './page.js';
-import { failure, muted, segments } from './widgets.js';
+import { failure, muted, notice, segments } from './widgets.js';
 
 /** @typedef {Uint8Array<ArrayBuffer>} Bytes */
 
@@ -47,6 +47,7 @@ const looksBinary = (value) => /^[\0-\x08]/.test(value);
 /** One line. @param {Data | null} data @param {string} [absent] */
 export function preview(data, absent = 'null') {
     if (!data) return html`<i class="muted">${absent}</i>`;
+    if (data.decoded) return html`<span class="badge plain">${data.decoded.type}</span> ${text(data.decoded.text ?? '', 200)}`;
     if (!data.size) return html`<i class="muted">empty</i>`;
     if (data.text !== undefined && !looksBinary(data.text)) return text(data.text, 200);
     const bytes = bytesOf({ ...data, text: data.text?.slice(0, 48), base64: data.base64?.slice(0, 64) });
@@ -70,6 +71,7 @@ export class DataViewer {
     constructor(label, data, fileName, fetchAll) {
         this.label = label;
         this.size = data.size;
+        this.decodeError = data.decode_error;
         this.fileName = fileName;
         this.fetchAll = fetchAll;
         this.#bytes = bytesOf(data);
@@ -139,6 +141,7 @@ export class DataViewer {
                     <button class="quiet" @click=${() => this.#copy()}>Copy</button>
                     <button class="quiet" @click=${() => this.#download()}>Download</button>
                 </div>
+                ${this.decodeError ? notice('warn', sentence(`It does not decode by ${this.decodeError}`)) : nothing}
                 ${this.#body()}
                 ${this.#isWhole ? nothing : html`<p class="muted">These are the first ${size(this.#bytes.length)}.
                     <button class="link" aria-busy=${this.#isLoading} @click=${() => this.#load()}>Load all ${size(this.size)}</button></p>`}

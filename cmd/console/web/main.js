@@ -10,16 +10,17 @@ import { clusterPage } from './pages/cluster.js';
 import { connectPage } from './pages/connect.js';
 import { groupPage } from './pages/group.js';
 import { groupsPage } from './pages/groups.js';
+import { schemaPage, schemasPage } from './pages/schemas.js';
 import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
 import { transactionsPage } from './pages/transactions.js';
 import { empty, failure, field, fieldsOf, loading } from './widgets.js';
 
 /** @type {[string, string][]} */
-const SECTIONS = [['', 'Connect'], ['topics', 'Topics'], ['groups', 'Groups'], ['transactions', 'Transactions'], ['cluster', 'Cluster']];
+const SECTIONS = [['', 'Connect'], ['topics', 'Topics'], ['schemas', 'Schemas'], ['groups', 'Groups'], ['transactions', 'Transactions'], ['cluster', 'Cluster']];
 const PAGES = new Map([
     ['', connectPage], ['topics', topicsPage], ['topic', topicPage], ['groups', groupsPage], ['group', groupPage],
-    ['transactions', transactionsPage], ['cluster', clusterPage],
+    ['schemas', schemasPage], ['schema', schemaPage], ['transactions', transactionsPage], ['cluster', clusterPage],
 ]);
 
 /** @type {Session | null} */
@@ -118,7 +119,7 @@ const frame = () => html`
     <button class="skip" @click=${() => focus('main')}>Skip to the content</button>
     <header>
         <a class="brand" href="#/"><img src="icon.svg" alt="" width="22" height="22">Odradek</a>
-        <nav aria-label="Sections">${session ? SECTIONS.map(sectionLink) : nothing}</nav>
+        <nav aria-label="Sections">${session ? SECTIONS.filter(([path]) => path !== 'schemas' || session?.has_schemas).map(sectionLink) : nothing}</nav>
         <div class="tools">
             ${session ? html`<span class="muted minor" title="commit ${session.commit}">${session.version} · node ${session.node_id}</span>` : nothing}
             ${session?.user && session.needs_login ? html`<span>${text(session.user, 30)}</span><button class="quiet" @click=${logOut}>Log out</button>` : nothing}

@@ -9,7 +9,7 @@ export const MAX_RECORDS = 500;
 const SCAN_RECORDS = 1_000_000;
 const PREVIEW_BYTES = 1024;
 
-/** @typedef {{topic: string, partition?: number, from?: string, key?: string, text?: string, isolation?: string}} Query */
+/** @typedef {{topic: string, partition?: number, from?: string, key?: string, text?: string, isolation?: string, decode?: boolean}} Query */
 
 export class RecordFeed {
     /** Oldest first if the query has `from`, else newest first. @type {KafkaRecord[]} */

@@ -3,7 +3,7 @@
 /** Whatever lit-html can render. */
 export type View = unknown;
 
-export interface Session { user: string | null; needs_login: boolean; version: string; commit: string; node_id: number; cluster_id: string; now: number }
+export interface Session { user: string | null; needs_login: boolean; version: string; commit: string; node_id: number; cluster_id: string; now: number; has_schemas: boolean }
 
 export interface Listener { name: string; protocol: string; mechanisms: string[]; bootstrap: string; ca_file: string | null; note: string | null }
 export interface Client {
@@ -23,13 +23,20 @@ export interface Config { name: string; value: string | null; is_default: boolea
 export interface Topic extends TopicFigures { id: string; partitions: Partition[]; configs: Config[]; groups: string[] }
 
 /** A key or a value. It has `text` if it is UTF-8, else `base64`. `cut`: this is only the beginning. */
-export interface Data { size: number; text?: string; base64?: string; cut?: boolean }
+export interface Data { size: number; text?: string; base64?: string; cut?: boolean; decoded?: Data & { schema: string; type: string }; decode_error?: string }
 export interface KafkaRecord {
   partition: number; offset: number; timestamp: number; key: Data | null; value: Data | null;
   headers: { key: string; key_cut?: boolean; value: Data | null }[]; header_count: number;
   transaction?: 'committed' | 'aborted' | 'open' | 'unknown';
 }
 export interface RecordStep { records: KafkaRecord[]; before: string; after: string; scanned: number; remaining: number }
+
+export interface SubjectRow { name: string; type: string; version: number; id: number }
+export interface SchemaVersion {
+  version: number; id: number; schemaType?: string; schema: string; references?: { name: string; subject: string; version: number }[];
+  metadata?: unknown; ruleSet?: unknown;
+}
+export interface Subject { versions: number[]; shown: SchemaVersion; previous: SchemaVersion | null; compatibility: string | null }
 
 export interface GroupRow { id: string; type: string; state: string; members: number | null; topics: string[]; lag: number | null }
 export interface TopicPartition { topic: string; partition: number }

@@ -15,9 +15,6 @@
 namespace server {
 namespace {
 
-// A page that follows a topic keeps one busy.  They start when they are needed.
-constexpr int kConsoleThreads = 8;
-
 bool wants_identity(const SecuredListener& listener) {
   if (listener.is_closed) return true;
   if (listener.security == nullptr) return false;
@@ -52,12 +49,12 @@ std::string browser_doubt(const std::string& host, const std::string& browsed, b
 }  // namespace
 
 ConsoleHost::ConsoleHost(Shard& shard, const cluster::config::BrokerConfig& config,
-                         Listeners& listeners, const NodeSecurity& security)
+                         Listeners& listeners, const NodeSecurity& security, Threads threads)
     : shard_(shard),
       config_(config),
       listeners_(listeners),
       security_(security),
-      threads_(shard, "console", kConsoleThreads, DiskPool::Priority::kLow) {}
+      threads_(shard, threads.name, threads.count, threads.priority) {}
 
 void ConsoleHost::run(wire::Callback<void()> work) {
   threads_.run(std::move(work), [] {});

@@ -1,4 +1,4 @@
-// Gives the console its worker threads, and tells it of the listeners.  Lives on shard 0.
+// Gives the console or the schema registry its worker threads, and tells it of the listeners.  Lives on shard 0.
 #pragma once
 
 #include <vector>
@@ -14,9 +14,17 @@ namespace server {
 
 class ConsoleHost final : public console::Host {
  public:
+  struct Threads {
+    const char* name;
+    int count;  // they start when they are needed
+    DiskPool::Priority priority;
+  };
+  // A page that follows a topic keeps one busy.
+  static constexpr Threads kOfConsole{"console", 8, DiskPool::Priority::kLow};
+
   // REQUIRES: all of them outlive this.
   ConsoleHost(Shard& shard, const cluster::config::BrokerConfig& config, Listeners& listeners,
-              const NodeSecurity& security);
+              const NodeSecurity& security, Threads threads = kOfConsole);
 
   void run(wire::Callback<void()> work) override;
   void stop() override { threads_.stop(); }

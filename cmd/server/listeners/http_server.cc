@@ -16,7 +16,7 @@ wire::Status HttpServer::open() {
   options.name = "HTTP";
   options.host = options_.host;
   options.port = options_.port;
-  options.setting = "odradek.http.listener";
+  options.setting = options_.setting;
   const auto listener = Listener::open(shard_, std::move(options));
   if (!listener.ok()) return listener.error();
   address_ = (*listener)->address();

@@ -20,6 +20,7 @@ struct HttpOptions {
   std::string host;
   uint16_t port = 0;  // 0: any that is free
   http::ServerOptions limits = {};
+  const char* setting = "odradek.http.listener";
 };
 
 class HttpServer {
@@ -38,6 +39,7 @@ class HttpServer {
   // REQUIRES: open().
   uint16_t port() const { return port_; }
   const std::string& address() const { return address_; }
+  const char* scheme() const { return options_.limits.keys ? "https" : "http"; }
 
  private:
   Shard& shard_;

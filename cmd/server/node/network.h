@@ -104,7 +104,8 @@ class Network {
 
   // --- HTTP
 
-  // Does nothing without odradek.http.listener.  REQUIRES: routes lives until close_http().
+  // Opens odradek.http.listener and the schema registry's ports, where they are set.
+  //  REQUIRES: routes lives until close_http().
   virtual wire::Status open_http(console::Routes& routes) = 0;
   virtual void close_http() = 0;
 };

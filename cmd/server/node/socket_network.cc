@@ -5,16 +5,11 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/listeners.h"
-#include "cmd/console/json.h"
-#include "cmd/console/own_names.h"
-#include "cmd/console/routes.h"
-#include "cmd/http/client.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/network_facts.h"
 #include "cmd/os/processors.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/connection_limits.h"
-#include "cmd/server/listeners/console_host.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
@@ -28,8 +23,6 @@ constexpr uint64_t kFirstControllerConnection = uint64_t{1} << 63;
 // Other nodes are few and send little.  Their connections get this fraction of the clients' limits, in
 // addition to them.
 constexpr size_t kControllerShare = 8;
-// A record of the default max.message.bytes, in base64.
-constexpr size_t kConsoleBodyBytesMax = size_t{2} << 20;
 
 ShardPlan shards_of(const cluster::config::BrokerConfig& config) {
   if (!config.is_broker()) return {};
@@ -39,36 +32,6 @@ ShardPlan shards_of(const cluster::config::BrokerConfig& config) {
   const size_t shards = default_shards(processors);
   if (shards > 1) wire::log::info("odradek.shards={}, for {} processors", shards, processors);
   return plan_shards(shards);
-}
-
-// The names by which clients of the HTTP port may call this node.
-std::set<std::string, std::less<>> http_names(const cluster::config::BrokerConfig& config) {
-  std::set<std::string, std::less<>> names = {"localhost", wire::to_lower(os::machine_name())};
-  for (const std::string& name : config.get_list("odradek.http.hosts"))
-    names.insert(wire::to_lower(name));
-  for (const auto& endpoint : config.advertised_listeners())
-    names.insert(wire::to_lower(endpoint.host));
-  return names;
-}
-
-// Health and metrics take any private name.  But the name server of a LAN can give such a name first to
-// a foreign page and then to this port, so the console and the controls take only those that we know.
-std::optional<http::ServerResponse> refuse_unknown_name(
-    const std::set<std::string, std::less<>>& names, bool has_console,
-    const http::ServerRequest& request) {
-  const std::string& path = request.path;
-  const bool is_api = path.starts_with("/api/");
-  const bool is_page = has_console && !console::is_monitoring_path(path);
-  // A browser always sends Host.
-  if ((!is_api && !is_page) || request.host.empty() || names.contains("*")) return std::nullopt;
-  const auto url = http::parse_url("http://" + request.host);
-  const std::string name = wire::to_lower(url ? url->host : request.host);
-  if (names.contains(name) || os::IpAddress::parse(name)) return std::nullopt;
-  std::string why = name +
-                    " is none of this broker's names. Use localhost or an IP address, or add the "
-                    "name to odradek.http.hosts";
-  return is_api ? console::error_response(403, "UNKNOWN_HOST", why)
-                : http::plain_response(403, std::move(why));
 }
 
 }  // namespace
@@ -81,6 +44,7 @@ SocketNetwork::SocketNetwork(Shard& shard, wire::Random& random, Ports ports)
       security_(shard, config_,
                 [this] {
                   listeners_.update();
+                  for (const auto& each : http_keys_) each->update(keys());
                   ports_.on_security_changed();
                 }),
       transport_(shard, ports_.local, ports_.addresses, random,
@@ -188,39 +152,6 @@ std::optional<metrics::NetworkFacts> SocketNetwork::facts() const {
     sum.response_memory += connections->response_memory();
   }
   return sum;
-}
-
-// --- HTTP ----------------------------------------------------------------------------------------
-
-wire::Status SocketNetwork::open_http(console::Routes& routes) {
-  const auto where =
-      cluster::config::parse_host_and_port(config_.get_string("odradek.http.listener"));
-  if (!where) return {};
-  HttpOptions options;
-  options.host = where->host;
-  options.port = where->port;
-  options.limits.connections_max =
-      static_cast<size_t>(config_.get_int("odradek.http.max.connections"));
-  options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
-  const bool has_console = config_.get_bool("odradek.http.console");
-  if (has_console) options.limits.body_bytes_max = kConsoleBodyBytesMax;
-  auto known = http_names(config_);
-  known.insert(wire::to_lower(where->host));
-  known.insert(wire::to_lower(listeners_.addresses().own_name()));
-  routes.open(std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_));
-  http_ = std::make_unique<HttpServer>(
-      shard_, std::move(options),
-      [&routes, has_console, known, names = console::OwnNames(known)](
-          const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
-        if (auto unknown = refuse_unknown_name(known, has_console, request))
-          return reply(*std::move(unknown));
-        std::string refusal = names.refusal(request);
-        if (!refusal.empty()) return reply(http::plain_response(403, std::move(refusal)));
-        routes.serve(request, std::move(reply));
-      });
-  auto opened = http_->open();
-  if (opened.ok()) ports_.services.http_port = http_->port();
-  return opened;
 }
 
 // --- Keys and logins -----------------------------------------------------------------------------

@@ -5,10 +5,12 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "cmd/server/connections/client_connections.h"
+#include "cmd/server/listeners/http_keys.h"
 #include "cmd/server/listeners/http_server.h"
 #include "cmd/server/listeners/listeners.h"
 #include "cmd/server/listeners/node_security.h"
@@ -43,7 +45,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   cluster::metadata::ImageListener& transport_listener() override { return transport_; }
 
   wire::Status open_http(console::Routes& routes) override;
-  void close_http() override { http_.reset(); }
+  void close_http() override;
 
   const Listeners& listeners() const { return listeners_; }
   const SecuritySnapshot& keys() const { return security_.snapshot(); }
@@ -51,6 +53,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   const ClientConnections& clients() const { return *clients_; }
   // Null if there is no odradek.http.listener, or the node has stopped.
   const HttpServer* http() const { return http_.get(); }
+  const std::vector<std::unique_ptr<HttpServer>>& registry_ports() const { return registry_ports_; }
 
  private:
   bool is_in_use() const override { return keys().has_security(); }
@@ -62,6 +65,11 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   void close_controller_sessions() override;
 
   ConnectionLimits limits_of(api::ListenerKind kind) const;
+  // `tls_setting` may name a listener whose keys the port takes.
+  wire::Result<HttpOptions> http_options(const std::string& address, const char* tls_setting);
+  std::set<std::string, std::less<>> names_of(const HttpOptions& port);
+  wire::Status open_console_port(console::Routes& routes);
+  wire::Status open_registry_ports(console::Routes& routes);
 
   Shard& shard_;
   Ports ports_;
@@ -73,7 +81,9 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   std::unique_ptr<ClientConnections> clients_;
   std::unique_ptr<ClientConnections> controller_clients_;
   Listeners listeners_;
+  std::vector<std::shared_ptr<HttpKeys>> http_keys_;
   std::unique_ptr<HttpServer> http_;
+  std::vector<std::unique_ptr<HttpServer>> registry_ports_;
 };
 
 }  // namespace server

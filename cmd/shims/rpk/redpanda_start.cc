@@ -145,6 +145,7 @@ struct Told {
   std::map<std::string, uint16_t> http = {{"admin", kAdminPort},
                                           {"schema registry", kSchemaRegistryPort},
                                           {"HTTP proxy", kHttpProxyPort}};
+  std::vector<std::string> registry;  // HOST:PORT, if the schema registry was asked for
   std::vector<std::string> notes;
   std::string seeds;
   std::string own_rpc_address;
@@ -172,6 +173,23 @@ void read_http_port(Told& told, const std::string& which, const YAML::Node& list
     if (!element.IsMap()) continue;
     if (const auto port = parse_port(text_of(element["port"]))) told.http[which] = *port;
   }
+}
+
+void read_registry(Told& told, const YAML::Node& registry) {
+  read_http_port(told, "schema registry", registry["schema_registry_api"]);
+  bool is_guarded = !elements(registry["schema_registry_api_tls"]).empty();
+  for (const YAML::Node& element : elements(registry["schema_registry_api"])) {
+    const auto port = element.IsMap() ? parse_port(text_of(element["port"])) : std::nullopt;
+    if (!port) continue;
+    told.registry.push_back(os::host_and_port(bare_host(text_of(element["address"])), *port));
+    is_guarded |=
+        text_of(element["authentication_method"]) == "http_basic" && !told.security.is_on();
+  }
+  if (!is_guarded) return;
+  told.registry.clear();
+  told.notes.emplace_back(
+      "the schema registry stays off: it has TLS and logins only with those of a Kafka listener. "
+      "See odradek.schema.registry.listener");
 }
 
 // "host:port" of {address, port}, which a seed server may have below `host`.
@@ -214,7 +232,7 @@ wire::Status read_node_file(Told& told, const std::string& text) {
     told.own_rpc_address = rpc_address_of(node["advertised_rpc_api"]);
   }
   if (const YAML::Node registry = root["schema_registry"]; registry.IsDefined() && registry.IsMap())
-    read_http_port(told, "schema registry", registry["schema_registry_api"]);
+    read_registry(told, registry);
   if (const YAML::Node proxy = root["pandaproxy"]; proxy.IsDefined() && proxy.IsMap())
     read_http_port(told, "HTTP proxy", proxy["pandaproxy_api"]);
   return {};
@@ -254,6 +272,16 @@ wire::Status set_http_port(Told& told, const std::string& which, const std::stri
   const auto parsed = parse_addresses(text);
   if (!parsed.ok()) return parsed.error();
   if (!parsed->empty()) told.http[which] = parsed->back().port;
+  return {};
+}
+
+wire::Status set_registry(Told& told, const std::string& text) {
+  const auto parsed = parse_addresses(text);
+  if (!parsed.ok()) return parsed.error();
+  told.registry.clear();
+  for (const Listener& each : *parsed)
+    told.registry.push_back(
+        os::host_and_port(each.host, each.port == kKafkaPort ? kSchemaRegistryPort : each.port));
   return {};
 }
 
@@ -334,7 +362,7 @@ wire::Status apply_flag(Told& told, const Environment& environment, const std::s
                         const std::string& value) {
   if (flag == "--kafka-addr") return set_bound(told, value);
   if (flag == "--advertise-kafka-addr") return set_addresses(told.advertised, value);
-  if (flag == "--schema-registry-addr") return set_http_port(told, "schema registry", value);
+  if (flag == "--schema-registry-addr") return set_registry(told, value);
   if (flag == "--pandaproxy-addr") return set_http_port(told, "HTTP proxy", value);
   if (flag == "--set") return set_by_flag(told, value);
   if (flag == "--seeds" || flag == "-s") {
@@ -402,6 +430,11 @@ Result<RedpandaStart> plan_of(Told told, const ReadFile& read_file) {
   start.properties = std::move(told.properties);
   start.notes = std::move(told.notes);
   start.data_directory = std::move(told.data_directory);
+  if (!told.registry.empty()) {
+    start.properties.insert_or_assign("odradek.schema.registry.listener",
+                                      wire::join(told.registry, ","));
+    told.http.erase("schema registry");
+  }
   for (const auto& [which, port] : told.http) start.http_ports.push_back(port);
   if (told.bound.empty()) {
     // Who says only where clients are sent listens on the same ports of all addresses.

@@ -42,7 +42,7 @@ constexpr OptionRow kRpkAclRows[] = {
     {"resource-name", Takes::kText, "Its name."},
     {"allow-role|deny-role", Takes::kText, "", Use::kRefused, kNoRoles},
     {"registry-subject|registry-global", Takes::kOptionalText, "", Use::kRefused,
-     "this broker has no schema registry"},
+     "the schema registry goes by the ACLs of topics"},
     {"principal|host|permission", Takes::kText, "", Use::kRefused, kOldListOption},
     {"print-filters|f", Takes::kNothing, "list, delete: print the filters, too.", Use::kRead, "",
      "list delete"},

@@ -18,7 +18,7 @@ from machines import Failed, Machine
 
 SETTINGS = '--set offsets.topic.num.partitions=1 --set transaction.state.log.num.partitions=1'
 ACLS = '--set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer --set super.users=User:ANONYMOUS'
-SERVERS = {'broker': f'odradek dev --test {SETTINGS} {ACLS}', 'cluster': f'odradek up 4 {SETTINGS}'}
+SERVERS = {'broker': f'odradek dev --test --schema-registry {SETTINGS} {ACLS}', 'cluster': f'odradek up 4 {SETTINGS}'}
 READY = {'broker': 'Kafka Server started', 'cluster': 'Cluster started'}
 CONTENTS = {
     'broker': '''odradek topic create tweets -p 3; odradek topic create state payments bench
@@ -46,7 +46,7 @@ controller.quorum.bootstrap.servers=localhost:9093
 log.dirs=/var/lib/odradek
 '''
 FILES = {'server.properties': PROPERTIES, 'defaults.properties': PROPERTIES, 'client.properties': 'client.id=example\n',
-         'docker-compose.yml': COMPOSE, 'old/docker-compose.yml': COMPOSE, 'tweets.jsonl': '{"value": "hello"}\n'}
+         'docker-compose.yml': COMPOSE, 'old/docker-compose.yml': COMPOSE, 'tweets.jsonl': '{"value": "hello"}\n', 'order.avsc': '"string"'}
 
 STARTS_SERVER = r'odradek (dev|serve|up \d)'
 WILDCARD = r'\[::\]|0\.0\.0\.0'
@@ -54,6 +54,7 @@ FOLLOWS = r'^odradek consume (?!.* -[en]\b)'
 # An example that matches, and what runs before it.
 PREPARATIONS = {
     r'topic create (tweets|state)(?!.*--if-not-exists)': 'odradek topic delete tweets state',
+    r'odradek schema ': 'odradek schema register orders-value order.avsc',
     r'fault clear 2': 'for api in fetch produce; do odradek fault add $api --delay 1s; done',
     r'up start 2': 'odradek up kill 2',
     r'up start all': 'odradek up kill all',

@@ -30,6 +30,7 @@ class Broker:
         self.url = re.findall(r'http://127\.0\.0\.1:\d+', text.rpartition('HTTP: ')[2])[0]
         self.bootstrap = re.findall(r'(?:bootstrap\.servers=|Listener (?:PLAINTEXT|SASL_SSL) on )([\d.:,]+\d)', text)[0]
         self.port = int(self.bootstrap.split(',')[0].rpartition(':')[2])
+        self.registry_url = ''.join(re.findall(r'Schema registry on (\S+)', text))
         self.login = dict(re.findall(r"(ODRADEK_\w+)='?([^\s']+)", text))
 
     def command(self, *arguments: str, lines: str = '') -> str:

@@ -3,7 +3,7 @@ import json
 import re
 import time
 
-from console_setup import Tab, read
+from console_setup import Broker, Tab, read
 from playwright.sync_api import Locator, Route, expect
 
 FIRST_TIME = 1_700_000_000_000  # 2023-11-15 03:43:20 in the tab's time zone
@@ -233,6 +233,32 @@ def compact_configure_and_export(tab: Tab) -> None:
     assert 'cleanup.policy=compact' in configs and 'segment.ms=123456' in configs, configs
 
 
-STORIES = [browse_search_and_follow, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes,
+def read_and_write_by_schemas(tab: Tab) -> None:
+    broker = tab.broker = Broker('with-schemas', '--schema-registry', '0')
+    fields = [{'name': 'item', 'type': 'string'}, {'name': 'count', 'type': 'int', 'default': 1, 'doc': MARKUP}]
+    for count in 1, 2:
+        schema = json.dumps({'type': 'record', 'name': 'Order', 'fields': fields[:count]})
+        broker.command('schema', 'register', 'orders-value', '-', '--type', 'avro', '--schema-registry', broker.registry_url, lines=schema)
+    broker.command('produce', 'orders', '--encode', '--schema-registry', broker.registry_url, lines='{"item": "pizza", "count": 4711}\n')
+    broker.command('produce', 'orders', lines='\0\0\0\0\x09unknown\n')
+    tab.open('topic', name='orders')
+    open_record(tab, 0)
+    tab.sees('schema 9: ')
+    tab.press('Produce record')
+    tab.input('Format').select_option(label='JSON, encoded by a schema')
+    tab.input('Value').fill('{"item": "soup"}')
+    tab.confirm('Produce')
+    expect(tab.records.first).to_contain_text('{"item":"soup","count":1}')
+    tab.input('Search records').fill('4711')
+    tab.page.keyboard.press('Enter')
+    offsets(tab, 0)
+    expect(open_record(tab, 0)).to_contain_text('pizza')
+    tab.screenshot('records-decoded')
+    tab.follow('Schemas', 'orders-value')
+    expect(tab.main.locator('.added', has_text='<b>bold</b>')).to_have_count(1)
+    tab.screenshot('schema')
+
+
+STORIES = [browse_search_and_follow, read_and_write_by_schemas, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes,
            compact_configure_and_export]
 LONG_STORIES = [ten_million_records]

@@ -11,8 +11,11 @@ import io.odradek.OdradekException;
 import io.odradek.Tap;
 import io.odradek.junit.OdradekTest;
 import java.io.BufferedReader;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +62,17 @@ class BrokerTest {
             assertEquals(List.of("a"), stored(broker));
             broker.reset();
             assertEquals(List.of(), stored(broker));
+        }
+    }
+
+    @Test
+    void theSchemaRegistriesOfAClusterKeepTheirPorts() throws Exception {
+        try (Cluster cluster = Cluster.builder(2).schemaRegistry().start()) {
+            String urls = cluster.schemaRegistryUrl();
+            assertEquals(urls, cluster.restart().schemaRegistryUrl());
+            try (InputStream subjects = URI.create(urls.split(",")[1] + "/subjects").toURL().openStream()) {
+                assertEquals("[]", new String(subjects.readAllBytes(), StandardCharsets.UTF_8));
+            }
         }
     }
 

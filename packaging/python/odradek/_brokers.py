@@ -17,14 +17,14 @@ class Broker(Program):
 
     settings: broker properties over those of `odradek dev`; topics: created at the start, as in 'tweets:3:1,counts:1:1:compact';
     secure: with TLS and a login; strict: a wrong setting or topic is an error; memory: no data on the disk, and none after a restart;
-    as_version: the release of Apache Kafka that it acts as, such as '2.8'.
+    as_version: the release of Apache Kafka that it acts as, such as '2.8'; schema_registry: with one, at schema_registry_url.
     """
 
     _prefers_ram_disk = True
 
     def __init__(self, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *, strict: bool = True,
-                 log_level: str = 'info', memory: bool = False, as_version: Optional[str] = None) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version)
+                 log_level: str = 'info', memory: bool = False, as_version: Optional[str] = None, schema_registry: bool = False) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry)
         self.memory = memory
         self._listener_ports: Dict[str, str] = {}
 
@@ -78,8 +78,8 @@ class Cluster(Program):
     """
 
     def __init__(self, brokers: int = 3, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *,
-                 strict: bool = True, log_level: str = 'info', as_version: Optional[str] = None) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version)
+                 strict: bool = True, log_level: str = 'info', as_version: Optional[str] = None, schema_registry: bool = False) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry)
         if brokers < 2:
             raise ValueError('a cluster has 2 brokers or more, not %d: for one there is Broker' % brokers)
         self.brokers = brokers

@@ -18,6 +18,7 @@ START_SECONDS = 30
 STOP_SECONDS = 10
 LOG_LINES = 100
 HTTP = re.compile(r'^(?:HTTP:|Health and metrics on) (\S+)$', re.MULTILINE)
+REGISTRY = re.compile(r'^Schema registry on (\S+)$', re.MULTILINE)
 STARTED = re.compile(r'(Kafka Server|Cluster) started in .*\n')
 LOGIN = re.compile(r"^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n", re.MULTILINE)
 ROUTINE = re.compile(r'(node \d+: )?\[[^]]*\] (trace|debug|info) ')
@@ -53,7 +54,7 @@ class Program:
     _prefers_ram_disk = False
 
     def __init__(self, settings: Optional[Mapping[str, object]], topics: Topics, secure: bool, strict: bool, log_level: str,
-                 as_version: Optional[str]) -> None:
+                 as_version: Optional[str], schema_registry: bool = False) -> None:
         self.settings: Dict[str, object] = dict(settings or {})
         listed = [self.settings.get('odradek.create.topics'), *([topics] if isinstance(topics, str) else topics)]
         if any(listed):
@@ -62,7 +63,9 @@ class Program:
         self.strict = strict
         self.log_level = log_level
         self.as_version = as_version
+        self.schema_registry = schema_registry
         self.bootstrap_servers: Optional[str] = None
+        self.schema_registry_url: Optional[str] = None  # of a cluster: one for each broker, separated by commas
         self.http_urls: List[str] = []  # of the console and the JSON API, one for each broker
         self.login: Optional[Login] = None  # if it is secure
         self.http_login: Optional[Tuple[str, str]] = None  # user and password for the controls, where `settings` ask for a login
@@ -151,6 +154,9 @@ class Program:
         command += ['--test'] + ['--secure'] * self.secure + ['--strict'] * self.strict
         if self.as_version is not None:
             command += ['--as-version', self.as_version]
+        if self.schema_registry:
+            ports = re.findall(r':(\d+)(?:,|$)', self.schema_registry_url or '') if self._has_served else []
+            command += ['--schema-registry', ','.join(ports) or '0']
         if self._has_served and '--memory' not in arguments and 'odradek.create.topics' in settings:
             settings.setdefault('odradek.test.reset.topics', settings.pop('odradek.create.topics'))  # the test may have deleted one
         for name, value in settings.items():
@@ -175,6 +181,7 @@ class Program:
         login = LOGIN.search(said)
         self.login = Login(*login.groups()) if login else None
         self.http_urls = [re.sub(r'//(0\.0\.0\.0|\[::\]):', '//127.0.0.1:', url.rstrip('/')) for urls in HTTP.findall(said)[-1:] for url in urls.split(',')]
+        self.schema_registry_url = next(iter(REGISTRY.findall(said)[-1:]), None)
         self._down.clear()
         self._has_served = True
         return said
@@ -267,6 +274,16 @@ class Program:
         if self.login:
             settings.update({'security.protocol': 'SASL_SSL', 'ssl.ca.location': self.login.authority, 'sasl.mechanisms': 'PLAIN',
                              'sasl.username': self.login.user, 'sasl.password': self.login.password})
+        return settings
+
+    @property
+    def confluent_registry(self) -> Dict[str, Any]:
+        """The configs of confluent-kafka's SchemaRegistryClient."""
+        if self.schema_registry_url is None:
+            raise BrokerError('there is no schema registry: start it with schema_registry=True')
+        settings = {'url': self.schema_registry_url}
+        if self.login:
+            settings.update({'ssl.ca.location': self.login.authority, 'basic.auth.user.info': '%s:%s' % self.login[:2]})
         return settings
 
     @property

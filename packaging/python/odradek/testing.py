@@ -17,8 +17,8 @@
     broker.await_records('invoices', 1)
 
 With pytest the fixtures `odradek_broker` and `odradek_secure_broker` are one each for the session, and `odradek_fresh_broker` is one that is
-reset before each test.  Their settings are what the fixture `odradek_settings` returns, which a conftest.py may define anew.  A test that
-fails shows the logs of its brokers.
+reset before each test.  Their settings are what the fixture `odradek_settings` returns, which a conftest.py may define anew; so it may
+`odradek_schema_registry`, to return True.  A test that fails shows the logs of its brokers.
 """
 from typing import Any, Dict, Generator, Iterator, List, Tuple
 
@@ -63,22 +63,27 @@ if pytest:
         return {}
 
     @pytest.fixture(scope='session')
-    def odradek_broker(odradek_settings: Dict[str, object]) -> Iterator[Broker]:
+    def odradek_schema_registry() -> bool:
+        """Whether the brokers of the other fixtures have one."""
+        return False
+
+    @pytest.fixture(scope='session')
+    def odradek_broker(odradek_settings: Dict[str, object], odradek_schema_registry: bool) -> Iterator[Broker]:
         """A broker for the session."""
-        with Broker(odradek_settings) as broker:
+        with Broker(odradek_settings, schema_registry=odradek_schema_registry) as broker:
             broker._fixture = 'odradek_broker'
             yield broker
 
     @pytest.fixture(scope='session')
-    def odradek_secure_broker(odradek_settings: Dict[str, object]) -> Iterator[Broker]:
+    def odradek_secure_broker(odradek_settings: Dict[str, object], odradek_schema_registry: bool) -> Iterator[Broker]:
         """A broker for the session, with TLS and a login."""
-        with Broker(odradek_settings, secure=True) as broker:
+        with Broker(odradek_settings, secure=True, schema_registry=odradek_schema_registry) as broker:
             broker._fixture = 'odradek_secure_broker'
             yield broker
 
     @pytest.fixture(scope='session')
-    def _odradek_reused_broker(odradek_settings: Dict[str, object]) -> Iterator[Broker]:
-        with Broker(odradek_settings) as broker:
+    def _odradek_reused_broker(odradek_settings: Dict[str, object], odradek_schema_registry: bool) -> Iterator[Broker]:
+        with Broker(odradek_settings, schema_registry=odradek_schema_registry) as broker:
             broker._fixture = 'odradek_fresh_broker'
             yield broker
 

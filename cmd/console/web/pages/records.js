@@ -39,7 +39,7 @@ export function recordsTab(page) {
         ending.abort();
         ending = new AbortController();
         const [partition, from, key, search, isolation] = ['partition', 'from', 'key', 'text', 'isolation'].map((name) => page.get(name) || undefined);
-        const next = new RecordFeed({ topic: topicName, partition: optionalNumber(partition), from, key, text: search, isolation }, AbortSignal.any([page.signal, ending.signal]));
+        const next = new RecordFeed({ topic: topicName, partition: optionalNumber(partition), from, key, text: search, isolation, decode: page.session.has_schemas }, AbortSignal.any([page.signal, ending.signal]));
         next.readMore();
         if (page.get('live') && !from) next.follow((following = new AbortController()).signal);
         return next;
@@ -194,7 +194,11 @@ class RecordDetails {
     /** @param {string} label @param {Data | null} data @param {string} part @param {number} [index] */
     #viewer(label, data, part, index) {
         const { topic, record: { partition, offset } } = this;
-        return data && new DataViewer(label, data, `${topic}-${partition}-${offset}.${part}`, () => getBytes('record', { topic, partition, offset, part, index }));
+        const fileName = `${topic}-${partition}-${offset}.${part}`;
+        const decoded = data?.decoded;
+        const fetchAll = () => getBytes('record', { topic, partition, offset, part, index, decode: decoded && true });
+        if (decoded) return new DataViewer(`${label}, by the ${decoded.type} schema ${decoded.schema}`, decoded, `${fileName}.json`, fetchAll);
+        return data && new DataViewer(label, data, fileName, fetchAll);
     }
 
     #headers() {

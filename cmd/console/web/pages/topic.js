@@ -28,7 +28,7 @@ export function topicPage(page) {
 
     /** @param {Topic} data */
     const actions = (data) => html`
-        <button class="primary" @click=${() => produceRecord(data, changed)}>Produce record</button>
+        <button class="primary" @click=${() => produceRecord(data, changed, page.session.has_schemas)}>Produce record</button>
         <button @click=${() => deleteRecords(data, changed)}>Delete records</button>
         <button class="danger" @click=${() => deleteTopic(data)}>Delete topic</button>`;
 

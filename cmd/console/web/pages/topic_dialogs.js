@@ -113,14 +113,16 @@ function parseHeaders(lines) {
     });
 }
 
-/** @param {Topic} topic @param {() => void} changed */
-export function produceRecord(topic, changed) {
+/** @param {Topic} topic @param {() => void} changed @param {boolean} hasSchemas */
+export function produceRecord(topic, changed, hasSchemas) {
     let format = 'text';
+    /** @type {[string, string][]} */
+    const bySchema = hasSchemas ? [['schema', 'JSON, encoded by a schema']] : [];
 
     /** @param {string} value */
     function valueField(value) {
         if (format === 'null') return { value: null };
-        if (format === 'text') return { value };
+        if (format === 'text' || format === 'schema') return { value };
         const digits = value.replace(/\s/g, '');
         if (digits.length % 2 || /[^0-9a-f]/i.test(digits)) throw new Error('The value is not hex. Write two digits for each byte, such as "00 ff".');
         return { value_base64: btoa(digits.replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16)))) };
@@ -133,15 +135,20 @@ export function produceRecord(topic, changed) {
             ${field('Value', html`<textarea name="value" rows="6" ?disabled=${format === 'null'}></textarea>`)}
             <div class="fields">
                 ${field('Format', html`<select @change=${(/** @type {Event} */ event) => { format = valueOf(event); redraw(); }}>
-                    ${options([['text', 'Text or JSON'], ['hex', 'Bytes, in hex'], ['null', 'Null (a tombstone)']], format)}</select>`)}
+                    ${options([['text', 'Text or JSON'], ...bySchema, ['hex', 'Bytes, in hex'], ['null', 'Null (a tombstone)']], format)}</select>`)}
                 ${field('Partition', html`<select name="partition">${partitionOptions(topic, 'By the key')}</select>`)}
             </div>
+            ${format === 'schema' ? html`<div class="fields">
+                ${field('Subject of the value', html`<input name="value_subject" required autocapitalize="off" value="${topic.name}-value">`)}
+                ${field('Subject of the key', html`<input name="key_subject" autocapitalize="off" placeholder="none: the key is text">`)}
+            </div>` : ''}
             ${field('Headers', html`<textarea name="headers" rows="2" placeholder="name=value"></textarea>`, 'One on each line.')}`,
         action: () => ({ label: 'Produce' }),
         async submit(fields) {
             /** @type {{partition: number, offset: number}} */
             const { partition, offset } = await post('produce', {
                 topic: topic.name, partition: optionalNumber(fields.partition), key: fields.key || null, headers: parseHeaders(fields.headers), ...valueField(fields.value),
+                value_subject: fields.value_subject, key_subject: fields.key_subject || undefined,
             });
             toast(html`Produced to <a href=${recordHref(topic.name, partition, offset)}>partition ${partition}, offset ${offset}</a>.`);
             changed();

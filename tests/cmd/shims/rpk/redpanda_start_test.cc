@@ -123,7 +123,8 @@ TEST(RedpandaStart, ReadsTheFileOfFixtures) {
             "EXTERNAL://localhost:40001,MY_OTHER_HOST://[::1]:9093");
   // The cluster's property; at the top of the node's file Redpanda knows none.
   EXPECT_EQ(plan->properties.at("auto.create.topics.enable"), "true");
-  EXPECT_THAT(plan->http_ports, UnorderedElementsAre(9645, 8083, 8084));
+  EXPECT_THAT(plan->http_ports, UnorderedElementsAre(9645, 8084));
+  EXPECT_EQ(plan->properties.at("odradek.schema.registry.listener"), "0.0.0.0:8083");
 }
 
 TEST(RedpandaStart, TakesFlagsOverVariablesOverTheFile) {

@@ -76,7 +76,7 @@ public final class Broker extends Odradek {
         LISTENER.matcher(program.begin(arguments, settings)).results().forEach(each -> listeners.put(each.group(1), each));
         MatchResult own = listeners.getOrDefault(ownListener, listeners.values().iterator().next());
         port = own.group(3);
-        onStart(own.group(2).replaceAll("^(0\\.0\\.0\\.0|\\[::])$", "127.0.0.1") + ":" + port, program.httpUrls(), program.login());
+        onStart(own.group(2).replaceAll("^(0\\.0\\.0\\.0|\\[::])$", "127.0.0.1") + ":" + port, program);
         return this;
     }
 

@@ -75,7 +75,7 @@ public final class Cluster extends Odradek {
         Matcher bootstrap = BOOTSTRAP.matcher(program.begin(arguments, program.settings()));
         if (!bootstrap.find()) throw new OdradekException("the cluster has not printed its addresses: " + Program.lastLines(log()));
         clientPorts = Stream.of(bootstrap.group(1).split(",")).map(each -> each.replaceAll(".*:", "")).collect(Collectors.toList());
-        onStart(bootstrap.group(1), program.httpUrls(), program.login());
+        onStart(bootstrap.group(1), program);
         return this;
     }
 

@@ -18,6 +18,7 @@ public class Odradek implements AutoCloseable {
     private final List<Tap> taps = new CopyOnWriteArrayList<>(); // since the last reset
     private volatile String bootstrapServers;
     private volatile Login login;
+    private volatile String registryUrl;
 
     Odradek() {}
 
@@ -28,17 +29,19 @@ public class Odradek implements AutoCloseable {
      */
     public static Odradek attach(String bootstrapServers, String... httpUrls) {
         Odradek attached = new Odradek();
-        attached.onStart(bootstrapServers, Stream.of(httpUrls).map(url -> url.replaceAll("/$", "")).collect(Collectors.toList()), null);
+        attached.bootstrapServers = bootstrapServers;
+        attached.ports.open(Stream.of(httpUrls).map(url -> url.replaceAll("/$", "")).collect(Collectors.toList()));
         for (int node : attached.ports.running()) {
             if (attached.ports.callIfThere(node, "GET", "node").isEmpty()) throw new OdradekException(httpUrls[node - 1] + " is not Odradek's HTTP port");
         }
         return attached;
     }
 
-    void onStart(String bootstrapServers, List<String> httpUrls, Login login) {
+    void onStart(String bootstrapServers, Program program) {
         this.bootstrapServers = bootstrapServers;
-        this.login = login;
-        ports.open(httpUrls);
+        login = program.login();
+        registryUrl = program.registryUrl();
+        ports.open(program.httpUrls());
         if (login != null) ports.logIn(login.user(), login.password());
     }
 
@@ -50,6 +53,12 @@ public class Odradek implements AutoCloseable {
     /** Of the console and the JSON API, one for each broker. */
     public List<String> httpUrls() {
         return ports.urls();
+    }
+
+    /** For {@code schema.registry.url}. Of a cluster: one for each broker, separated by commas. */
+    public String schemaRegistryUrl() {
+        if (registryUrl == null) throw new OdradekException("there is no schema registry: start it with schemaRegistry()");
+        return registryUrl;
     }
 
     public Optional<Login> login() {

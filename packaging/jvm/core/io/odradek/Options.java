@@ -12,6 +12,7 @@ public abstract class Options<B extends Options<B>> {
 
     final Map<String, String> settings = new LinkedHashMap<>();
     boolean isSecure;
+    boolean hasRegistry;
     private boolean isStrict = true;
     private String logLevel = "info";
     private String release;
@@ -41,6 +42,12 @@ public abstract class Options<B extends Options<B>> {
     /** With TLS and a login, which {@link Odradek#clientProperties} has. */
     public B secure() {
         isSecure = true;
+        return self();
+    }
+
+    /** With a schema registry, at {@link Odradek#schemaRegistryUrl}. */
+    public B schemaRegistry() {
+        hasRegistry = true;
         return self();
     }
 

@@ -22,12 +22,14 @@ final class Program {
     private static final int LOG_LINES = 100;
     private static final Pattern STARTED = Pattern.compile("(Kafka Server|Cluster) started in .*\n");
     private static final Pattern HTTP = Pattern.compile("^(?:HTTP:|Health and metrics on) (\\S+)$", Pattern.MULTILINE);
+    private static final Pattern REGISTRY = Pattern.compile("^Schema registry on (\\S+)$", Pattern.MULTILINE);
     private static final Pattern LOGIN = Pattern.compile("export ODRADEK_USER=(\\S+) ODRADEK_PASSWORD=(\\S+) ODRADEK_CA='(.+)'\n");
     private static final Pattern ROUTINE = Pattern.compile("(node \\d+: )?\\[[^]]*] (trace|debug|info) .*");
 
     private final List<String> flags;
     private final Map<String, String> settings;
     private final boolean isSecure;
+    private final boolean hasRegistry;
     private final boolean prefersMemory;
     private Process process;
     private Path home; // has the data and the log, from the first start until close()
@@ -38,6 +40,7 @@ final class Program {
         this.flags = options.flags();
         this.settings = new LinkedHashMap<>(options.settings);
         this.isSecure = options.isSecure;
+        this.hasRegistry = options.hasRegistry;
         this.prefersMemory = prefersMemory;
     }
 
@@ -67,6 +70,7 @@ final class Program {
         List<String> command = new ArrayList<>(arguments);
         command.addAll(flags);
         command.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
+        if (hasRegistry) command.addAll(List.of("--schema-registry", hasServed() ? registryUrl().replaceAll("https?:[^,]*:", "") : "0"));
         // The test may have deleted one.
         if (hasServed() && !arguments.contains("--memory") && settings.containsKey(Options.TOPICS)) {
             settings.putIfAbsent("odradek.test.reset.topics", settings.remove(Options.TOPICS));
@@ -116,6 +120,12 @@ final class Program {
     Login login() {
         Matcher login = LOGIN.matcher(hasServed() ? greeting : "");
         return login.find() ? new Login(login.group(1), login.group(2), Path.of(login.group(3))) : null;
+    }
+
+    /** Null if there is none. */
+    String registryUrl() {
+        Matcher url = REGISTRY.matcher(hasServed() ? greeting : "");
+        return url.find() ? url.group(1) : null;
     }
 
     List<String> httpUrls() {

@@ -107,6 +107,7 @@ final class OdradekExtension implements BeforeAllCallback, BeforeEachCallback, A
             builder.set(parts[0].trim(), parts[1].trim());
         }
         if (options.secure()) builder.secure();
+        if (options.schemaRegistry()) builder.schemaRegistry();
         if (!options.asVersion().isEmpty()) builder.asVersion(options.asVersion());
         return builder;
     }

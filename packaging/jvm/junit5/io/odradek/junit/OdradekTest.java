@@ -42,6 +42,9 @@ public @interface OdradekTest {
     /** With TLS and a login. */
     boolean secure() default false;
 
+    /** With a schema registry, at {@code schemaRegistryUrl()}. */
+    boolean schemaRegistry() default false;
+
     /** The release of Apache Kafka that it acts as, such as "2.8". */
     String asVersion() default "";
 

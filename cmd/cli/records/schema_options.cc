@@ -1,0 +1,29 @@
+#include "cmd/cli/records/schema_options.h"
+
+#include <CLI/CLI.hpp>
+
+#include "cmd/os/process_environment.h"
+
+namespace cli {
+
+void add_registry_option(CLI::App& command, std::string& url) {
+  command
+      .add_option("--schema-registry", url,
+                  "The schema registry, with a login as https://USER:PASSWORD@HOST:PORT (default: "
+                  "$ODRADEK_SCHEMA_REGISTRY, or http://localhost:8081). $ODRADEK_CA names the "
+                  "certificate to trust")
+      ->type_name("URL")
+      // A variable that is not set must not choose another registry.
+      ->check(
+          [](const std::string& text) { return std::string(text.empty() ? "it is empty" : ""); });
+}
+
+wire::Result<registry::RegistryClient> connect_registry(const std::string& url) {
+  auto environment = os::process_environment();
+  registry::RegistryClient::Address address{url, environment["ODRADEK_CA"]};
+  if (address.url.empty()) address.url = environment["ODRADEK_SCHEMA_REGISTRY"];
+  if (address.url.empty()) address.url = "http://localhost:8081";
+  return registry::RegistryClient::at(address);
+}
+
+}  // namespace cli

@@ -1,0 +1,19 @@
+// Where commands find the schema registry.
+#pragma once
+
+#include <string>
+
+#include "cmd/registry/reading/registry_client.h"
+
+namespace CLI {
+class App;
+}
+
+namespace cli {
+
+// --schema-registry.
+void add_registry_option(CLI::App& command, std::string& url);
+// At `url`, or else at $ODRADEK_SCHEMA_REGISTRY, or else at http://localhost:8081.
+wire::Result<registry::RegistryClient> connect_registry(const std::string& url);
+
+}  // namespace cli

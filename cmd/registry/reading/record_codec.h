@@ -1,0 +1,69 @@
+// Keys and values of Confluent's serializers, as JSON and from it.
+//
+//   byte 0, the schema's id as 4 bytes big-endian, the data
+//   or the data alone, and the header __key_schema_id or __value_schema_id: byte 1, the guid as 16 bytes
+//
+// With Protobuf, the indexes of the message follow the id or the guid.  Not thread-safe; it blocks.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cmd/registry/reading/registry_client.h"
+#include "wire/records/record.h"
+
+namespace registry {
+
+enum class Part : bool { kKey, kValue };
+
+struct Decoded {
+  std::string schema;  // its id or guid
+  schema::Type type = schema::Type::kAvro;
+  std::string json;
+};
+
+class RecordDecoder {
+ public:
+  explicit RecordDecoder(RegistryClient registry) : registry_(std::move(registry)) {}
+
+  // Nothing if the part names no schema.  An error says why it does not decode; with NETWORK_EXCEPTION that is
+  // the registry's fault.
+  std::optional<wire::Result<Decoded>> decode(std::string_view topic,
+                                              const wire::RecordView& record, Part part);
+
+ private:
+  using Time = std::chrono::steady_clock::time_point;
+  struct Known {
+    wire::Result<schema::SchemaPtr> schema;
+    Time until;
+  };
+
+  wire::Result<schema::SchemaPtr> find(const std::string& target);
+
+  RegistryClient registry_;
+  std::map<std::string, Known> known_;
+  size_t known_bytes_ = 0;
+  std::optional<Known> outage_;
+};
+
+class RecordEncoder {
+ public:
+  // With the latest version of the subject.  `message`: see Schema::encode().
+  static wire::Result<RecordEncoder> of_subject(const RegistryClient& registry,
+                                                std::string_view subject, std::string message);
+
+  wire::Result<std::string> encode(std::string_view json) const;
+
+ private:
+  RecordEncoder() = default;
+
+  std::string name_;
+  std::string prefix_;
+  schema::SchemaPtr schema_;
+  std::string message_;
+};
+
+}  // namespace registry

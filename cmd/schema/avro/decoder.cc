@@ -1,0 +1,184 @@
+// Avro's binary data as JSON.
+#include <algorithm>
+#include <bit>
+#include <cmath>
+
+#include <fmt/core.h>
+
+#include "cmd/schema/avro/decimal.h"
+#include "cmd/schema/avro/types.h"
+#include "cmd/schema/varint.h"
+#include "wire/base/utf8.h"
+
+namespace schema::avro {
+namespace {
+
+class Decoder {
+ public:
+  explicit Decoder(std::string_view data) : data_(data) {}
+
+  wire::Result<std::string> run(const Node& root) {
+    value(root, 0);
+    if (problem_.empty() && !data_.empty())
+      fail(fmt::format("{} bytes are left behind the value", data_.size()));
+    if (!problem_.empty()) return invalid(path_.empty() ? problem_ : path_ + ": " + problem_);
+    return std::move(json_);
+  }
+
+ private:
+  // The first problem stays, and all later reads yield nothing.
+  void fail(std::string why) {
+    if (problem_.empty()) problem_ = std::move(why);
+    data_ = {};
+  }
+
+  int64_t integer() {
+    const auto value = take_varint(data_);
+    if (!value) fail("the data ends within a number");
+    return value.value_or(0);
+  }
+
+  std::string_view take(int64_t size) {
+    if (size < 0 || size > std::ssize(data_)) {
+      fail(fmt::format("{} bytes are needed, and {} are left", size, data_.size()));
+      return {};
+    }
+    const std::string_view bytes = data_.substr(0, static_cast<size_t>(size));
+    data_.remove_prefix(bytes.size());
+    return bytes;
+  }
+
+  template <typename Real, typename Bits>
+  void real() {
+    Bits bits = 0;
+    const std::string_view bytes = take(sizeof(Bits));
+    for (size_t at = 0; at < bytes.size(); ++at)
+      bits |= Bits{static_cast<uint8_t>(bytes[at])} << (8 * at);
+    const auto value = std::bit_cast<Real>(bits);
+    json_ += std::isfinite(value) ? fmt::format("{}", value)
+             : std::isnan(value)  ? "\"NaN\""
+             : value > 0          ? "\"Infinity\""
+                                  : "\"-Infinity\"";
+  }
+
+  void string() {
+    const std::string_view text = take(integer());
+    if (wire::utf8_prefix(text) < text.size()) return fail("a string is not UTF-8");
+    append_quoted(text, json_);
+  }
+
+  void bytes(const Node& type) {
+    const std::string_view bytes =
+        take(type.kind == Kind::kFixed ? static_cast<int64_t>(type.size) : integer());
+    const auto scale = scale_of(type);
+    if (const auto number = scale ? decimal_text(bytes, *scale) : std::nullopt)
+      return void(json_ += *number);
+    std::string text;
+    for (const char each : bytes) {
+      const auto byte = static_cast<uint8_t>(each);
+      if (byte >= 0x80) text += static_cast<char>(0xC0 | byte >> 6);
+      text += static_cast<char>(byte < 0x80 ? byte : byte & 0xBF);
+    }
+    append_quoted(text, json_);
+  }
+
+  // Nothing if it is not below `count`.
+  std::optional<size_t> index(size_t count, std::string_view what) {
+    const int64_t index = integer();
+    if (index < 0 || std::cmp_greater_equal(index, count))
+      fail(fmt::format("there is no {} {}", what, index));
+    return problem_.empty() ? std::optional(static_cast<size_t>(index)) : std::nullopt;
+  }
+
+  void record(const Node& type, size_t depth) {
+    json_ += '{';
+    for (const Field& field : type.fields) {
+      if (&field != &type.fields.front()) json_ += ',';
+      append_quoted(field.name, json_);
+      json_ += ':';
+      value(*field.type, depth + 1);
+      if (!problem_.empty()) return void(path_.insert(0, fmt::format("/{}", field.name)));
+    }
+    json_ += '}';
+  }
+
+  void blocks(const Node& type, size_t depth) {
+    const bool is_map = type.kind == Kind::kMap;
+    json_ += is_map ? '{' : '[';
+    bool is_first = true;
+    while (const int64_t count = integer()) {
+      if (count < 0) integer();  // the size of the block
+      for (int64_t left = count; left != 0 && problem_.empty(); left += count < 0 ? 1 : -1) {
+        if (!std::exchange(is_first, false)) json_ += ',';
+        if (is_map) string();
+        if (is_map) json_ += ':';
+        value(*type.parts.front(), depth + 1);
+      }
+    }
+    json_ += is_map ? '}' : ']';
+  }
+
+  void branch(const Node& type, size_t depth) {
+    const auto chosen = index(type.parts.size(), "branch");
+    if (!chosen) return;
+    const Node& branch = *type.parts[*chosen];
+    const bool is_optional = type.parts.size() == 2 && type.parts[1 - *chosen]->kind == Kind::kNull;
+    if (branch.kind == Kind::kNull || type.parts.size() == 1 || is_optional)
+      return value(branch, depth + 1);
+    json_ += '{';
+    append_quoted(branch.label(), json_);
+    json_ += ':';
+    value(branch, depth + 1);
+    json_ += '}';
+  }
+
+  void value(const Node& type, size_t depth) {
+    // A million nulls take three bytes.
+    if (json_.size() > kDecodedBytesMax)
+      fail(fmt::format("its JSON has more than {} bytes", kDecodedBytesMax));
+    if (depth > kJsonDepthMax) fail(fmt::format("it is nested deeper than {}", kJsonDepthMax));
+    if (!problem_.empty()) return;
+    switch (type.kind) {
+      case Kind::kNull:
+        return void(json_ += "null");
+      case Kind::kBoolean:
+        return void(json_ += take(1) == std::string_view("\0", 1) ? "false" : "true");
+      case Kind::kInt:
+      case Kind::kLong:
+        return void(json_ += std::to_string(integer()));
+      case Kind::kFloat:
+        return real<float, uint32_t>();
+      case Kind::kDouble:
+        return real<double, uint64_t>();
+      case Kind::kString:
+        return string();
+      case Kind::kBytes:
+      case Kind::kFixed:
+        return bytes(type);
+      case Kind::kEnum:
+        if (const auto symbol = index(type.symbols().size(), "symbol"))
+          append_quoted(type.symbols()[*symbol].text(), json_);
+        return;
+      case Kind::kRecord:
+        return record(type, depth);
+      case Kind::kArray:
+      case Kind::kMap:
+        return blocks(type, depth);
+      case Kind::kUnion:
+        return branch(type, depth);
+    }
+  }
+
+  std::string_view data_;
+  std::string json_;
+  std::string problem_;
+  std::string path_;  // of the problem
+};
+
+}  // namespace
+
+wire::Result<std::string> decode(const Node& root, std::string_view data) {
+  return Decoder(data).run(root);
+}
+
+}  // namespace schema::avro

@@ -1,0 +1,194 @@
+// JSON as Avro's binary data.
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstdlib>
+
+#include <fmt/core.h>
+
+#include "cmd/schema/avro/decimal.h"
+#include "cmd/schema/avro/types.h"
+#include "cmd/schema/varint.h"
+
+namespace schema::avro {
+namespace {
+
+// Nothing if a character is above U+00FF.
+std::optional<std::string> bytes_of_text(std::string_view text) {
+  std::string bytes;
+  for (size_t at = 0; at < text.size(); ++at) {
+    const auto lead = static_cast<uint8_t>(text[at]);
+    if (lead > 0xC3) return std::nullopt;
+    bytes += static_cast<char>(lead < 0x80 ? lead : lead << 6 | (text[++at] & 0x3F));
+  }
+  return bytes;
+}
+
+class Encoder {
+ public:
+  wire::Result<std::string> run(const Node& root, const Json& json) {
+    const bool fits = value(root, json, 0);
+    if (steps_ > kStepsMax) return invalid("the value is too large or too deep for its schema");
+    if (fits) return std::move(data_);
+    std::string path;
+    for (auto name = path_.rbegin(); name != path_.rend(); ++name) (path += '/') += *name;
+    const std::string why =
+        rule_ != nullptr ? rule_ : fmt::format("{} is no {}", excerpt(*wrong_), wanted_->label());
+    return invalid(path.empty() ? why : path + ": " + why);
+  }
+
+ private:
+  // Unions try their branches, and defaults have defaults.
+  static constexpr size_t kStepsMax = 10 * kJsonValuesMax;
+
+  // Most problems are those of a branch that is not taken, so their text is made at the end.
+  bool mismatch(const Node& type, const Json& json) {
+    wanted_ = &type;
+    wrong_ = &json;
+    rule_ = nullptr;
+    path_.clear();
+    return false;
+  }
+  bool refuse(std::string_view field, const char* rule) {
+    rule_ = rule;
+    path_ = {field};
+    return false;
+  }
+
+  void sized(std::string_view bytes) {
+    append_varint(std::ssize(bytes), data_);
+    data_ += bytes;
+  }
+
+  template <typename Real, typename Bits>
+  bool real(const Json& json) {
+    const std::string& text = json.text();
+    if (!json.is_number() && text != "NaN" && text != "Infinity" && text != "-Infinity")
+      return false;
+    const auto value = static_cast<Real>(std::strtod(text.c_str(), nullptr));
+    if (json.is_number() && !std::isfinite(value)) return false;
+    const auto bits = std::bit_cast<Bits>(value);
+    for (size_t at = 0; at < sizeof(Bits); ++at) data_ += static_cast<char>(bits >> (8 * at));
+    return true;
+  }
+
+  bool bytes(const Node& type, const Json& json) {
+    std::optional<std::string> bytes;
+    if (json.is_string()) bytes = bytes_of_text(json.text());
+    if (json.is_number() && scale_of(type)) bytes = decimal_bytes(json.text(), type);
+    if (!bytes || (type.kind == Kind::kFixed && bytes->size() != type.size)) return false;
+    type.kind == Kind::kFixed ? void(data_ += *bytes) : sized(*bytes);
+    return true;
+  }
+
+  bool scalar(const Node& type, const Json& json) {
+    switch (type.kind) {
+      case Kind::kBoolean:
+        data_ += json.is_true() ? '\1' : '\0';
+        return json.is_boolean();
+      case Kind::kInt:
+      case Kind::kLong:
+        append_varint(json.integer().value_or(0), data_);
+        return json.integer() &&
+               (type.kind == Kind::kLong || std::in_range<int32_t>(*json.integer()));
+      case Kind::kFloat:
+        return real<float, uint32_t>(json);
+      case Kind::kDouble:
+        return real<double, uint64_t>(json);
+      case Kind::kString:
+        sized(json.text());
+        return json.is_string();
+      case Kind::kBytes:
+      case Kind::kFixed:
+        return bytes(type, json);
+      case Kind::kEnum: {
+        const auto symbol = type.positions.find(json.text());
+        if (!json.is_string() || symbol == type.positions.end()) return false;
+        append_varint(static_cast<int64_t>(symbol->second), data_);
+        return true;
+      }
+      default:
+        return json.is_null();
+    }
+  }
+
+  bool record(const Node& type, const Json& json, size_t depth) {
+    if (!json.is_object()) return mismatch(type, json);
+    steps_ += json.items().size();
+    for (const Json& member : json.items()) {
+      if (!type.positions.contains(member.name()))
+        return refuse(member.name(), "the schema has no such field");
+    }
+    for (const Field& field : type.fields) {
+      const Json* given = json.find(field.name);
+      if (given == nullptr) given = field.default_value();
+      if (given == nullptr) return refuse(field.name, "this field is missing, and has no default");
+      if (value(*field.type, *given, depth + 1)) continue;
+      path_.push_back(field.name);
+      return false;
+    }
+    return true;
+  }
+
+  bool block(const Node& type, const Json& json, size_t depth) {
+    const bool is_map = type.kind == Kind::kMap;
+    if (is_map ? !json.is_object() : !json.is_array()) return mismatch(type, json);
+    if (!json.items().empty()) append_varint(std::ssize(json.items()), data_);
+    for (const Json& item : json.items()) {
+      if (is_map) sized(item.name());
+      if (!value(*type.parts.front(), item, depth + 1)) return false;
+    }
+    data_ += '\0';
+    return true;
+  }
+
+  bool branch(const Node& type, const Json& json, size_t depth) {
+    const size_t size = data_.size();
+    const auto fits = [&](size_t index, const Json& inner) {
+      data_.resize(size);
+      append_varint(static_cast<int64_t>(index), data_);
+      return value(*type.parts[index], inner, depth + 1);
+    };
+    const Json* const named =
+        json.is_object() && json.items().size() == 1 ? &json.items().front() : nullptr;
+    for (size_t index = 0; named != nullptr && index < type.parts.size(); ++index) {
+      if (++steps_ > kStepsMax) return false;
+      if (type.parts[index]->label() == named->name() && fits(index, *named)) return true;
+    }
+    size_t tried = 0;
+    for (size_t index = 0; index < type.parts.size(); ++index) {
+      if ((type.parts[index]->kind == Kind::kNull) != json.is_null()) continue;
+      if (fits(index, json)) return true;
+      ++tried;
+    }
+    // The problem within the only branch says more.
+    return tried != 1 && mismatch(type, json);
+  }
+
+  bool value(const Node& type, const Json& json, size_t depth) {
+    constexpr size_t kBytesPerStep = 64;
+    steps_ += 1 + json.text().size() / kBytesPerStep;
+    if (depth > 2 * kJsonDepthMax || data_.size() > kDecodedBytesMax) steps_ += kStepsMax;
+    if (steps_ > kStepsMax) return false;
+    if (type.kind == Kind::kRecord) return record(type, json, depth);
+    if (type.kind == Kind::kUnion) return branch(type, json, depth);
+    if (!type.parts.empty()) return block(type, json, depth);
+    return scalar(type, json) || mismatch(type, json);
+  }
+
+  std::string data_;
+  size_t steps_ = 0;
+  // The last problem: a rule, or else a value and the type that it does not have.
+  const char* rule_ = nullptr;
+  const Json* wrong_ = nullptr;
+  const Node* wanted_ = nullptr;
+  std::vector<std::string_view> path_;  // from the inside
+};
+
+}  // namespace
+
+wire::Result<std::string> encode(const Node& root, const Json& value) {
+  return Encoder().run(root, value);
+}
+
+}  // namespace schema::avro

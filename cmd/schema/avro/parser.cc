@@ -1,0 +1,288 @@
+// Reads the types of an Avro schema from its JSON.
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <set>
+
+#include <fmt/core.h>
+
+#include "absl/strings/ascii.h"
+#include "cmd/schema/avro/types.h"
+#include "wire/base/text.h"
+
+namespace schema::avro {
+namespace {
+
+constexpr std::array<std::string_view, 14> kKindNames{
+    "null",   "boolean", "int",  "long",  "float", "double", "bytes",
+    "string", "record",  "enum", "fixed", "array", "map",    "union"};
+
+std::optional<Kind> kind_by_name(std::string_view name) {
+  if (name == "error") return Kind::kRecord;
+  const auto* const found = std::find(kKindNames.begin(), kKindNames.end() - 1, name);
+  if (found == kKindNames.end() - 1) return std::nullopt;
+  return static_cast<Kind>(found - kKindNames.begin());
+}
+
+Name qualified(std::string_view text, std::string_view space) {
+  const size_t dot = text.rfind('.');
+  if (dot == std::string_view::npos) return {std::string(space), std::string(text)};
+  return {std::string(text.substr(0, dot)), std::string(text.substr(dot + 1))};
+}
+
+bool is_identifier(std::string_view text) {
+  const auto is_allowed = [](unsigned char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  return !text.empty() && !absl::ascii_isdigit(static_cast<unsigned char>(text.front())) &&
+         std::ranges::all_of(text, is_allowed);
+}
+
+bool is_list_of_strings(const Json& list) {
+  return list.is_array() && std::ranges::all_of(list.items(), &Json::is_string);
+}
+
+// Whether a value can be the default of a field.
+class DefaultCheck {
+ public:
+  bool allows(const Node& type, const Json* value, size_t depth = 0) {
+    // The default of a record may need the defaults of its fields, and these itself.
+    if (value == nullptr || depth > kJsonDepthMax || ++steps_ > kStepsMax) return false;
+    const auto allows_item = [&](const Json& item) {
+      return allows(*type.parts.front(), &item, depth + 1);
+    };
+    switch (type.kind) {
+      case Kind::kNull:
+        return value->is_null();
+      case Kind::kBoolean:
+        return value->is_boolean();
+      case Kind::kInt:
+        return value->integer() && std::in_range<int32_t>(*value->integer());
+      case Kind::kLong:
+        return value->integer().has_value();
+      case Kind::kFloat:
+      case Kind::kDouble:
+        return value->is_number() || value->text() == "NaN" || value->text() == "Infinity" ||
+               value->text() == "-Infinity";
+      case Kind::kArray:
+        return value->is_array() && std::ranges::all_of(value->items(), allows_item);
+      case Kind::kMap:
+        return value->is_object() && std::ranges::all_of(value->items(), allows_item);
+      case Kind::kUnion:
+        return std::ranges::any_of(
+            type.parts, [&](const Node* branch) { return allows(*branch, value, depth + 1); });
+      case Kind::kRecord:
+        return value->is_object() && std::ranges::all_of(type.fields, [&](const Field& field) {
+                 const Json* const given = value->find(field.name);
+                 return allows(*field.type, given != nullptr ? given : field.default_value(),
+                               depth + 1);
+               });
+      default:
+        return value->is_string();
+    }
+  }
+
+ private:
+  static constexpr size_t kStepsMax = 1'000'000;
+
+  size_t steps_ = 0;
+};
+
+class Parser {
+ public:
+  explicit Parser(Types& types) : types_(types) {}
+
+  wire::Status read_document(std::string_view text, Origin origin, bool is_imported) {
+    auto json = Json::parse(text, Json::Comments::kSkip);
+    if (!json) return json.error();
+    origin_ = origin;
+    is_imported_ = is_imported;
+    const size_t first = types_.nodes.size();
+    const auto root = read(types_.documents.emplace_back(*std::move(json)), "");
+    if (!root) return root.error();
+    types_.root = *root;
+    return origin == Origin::kNew ? check_defaults(first) : wire::Status();
+  }
+
+ private:
+  using Read = wire::Result<const Node*>;
+
+  Node& add(Kind kind, const Json& source) {
+    return types_.nodes.emplace_back(Node{kind, &source, is_imported_});
+  }
+
+  Read read(const Json& json, const std::string& space) {
+    if (json.is_array()) return read_union(json, space);
+    const Json& type = json.is_object() ? json["type"] : json;
+    if (!type.is_string()) {
+      return invalid(fmt::format(
+          "{} is no type: that is a name, a list of types, or an object whose \"type\" is a name",
+          excerpt(json)));
+    }
+    const auto kind = kind_by_name(type.text());
+    if (!kind || (*kind >= Kind::kRecord && !json.is_object())) return find(type.text(), space);
+    Node& node = add(*kind, json);
+    wire::Status status = node.is_named() ? define(node, space) : wire::Status();
+    if (!status) return status.error();
+    if (*kind == Kind::kRecord) status = read_fields(node);
+    if (*kind == Kind::kEnum) status = read_symbols(node);
+    if (*kind == Kind::kFixed) status = read_size(node);
+    if (*kind == Kind::kArray) status = read_part(node, "items", space);
+    if (*kind == Kind::kMap) status = read_part(node, "values", space);
+    if (!status) return status.error();
+    return &node;
+  }
+
+  Read find(const std::string& name, const std::string& space) const {
+    auto found = named_.find(qualified(name, space).full());
+    if (found == named_.end()) found = named_.find(name);
+    if (found != named_.end()) return found->second;
+    return invalid(fmt::format(
+        "the type \"{}\" is not defined before its use. A type of another schema needs a reference",
+        name));
+  }
+
+  Read read_union(const Json& json, const std::string& space) {
+    Node& node = add(Kind::kUnion, json);
+    std::set<std::string> labels;
+    for (const Json& each : json.items()) {
+      auto branch = read(each, space);
+      if (!branch) return branch;
+      if ((*branch)->kind == Kind::kUnion) return invalid("a union has a union as a branch");
+      if (!labels.insert((*branch)->label()).second)
+        return invalid(fmt::format("a union has the branch {} twice", (*branch)->label()));
+      node.parts.push_back(*branch);
+    }
+    return &node;
+  }
+
+  wire::Status read_part(Node& node, std::string_view attribute, const std::string& space) {
+    const Json* const json = node.source->find(attribute);
+    if (json == nullptr)
+      return invalid(fmt::format("{} lacks \"{}\"", excerpt(*node.source), attribute));
+    const auto part = read(*json, space);
+    if (!part) return part.error();
+    node.parts.push_back(*part);
+    return {};
+  }
+
+  wire::Status check_identifier(std::string_view text, std::string_view what) const {
+    if (origin_ == Origin::kStored || is_identifier(text)) return {};
+    return invalid(fmt::format(
+        "\"{}\" cannot be {}: that has only A-Z, a-z, 0-9 and _, and begins with no digit", text,
+        what));
+  }
+
+  wire::Status define(Node& node, const std::string& space) {
+    constexpr size_t kNameBytesMax = 1'000;  // each type inside has a copy of the namespace
+    const Json& json = *node.source;
+    if (!json["name"].is_string()) return invalid(excerpt(json) + " lacks \"name\"");
+    node.name = qualified(json["name"].text(),
+                          json["namespace"].is_string() ? json["namespace"].text() : space);
+    const std::string full = node.name.full();
+    if (full.size() > kNameBytesMax)
+      return invalid(fmt::format("a name has more than {} bytes", kNameBytesMax));
+    for (const std::string& part : wire::split(full, '.')) {
+      if (auto valid = check_identifier(part, "part of a name"); !valid) return valid;
+    }
+    if (const auto kind = kind_by_name(full); kind && *kind < Kind::kRecord)
+      return invalid(fmt::format("\"{}\" is the name of a primitive type", full));
+    if (!named_.emplace(full, &node).second)
+      return invalid(fmt::format("{} is defined twice. Use its name the second time", full));
+    const Json* const aliases = json.find("aliases");
+    if (aliases == nullptr) return {};
+    if (!is_list_of_strings(*aliases)) return invalid(full + ": \"aliases\" is no list of names");
+    std::set<std::string> seen;
+    for (const Json& each : aliases->items()) {
+      Name alias = qualified(each.text(), node.name.space);
+      if (seen.insert(alias.full()).second) node.aliases.push_back(std::move(alias));
+    }
+    return {};
+  }
+
+  wire::Status read_fields(Node& record) {
+    const std::string name = record.name.full();
+    const Json& fields = (*record.source)["fields"];
+    if (!fields.is_array()) return invalid(fmt::format("the record {} lacks \"fields\"", name));
+    for (const Json& json : fields.items()) {
+      if (!json["name"].is_string() || json.find("type") == nullptr)
+        return invalid(
+            fmt::format("{}: the field {} needs a name and a type", name, excerpt(json)));
+      const std::string& field = json["name"].text();
+      if (auto valid = check_identifier(field, "the name of a field"); !valid) return valid;
+      if (!record.positions.emplace(field, record.fields.size()).second)
+        return invalid(fmt::format("{} has the field {} twice", name, field));
+      if (json.find("aliases") != nullptr && !is_list_of_strings(json["aliases"]))
+        return invalid(fmt::format("{}.{}: \"aliases\" is no list of names", name, field));
+      const std::string order = wire::to_lower(json["order"].text());
+      if (json.find("order") != nullptr && order != "ascending" && order != "descending" &&
+          order != "ignore") {
+        return invalid(
+            fmt::format("{}.{}: \"order\" is ascending, descending or ignore", name, field));
+      }
+      const auto type = read(json["type"], record.name.space);
+      if (!type) return type.error();
+      record.fields.push_back({field, *type, &json});
+    }
+    return {};
+  }
+
+  wire::Status read_symbols(Node& node) const {
+    const std::string name = node.name.full();
+    if (!is_list_of_strings((*node.source)["symbols"]))
+      return invalid(fmt::format("the enum {} lacks \"symbols\", a list of names", name));
+    for (const Json& symbol : node.symbols()) {
+      if (auto valid = check_identifier(symbol.text(), "a symbol"); !valid) return valid;
+      if (!node.positions.emplace(symbol.text(), node.positions.size()).second)
+        return invalid(fmt::format("{} has the symbol {} twice", name, symbol.text()));
+    }
+    const Json& fallback = (*node.source)["default"];
+    if (!fallback.is_string() || node.positions.contains(fallback.text())) return {};
+    return invalid(fmt::format("the default {} is no symbol of {}", excerpt(fallback), name));
+  }
+
+  static wire::Status read_size(Node& node) {
+    const int64_t size = (*node.source)["size"].integer().value_or(-1);
+    if (size < 0 || size > INT32_MAX)
+      return invalid(fmt::format("the fixed {} lacks \"size\", a number", node.name.full()));
+    node.size = static_cast<size_t>(size);
+    return {};
+  }
+
+  wire::Status check_defaults(size_t first_node) const {
+    DefaultCheck check;
+    for (size_t at = first_node; at < types_.nodes.size(); ++at) {
+      const Node& record = types_.nodes[at];
+      for (const Field& field : record.fields) {
+        const Json* const value = field.default_value();
+        if (value == nullptr || check.allows(*field.type, value)) continue;
+        return invalid(fmt::format("{}.{}: the default {} is no {}", record.name.full(), field.name,
+                                   excerpt(*value), field.type->label()));
+      }
+    }
+    return {};
+  }
+
+  Types& types_;
+  absl::flat_hash_map<std::string, const Node*> named_;
+  Origin origin_ = Origin::kStored;
+  bool is_imported_ = false;
+};
+
+}  // namespace
+
+std::string_view name_of(Kind kind) {
+  return kKindNames[static_cast<size_t>(kind)];
+}
+
+wire::Status read_types(std::string_view text, const std::vector<Import>& imports, Origin origin,
+                        Types& into) {
+  Parser parser(into);
+  std::set<std::string_view> texts;  // two references may name types of one schema
+  for (const Import& import : imports) {
+    if (!texts.insert(import.text).second) continue;
+    if (auto read = parser.read_document(import.text, Origin::kStored, true); !read)
+      return invalid(fmt::format("the reference {}: {}", import.name, read.error().detail));
+  }
+  return parser.read_document(text, origin, false);
+}
+
+}  // namespace schema::avro

@@ -1,0 +1,156 @@
+// Protobuf's binary data as JSON, and back.
+//
+//   varint   number of indexes; 0 stands for the one index 0
+//   varint   index of the message in the file, and of each nested one in it; map entries do not count
+//   bytes    the message
+#include <algorithm>
+
+#include <fmt/core.h>
+#include <google/protobuf/dynamic_message.h>
+#include <google/protobuf/util/json_util.h>
+
+#include "cmd/schema/json.h"
+#include "cmd/schema/protobuf/files.h"
+#include "cmd/schema/varint.h"
+
+namespace schema::protobuf {
+namespace {
+
+// An empty message of two bytes becomes an object with room for all its fields.
+constexpr size_t kMessageMemoryMax = size_t{256} << 20;
+
+// Of the file if `parent` is null.
+std::vector<const pb::Descriptor*> messages_in(const pb::FileDescriptor& file,
+                                               const pb::Descriptor* parent) {
+  std::vector<const pb::Descriptor*> messages;
+  const int count = parent == nullptr ? file.message_type_count() : parent->nested_type_count();
+  for (int at = 0; at < count; ++at) {
+    const pb::Descriptor* const message =
+        parent == nullptr ? file.message_type(at) : parent->nested_type(at);
+    if (!message->options().map_entry()) messages.push_back(message);
+  }
+  return messages;
+}
+
+wire::Result<const pb::Descriptor*> take_message(const pb::FileDescriptor& file,
+                                                 std::string_view& data) {
+  const int64_t count = take_varint(data).value_or(-1);
+  if (count < 0) return invalid("the data does not begin with the indexes of a message");
+  const pb::Descriptor* message = nullptr;
+  for (int64_t level = 0; level < std::max<int64_t>(count, 1); ++level) {
+    const int64_t index = count == 0 ? 0 : take_varint(data).value_or(-1);
+    const auto messages = messages_in(file, message);
+    if (index < 0 || index >= std::ssize(messages))
+      return invalid(fmt::format("the schema has no message with the index {}", index));
+    message = messages[static_cast<size_t>(index)];
+  }
+  return message;
+}
+
+std::string indexes_of(const pb::Descriptor& message) {
+  std::vector<int64_t> indexes;
+  for (const pb::Descriptor* at = &message; at != nullptr; at = at->containing_type()) {
+    const auto siblings = messages_in(*at->file(), at->containing_type());
+    indexes.insert(indexes.begin(), std::ranges::find(siblings, at) - siblings.begin());
+  }
+  if (indexes == std::vector<int64_t>{0}) indexes.clear();
+  std::string data;
+  append_varint(std::ssize(indexes), data);
+  for (const int64_t index : indexes) append_varint(index, data);
+  return data;
+}
+
+// The most fields that one of the messages within `root` has.
+size_t widest_message(const pb::Descriptor& root) {
+  absl::flat_hash_map<const pb::Descriptor*, bool> seen{{&root, true}};
+  int widest = 0;
+  for (std::vector left{&root}; !left.empty();) {
+    const pb::Descriptor* const message = left.back();
+    left.pop_back();
+    widest = std::max(widest, message->field_count());
+    for (int at = 0; at < message->field_count(); ++at) {
+      const pb::Descriptor* const inner = message->field(at)->message_type();
+      if (inner != nullptr && seen.emplace(inner, true).second) left.push_back(inner);
+    }
+  }
+  return static_cast<size_t>(widest);
+}
+
+// How many messages the data has, without building them.  Stops at malformed data.
+size_t count_messages(const pb::Descriptor& type, std::string_view data, size_t depth = 0) {
+  constexpr size_t kDepthMax = 100;  // as the library's parser
+  size_t count = 1;
+  pb::UnknownFieldSet fields;
+  if (depth > kDepthMax || !fields.ParseFromArray(data.data(), static_cast<int>(data.size())))
+    return count;
+  for (int at = 0; at < fields.field_count(); ++at) {
+    const pb::UnknownField& field = fields.field(at);
+    if (field.type() == pb::UnknownField::TYPE_GROUP) count += data.size();
+    if (field.type() != pb::UnknownField::TYPE_LENGTH_DELIMITED) continue;
+    const pb::FieldDescriptor* const known = type.FindFieldByNumber(field.number());
+    if (known != nullptr && known->message_type() != nullptr)
+      count += count_messages(*known->message_type(), field.length_delimited(), depth + 1);
+  }
+  return count;
+}
+
+wire::Status check_memory(const pb::Descriptor& type, size_t messages) {
+  constexpr size_t kBytesPerField = 32;
+  if (messages * (1 + widest_message(type)) * kBytesPerField <= kMessageMemoryMax) return {};
+  return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
+}
+
+wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string_view data) {
+  if (data.size() > kDecodedBytesMax)
+    return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
+  if (!check_memory(type, data.size() / 2)) {
+    if (auto fits = check_memory(type, count_messages(type, data)); !fits) return fits.error();
+  }
+  pb::DynamicMessageFactory factory;
+  const std::unique_ptr<pb::Message> message(factory.GetPrototype(&type)->New());
+  if (!message->ParseFromArray(data.data(), static_cast<int>(data.size())))
+    return invalid(fmt::format("the data is no {}", std::string(type.full_name())));
+  pb::util::JsonPrintOptions options;
+  options.preserve_proto_field_names = true;
+  std::string json;
+  const auto status = pb::util::MessageToJsonString(*message, &json, options);
+  if (!status.ok()) return invalid(std::string(status.message()));
+  if (json.size() > kDecodedBytesMax)
+    return invalid(fmt::format("its JSON has more than {} bytes", kDecodedBytesMax));
+  return json;
+}
+
+}  // namespace
+
+wire::Result<std::string> decode(const pb::FileDescriptor& file, std::string_view data) {
+  std::string_view rest = data;
+  const auto type = take_message(file, rest);
+  if (type) return decode_message(**type, rest);
+  // @kafkajs/confluent-schema-registry writes no indexes.
+  if (file.message_type_count() > 0) {
+    if (auto json = decode_message(*file.message_type(0), data)) return json;
+  }
+  return type.error();
+}
+
+wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_view json,
+                                 std::string_view message) {
+  const pb::Descriptor* type = file.message_type_count() > 0 ? file.message_type(0) : nullptr;
+  if (!message.empty()) {
+    type = file.pool()->FindMessageTypeByName(in_scope(file.package(), message));
+    if (type == nullptr) type = file.pool()->FindMessageTypeByName(std::string(message));
+  }
+  if (type == nullptr || type->file() != &file || type->options().map_entry())
+    return invalid(fmt::format("the schema has no message {}", message));
+  // The library's parser takes more than JSON, and has other limits.
+  if (const auto value = Json::parse(json); !value) return value.error();
+  if (auto fits = check_memory(*type, static_cast<size_t>(std::ranges::count(json, '{'))); !fits)
+    return fits.error();
+  pb::DynamicMessageFactory factory;
+  const std::unique_ptr<pb::Message> value(factory.GetPrototype(type)->New());
+  const auto status = pb::util::JsonStringToMessage(std::string(json), value.get());
+  if (!status.ok()) return invalid(std::string(status.message()));
+  return indexes_of(*type) + value->SerializePartialAsString();
+}
+
+}  // namespace schema::protobuf

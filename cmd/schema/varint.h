@@ -1,0 +1,29 @@
+// The zigzag varints of Avro's data, and of the message indexes in front of Protobuf's.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace schema {
+
+// Removes it from the front of `data`.  Nothing if that ends too early, or it has more than 64 bits.
+inline std::optional<int64_t> take_varint(std::string_view& data) {
+  uint64_t bits = 0;
+  for (unsigned shift = 0; shift < 64 && !data.empty(); shift += 7) {
+    const auto byte = static_cast<uint8_t>(data.front());
+    data.remove_prefix(1);
+    bits |= uint64_t{byte & 0x7FU} << shift;
+    if (byte < 0x80) return static_cast<int64_t>((bits >> 1) ^ (0 - (bits & 1)));
+  }
+  return std::nullopt;
+}
+
+inline void append_varint(int64_t value, std::string& to) {
+  uint64_t bits = (static_cast<uint64_t>(value) << 1) ^ static_cast<uint64_t>(value >> 63);
+  for (; bits >= 0x80; bits >>= 7) to += static_cast<char>(bits | 0x80);
+  to += static_cast<char>(bits);
+}
+
+}  // namespace schema

@@ -1,0 +1,63 @@
+"""`odradek schema`, `produce --encode` and `consume --decode`, and the examples of docs/schemas.md."""
+import json
+import os
+import re
+import subprocess
+import sys
+import urllib.request
+from pathlib import Path
+
+import odradek
+from confluent_kafka import Producer
+from odradek.testing import Broker
+from registry_steps import SECONDS, command, decoded, environment, numbered, register
+
+PAGE = Path(__file__).parents[3] / 'docs/schemas.md'
+
+
+def test_the_examples_of_the_manual_run(tmp_path):
+    blocks = dict(re.findall(r'(?ms)^```(\w+ \w+)\n(.*?)^```', PAGE.read_text()))
+    with Broker(schema_registry=True) as broker:
+        variables = {**environment(broker), 'PATH': os.path.dirname(odradek.PROGRAM) + os.pathsep + os.environ['PATH']}
+        done = subprocess.run(['bash', '-e', '-c', blocks['sh orders']], cwd=tmp_path, env=variables, stdout=subprocess.PIPE, text=True, check=True, timeout=SECONDS)
+        assert done.stdout.endswith('{"item":"pizza","count":2}\n')
+    subprocess.run([sys.executable, '-c', blocks['python fixture']], check=True, timeout=SECONDS)
+
+
+def test_schemas_are_registered_checked_and_deleted(tmp_path):
+    (tmp_path / 'note.proto').write_text('syntax = "proto3"; message Note { string text = 1; }')
+    order = 'syntax = "proto3"; import "note.proto"; message First {} message Order { %s note = 1; }'
+    options = ['orders-value', '-', '--type', 'protobuf', '--reference', 'note.proto=notes']
+    with Broker(schema_registry=True, secure=True) as broker:
+        assert command(broker, 'schema', 'register', 'notes', str(tmp_path / 'note.proto')) == 'notes: version 1, id 1\n'
+        command(broker, 'schema', 'register', *options, lines=order % 'Note')
+        assert '/Order/note: ' in command(broker, 'schema', 'check', *options, lines=order % 'int32', code=1)
+        assert 'Note note = 1;' in command(broker, 'schema', 'show', 'orders-value')
+        assert command(broker, 'schema', 'list').split()[4:] == ['notes', '1', '1', 'PROTOBUF', 'orders-value', '1', '2', 'PROTOBUF']
+        command(broker, 'produce', 'orders', '--encode', '--message', 'Order', lines='{"note": {"text": "hi"}}\n')
+        assert 'line 1, the value' in command(broker, 'produce', 'orders', '--encode', lines='{"note": 1}\n', code=2)
+        assert 'refers to' in command(broker, 'schema', 'delete', 'notes', code=1)
+        command(broker, 'schema', 'delete', 'orders-value')
+        assert decoded(broker, 'orders') == [{'note': {'text': 'hi'}}]
+        command(broker, 'schema', 'show', 'orders-value', code=4)
+
+
+def test_a_record_that_does_not_decode_says_why_and_stays_as_it_is():
+    with Broker(schema_registry=True) as broker:
+        register(broker, 'a-value', '"string"')
+        producer = Producer(broker.librdkafka)
+        for value in b'\0\0\0\0\1\2x', b'plain', b'\0\0\0\0\1\x10x', b'\0\0\0\0\x09x':
+            producer.produce('a', value)
+        assert producer.flush(SECONDS) == 0
+        output = command(broker, 'consume', 'a', '-o', 'start', '-e', '--decode')
+        for part in '"x"\nplain\n\0\0\0\0\1\x10x\n', 'offset 2: the value does not decode by schema 1: 8 bytes are needed', 'schema 9: ':
+            assert part in output
+        assert command(broker, 'consume', 'a', '-o', 'start', '-n', '1') == '\0\0\0\0\1\2x\n'
+
+
+def test_the_console_decodes_by_another_registry():
+    with Broker(schema_registry=True) as other, Broker({'odradek.http.console.schema.registry.url': other.schema_registry_url}) as broker:
+        register(other, 'a-value', numbered(1))
+        command(other, 'produce', 'a', '--encode', '-b', broker.bootstrap_servers, lines='4711\n12\n')
+        found = json.load(urllib.request.urlopen(broker.http_urls[0] + '/api/v1/records?topic=a&decode=true&text=471', timeout=SECONDS))
+        assert [record['value']['decoded']['text'] for record in found['records']] == ['4711']

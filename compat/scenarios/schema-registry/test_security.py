@@ -1,0 +1,49 @@
+"""Logins, ACLs and TLS."""
+import base64
+import http.client
+import json
+import ssl
+import urllib.error
+import urllib.request
+
+import pytest
+from odradek.testing import Broker
+from registry_steps import SECONDS, call, command, numbered, register, urls
+
+ACLS = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:dev;User:ANONYMOUS'}
+
+
+def test_rights_are_those_of_topics():
+    anna = 'anna:secret'
+    with Broker(ACLS, secure=True, schema_registry=True) as broker:
+        command(broker, 'user', 'create', 'anna', '--password', 'secret')
+        assert [register(broker, subject, numbered(number)) for number, subject in enumerate(('orders-value', 'wages-value'))] == [1, 2]
+        assert [call(broker, 'GET', '/subjects', login=login) for login in ('', 'anna:wrong', 'nobody:', anna)] == [401, 401, 401, []]
+        command(broker, 'acl', 'add', 'User:anna', 'read', '--topic', 'orders')
+        assert call(broker, 'GET', '/subjects', login=anna) == ['orders-value']
+        assert call(broker, 'GET', '/schemas/ids/1', login=anna)['schema'] == numbered(0)
+        assert call(broker, 'GET', '/schemas/ids/2', login=anna) == 403
+        assert register(broker, 'orders-value', numbered(3), login=anna) == -403
+        command(broker, 'acl', 'add', 'User:anna', 'write', '--topic', 'orders')
+        assert register(broker, 'orders-value', numbered(3), login=anna) == 3
+        assert call(broker, 'DELETE', '/subjects/orders-value', login=anna) == 403
+        command(broker, 'acl', 'add', 'User:anna', 'write', '--topic', '_schemas')
+        assert call(broker, 'DELETE', '/subjects/orders-value', login=anna) == [1, 2]
+
+
+def test_a_port_with_tls_speaks_nothing_else():
+    with Broker(secure=True, schema_registry=True) as broker, pytest.raises((ConnectionError, http.client.BadStatusLine)):
+        urllib.request.urlopen(urls(broker)[0].replace('https', 'http') + '/subjects', timeout=SECONDS)
+
+
+def test_the_console_and_the_controls_have_tls():
+    with Broker({'odradek.http.tls.listener': 'SASL_SSL'}, 'orders', secure=True, schema_registry=True) as broker:
+        assert broker.http_urls[0].startswith('https://')
+        login = 'Basic ' + base64.b64encode(':'.join(broker.login[:2]).encode()).decode()
+        request = urllib.request.Request(broker.http_urls[0] + '/api/v1/session', headers={'Authorization': login})
+        assert json.load(urllib.request.urlopen(request, timeout=SECONDS, context=ssl.create_default_context(cafile=broker.login.authority)))['user'] == 'dev'
+        with pytest.raises(urllib.error.URLError, match='CERTIFICATE_VERIFY_FAILED'):
+            urllib.request.urlopen(request, timeout=SECONDS)
+        register(broker, 'a', numbered(1))
+        command(broker, 'reset')
+        assert call(broker, 'GET', '/subjects') == []

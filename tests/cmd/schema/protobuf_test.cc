@@ -1,0 +1,176 @@
+#include "tests/cmd/schema/schema_support.h"
+
+namespace schema {
+namespace {
+
+using namespace std::string_literals;
+
+const Kit& protobuf_kit() {
+  static const Kit kKit(Type::kProtobuf);
+  return kKit;
+}
+
+std::string proto3(const std::string& fields, const std::string& rest = "") {
+  return "syntax = \"proto3\"; message A { " + fields + " } " + rest;
+}
+
+std::string proto2(const std::string& fields) {
+  return "syntax = \"proto2\"; message A { " + fields + " }";
+}
+
+constexpr char kUntidy[] = R"(syntax = "proto3"; // a comment
+enum E { Z = 0; Y = 2; X = 1; }
+message A { enum F { N = 0; } message B {} oneof o { B b = 3; } map<string, E> m = 2;
+  repeated int32 a = 1 [packed = false]; option deprecated = true; reserved 7 to 9; }
+option java_package = "j"; import "google/protobuf/timestamp.proto"; package p;
+service S { rpc R(A) returns (stream A); })";
+
+TEST(ProtobufText, IsPrintedAnew) {
+  EXPECT_EQ(protobuf_kit().text(kUntidy), R"(syntax = "proto3";
+package p;
+
+import "google/protobuf/timestamp.proto";
+
+option java_package = "j";
+
+message A {
+  reserved 7 to 9;
+
+  option deprecated = true;
+
+  map<string, E> m = 2;
+  repeated int32 a = 1 [packed = false];
+
+  oneof o {
+    B b = 3;
+  }
+
+  message B {}
+  enum F {
+    N = 0;
+  }
+}
+enum E {
+  Z = 0;
+  Y = 2;
+  X = 1;
+}
+
+service S {
+  rpc R (A) returns (stream A);
+}
+)");
+}
+
+TEST(ProtobufText, NormalizedIsSortedAndQualified) {
+  using testing::HasSubstr;
+  const std::string text = protobuf_kit().text(kUntidy, Form::kNormalized);
+  EXPECT_THAT(text, HasSubstr("a = 1 [packed = false];\n  map<string, .p.E> m = 2;"));
+  EXPECT_THAT(text, HasSubstr(".p.A.B b = 3;"));
+  EXPECT_THAT(text, HasSubstr("X = 1;\n  Y = 2;"));
+  EXPECT_THAT(protobuf_kit().text(proto2(""), Form::kNormalized),
+              testing::Not(HasSubstr("syntax")));
+}
+
+TEST(ProtobufText, MayBeADescriptorInBase64) {
+  EXPECT_EQ(protobuf_kit().text(protobuf_kit().text(kUntidy, Form::kSerialized)),
+            protobuf_kit().text(kUntidy, Form::kResolved));
+  EXPECT_THAT(protobuf_kit().text(kUntidy, Form::kResolved), testing::HasSubstr(".p.A.B b = 3;"));
+}
+
+TEST(ProtobufText, KnowsTheUsualImports) {
+  const std::pair<std::string, std::string> known[] = {
+      {"google/protobuf/wrappers", "google.protobuf.Int32Value"},
+      {"google/protobuf/struct", "google.protobuf.Struct"},
+      {"google/type/money", "google.type.Money"},
+      {"confluent/meta", "confluent.Meta"},
+      {"confluent/type/decimal", "confluent.type.Decimal"},
+      {"confluent/type/variant", "confluent.type.Variant"}};
+  for (const auto& [file, type] : known) {
+    const std::string text = proto3(type + " a = 1;", "import \"" + file + ".proto\";");
+    EXPECT_EQ(protobuf_kit().encode(text, "{}"), "\0"s) << file;
+  }
+}
+
+TEST(ProtobufText, RefusesWhatIsNoSchema) {
+  EXPECT_THAT(protobuf_kit().text("message {"), IsRefusal("line 1"));
+  EXPECT_THAT(protobuf_kit().text(proto3("B b = 1;", "import \"/dev/null\";")), IsRefusal("A.b: "));
+  EXPECT_THAT(protobuf_kit().text("edition = \"2023\";"), IsRefusal("editions"));
+  EXPECT_THAT(protobuf_kit().text(repeated("message A {", 10'000)), IsRefusal("deeper"));
+  const std::string twice = proto3("int32 a = 1; int32 b = 1;");
+  EXPECT_THAT(protobuf_kit().text(twice), IsRefusal("twice"));
+  EXPECT_TRUE(parse(Type::kProtobuf, twice, {}, Origin::kStored).ok());
+}
+
+TEST(ProtobufRules, AllowTypesOfOneGroup) {
+  const std::vector<std::vector<std::string>> groups{
+      {"int32", "int64", "uint32", "uint64", "bool", "E"},
+      {"sint32", "sint64"},
+      {"string", "bytes"},
+      {"fixed32", "sfixed32"},
+      {"fixed64", "sfixed64"},
+      {"float"},
+      {"double"},
+      {"A"},
+      {"B"},
+      {"map<string, int32>", "map<string, int64>"}};
+  const auto with = [](const std::string& type) {
+    return proto3(type + " a = 1;", "message B {} enum E { X = 0; }");
+  };
+  for (const auto& group : groups) {
+    for (const auto& other : groups) {
+      for (const std::string& type : other) {
+        protobuf_kit().expect(
+            {{with(group.front()), with(type), group == other ? "" : "/A/a: field 1"}});
+      }
+    }
+  }
+}
+
+TEST(ProtobufRules, CompareMessagesAndLabels) {
+  protobuf_kit().expect({
+      {proto3("", "package a;"), proto3("", "package b;"), "PACKAGE_CHANGED"},
+      {proto3("", "message B {}"), proto3(""), "/B: only the writer has this message"},
+      {proto3("message B {}"), proto3(""), "/A/B: "},
+      {proto3("", "enum E { X = 0; }"), proto3("", "message B {}")},
+      {proto3("int32 a = 1; int32 b = 2;"), proto3("int32 c = 1; string b = 3;")},
+      {proto3("map<int32, int32> a = 1;"), proto3("map<int32, string> a = 1;"), "FIELD_TYPE"},
+      {proto3("int32 a = 1;"), proto3("repeated int32 a = 1;")},
+      {proto3("optional int32 a = 1;"), proto3("repeated int32 a = 1;"), "LABEL_CHANGED"},
+      {proto3("optional string a = 1;"), proto3("repeated string a = 1;")},
+      {proto2(""), proto2("required int32 a = 1;"), "REQUIRED_FIELD_ADDED"},
+      {proto2("required int32 a = 1;"), proto2(""), "REQUIRED_FIELD_REMOVED"},
+  });
+}
+
+TEST(ProtobufRules, CompareOneofs) {
+  const std::string both = proto3("oneof o { int32 a = 1; int32 b = 2; }");
+  const std::string one = proto3("oneof o { int32 a = 1; }");
+  const std::string apart = proto3("int32 a = 1; int32 b = 2;");
+  protobuf_kit().expect({
+      {one, both},
+      {both, one, "ONEOF_FIELD_REMOVED"},
+      {both, proto3("")},
+      {both, apart},
+      {apart, both, "MOVED_TO_ONEOF"},
+      {proto3("int32 a = 1;"), both},
+      {proto3("oneof o { int32 a = 1; } int32 b = 2;"), both, "MOVED_TO_ONEOF"},
+  });
+}
+
+TEST(ProtobufData, BeginsWithTheIndexesOfItsMessage) {
+  const std::string schema =
+      proto3("int32 some_number = 1;", "message B { message C { string s = 1; } }");
+  EXPECT_EQ(protobuf_kit().encode(schema, R"({"someNumber":5})"), "\0\x08\x05"s);
+  EXPECT_EQ(protobuf_kit().decode(schema, "\0\x08\x05"s), R"({"some_number":5})");
+  EXPECT_EQ(protobuf_kit().encode(schema, R"({"s":"x"})", "B.C"), "\x04\x02\0\x0A\x01x"s);
+  EXPECT_EQ(protobuf_kit().decode(schema, "\x04\x02\0\x0A\x01x"s), R"({"s":"x"})");
+  EXPECT_EQ(protobuf_kit().decode(schema, "\x08\x05"), R"({"some_number":5})");
+  EXPECT_THAT(protobuf_kit().decode(schema, "\x02\x08"), IsRefusal("index 4"));
+  EXPECT_THAT(protobuf_kit().decode(schema, "\0\x08"s), IsRefusal("is no A"));
+  EXPECT_THAT(protobuf_kit().encode(schema, R"({"other":5})"), IsRefusal("other"));
+  EXPECT_THAT(protobuf_kit().encode(schema, "{}", "D"), IsRefusal("no message D"));
+}
+
+}  // namespace
+}  // namespace schema

@@ -1,0 +1,51 @@
+// Schemas of all three types, and data by them.  The input is a byte for the type, and three parts between "\n--\n":
+// a schema, another one, and data or JSON.  The second schema is also the reference "other" of the first.
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+#include <vector>
+
+#include "cmd/schema/schema.h"
+
+namespace {
+
+std::string_view take_part(std::string_view& input) {
+  constexpr std::string_view kSeparator = "\n--\n";
+  const size_t end = input.find(kSeparator);
+  const std::string_view part = input.substr(0, end);
+  input.remove_prefix(end == std::string_view::npos ? input.size() : end + kSeparator.size());
+  return part;
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
+  using schema::Form;
+  using schema::Origin;
+  if (size == 0) return 0;
+  const auto type = static_cast<schema::Type>(bytes[0] % 3);
+  std::string_view input(reinterpret_cast<const char*>(bytes) + 1, size - 1);
+  const std::string_view text = take_part(input);
+  const std::string other_text(take_part(input));
+  std::vector<schema::Import> imports;
+  auto parsed = parse(type, text, imports, Origin::kStored);
+  if (!parsed) imports.push_back({"other", other_text});
+  if (!parsed) parsed = parse(type, text, imports, Origin::kStored);
+  if (!parsed) return 0;
+  const schema::Schema& own = **parsed;
+  for (const Form form : {Form::kNormalized, Form::kResolved, Form::kSerialized})
+    (void)own.text(form);
+  // The registry stores this text, and must be able to read it again.
+  const auto canonical = own.text(Form::kCanonical);
+  if (canonical && parse(type, text, imports, Origin::kNew) &&
+      !parse(type, *canonical, imports, Origin::kStored))
+    std::abort();
+  if (const auto other = parse(type, other_text, {}, Origin::kStored)) {
+    (void)own.problems_reading(**other, schema::Policy::kStrict);
+    (void)(*other)->problems_reading(own, schema::Policy::kLenient);
+  }
+  (void)own.decode(input);
+  if (const auto data = own.encode(input, "")) (void)own.decode(*data);
+  return 0;
+}
