@@ -84,6 +84,14 @@ void take_ports(YAML::Node broker, const YAML::Node& registry) {
   broker["ports"] = ports;
 }
 
+void wait_for_broker(YAML::Node service, const std::string& registry, const std::string& broker) {
+  const YAML::Node old = std::as_const(service)["depends_on"];
+  const bool needs_health =
+      old.IsMap() && YAML::Dump(old[registry]).find("service_healthy") != std::string::npos;
+  if (!depends_on(service, broker)) add_dependency(service, broker);
+  if (needs_health) service["depends_on"][broker]["condition"] = "service_healthy";
+}
+
 }  // namespace
 
 std::set<std::string> replace_schema_registries(const Services& services, Converted& converted) {
@@ -106,9 +114,8 @@ std::set<std::string> replace_schema_registries(const Services& services, Conver
     take_names(broker->second.node, name, registry.node);
     take_ports(broker->second.node, registry.node);
     for (const auto& [other, service] : services) {
-      if (other != name && other != broker->first && depends_on(service.node, name) &&
-          !depends_on(service.node, broker->first))
-        add_dependency(service.node, broker->first);
+      if (other != name && other != broker->first && depends_on(service.node, name))
+        wait_for_broker(service.node, name, broker->first);
     }
     replaced.insert(name);
     converted.changes.push_back(

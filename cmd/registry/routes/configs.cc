@@ -95,20 +95,24 @@ Json mode_object(std::string_view mode) {
 Outcome<> prepare_import(Call& call) {
   const std::string subject = call.subject.text();
   bool has_live = false;
-  bool has_deleted = false;
+  // Not CLEAR_SUBJECT: compaction would let a later one take its place, and the versions come back.
+  std::vector<Record> tombstones;
   call.store.for_each_subject(subject, [&](const std::string& name, const auto& versions) {
     if (!call.subject.name.empty() && name != subject) return false;
-    for (const Version& version : versions) (version.is_deleted ? has_deleted : has_live) = true;
+    for (const Version& version : versions) {
+      has_live |= !version.is_deleted;
+      call.store.add_tombstones(schema_key(name, version.number), tombstones);
+    }
     return !has_live;
   });
   if (has_live) {
     return Refusal{Code::kNotPermitted,
                    "the mode IMPORT needs a subject or a context without schemas, or force=true"};
   }
-  if (!has_deleted) return {};
+  if (tombstones.empty()) return {};
   const int32_t highest_id = call.store.context(call.subject.context).highest_id;
   call.records.push_back(highest_id_record(call.subject.context, highest_id));
-  call.records.push_back(subject_record("CLEAR_SUBJECT", subject, Json::object()));
+  call.records.insert(call.records.end(), tombstones.begin(), tombstones.end());
   return {};
 }
 

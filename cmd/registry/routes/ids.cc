@@ -79,9 +79,9 @@ Outcome<std::vector<FoundId>> find_guid(const Call& call) {
 }
 
 Body id_body(const Call& call, const FoundId& found) {
-  const auto shown = formatted(call, *found.identity->content, found.context);
-  if (!shown) return shown.refusal();
   const Version& version = *call.store.find(found.use.subject, found.use.version, Deleted::kShow);
+  const auto shown = formatted(call, *version.content, found.context);
+  if (!shown) return shown.refusal();
   wire::JsonWriter json;
   json.object().field("subject", found.use.subject).field("version", version.number);
   json.field("guid", guid_text(shown->fingerprint));

@@ -95,7 +95,11 @@ wire::Status Store::put_version(const std::string& subject, int32_t number, cons
   if (known != nullptr && known->content->fingerprint != content->fingerprint)
     return schema::invalid(fmt::format("an earlier record has another schema with the id {}", *id));
   remove_version(subject, number);
+  // The type is no part of the fingerprint, and a few texts are valid in two.
+  ContentPtr own;
   Identity& identity = context.by_id[*id];
+  if (identity.content != nullptr && identity.content->type != content->type)
+    own = std::make_shared<const Content>(*content);
   if (identity.content == nullptr) {
     identity.content = std::make_shared<const Content>(std::move(*content));
     context.ids[identity.content->fingerprint].push_back(*id);
@@ -110,7 +114,7 @@ wire::Status Store::put_version(const std::string& subject, int32_t number, cons
               .is_deleted = value["deleted"].is_true(),
               .is_foreign = source.is_foreign,
               .timestamp_ms = source.timestamp_ms,
-              .content = identity.content});
+              .content = own != nullptr ? own : identity.content});
   return {};
 }
 

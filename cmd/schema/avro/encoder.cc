@@ -33,7 +33,10 @@ class Encoder {
     std::string path;
     for (auto name = path_.rbegin(); name != path_.rend(); ++name) (path += '/') += *name;
     const std::string why =
-        rule_ != nullptr ? rule_ : fmt::format("{} is no {}", excerpt(*wrong_), wanted_->label());
+        rule_ != nullptr ? rule_
+                         : fmt::format("{} is no {}", excerpt(*wrong_),
+                                       scale_of(*wanted_) ? "decimal of this precision and scale"
+                                                          : wanted_->label());
     return invalid(path.empty() ? why : path + ": " + why);
   }
 

@@ -57,6 +57,8 @@ const Json* follow_pointer(const Json* json, std::string_view pointer) {
 }  // namespace
 
 wire::Status Documents::add(const std::string& name, std::string_view text) {
+  if (name.size() > kBaseBytesMax)
+    return invalid(fmt::format("its name has more than {} bytes", kBaseBytesMax));
   auto parsed = Json::parse(text);
   if (!parsed) return parsed.error();
   const Json& document = documents_.emplace_back(*std::move(parsed));
@@ -83,7 +85,10 @@ void Documents::index(const Json& json, const std::string* base) {
   for (const char* keyword : {"$anchor", "$dynamicAnchor"}) {
     if (json[keyword].is_string()) resources_.emplace(*base + "#" + json[keyword].text(), &json);
   }
-  if (json["$ref"].is_string()) base_of_[&json] = base;
+  if (json["$ref"].is_string()) {
+    base_of_[&json] = base;
+    document_of_[&json] = &documents_.back();
+  }
   for (const Json& item : json.items()) index(item, base);
 }
 
@@ -93,7 +98,7 @@ const Json* Documents::find_resource(const std::string& base, std::string_view a
   return found == resources_.end() ? nullptr : found->second;
 }
 
-wire::Result<const Json*> Documents::target_of(const Json& holder) const {
+wire::Result<Documents::Target> Documents::target_of(const Json& holder) const {
   static const Json kAnything = Json::boolean(true);
   const std::string_view uri = holder["$ref"].text();
   const std::string_view address = uri.substr(0, uri.find('#'));
@@ -106,19 +111,23 @@ wire::Result<const Json*> Documents::target_of(const Json& holder) const {
   if (target == nullptr) {
     if (address.starts_with("http://json-schema.org/") ||
         address.starts_with("https://json-schema.org/"))
-      return &kAnything;
+      return Target{&kAnything, &kAnything};
     return invalid(fmt::format(
         "\"$ref\" names {}, but there is no reference of that name. Nothing is downloaded",
         address));
   }
+  const Json* resource = target;
   if (fragment.starts_with('/')) {
-    target = follow_pointer(target, fragment);
+    target = follow_pointer(resource, fragment);
+    // The drafts differ in which "id" and "$id" begin a resource.
+    if (target == nullptr && address.empty())
+      target = follow_pointer(resource = document_of_.at(&holder), fragment);
   } else if (!fragment.empty()) {
     const auto anchor = resources_.find(*base_of_.at(target) + "#" + fragment);
     target = anchor == resources_.end() ? nullptr : anchor->second;
   }
   if (target == nullptr) return invalid(fmt::format("\"$ref\": there is nothing at {}", uri));
-  return target;
+  return Target{target, resource};
 }
 
 }  // namespace schema::json_schema

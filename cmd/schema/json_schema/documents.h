@@ -13,12 +13,17 @@ namespace schema::json_schema {
 
 class Documents {
  public:
+  struct Target {
+    const Json* schema;
+    const Json* resource;  // around it
+  };
+
   // `name` is that of the reference, or empty for the schema itself, which comes first.
   wire::Status add(const std::string& name, std::string_view text);
 
   const Json& root() const { return documents_.front(); }
   // REQUIRES: `holder` is an object of these documents with a "$ref" that is a string.
-  wire::Result<const Json*> target_of(const Json& holder) const;
+  wire::Result<Target> target_of(const Json& holder) const;
 
  private:
   void index(const Json& json, const std::string* base);
@@ -31,6 +36,7 @@ class Documents {
   absl::flat_hash_map<std::string, const Json*> resources_;
   // Of the objects with a "$ref", and of the resources.
   absl::flat_hash_map<const Json*, const std::string*> base_of_;
+  absl::flat_hash_map<const Json*, const Json*> document_of_;  // of the objects with a "$ref"
 };
 
 }  // namespace schema::json_schema

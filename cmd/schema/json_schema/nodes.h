@@ -51,11 +51,15 @@ class Pattern {
 
   // What no dialect accepts, such as a missing bracket.
   bool is_malformed() const;
-  // Nothing if RE2 lacks a feature of the pattern, such as lookahead.
+  // Nothing if it cannot be evaluated, or only with too much backtracking.
   std::optional<bool> is_found_in(std::string_view text) const;
+  bool backtracks() const { return backtracking_ != nullptr; }
 
  private:
+  struct Backtracking;
+
   std::shared_ptr<const re2::RE2> expression_;
+  std::shared_ptr<const Backtracking> backtracking_;  // for what RE2 lacks, such as lookahead
 };
 
 struct Node;
@@ -71,6 +75,7 @@ struct Node {
 
   Kind kind = Kind::kAnything;
   const Json* source = nullptr;  // which has the limits
+  bool is_since_2019 = false;    // its draft
   // False: it comes from a keyword without "type", and says nothing about values of other types.
   bool is_typed = true;
   bool is_integer = false;

@@ -92,20 +92,19 @@ const char* expected_instead(const Json& json, Value value) {
 
 class Parser {
  public:
-  Parser(Graph& graph, Origin origin) : graph_(graph), origin_(origin) {
-    const std::string& draft = graph.documents.root()["$schema"].text();
-    has_prefix_items_ = draft.find("2020-12") != std::string::npos;
-    is_since_2019_ = has_prefix_items_ || draft.find("2019-09") != std::string::npos;
-  }
+  Parser(Graph& graph, Origin origin) : graph_(graph), origin_(origin) {}
 
   wire::Status run() {
+    use_draft_of(graph_.documents.root());
     graph_.root = read(graph_.documents.root());
     // Not by recursion: references may form a chain of any length.
     for (size_t next = 0; next < references_.size() && problem_.empty(); ++next) {
       Node& reference = *references_[next];
       const auto target = graph_.documents.target_of(*reference.source);
       if (!target) return target.error();
-      reference.parts = {read(**target)};
+      is_since_2019_ = reference.is_since_2019;
+      use_draft_of(*target->resource);
+      reference.parts = {read(*target->schema)};
     }
     if (!problem_.empty()) return invalid(problem_);
     for (const Node* node : references_) {
@@ -119,13 +118,20 @@ class Parser {
   }
 
  private:
+  void use_draft_of(const Json& resource) {
+    const std::string& draft = resource["$schema"].text();
+    if (draft.empty()) return;
+    is_since_2019_ =
+        draft.find("2019-09") != std::string::npos || draft.find("2020-12") != std::string::npos;
+  }
+
   // Reading goes on behind a problem; the first one is reported.
   void fail(std::string why) {
     if (problem_.empty()) problem_ = std::move(why);
   }
 
   Node& add(Kind kind, const Json& source) {
-    return graph_.nodes.emplace_back(Node{kind, &source});
+    return graph_.nodes.emplace_back(Node{kind, &source, is_since_2019_});
   }
 
   const Node* read_if_present(const Json& holder, std::string_view keyword) {
@@ -192,7 +198,8 @@ class Parser {
     for (const Json& member : json.items()) {
       const auto* const keyword = std::ranges::find(kKeywords, member.name(), &Keyword::name);
       if (keyword == std::end(kKeywords)) continue;
-      if (keyword->concerns != Kind::kAnything) concerned.insert(keyword->concerns);
+      const bool is_note = is_since_2019_ && keyword->name == "format";
+      if (keyword->concerns != Kind::kAnything && !is_note) concerned.insert(keyword->concerns);
       const char* const expected = expected_instead(member, keyword->value);
       // Draft 3 has "required": true in a property.  As Confluent's registry, we take it in no object.
       const bool has_effect = json["type"].text() == name_of(keyword->concerns) ||
@@ -213,7 +220,7 @@ class Parser {
   }
 
   const Node* read_type(const Json& type, const Json& json) {
-    if (type.is_array()) {
+    if (type.is_array() && std::ranges::none_of(type.items(), &Json::is_array)) {
       Node& node = add(Kind::kAnyOf, json);
       std::set<std::string_view> seen;
       for (const Json& each : type.items()) {
@@ -273,11 +280,11 @@ class Parser {
 
   void read_array(Node& node) {
     const Json& json = *node.source;
-    const bool has_prefix = has_prefix_items_ && json["prefixItems"].is_array();
+    const bool has_prefix = is_since_2019_ && json["prefixItems"].is_array();
     const Json& positions = json[has_prefix ? "prefixItems" : "items"];
     if (positions.is_array()) {
       for (const Json& position : positions.items()) node.parts.push_back(read(position));
-    } else {
+    } else if (!is_since_2019_ || !positions.is_true()) {
       node.items = read_if_present(json, "items");
     }
     node.additional =
@@ -288,7 +295,6 @@ class Parser {
   Graph& graph_;
   const Origin origin_;
   bool is_since_2019_ = false;
-  bool has_prefix_items_ = false;
   absl::flat_hash_map<const Json*, const Node*> known_;
   std::vector<Node*> references_;
   std::set<std::string_view> patterns_;

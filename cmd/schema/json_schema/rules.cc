@@ -12,6 +12,15 @@
 namespace schema::json_schema {
 namespace {
 
+constexpr size_t kBytesPerStep = 64;
+
+// What it costs to look at its keywords, whose values may be long.
+size_t steps_for(const Node& node) {
+  size_t bytes = 0;
+  for (const Json& member : node.source->items()) bytes += 1 + member.text().size();
+  return bytes / kBytesPerStep;
+}
+
 std::set<std::string_view> names_in(const Json& list) {
   std::set<std::string_view> names;
   for (const Json& name : list.items()) names.insert(name.text());
@@ -90,6 +99,14 @@ class Rules {
 
   void compare_nodes(const Node& reader, const Node& writer) {
     if (writer.kind == Kind::kNothing || reader.kind == Kind::kAnything) return;
+    if (!walk_.spend(steps_for(reader) + steps_for(writer))) return;
+    // Since 2019 a type with an enum is one schema, which a union may have as a branch.
+    const bool is_plain =
+        writer.is_since_2019 && writer.kind == Kind::kAllOf && !writer["allOf"].is_array();
+    if (is_plain && reader.is_combination() && reader.kind != Kind::kAllOf &&
+        std::ranges::any_of(reader.parts,
+                            [&](const Node* branch) { return reads(*branch, writer); }))
+      return;
     if (reader.is_combination() && writer.is_combination()) return compare_branches(reader, writer);
     if (reader.is_combination() && (reader.parts.size() == 1 || reader.kind != Kind::kAllOf)) {
       const auto reads_it = [&](const Node* branch) { return reads(*branch, writer); };
@@ -113,9 +130,34 @@ class Rules {
       walk_.report("\"not\" excludes more in the reader (NOT_TYPE_EXTENDED)");
   }
 
+  // Equal for equal values.
+  const std::string& text_of(const Json& value) {
+    const auto [known, is_new] = texts_.try_emplace(&value);
+    if (is_new && walk_.spend(1)) known->second = comparable_text(value);
+    walk_.spend(known->second.size() / (is_new ? 8 : kBytesPerStep));
+    return known->second;
+  }
+
+  std::vector<const Node*> distinct_branches(const Node& node) {
+    const std::vector<Json>& listed = node[name_of(node.kind)].items();
+    if (!walk_.spend(node.parts.size())) return {};
+    // The branches of a list of types, and of several keywords, all have the source of their node.
+    if (listed.size() < 2 || listed.size() != node.parts.size() ||
+        node.parts.front()->source == node.source)
+      return node.parts;
+    std::vector<const Node*> branches;
+    std::set<std::string_view> seen;
+    for (size_t at = 0; at < listed.size(); ++at) {
+      if (seen.insert(text_of(listed[at])).second) branches.push_back(node.parts[at]);
+    }
+    return branches;
+  }
+
   void compare_branches(const Node& reader, const Node& writer) {
-    const size_t read = reader.parts.size();
-    const size_t written = writer.parts.size();
+    const std::vector<const Node*> readers = distinct_branches(reader);
+    const std::vector<const Node*> writers = distinct_branches(writer);
+    const size_t read = readers.size();
+    const size_t written = writers.size();
     const bool is_wider = reader.kind == Kind::kAnyOf ||
                           (written == 1 && (read == 1 || reader.kind == Kind::kOneOf)) ||
                           (read == 1 && writer.kind == Kind::kAllOf);
@@ -129,31 +171,29 @@ class Rules {
       return walk_.report("the reader has fewer alternatives (SUM_TYPE_NARROWED)");
     // Mostly the branches have kept their order, and nothing else needs to be tried.
     size_t kept = 0;
-    while (kept < std::min(read, written) && reads(*reader.parts[kept], *writer.parts[kept]))
-      ++kept;
+    while (kept < std::min(read, written) && reads(*readers[kept], *writers[kept])) ++kept;
     if (kept == std::min(read, written) || !walk_.spend(read * written)) return;
     std::vector<std::vector<size_t>> edges(written);
     for (size_t w = 0; w < written; ++w) {
       for (size_t r = 0; r < read; ++r) {
-        if (reads(*reader.parts[r], *writer.parts[w])) edges[w].push_back(r);
+        if (reads(*readers[r], *writers[w])) edges[w].push_back(r);
       }
     }
     if (Matching(edges, read, walk_).size() == std::min(read, written)) return;
     walk_.report("a branch has no compatible counterpart (COMBINED_TYPE_SUBSCHEMAS_CHANGED)");
-    if (read == written) compare(*reader.parts[kept], *writer.parts[kept]);
+    if (read == written) compare(*readers[kept], *writers[kept]);
   }
 
   void compare_values(const Node& reader, const Node& writer) {
     if (reader.kind == Kind::kConst) {
-      if (comparable_text(reader["const"]) == comparable_text(writer["const"])) return;
-      return walk_.report(fmt::format("\"const\" is {} in the reader, and {} in the writer",
-                                      excerpt(reader["const"]), excerpt(writer["const"])));
+      if (text_of(reader["const"]) == text_of(writer["const"])) return;
+      return report_keyword("const", reader, writer);
     }
     if (!walk_.spend(reader["enum"].items().size() + writer["enum"].items().size())) return;
-    std::set<std::string> allowed;
-    for (const Json& value : reader["enum"].items()) allowed.insert(comparable_text(value));
+    std::set<std::string_view> allowed;
+    for (const Json& value : reader["enum"].items()) allowed.insert(text_of(value));
     for (const Json& value : writer["enum"].items()) {
-      if (allowed.contains(comparable_text(value))) continue;
+      if (allowed.contains(text_of(value))) continue;
       return walk_.report(
           fmt::format("\"enum\" of the reader lacks {} (ENUM_ARRAY_NARROWED)", excerpt(value)));
     }
@@ -207,14 +247,12 @@ class Rules {
   const Node* covering(const Node& object, std::string_view name) {
     constexpr size_t kStepsOfPattern = 200;
     for (const auto& [json, schema] : object.patterns) {
-      if (!walk_.spend(patterns_.contains(json) ? 1 : kStepsOfPattern)) break;
-      const auto is_found =
-          patterns_.try_emplace(json, json->name()).first->second.is_found_in(name);
-      if (!is_found) {
-        walk_.report(fmt::format(
-            "the pattern {} has lookaround or a back reference, which cannot be evaluated",
-            json->name()));
-      }
+      const auto [known, is_new] = patterns_.try_emplace(json, json->name());
+      const bool is_slow = is_new || known->second.backtracks();
+      if (!walk_.spend((is_slow ? kStepsOfPattern : 1) + name.size() / kBytesPerStep)) break;
+      const auto is_found = known->second.is_found_in(name);
+      if (!is_found)
+        walk_.report(fmt::format("the pattern {:.80} cannot be evaluated", json->name()));
       if (is_found.value_or(false)) return schema;
     }
     return object.additional.schema;
@@ -322,6 +360,7 @@ class Rules {
   const bool is_lenient_;
   Comparison walk_;
   std::map<const Json*, Pattern> patterns_;
+  std::map<const Json*, std::string> texts_;
 };
 
 }  // namespace

@@ -117,10 +117,11 @@ class Validator {
     constexpr size_t kStepsOfPattern = 200;
     steps_ += patterns_.contains(pattern) ? 1 + text.size() / kBytesPerStep : kStepsOfPattern;
     if (steps_ > kStepsMax) return false;
-    const auto is_found = patterns_.try_emplace(pattern, pattern).first->second.is_found_in(text);
+    const Pattern& compiled = patterns_.try_emplace(pattern, pattern).first->second;
+    if (compiled.backtracks()) steps_ += kStepsOfPattern;
+    const auto is_found = compiled.is_found_in(text);
     if (!is_found) {
-      unknown_ = fmt::format(
-          "the pattern {} has lookaround or a back reference, which cannot be evaluated", pattern);
+      unknown_ = fmt::format("the pattern {} cannot be evaluated", pattern);
     }
     return is_found.value_or(false);
   }

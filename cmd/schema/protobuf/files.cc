@@ -9,39 +9,12 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include "cmd/schema/protobuf/first_error.h"
+#include "cmd/schema/protobuf/nesting.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
 
 namespace schema::protobuf {
 namespace {
-
-// The parser recurses without a limit, and newer pools refuse 32 levels of messages.
-constexpr int kBracesDepthMax = 30;
-constexpr size_t kIdentifierBytesMax = 500;  // with its dots
-
-// Returns the first token.
-wire::Result<std::string> check_tokens(std::string_view text) {
-  pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
-  FirstSyntaxError ignored;  // the parser finds it again
-  pb::io::Tokenizer tokens(&input, &ignored);
-  std::optional<std::string> first;
-  int depth = 0;
-  size_t name_bytes = 0;
-  for (bool follows_dot = false; tokens.Next();) {
-    const auto& token = tokens.current();
-    if (!first) first = token.text;
-    if (token.text == "{" || token.text == "<") ++depth;
-    if (token.text == "}" || token.text == ">") depth = std::max(depth - 1, 0);
-    if (depth > kBracesDepthMax)
-      return invalid(fmt::format("it is nested deeper than {} levels", kBracesDepthMax));
-    if (token.type == pb::io::Tokenizer::TYPE_IDENTIFIER)
-      name_bytes = (follows_dot ? name_bytes + 1 : 0) + token.text.size();
-    if (name_bytes > kIdentifierBytesMax)
-      return invalid(fmt::format("a name has more than {} bytes", kIdentifierBytesMax));
-    follows_dot = token.text == ".";
-  }
-  return first.value_or("");
-}
 
 // Nothing if the text is not a FileDescriptorProto in base64.  No .proto file is: it has a semicolon or a brace.
 std::optional<FileProto> parse_serialized(std::string_view text) {
@@ -55,6 +28,8 @@ std::optional<FileProto> parse_serialized(std::string_view text) {
 
 wire::Result<FileProto> parse_text(std::string_view text) {
   silence_library();
+  constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   const auto first = check_tokens(text);
   if (!first) return first.error();
   if (*first == "edition") return invalid("editions are not supported: use proto2 or proto3");
@@ -67,7 +42,6 @@ wire::Result<FileProto> parse_text(std::string_view text) {
   parser.RecordErrorsTo(&error);
   FileProto file;
   if (!parser.Parse(&tokens, &file) || !error.text().empty()) return invalid(error.text());
-  file.clear_source_code_info();
   if (*first != "syntax") file.clear_syntax();
   return file;
 }
@@ -91,8 +65,7 @@ wire::Status Files::read(std::string_view text, const std::vector<Import>& impor
   }
   if (auto added = add(kMainName, text); !added) return added;
   for (const FileProto& file : files_) index(file);
-  if (origin == Origin::kNew && !repeated_name_.empty())
-    return invalid(repeated_name_ + " is defined twice");
+  if (!repeated_name_.empty()) return invalid(repeated_name_ + " is defined twice");
   for (const MessageProto& message : main().message_type()) {
     if (auto valid = check(message, main().package(), origin); !valid) return valid;
   }
@@ -104,6 +77,7 @@ wire::Status Files::add(const std::string& name, std::string_view text) {
   const auto serialized = parse_serialized(text);
   wire::Result<FileProto> file = serialized ? *serialized : parse_text(text);
   if (!file) return file.error();
+  if (auto shallow = check_options(*file); !shallow) return shallow;
   add_dependencies(*file);
   file->set_name(name);
   by_name_[name] = &files_.emplace_back(*std::move(file));
@@ -111,6 +85,7 @@ wire::Status Files::add(const std::string& name, std::string_view text) {
   // Only a pool knows the names of its options.  From here on all is as if it had come as text.
   const auto linked = link();
   if (!linked) return linked.error();
+  if (auto nested = check_groups(*linked->main); !nested) return nested;
   file = parse_text(linked->main->DebugString());
   if (!file) return file.error();
   file->set_name(name);

@@ -79,13 +79,55 @@ std::string range_text(Range range, int64_t max) {
                      range.second >= max ? "max" : std::to_string(range.second));
 }
 
+// A range or a name of "reserved" or "extensions".
+struct Listed {
+  Range range;
+  std::string text;
+  bool follows_comma = false;
+};
+
+// The path of a location in the text is pairs of a field's number and an index.  Null if it is no such element.
+const void* listed_at(const FileProto& file, const std::vector<int>& path) {
+  const pb::Message* part = &file;
+  for (size_t at = 0; at + 1 < path.size(); at += 2) {
+    const pb::FieldDescriptor* const field = part->GetDescriptor()->FindFieldByNumber(path[at]);
+    const pb::Reflection& reflection = *part->GetReflection();
+    if (field == nullptr || !field->is_repeated() ||
+        path[at + 1] >= reflection.FieldSize(*part, field))
+      return nullptr;
+    if (std::string unused; field->name() == "reserved_name")
+      return &reflection.GetRepeatedStringReference(*part, field, path[at + 1], &unused);
+    if (field->message_type() == nullptr) return nullptr;
+    part = &reflection.GetRepeatedMessage(*part, field, path[at + 1]);
+  }
+  return part;
+}
+
+// The elements that share their statement with the one before.  Only the locations tell that.
+std::set<const void*> behind_commas(const FileProto& file) {
+  std::set<const void*> found;
+  std::map<std::vector<int>, bool> has_element;  // the last statement with this path
+  for (const auto& location : file.source_code_info().location()) {
+    const std::vector<int> path(location.path().begin(), location.path().end());
+    if (path.empty()) continue;
+    if (path.size() % 2 == 1) {
+      has_element[path] = false;
+    } else if (const auto statement = has_element.find({path.begin(), path.end() - 1});
+               statement != has_element.end() && std::exchange(statement->second, true)) {
+      found.insert(listed_at(file, path));
+    }
+  }
+  return found;
+}
+
 class Printer {
  public:
   Printer(const FileProto& file, const Files& files, Form form)
       : file_(file),
         files_(files),
         normalizes_(form == Form::kNormalized),
-        qualifies_(form != Form::kCanonical) {}
+        qualifies_(form != Form::kCanonical),
+        behind_commas_(normalizes_ ? std::set<const void*>() : behind_commas(file)) {}
 
   std::string print() const {
     std::string text;
@@ -209,24 +251,40 @@ class Printer {
     return lines;
   }
 
-  Lines ranges(std::string_view keyword, std::vector<Range> all, int64_t max) const {
-    if (normalizes_) std::ranges::sort(all);
+  Lines statements(std::string_view keyword, std::vector<Listed> all) const {
+    if (normalizes_)
+      std::ranges::sort(all, {},
+                        [](const Listed& each) { return std::tie(each.range, each.text); });
     Lines lines;
-    for (const Range& range : all)
-      lines.push_back(fmt::format("{} {};\n", keyword, range_text(range, max)));
+    for (const Listed& each : all) {
+      if (each.follows_comma && !lines.empty()) {
+        lines.back().insert(lines.back().size() - 2, ", " + each.text);
+      } else {
+        lines.push_back(fmt::format("{} {};\n", keyword, each.text));
+      }
+    }
     return lines;
   }
 
   // The end of a range belongs to it in an enum, but not in a message.
+  template <typename Ranges>
+  Lines ranges(std::string_view keyword, const Ranges& all, int64_t beyond_end, int64_t max) const {
+    std::vector<Listed> listed;
+    for (const auto& each : all) {
+      const Range range(each.start(), each.end() - beyond_end);
+      listed.push_back({range, range_text(range, max), behind_commas_.contains(&each)});
+    }
+    return statements(keyword, std::move(listed));
+  }
+
   template <typename Type>
   Lines reserved(const Type& type, int64_t beyond_end, int64_t max) const {
-    std::vector<Range> numbers;
-    for (const auto& range : type.reserved_range())
-      numbers.emplace_back(range.start(), range.end() - beyond_end);
-    std::vector<std::string> names(type.reserved_name().begin(), type.reserved_name().end());
-    if (normalizes_) std::ranges::sort(names);
-    Lines lines = ranges("reserved", std::move(numbers), max);
-    for (const std::string& name : names) lines.push_back("reserved " + literal(name) + ";\n");
+    std::vector<Listed> names;
+    for (const std::string& name : type.reserved_name())
+      names.push_back({{}, literal(name), behind_commas_.contains(&name)});
+    Lines lines = ranges("reserved", type.reserved_range(), beyond_end, max);
+    for (std::string& line : statements("reserved", std::move(names)))
+      lines.push_back(std::move(line));
     return lines;
   }
 
@@ -256,14 +314,11 @@ class Printer {
       if (!is_in_oneof(field))
         (field.type() == FieldProto::TYPE_GROUP ? groups : plain).push_back(&field);
     }
-    std::vector<Range> extendable;
-    for (const auto& range : type.extension_range())
-      extendable.emplace_back(range.start(), int64_t{range.end()} - 1);
     std::set<std::string> group_names = groups_of(type.field());
     group_names.merge(groups_of(type.extension()));
     return block(head, {reserved(type, 1, kFieldNumberMax), option_lines(type.options()),
                         field_lines(plain, name), oneofs(type, name), field_lines(groups, name),
-                        ranges("extensions", extendable, kFieldNumberMax),
+                        ranges("extensions", type.extension_range(), 1, kFieldNumberMax),
                         extensions(type.extension(), name),
                         types(type.nested_type(), type.enum_type(), group_names, name)});
   }
@@ -310,6 +365,7 @@ class Printer {
   const Files& files_;
   const bool normalizes_;
   const bool qualifies_;
+  const std::set<const void*> behind_commas_;
 };
 
 }  // namespace

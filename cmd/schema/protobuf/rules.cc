@@ -64,6 +64,12 @@ FieldType field_type(const FieldProto& field, const NamedType& holder, const Fil
   return {named->message == nullptr ? Encoding::kVarint : Encoding::kMessage, named->name, named};
 }
 
+// An imported message may move to another package.
+std::string_view local_name(const FieldType& type) {
+  const size_t package = type.named == nullptr ? 0 : type.named->file->package().size();
+  return std::string_view(type.name).substr(package == 0 ? 0 : package + 1);
+}
+
 std::map<int32_t, const FieldProto*> fields_by_number(const MessageProto& message) {
   std::map<int32_t, const FieldProto*> fields;
   for (const FieldProto& field : message.field()) fields[field.number()] = &field;
@@ -134,7 +140,8 @@ class Rules {
     const FieldType read_type = field_type(read, reader, reader_);
     const FieldType written_type = field_type(written, writer, writer_);
     if (read_type.encoding != written_type.encoding ||
-        (read_type.encoding == Encoding::kMessage && read_type.name != written_type.name)) {
+        (read_type.encoding == Encoding::kMessage &&
+         local_name(read_type) != local_name(written_type))) {
       return walk_.report(fmt::format("field {}: {} cannot be read as {} (FIELD_TYPE_CHANGED)",
                                       read.number(), written_type.name, read_type.name));
     }
@@ -149,7 +156,8 @@ class Rules {
         written_type.named == nullptr)
       return;
     // The others are compared where they are defined.
-    if (read_type.encoding == Encoding::kMap || written_type.named->file != &writer_.main())
+    if (read_type.encoding == Encoding::kMap || written_type.named->file != &writer_.main() ||
+        read_type.name != written_type.name)
       compare_messages(*read_type.named, *written_type.named);
   }
 

@@ -75,6 +75,28 @@ TEST_F(RegistryRecords, ClearSubjectForgetsWhatIsDeleted) {
   EXPECT_EQ(get("/subjects?deleted=true"), "[]");
 }
 
+TEST_F(RegistryRecords, WhatAnImportHasClearedStaysAwayAfterCompaction) {
+  const std::string import = R"({"mode":"IMPORT"})";
+  add("s", text(1));
+  remove("/subjects/s");
+  put("/mode", import);
+  EXPECT_EQ(add("t", text(2), R"("id":1)"), "1/1");
+  add("s", text(3), R"("id":2,"version":2)");
+  remove("/subjects/s");
+  remove("/mode");
+  put("/mode/s", import);
+  restart_compacted();
+  EXPECT_EQ(get("/schemas/ids/1/schema"), text(2));
+}
+
+TEST_F(RegistryRecords, AVersionKeepsItsTypeIfAnotherTypeHasItsText) {
+  const std::string both = R"({"type":"array","items":{"type":"string","title":"x"}})";
+  add("avro", both);
+  EXPECT_EQ(add("json", both, R"("schemaType":"JSON")"), "1/1");
+  EXPECT_EQ(member(get("/subjects/json/versions/1"), "schemaType"), "JSON");
+  EXPECT_EQ(member(get("/schemas/ids/1?subject=json"), "schemaType"), "JSON");
+}
+
 TEST_F(RegistryRecords, NoIdIsGivenOutTwiceAfterCompaction) {
   add("a", text(1));
   remove("/subjects/a");

@@ -160,6 +160,54 @@ TEST(JsonSchemaRules, MatchBranches) {
                      {combined("anyOf", {whole, real}), combined("anyOf", {real, whole})}});
 }
 
+TEST(JsonSchemaRules, CountEqualBranchesOnce) {
+  const std::string text = typed("string");
+  json_kit().expect(
+      {{combined("oneOf", {text, text, typed("null")}), combined("oneOf", {text, typed("null")})},
+       {combined("allOf", {text}), combined("allOf", {text, text})}});
+}
+
+TEST(JsonSchemaRules, GoByTheDraftOfEachDocument) {
+  const auto recent = [](const std::string& object) {
+    return R"({"$schema":"https://json-schema.org/draft/2020-12/schema",)" + object.substr(1);
+  };
+  const auto tuple = [&](const std::string& type) {
+    return recent(typed("array", R"("prefixItems":[)" + typed(type) + "]"));
+  };
+  const std::string symbol = typed("string", R"("enum":["a"])");
+  const Kit kit(Type::kJson, {{"1", tuple("string")}, {"2", tuple("null")}});
+  kit.expect(
+      {{R"({"$ref":"1"})", R"({"$ref":"2"})", "/0: "},
+       {recent(symbol), recent(combined("anyOf", {symbol, typed("null")}))},
+       {recent(typed("array")), recent(typed("array", R"("items":true)"))},
+       {recent(object_of("")), recent(object_of(R"("a":{"format":"date"})"))},
+       {object_of(R"("a":{"$id":"a","$ref":"#/definitions/x"})", R"("definitions":{"x":{}})"),
+        object_of("")}});
+}
+
+TEST(JsonSchemaRules, EvaluateThePatternsOfJava) {
+  for (const std::string pattern : {"^(?!x)", "^(?<name>a)", "^[a-z]{1,1024}$"}) {
+    const std::string partial =
+        R"("patternProperties":{")" + pattern + R"(":{"type":"string"}},)" + kClosed;
+    json_kit().expect(
+        {{object_of("", partial), object_of(kTextA, partial)},
+         {object_of("", partial), object_of(R"("a":{"type":"null"})", partial), "TYPE_CHANGED"}});
+  }
+  const std::string exponential = typed("string", R"json("pattern":"^(?=(a+)+$)")json");
+  EXPECT_THAT(json_kit().encode(exponential, '"' + repeated("a", 100) + "b\""),
+              IsRefusal("cannot be evaluated"));
+}
+
+TEST(JsonSchemaRules, HaveLimits) {
+  EXPECT_THAT(json_kit().text(R"({"type":["object",["object"]]})"), IsRefusal("\"type\""));
+  EXPECT_THAT(Kit(Type::kJson, {{repeated("a", 2'000), "{}"}}).text("{}"), IsRefusal("its name"));
+  std::vector<std::string> small(2'000);
+  for (size_t at = 0; at < small.size(); ++at)
+    small[at] = R"({"const":)" + std::to_string(at) + "}";
+  json_kit().expect(
+      {{R"({"const":")" + repeated("a", 500'000) + "\"}", combined("anyOf", small), "steps"}});
+}
+
 TEST(JsonSchemaRules, FollowRecursion) {
   const auto tree = [](const std::string& type) {
     return object_of(R"("next":{"$ref":"#"},"value":)" + typed(type));

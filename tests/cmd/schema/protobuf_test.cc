@@ -1,4 +1,5 @@
 #include "tests/cmd/schema/schema_support.h"
+#include "wire/base/base64.h"
 
 namespace schema {
 namespace {
@@ -100,6 +101,56 @@ TEST(ProtobufText, RefusesWhatIsNoSchema) {
   const std::string twice = proto3("int32 a = 1; int32 b = 1;");
   EXPECT_THAT(protobuf_kit().text(twice), IsRefusal("twice"));
   EXPECT_TRUE(parse(Type::kProtobuf, twice, {}, Origin::kStored).ok());
+}
+
+TEST(ProtobufText, KeepsListsOfRangesUnlessNormalized) {
+  const std::string text =
+      "\xEF\xBB\xBF" +
+      proto2(R"(reserved 4 to 6, 2; reserved 9; reserved "b", "a"; extensions 20, 10;)");
+  EXPECT_THAT(
+      protobuf_kit().text(text),
+      testing::HasSubstr(
+          "reserved 4 to 6, 2;\n  reserved 9;\n  reserved \"b\", \"a\";\n\n  extensions 20, 10;"));
+  EXPECT_THAT(protobuf_kit().text(text, Form::kNormalized),
+              testing::HasSubstr("reserved 2;\n  reserved 4 to 6;"));
+}
+
+// A field of a message with these bytes.
+std::string embedded(int number, const std::string& bytes) {
+  std::string data;
+  for (size_t left : {static_cast<size_t>(number) << 3 | 2, bytes.size()}) {
+    for (; left >= 0x80; left >>= 7) data += static_cast<char>(left | 0x80);
+    data += static_cast<char>(left);
+  }
+  return data + bytes;
+}
+
+TEST(ProtobufText, RefusesWhatWouldRecurseWithoutEnd) {
+  const std::string twins = "message A {" +
+                            repeated("optional group G = 1 {} optional group G = 2 {", 25) +
+                            repeated("}", 26);
+  EXPECT_FALSE(parse(Type::kProtobuf, twins, {}, Origin::kStored).ok());
+  EXPECT_THAT(protobuf_kit().text(repeated("message A { option (x) = {>};", 100)),
+              IsRefusal("deeper"));
+  EXPECT_THAT(protobuf_kit().text("option (x)" + repeated(".(x)", 100) + " = 1;"),
+              IsRefusal("deeper"));
+  // Descriptors: an option of the file, and a group whose type is the message around it.
+  for (const char* level : {"r{", "r{ # }\n"}) {
+    const std::string option = embedded(8, embedded(999, embedded(8, repeated(level, 100))));
+    EXPECT_THAT(protobuf_kit().text(wire::encode_base64(option)), IsRefusal("deeper"));
+  }
+  const std::string group = embedded(1, "a") + "\x18\x01\x20\x01\x28\x0A" + embedded(6, ".A");
+  EXPECT_THAT(
+      protobuf_kit().text(wire::encode_base64(embedded(4, embedded(1, "A") + embedded(2, group)))),
+      IsRefusal("a message of its own"));
+}
+
+TEST(ProtobufRules, CompareAnImportedMessageInAnyPackage) {
+  const Kit kit(Type::kProtobuf, {{"1", "package one; message T { optional int32 a = 1; }"},
+                                  {"2", "package two; message T { optional int64 a = 1; }"},
+                                  {"3", "package three; message T { optional string a = 1; }"}});
+  kit.expect({{proto3("one.T t = 1;"), proto3("two.T t = 1;")},
+              {proto3("one.T t = 1;"), proto3("three.T t = 1;"), "/A/t/a: "}});
 }
 
 TEST(ProtobufRules, AllowTypesOfOneGroup) {

@@ -9,7 +9,8 @@ std::string file_with_registry(const std::string& variable) {
   return R"(services:
   app:
     image: app
-    depends_on: [registry]
+    depends_on:
+      registry: {condition: service_healthy}
   kafka:
     image: confluentinc/cp-kafka:7.6.0
     ports: ["9092:9092"]
@@ -33,7 +34,7 @@ TEST(ConvertRegistry, GivesTheBrokerItsNameAndPort) {
   EXPECT_THAT(result->text, HasSubstr("0.0.0.0:8085"));
   EXPECT_THAT(result->text, HasSubstr("8081:8085"));
   EXPECT_THAT(result->text, HasSubstr("aliases:\n          - registry"));
-  EXPECT_THAT(result->text, testing::ContainsRegex("depends_on:[^:]*kafka"));
+  EXPECT_THAT(result->text, testing::ContainsRegex("depends_on:[^:]*kafka:[^:]*: service_healthy"));
 }
 
 TEST(ConvertRegistry, LeavesOneWhoseSettingsWouldBeLost) {
