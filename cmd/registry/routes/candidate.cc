@@ -85,7 +85,7 @@ Outcome<Candidate> Candidate::read(const Call& call, schema::Origin origin) {
   content.text = *std::move(text);
   if (candidate.form_ == schema::Form::kNormalized) {
     std::ranges::sort(content.references);
-    content.references.erase(std::ranges::unique(content.references).begin(),
+    content.references.erase(std::unique(content.references.begin(), content.references.end()),
                              content.references.end());
   }
   content.update_fingerprint();
