@@ -80,7 +80,10 @@ class Json::Builder {
   bool number_integer(int64_t value) { return put(Json::number(value)); }
   bool number_unsigned(uint64_t value) { return put({Kind::kNumber, std::to_string(value)}); }
   bool number_float(double /*value*/, const std::string& text) {
-    return put({Kind::kNumber, text});
+    constexpr size_t kNumberBytesMax = 1'000;  // as Java's Jackson
+    if (text.size() <= kNumberBytesMax) return put({Kind::kNumber, text});
+    problem_ = fmt::format("a number has more than {} characters", kNumberBytesMax);
+    return false;
   }
   bool string(std::string& text) { return put(Json::string(text)); }
   static bool binary(nlohmann::json::binary_t& /*bytes*/) { return false; }

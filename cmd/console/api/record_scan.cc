@@ -202,6 +202,8 @@ class Scan {
   // Of the hits that are taken.
   void add_outcomes(Lane& lane, const client::Wait& budget);
   bool is_full() const { return hit_bytes_ > kHitBytesMax; }
+  // A record of a few bytes may stand for megabytes of JSON.
+  bool decodes_too_long() const { return options_.decoder != nullptr && overtime_.is_over(); }
   // From these offsets up to the lanes' positions.
   wire::Status read_window(Offsets next, wire::DurationMs limit_ms);
 
@@ -209,6 +211,7 @@ class Scan {
   const ScanOptions& options_;
   const size_t quota_;  // of hits in one partition
   const client::Wait step_{client_.caller(), kStepMs};
+  const client::Wait overtime_{client_.caller(), 8 * kStepMs};
   std::vector<Lane> lanes_;
   int64_t scanned_ = 0;
   int64_t window_bytes_ = 0;
@@ -222,7 +225,7 @@ wire::Status Scan::read_forwards() {
     ++scanned_;
     lane.reached_time = fetched.record.timestamp;
     if (matches(fetched, options_)) add_hit(fetched, lane.hits);
-    return !is_full() && (lanes_.size() > 1 || lane.hits.size() <= quota_);
+    return !is_full() && !decodes_too_long() && (lanes_.size() > 1 || lane.hits.size() <= quota_);
   };
   for (bool is_first = true; is_first || (!step_.is_over() && !is_full()); is_first = false) {
     Offsets next;
@@ -253,6 +256,7 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
     ++scanned_;
     if (!lane.window_time) lane.window_time = fetched.record.timestamp;
     window_bytes_ += static_cast<int64_t>(fetched.record.size);
+    if (decodes_too_long()) return false;
     if (!matches(fetched, options_)) return true;
     // Only the newest count.  They are dropped in bulk, which is cheaper.
     if (lane.window.size() > 2 * quota_)
@@ -268,7 +272,7 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
                          "the records cannot be read in time: choose one partition"};
     }
     if (auto polled = reader.poll(visit); !polled.ok()) return polled;
-    if (is_full()) {
+    if (is_full() || decodes_too_long()) {
       return wire::Error{wire::ErrorCode::kRequestTimedOut,
                          "the records are too large for one step: choose one partition"};
     }

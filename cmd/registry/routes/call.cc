@@ -86,10 +86,12 @@ Outcome<const Version*> find_version(const Call& call, Deleted deleted) {
 }
 
 Outcome<schema::SchemaPtr> parse_stored(const Store& store, const Content& content,
-                                        std::string_view context) {
+                                        std::string_view context, const Rights* rights) {
   return parse_content(
       content, context, schema::Origin::kStored,
-      [&store](const Subject& subject, int32_t number) -> Outcome<ContentPtr> {
+      [&](const Subject& subject, int32_t number) -> Outcome<ContentPtr> {
+        if (rights != nullptr && !(*rights)(Right::kRead, subject))
+          return forbidden(Right::kRead, subject);
         const Version* const found = store.find(subject.text(), number, Deleted::kShow);
         if (found != nullptr) return found->content;
         return Refusal{Code::kInvalidSchema,
@@ -112,7 +114,8 @@ Outcome<Content> formatted(const Call& call, const Content& content, std::string
   const bool resolves = format == "resolved" && content.type == schema::Type::kAvro;
   const bool serializes = format == "serialized" && content.type == schema::Type::kProtobuf;
   if (!resolves && !serializes) return shown;
-  const auto parsed = parse_stored(call.store, content, context);
+  // The resolved text has those of its references in it.
+  const auto parsed = parse_stored(call.store, content, context, resolves ? &call.rights : nullptr);
   if (!parsed) return parsed.refusal();
   auto text = (*parsed)->text(resolves ? schema::Form::kResolved : schema::Form::kSerialized);
   if (!text) return Refusal{Code::kInvalidSchema, text.error().detail};

@@ -63,9 +63,9 @@ Outcome<int32_t> version_number(const Call& call);
 // The version of the path.
 Outcome<const Version*> find_version(const Call& call, Deleted deleted);
 
-// Soft-deleted references count, and the client's rights do not.
+// Soft-deleted references count.  With `rights`, the client must be allowed to read them.
 Outcome<schema::SchemaPtr> parse_stored(const Store& store, const Content& content,
-                                        std::string_view context);
+                                        std::string_view context, const Rights* rights = nullptr);
 // As the parameters format and referenceFormat ask for it.
 Outcome<Content> formatted(const Call& call, const Content& content, std::string_view context);
 // The schema object.  Without a subject that member is left out.

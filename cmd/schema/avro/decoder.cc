@@ -61,6 +61,20 @@ class Decoder {
                                   : "\"-Infinity\"";
   }
 
+  void boolean() {
+    const std::string_view byte = take(1);
+    if (!byte.empty() && static_cast<uint8_t>(byte.front()) > 1)
+      fail("a boolean is neither 0 nor 1");
+    json_ += byte == "\1" ? "true" : "false";
+  }
+
+  void whole_number(Kind kind) {
+    const int64_t number = integer();
+    if (kind == Kind::kInt && !std::in_range<int32_t>(number))
+      fail(fmt::format("{} is no int", number));
+    json_ += std::to_string(number);
+  }
+
   void string() {
     const std::string_view text = take(integer());
     if (wire::utf8_prefix(text) < text.size()) return fail("a string is not UTF-8");
@@ -142,10 +156,10 @@ class Decoder {
       case Kind::kNull:
         return void(json_ += "null");
       case Kind::kBoolean:
-        return void(json_ += take(1) == std::string_view("\0", 1) ? "false" : "true");
+        return boolean();
       case Kind::kInt:
       case Kind::kLong:
-        return void(json_ += std::to_string(integer()));
+        return whole_number(type.kind);
       case Kind::kFloat:
         return real<float, uint32_t>();
       case Kind::kDouble:

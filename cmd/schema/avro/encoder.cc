@@ -152,18 +152,31 @@ class Encoder {
       append_varint(static_cast<int64_t>(index), data_);
       return value(*type.parts[index], inner, depth + 1);
     };
-    const Json* const named =
-        json.is_object() && json.items().size() == 1 ? &json.items().front() : nullptr;
-    for (size_t index = 0; named != nullptr && index < type.parts.size(); ++index) {
-      if (++steps_ > kStepsMax) return false;
-      if (type.parts[index]->label() == named->name() && fits(index, *named)) return true;
-    }
+    // As the decoder prints it, an optional value stands for itself.  Avro's own JSON names its branch.
+    const bool is_optional =
+        type.parts.size() == 2 && std::ranges::count(type.parts, Kind::kNull, &Node::kind) == 1;
+    const auto fits_by_name = [&] {
+      if (!json.is_object() || json.items().size() != 1) return false;
+      const Json& named = json.items().front();
+      steps_ += type.parts.size();
+      const auto found = std::ranges::find(type.parts, named.name(), &Node::label);
+      return found != type.parts.end() &&
+             fits(static_cast<size_t>(found - type.parts.begin()), named);
+    };
+    if (!is_optional && fits_by_name()) return true;
     size_t tried = 0;
-    for (size_t index = 0; index < type.parts.size(); ++index) {
-      if ((type.parts[index]->kind == Kind::kNull) != json.is_null()) continue;
-      if (fits(index, json)) return true;
-      ++tried;
+    for (int rounding = 0; rounding <= 2 && steps_ <= kStepsMax; ++rounding) {
+      for (size_t index = 0; index < type.parts.size(); ++index) {
+        const Kind kind = type.parts[index]->kind;
+        if ((kind == Kind::kNull) != json.is_null() || rounding != (kind == Kind::kFloat    ? 2
+                                                                    : kind == Kind::kDouble ? 1
+                                                                                            : 0))
+          continue;
+        if (fits(index, json)) return true;
+        ++tried;
+      }
     }
+    if (is_optional && fits_by_name()) return true;
     // The problem within the only branch says more.
     return tried != 1 && mismatch(type, json);
   }

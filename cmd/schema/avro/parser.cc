@@ -190,6 +190,10 @@ class Parser {
     const Json* const aliases = json.find("aliases");
     if (aliases == nullptr) return {};
     if (!is_list_of_strings(*aliases)) return invalid(full + ": \"aliases\" is no list of names");
+    constexpr size_t kAliasesMax = 10'000;  // each has a copy of its namespace
+    aliases_ += aliases->items().size();
+    if (aliases_ > kAliasesMax)
+      return invalid(fmt::format("its types have more than {} aliases", kAliasesMax));
     std::set<std::string> seen;
     for (const Json& each : aliases->items()) {
       Name alias = qualified(each.text(), node.name.space);
@@ -265,6 +269,7 @@ class Parser {
   absl::flat_hash_map<std::string, const Node*> named_;
   Origin origin_ = Origin::kStored;
   bool is_imported_ = false;
+  size_t aliases_ = 0;
 };
 
 }  // namespace

@@ -34,8 +34,11 @@ class Printer {
 
   Json print(const Node& node, const std::string& space, size_t depth) {
     const bool is_hidden = node.is_imported && form_ != Form::kResolved;
-    if (node.is_named() && (is_hidden || !printed_.insert(&node).second))
-      return Json::string(seen_from(node.name, space));
+    if (node.is_named() && (!seen_.insert(node.name.full()).second || is_hidden)) {
+      const bool is_shadowed =
+          node.name.space.empty() && !space.empty() && seen_.contains(space + "." + node.name.name);
+      return Json::string((is_shadowed ? "." : "") + seen_from(node.name, space));
+    }
     // References that are put inside each other may be deeper than any of them.
     is_too_deep_ |= depth > kJsonDepthMax;
     if (is_too_deep_) return {};
@@ -122,7 +125,7 @@ class Printer {
   }
 
   const Form form_;
-  absl::flat_hash_set<const Node*> printed_;
+  absl::flat_hash_set<std::string> seen_;  // full names
   bool is_too_deep_ = false;
 };
 

@@ -88,11 +88,12 @@ class Resolution {
     const Field* written = nullptr;
     const auto take = [&](std::string_view name) {
       const auto found = writer.positions.find(name);
-      if (found == writer.positions.end() || !walk_.spend(1)) return;
+      if (found == writer.positions.end()) return;
       if (written != nullptr && written != &writer.fields[found->second])
         walk_.report("with its aliases the field matches several fields of the writer");
       written = &writer.fields[found->second];
     };
+    if (!walk_.spend((*field.source)["aliases"].items().size())) return;
     take(field.name);
     for (const Json& alias : (*field.source)["aliases"].items()) take(alias.text());
     if (written != nullptr) return compare(*field.type, *written->type);

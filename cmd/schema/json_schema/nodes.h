@@ -53,7 +53,8 @@ class Pattern {
   bool is_malformed() const;
   // Nothing if it cannot be evaluated, or only with too much backtracking.
   std::optional<bool> is_found_in(std::string_view text) const;
-  bool backtracks() const { return backtracking_ != nullptr; }
+  // What that takes at worst, in steps of a comparison.
+  size_t cost_of(std::string_view text) const;
 
  private:
   struct Backtracking;

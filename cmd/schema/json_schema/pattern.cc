@@ -57,12 +57,19 @@ bool Pattern::is_malformed() const {
          code == re2::RE2::ErrorTrailingBackslash;
 }
 
+size_t Pattern::cost_of(std::string_view text) const {
+  constexpr size_t kStepsOfBacktracking = 200;
+  constexpr size_t kInstructionsPerStep = 128;
+  if (!expression_->ok()) return kStepsOfBacktracking;
+  return 1 + text.size() * static_cast<size_t>(expression_->ProgramSize()) / kInstructionsPerStep;
+}
+
 std::optional<bool> Pattern::is_found_in(std::string_view text) const {
   constexpr size_t kTextBytesMax = 1'000;
   constexpr size_t kStepsMax = 100'000;
   constexpr uint32_t kHeapKibMax = 1'024;
   if (expression_->ok()) return re2::RE2::PartialMatch({text.data(), text.size()}, *expression_);
-  if (!backtracks() || text.size() > kTextBytesMax) return std::nullopt;
+  if (backtracking_ == nullptr || text.size() > kTextBytesMax) return std::nullopt;
   const Owned<pcre2_match_context> limits(pcre2_match_context_create(nullptr),
                                           pcre2_match_context_free);
   const Owned<pcre2_match_data> match(pcre2_match_data_create(1, nullptr), pcre2_match_data_free);

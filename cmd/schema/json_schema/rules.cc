@@ -248,8 +248,7 @@ class Rules {
     constexpr size_t kStepsOfPattern = 200;
     for (const auto& [json, schema] : object.patterns) {
       const auto [known, is_new] = patterns_.try_emplace(json, json->name());
-      const bool is_slow = is_new || known->second.backtracks();
-      if (!walk_.spend((is_slow ? kStepsOfPattern : 1) + name.size() / kBytesPerStep)) break;
+      if (!walk_.spend((is_new ? kStepsOfPattern : 0) + known->second.cost_of(name))) break;
       const auto is_found = known->second.is_found_in(name);
       if (!is_found)
         walk_.report(fmt::format("the pattern {:.80} cannot be evaluated", json->name()));

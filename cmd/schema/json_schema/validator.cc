@@ -115,10 +115,10 @@ class Validator {
 
   bool matches(const std::string& pattern, std::string_view text) {
     constexpr size_t kStepsOfPattern = 200;
-    steps_ += patterns_.contains(pattern) ? 1 + text.size() / kBytesPerStep : kStepsOfPattern;
+    const auto [known, is_new] = patterns_.try_emplace(pattern, pattern);
+    const Pattern& compiled = known->second;
+    steps_ += (is_new ? kStepsOfPattern : pattern.size() / kBytesPerStep) + compiled.cost_of(text);
     if (steps_ > kStepsMax) return false;
-    const Pattern& compiled = patterns_.try_emplace(pattern, pattern).first->second;
-    if (compiled.backtracks()) steps_ += kStepsOfPattern;
     const auto is_found = compiled.is_found_in(text);
     if (!is_found) {
       unknown_ = fmt::format("the pattern {} cannot be evaluated", pattern);

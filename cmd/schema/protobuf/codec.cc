@@ -8,16 +8,16 @@
 #include <fmt/core.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/json_util.h>
+#include <google/protobuf/util/type_resolver.h>
+#include <google/protobuf/util/type_resolver_util.h>
 
 #include "cmd/schema/json.h"
+#include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/files.h"
 #include "cmd/schema/varint.h"
 
 namespace schema::protobuf {
 namespace {
-
-// An empty message of two bytes becomes an object with room for all its fields.
-constexpr size_t kMessageMemoryMax = size_t{256} << 20;
 
 // Of the file if `parent` is null.
 std::vector<const pb::Descriptor*> messages_in(const pb::FileDescriptor& file,
@@ -60,52 +60,10 @@ std::string indexes_of(const pb::Descriptor& message) {
   return data;
 }
 
-// The most fields that one of the messages within `root` has.
-size_t widest_message(const pb::Descriptor& root) {
-  absl::flat_hash_map<const pb::Descriptor*, bool> seen{{&root, true}};
-  int widest = 0;
-  for (std::vector left{&root}; !left.empty();) {
-    const pb::Descriptor* const message = left.back();
-    left.pop_back();
-    widest = std::max(widest, message->field_count());
-    for (int at = 0; at < message->field_count(); ++at) {
-      const pb::Descriptor* const inner = message->field(at)->message_type();
-      if (inner != nullptr && seen.emplace(inner, true).second) left.push_back(inner);
-    }
-  }
-  return static_cast<size_t>(widest);
-}
-
-// How many messages the data has, without building them.  Stops at malformed data.
-size_t count_messages(const pb::Descriptor& type, std::string_view data, size_t depth = 0) {
-  constexpr size_t kDepthMax = 100;  // as the library's parser
-  size_t count = 1;
-  pb::UnknownFieldSet fields;
-  if (depth > kDepthMax || !fields.ParseFromArray(data.data(), static_cast<int>(data.size())))
-    return count;
-  for (int at = 0; at < fields.field_count(); ++at) {
-    const pb::UnknownField& field = fields.field(at);
-    if (field.type() == pb::UnknownField::TYPE_GROUP) count += data.size();
-    if (field.type() != pb::UnknownField::TYPE_LENGTH_DELIMITED) continue;
-    const pb::FieldDescriptor* const known = type.FindFieldByNumber(field.number());
-    if (known != nullptr && known->message_type() != nullptr)
-      count += count_messages(*known->message_type(), field.length_delimited(), depth + 1);
-  }
-  return count;
-}
-
-wire::Status check_memory(const pb::Descriptor& type, size_t messages) {
-  constexpr size_t kBytesPerField = 32;
-  if (messages * (1 + widest_message(type)) * kBytesPerField <= kMessageMemoryMax) return {};
-  return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
-}
-
 wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string_view data) {
   if (data.size() > kDecodedBytesMax)
     return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
-  if (!check_memory(type, data.size() / 2)) {
-    if (auto fits = check_memory(type, count_messages(type, data)); !fits) return fits.error();
-  }
+  if (auto fits = check_cost(type, data); !fits) return fits.error();
   pb::DynamicMessageFactory factory;
   const std::unique_ptr<pb::Message> message(factory.GetPrototype(&type)->New());
   if (!message->ParseFromArray(data.data(), static_cast<int>(data.size())))
@@ -144,13 +102,15 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
     return invalid(fmt::format("the schema has no message {}", message));
   // The library's parser takes more than JSON, and has other limits.
   if (const auto value = Json::parse(json); !value) return value.error();
-  if (auto fits = check_memory(*type, static_cast<size_t>(std::ranges::count(json, '{'))); !fits)
-    return fits.error();
-  pb::DynamicMessageFactory factory;
-  const std::unique_ptr<pb::Message> value(factory.GetPrototype(type)->New());
-  const auto status = pb::util::JsonStringToMessage(std::string(json), value.get());
+  // This builds no messages, which may take a thousand times the memory of their JSON.
+  const std::string prefix = "type.googleapis.com";
+  const std::unique_ptr<pb::util::TypeResolver> types(
+      pb::util::NewTypeResolverForDescriptorPool(prefix, file.pool()));
+  std::string data;
+  const auto status = pb::util::JsonToBinaryString(
+      types.get(), prefix + "/" + std::string(type->full_name()), std::string(json), &data);
   if (!status.ok()) return invalid(std::string(status.message()));
-  return indexes_of(*type) + value->SerializePartialAsString();
+  return indexes_of(*type) + data;
 }
 
 }  // namespace schema::protobuf

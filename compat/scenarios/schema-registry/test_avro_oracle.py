@@ -5,30 +5,33 @@ import os
 import random
 import subprocess
 from pathlib import Path
+from typing import Any
 
 from odradek.testing import Broker
-from registry_steps import IS_LONG
+from registry_steps import IS_LONG, urls
 
 PAIRS = 30_000 if IS_LONG else 1_500
-DEFAULTS = {'null': None, 'boolean': True, 'int': 1, 'long': 2, 'float': 1.5, 'double': 1e7, 'bytes': 'a', 'string': 'é\n', 'array': [], 'map': {}, 'enum': 'A'}
+DEFAULTS: dict[str, object] = {'null': None, 'boolean': True, 'int': 1, 'long': 2, 'float': 1.5, 'double': 1e7, 'bytes': 'a', 'string': 'é\n', 'array': [], 'map': {}, 'enum': 'A'}
 PRIMITIVES = list(DEFAULTS)[:8]
 
 
 class Generator:
     """The same seed gives the same schema, but for the share of its choices that `noise` makes."""
 
-    def __init__(self, seed, noise=None):
-        self.seed, self.noise, self.defined = seed, noise, []
+    def __init__(self, seed: int, noise: random.Random | None = None) -> None:
+        self.seed, self.noise = seed, noise
+        self.defined: list[str] = []
 
-    def pick(self, path, choices):
-        is_changed = self.noise and self.noise.random() < 0.06
-        return (self.noise if is_changed else random.Random(f'{self.seed}{path}')).choice(choices)
+    def pick(self, path: str, choices: list[Any]) -> Any:
+        if self.noise and self.noise.random() < 0.06:
+            return self.noise.choice(choices)
+        return random.Random(f'{self.seed}{path}').choice(choices)
 
-    def shuffled(self, path, members):
+    def shuffled(self, path: str, members: dict[str, Any]) -> dict[str, Any]:
         extras = self.pick(path + 'x', [{}, {}, {'doc': 'd'}, {'z': [1.0, {'b': 2}], 'y': 'y'}])
         return dict(sorted({**members, **extras}.items(), key=lambda member: random.Random(f'{self.seed}{path}{member[0]}').random()))
 
-    def field(self, path, name, depth):
+    def field(self, path: str, name: str, depth: int) -> dict[str, Any]:
         field = {'name': self.pick(path + 'n', [name] * 4 + [name + '2']), 'type': self.type(path, depth + 1)}
         first = field['type'][0] if isinstance(field['type'], list) else field['type']
         kind = first['type'] if isinstance(first, dict) else first
@@ -38,7 +41,7 @@ class Generator:
         aliases = [each for each in self.pick(path + 'a', [[], [], [name, name + '2'], ['a']]) if each != field['name']]
         return self.shuffled(path + 'f', {**field, 'aliases': aliases, **self.pick(path + 'o', [{}, {'order': 'ascending'}, {'order': 'ignore'}])})
 
-    def named(self, path, kind, depth):
+    def named(self, path: str, kind: str, depth: int) -> dict[str, Any]:
         name = 'N' + path.replace('/', '')
         space = self.pick(path + 's', ['p', 'p', 'q'])
         own = self.pick(path + 'N', [name] * 5 + [name + 'x'])
@@ -53,7 +56,7 @@ class Generator:
             members['size'] = self.pick(path + 'z', [1, 1, 2])
         return self.shuffled(path, members)
 
-    def type(self, path='', depth=0, in_union=False):
+    def type(self, path: str = '', depth: int = 0, in_union: bool = False) -> Any:
         kinds = ['record'] * (9 if depth == 0 else 2) + ['array', 'map'] + ['union'] * 3 * (not in_union) if depth < 3 else []
         kind = self.pick(path + 'k', [*kinds, 'primitive', 'primitive', 'primitive', 'enum', 'fixed', 'known'])
         if kind == 'known' and self.defined:
@@ -68,15 +71,15 @@ class Generator:
         return self.pick(path + 'P', [primitive, primitive, self.shuffled(path, {'type': primitive})])
 
 
-def test_texts_and_verdicts_are_those_of_apache_avro():
+def test_texts_and_verdicts_are_those_of_apache_avro() -> None:
     pairs = [(json.dumps(Generator(seed).type()), json.dumps(Generator(seed, random.Random(seed)).type())) for seed in range(PAIRS)]
     oracle = subprocess.run(['java', '-Dstdout.encoding=UTF-8', '-Dfile.encoding=UTF-8', '-cp', os.environ['AVRO_JARS'] + '/*', Path(__file__).with_name('AvroVerdicts.java')],
                             input=''.join('%s\t%s\n' % pair for pair in pairs), stdout=subprocess.PIPE, encoding='utf-8', check=True, timeout=600)
     verdicts = []
     with Broker(schema_registry=True, memory=True) as broker:
-        connection = http.client.HTTPConnection(broker.schema_registry_url.removeprefix('http://'))
+        connection = http.client.HTTPConnection(urls(broker)[0].removeprefix('http://'))
 
-        def post(path, schema):
+        def post(path: str, schema: str) -> Any:
             connection.request('POST', path, json.dumps({'schema': schema}).encode())
             return json.load(connection.getresponse())
 

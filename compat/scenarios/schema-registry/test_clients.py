@@ -3,6 +3,7 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from typing import Any
 
 import pytest
 from confluent_kafka import Consumer, Producer
@@ -13,16 +14,16 @@ from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, Proto
 from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory, timestamp_pb2
 from odradek.testing import Broker
-from registry_steps import SECONDS, call, decoded
+from registry_steps import SECONDS, call, decoded, urls
 
 HERE = Path(__file__).parent
 TYPES = ['AVRO', 'JSON', 'PROTOBUF']
 # By version.  The third cannot read the others.
 FIELDS = {1: {'name': 'string'}, 2: {'name': 'string', 'count': 'int'}, 3: {'name': 'int'}}
-VALUES = {1: {'name': 'anna'}, 2: {'name': 'bert', 'count': 7}}
+VALUES: dict[int, dict[str, object]] = {1: {'name': 'anna'}, 2: {'name': 'bert', 'count': 7}}
 
 
-def text_of(kind, version):
+def text_of(kind: str, version: int) -> str:
     fields = FIELDS[version].items()
     if kind == 'AVRO':
         return json.dumps({'type': 'record', 'name': 'Order', 'namespace': 'shop',
@@ -34,7 +35,7 @@ def text_of(kind, version):
         f'{of.replace("int", "int32")} {name} = {number};' for number, (name, of) in enumerate(fields, 1))
 
 
-def message_class(version):
+def message_class(version: int) -> Any:
     """As protoc would generate it, with an import of our own and one of Google's."""
     pool = descriptor_pool.DescriptorPool()
     pool.AddSerializedFile(timestamp_pb2.DESCRIPTOR.serialized_pb)
@@ -49,7 +50,7 @@ def message_class(version):
     return message_factory.GetMessageClass(pool.FindMessageTypeByName('shop.Order'))
 
 
-def serdes(kind, version, registry, conf):
+def serdes(kind: str, version: int, registry: SchemaRegistryClient, conf: dict[str, Any]) -> tuple[Any, Any]:
     if kind == 'AVRO':
         return AvroSerializer(registry, text_of(kind, version), conf=conf), AvroDeserializer(registry)
     if kind == 'JSON':
@@ -60,7 +61,7 @@ def serdes(kind, version, registry, conf):
 
 
 @pytest.mark.parametrize('kind', TYPES)
-def test_confluent_kafka_python(kind):
+def test_confluent_kafka_python(kind: str) -> None:
     with Broker(schema_registry=True, secure=True, topics='orders') as broker:
         registry = SchemaRegistryClient(broker.confluent_registry)
         for version, conf in (1, {}), (2, {'schema.id.serializer': header_schema_id_serializer}):
@@ -85,14 +86,14 @@ def test_confluent_kafka_python(kind):
         assert registry.get_versions('orders-value') == [1, 2]
 
 
-@pytest.mark.parametrize('client', [['node', HERE / 'clients.js', 'kafkajs'], ['node', HERE / 'clients.js', 'confluent'], [os.environ['GO_CLIENT']]],
+@pytest.mark.parametrize('client', [['node', str(HERE / 'clients.js'), 'kafkajs'], ['node', str(HERE / 'clients.js'), 'confluent'], [os.environ['GO_CLIENT']]],
                          ids=['kafkajs', 'confluent-javascript', 'franz-go'])
-def test_other_clients(client):
+def test_other_clients(client: list[str]) -> None:
     """A client gets its steps as JSON, and prints the values of each topic."""
     with Broker(schema_registry=True, topics=TYPES) as broker:
         for version in 1, 2:
             steps = [{'type': kind, 'schema': text_of(kind, version), 'value': VALUES[version], 'incompatible': text_of(kind, 3), 'count': version} for kind in TYPES]
-            done = subprocess.run([*client, broker.bootstrap_servers, broker.schema_registry_url, json.dumps(steps)], check=True, timeout=SECONDS,
+            done = subprocess.run([*client, str(broker.bootstrap_servers), *urls(broker), json.dumps(steps)], check=True, timeout=SECONDS,
                                   stdout=subprocess.PIPE, env={**os.environ, 'NODE_PATH': os.environ['NPM_CLIENTS']})
             expected = list(VALUES.values())[:version]
             assert [json.loads(line) for line in done.stdout.splitlines()] == expected * len(TYPES)

@@ -13,7 +13,7 @@ from odradek.testing import Broker, Cluster
 from registry_steps import SECONDS, call, command, numbered, register
 
 
-def test_clients_of_different_brokers_get_one_id_for_a_schema():
+def test_clients_of_different_brokers_get_one_id_for_a_schema() -> None:
     with Cluster(3, schema_registry=True) as cluster, ThreadPoolExecutor(6) as pool:
         # Two clients of each broker register the same schemas, at a time when the topic does not exist yet.
         ids = list(pool.map(lambda client: [register(cluster, f's{client % 2}', numbered(number), 1 + client % 3) for number in range(25)], range(6)))
@@ -22,10 +22,11 @@ def test_clients_of_different_brokers_get_one_id_for_a_schema():
             assert call(cluster, 'GET', '/subjects/s1/versions', node=node) == list(range(1, 26))
 
 
-def test_an_acknowledged_schema_survives_the_kill_of_each_broker():
-    acknowledged, numbers, is_done = {}, itertools.count(), threading.Event()
+def test_an_acknowledged_schema_survives_the_kill_of_each_broker() -> None:
+    acknowledged: dict[int, int] = {}
+    numbers, is_done = itertools.count(), threading.Event()
 
-    def keep_registering(node):
+    def keep_registering(node: int) -> None:
         while not is_done.is_set():
             number = next(numbers)
             try:
@@ -34,7 +35,7 @@ def test_an_acknowledged_schema_survives_the_kill_of_each_broker():
             except OSError:
                 is_done.wait(0.05)
 
-    def await_progress():
+    def await_progress() -> None:
         goal, deadline = len(acknowledged) + 30, time.monotonic() + SECONDS
         while len(acknowledged) < goal:
             assert time.monotonic() < deadline
@@ -60,12 +61,12 @@ def test_an_acknowledged_schema_survives_the_kill_of_each_broker():
             assert (found['id'], found['version'], found['schema']) == (got, 1, numbered(number))
 
 
-def foreign_record(subject, schema_id):
+def foreign_record(subject: str, schema_id: int) -> str:
     names = {'subject': subject, 'version': 1}
     return '%s\t%s\n' % (json.dumps({'keytype': 'SCHEMA', **names, 'magic': 1}), json.dumps({**names, 'id': schema_id, 'schema': numbered(schema_id)}))
 
 
-def test_it_takes_over_the_topic_of_another_registry_and_only_reads_beside_one():
+def test_it_takes_over_the_topic_of_another_registry_and_only_reads_beside_one() -> None:
     with Broker(topics='_schemas:1:1:compact', schema_registry=True) as broker:
         command(broker, 'produce', '_schemas', '-K', '\t', lines=foreign_record('theirs', 7))
         assert call(broker, 'GET', '/subjects') == ['theirs']
@@ -75,14 +76,14 @@ def test_it_takes_over_the_topic_of_another_registry_and_only_reads_beside_one()
         assert register(broker, 'ours', numbered(1)) == 8
 
 
-def test_a_topic_whose_retention_would_delete_schemas_is_refused():
+def test_a_topic_whose_retention_would_delete_schemas_is_refused() -> None:
     with Broker(topics='_schemas', schema_registry=True) as broker:
         assert register(broker, 'a', numbered(1)) == -50001
-        command(broker, 'kafka-configs', '--bootstrap-server', broker.bootstrap_servers, '--alter', '--topic', '_schemas', '--add-config', 'cleanup.policy=compact')
+        command(broker, 'kafka-configs', '--bootstrap-server', str(broker.bootstrap_servers), '--alter', '--topic', '_schemas', '--add-config', 'cleanup.policy=compact')
         assert register(broker, 'a', numbered(1)) == 1
 
 
-def test_a_reset_empties_it_and_gives_no_id_twice():
+def test_a_reset_empties_it_and_gives_no_id_twice() -> None:
     with Cluster(3, schema_registry=True) as cluster:
         cluster.reset()
         for number in 1, 2, 3:
@@ -96,7 +97,7 @@ def test_a_reset_empties_it_and_gives_no_id_twice():
         assert register(cluster, 'a', numbered(4)) == 4
 
 
-def test_the_npm_package_starts_it(tmp_path):
+def test_the_npm_package_starts_it(tmp_path: Path) -> None:
     package = shutil.copytree(Path(__file__).parents[3] / 'packaging/npm', tmp_path / 'node_modules/odradek')
     (package / 'bin').mkdir(exist_ok=True)
     (package / 'bin/odradek').symlink_to(odradek.PROGRAM)

@@ -15,7 +15,7 @@ from registry_steps import SECONDS, command, decoded, environment, numbered, reg
 PAGE = Path(__file__).parents[3] / 'docs/schemas.md'
 
 
-def test_the_examples_of_the_manual_run(tmp_path):
+def test_the_examples_of_the_manual_run(tmp_path: Path) -> None:
     blocks = dict(re.findall(r'(?ms)^```(\w+ \w+)\n(.*?)^```', PAGE.read_text()))
     with Broker(schema_registry=True) as broker:
         variables = {**environment(broker), 'PATH': os.path.dirname(odradek.PROGRAM) + os.pathsep + os.environ['PATH']}
@@ -24,7 +24,7 @@ def test_the_examples_of_the_manual_run(tmp_path):
     subprocess.run([sys.executable, '-c', blocks['python fixture']], check=True, timeout=SECONDS)
 
 
-def test_schemas_are_registered_checked_and_deleted(tmp_path):
+def test_schemas_are_registered_checked_and_deleted(tmp_path: Path) -> None:
     (tmp_path / 'note.proto').write_text('syntax = "proto3"; message Note { string text = 1; }')
     order = 'syntax = "proto3"; import "note.proto"; message First {} message Order { %s note = 1; }'
     options = ['orders-value', '-', '--type', 'protobuf', '--reference', 'note.proto=notes']
@@ -42,7 +42,7 @@ def test_schemas_are_registered_checked_and_deleted(tmp_path):
         command(broker, 'schema', 'show', 'orders-value', code=4)
 
 
-def test_a_record_that_does_not_decode_says_why_and_stays_as_it_is():
+def test_a_record_that_does_not_decode_says_why_and_stays_as_it_is() -> None:
     with Broker(schema_registry=True) as broker:
         register(broker, 'a-value', '"string"')
         producer = Producer(broker.librdkafka)
@@ -55,9 +55,9 @@ def test_a_record_that_does_not_decode_says_why_and_stays_as_it_is():
         assert command(broker, 'consume', 'a', '-o', 'start', '-n', '1') == '\0\0\0\0\1\2x\n'
 
 
-def test_the_console_decodes_by_another_registry():
+def test_the_console_decodes_by_another_registry() -> None:
     with Broker(schema_registry=True) as other, Broker({'odradek.http.console.schema.registry.url': other.schema_registry_url}) as broker:
         register(other, 'a-value', numbered(1))
-        command(other, 'produce', 'a', '--encode', '-b', broker.bootstrap_servers, lines='4711\n12\n')
+        command(other, 'produce', 'a', '--encode', '-b', str(broker.bootstrap_servers), lines='4711\n12\n')
         found = json.load(urllib.request.urlopen(broker.http_urls[0] + '/api/v1/records?topic=a&decode=true&text=471', timeout=SECONDS))
         assert [record['value']['decoded']['text'] for record in found['records']] == ['4711']

@@ -9,15 +9,15 @@ from pathlib import Path
 
 import pytest
 from odradek.testing import Broker
-from registry_steps import IS_LONG, call, command
+from registry_steps import IS_LONG, call, command, urls
 
 
-def schema_of(number):
+def schema_of(number: int) -> str:
     fields = [{'name': f'field_{each}', 'type': ['null', 'string'], 'default': None} for each in range(8)]
     return json.dumps({'type': 'record', 'name': f'Event{number}', 'namespace': 'com.example', 'fields': fields}, separators=(',', ':'))
 
 
-def started_with(broker, count):
+def started_with(broker: Broker, count: int) -> float:
     """The seconds from the start of the program until the last schema is served."""
     lines = []
     for number in range(1, count + 1):
@@ -31,7 +31,7 @@ def started_with(broker, count):
     return time.monotonic() - begin
 
 
-def look_up(connection, count):
+def look_up(connection: http.client.HTTPConnection, count: int) -> float:
     """The seconds for one by id, and one by text."""
     number = random.randint(1, count)
     body = json.dumps({'schema': schema_of(number)}).encode()
@@ -43,14 +43,16 @@ def look_up(connection, count):
 
 
 @pytest.mark.skipif(not IS_LONG, reason='measures times: run.sh --long')
-def test_100000_schemas():
+def test_100000_schemas() -> None:
     with Broker(topics='_schemas:1:1:compact', schema_registry=True) as few, Broker(topics='_schemas:1:1:compact', schema_registry=True) as many:
         started_with(few, 100)
         seconds = started_with(many, 100_000)
-        connections = [(http.client.HTTPConnection(broker.schema_registry_url.removeprefix('http://')), count) for broker, count in ((few, 100), (many, 100_000))]
+        connections = [(http.client.HTTPConnection(urls(broker)[0].removeprefix('http://')), count) for broker, count in ((few, 100), (many, 100_000))]
         small, large = map(statistics.median, zip(*([look_up(*each) for each in connections] for _ in range(2_000)), strict=True))
+        assert many._process
         mib = int(re.findall(r'VmHWM:\s*(\d+)', Path(f'/proc/{many._process.pid}/status').read_text())[0]) / 1024
-    print(f'\n100,000 schemas of {len(schema_of(99_999))} bytes: ready after {seconds:.2f} s, at most {mib:.0f} MiB; a look-up takes {large * 5e5:.0f} us, with 100 schemas {small * 5e5:.0f} us')
+    print(f'\n100,000 schemas of {len(schema_of(99_999))} bytes: ready after {seconds:.2f} s, at most {mib:.0f} MiB')
+    print(f'a look-up takes {large * 5e5:.0f} us, with 100 schemas {small * 5e5:.0f} us')
     assert seconds < 2
     assert mib < 150
     assert large < 1.2 * small

@@ -13,7 +13,7 @@ from registry_steps import SECONDS, call, command, numbered, register, urls
 ACLS = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:dev;User:ANONYMOUS'}
 
 
-def test_rights_are_those_of_topics():
+def test_rights_are_those_of_topics() -> None:
     anna = 'anna:secret'
     with Broker(ACLS, secure=True, schema_registry=True) as broker:
         command(broker, 'user', 'create', 'anna', '--password', 'secret')
@@ -31,13 +31,14 @@ def test_rights_are_those_of_topics():
         assert call(broker, 'DELETE', '/subjects/orders-value', login=anna) == [1, 2]
 
 
-def test_a_port_with_tls_speaks_nothing_else():
+def test_a_port_with_tls_speaks_nothing_else() -> None:
     with Broker(secure=True, schema_registry=True) as broker, pytest.raises((ConnectionError, http.client.BadStatusLine)):
         urllib.request.urlopen(urls(broker)[0].replace('https', 'http') + '/subjects', timeout=SECONDS)
 
 
-def test_the_console_and_the_controls_have_tls():
+def test_the_console_and_the_controls_have_tls() -> None:
     with Broker({'odradek.http.tls.listener': 'SASL_SSL'}, 'orders', secure=True, schema_registry=True) as broker:
+        assert broker.login
         assert broker.http_urls[0].startswith('https://')
         login = 'Basic ' + base64.b64encode(':'.join(broker.login[:2]).encode()).decode()
         request = urllib.request.Request(broker.http_urls[0] + '/api/v1/session', headers={'Authorization': login})

@@ -45,7 +45,7 @@ class RegistryFixture : public testing::Test {
     const http::ServerResponse response = send(sent);
     if (response.status < 300) return response.body.front();
     message_ = member(response.body.front(), "message");
-    const std::string code = member(response.body.front(), "error_code");
+    std::string code = member(response.body.front(), "error_code");
     EXPECT_EQ(std::to_string(response.status), code.substr(0, 3));
     return code;
   }

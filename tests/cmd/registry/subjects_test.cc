@@ -201,10 +201,12 @@ TEST_F(RegistrySubjects, MetadataAndRulesBelongToTheId) {
 TEST_F(RegistrySubjects, AClientSeesOnlyWhatItMayRead) {
   add("f", kFixed);
   add("mine", text(1));
+  add("mine2", R"(["F"])", kToFixed);
   rights_ = [](Right right, const Subject& subject) {
-    return subject.name == "mine" && right != Right::kAdminister;
+    return subject.name.starts_with("mine") && right != Right::kAdminister;
   };
-  EXPECT_EQ(get("/subjects"), R"(["mine"])");
+  EXPECT_EQ(get("/subjects"), R"(["mine","mine2"])");
+  EXPECT_EQ(get("/subjects/mine2/versions/1?format=resolved"), "403");
   EXPECT_THAT(get("/schemas"), testing::Not(HasSubstr("fixed")));
   for (const char* target :
        {"/schemas/ids/1", "/schemas/ids/1/schema?subject=mine", "/subjects/f/versions", "/config"})
@@ -213,7 +215,7 @@ TEST_F(RegistrySubjects, AClientSeesOnlyWhatItMayRead) {
   EXPECT_EQ(add("other", text(2)), "403");
   EXPECT_EQ(remove("/subjects/mine"), "403");
   EXPECT_EQ(put("/config/mine", R"({"alias":"f"})"), "403");
-  EXPECT_EQ(add("mine", text(2)), "3/2");
+  EXPECT_EQ(add("mine", text(2)), "4/2");
 }
 
 }  // namespace

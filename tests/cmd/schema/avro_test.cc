@@ -129,7 +129,33 @@ TEST(AvroData, SaysWhereItDoesNotFit) {
   EXPECT_THAT(avro().decode(schema, "\0x"s), IsRefusal("1 bytes are left"));
 }
 
+TEST(AvroData, TakesTheBranchThatKeepsTheValue) {
+  const auto round_trip = [](const std::string& schema, const std::string& json) {
+    return avro().decode(schema, avro().encode(schema, json));
+  };
+  EXPECT_EQ(round_trip(R"(["null",{"type":"map","values":{"type":"map","values":"int"}}])",
+                       R"({"map":{}})"),
+            R"({"map":{}})");
+  EXPECT_EQ(round_trip(R"(["null","string"])", R"({"string":"a"})"), R"("a")");
+  EXPECT_EQ(round_trip(R"(["float","long"])", "9007199254740993"), R"({"long":9007199254740993})");
+  EXPECT_EQ(round_trip(R"(["float","double"])", "0.1234567890123"),
+            R"({"double":0.1234567890123})");
+}
+
+TEST(AvroText, KeepsANameWithoutNamespaceApartFromItsTwin) {
+  const std::string schema = avro_record(
+      R"({"name":"p","type":{"type":"fixed","name":"X","namespace":"","size":1}},)"
+      R"({"name":"q","type":{"type":"fixed","name":"X","size":2}},{"name":"r","type":".X"})",
+      R"("name":"T","namespace":"a")");
+  EXPECT_EQ(avro().text(schema), schema);
+}
+
 TEST(AvroData, HasLimits) {
+  EXPECT_THAT(avro().decode(R"("boolean")", "\x07"), IsRefusal("boolean"));
+  EXPECT_THAT(avro().decode(R"("int")", "\x80\x80\x80\x80\x10"), IsRefusal("no int"));
+  EXPECT_THAT(avro().text(avro_enum(R"(["A"],"aliases":["a")" + repeated(R"(,"a")", 10'000) + "]")),
+              IsRefusal("aliases"));
+  EXPECT_THAT(avro().encode(R"("double")", "0." + repeated("1", 1'000)), IsRefusal("number"));
   EXPECT_THAT(avro().decode(avro_record(R"({"name":"a","type":"A"})"), ""), IsRefusal("deeper"));
   const std::string wide =
       avro_record(R"({"name":")" + repeated("a", 10'000) + R"(","type":"null"})");

@@ -199,6 +199,9 @@ TEST(JsonSchemaRules, EvaluateThePatternsOfJava) {
 }
 
 TEST(JsonSchemaRules, HaveLimits) {
+  EXPECT_THAT(json_kit().encode(typed("string", R"("pattern":"[ab]*a[ab]{999}c")"),
+                                '"' + repeated("ab", 400'000) + '"'),
+              IsRefusal("too"));
   EXPECT_THAT(json_kit().text(R"({"type":["object",["object"]]})"), IsRefusal("\"type\""));
   EXPECT_THAT(Kit(Type::kJson, {{repeated("a", 2'000), "{}"}}).text("{}"), IsRefusal("its name"));
   std::vector<std::string> small(2'000);

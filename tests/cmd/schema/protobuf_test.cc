@@ -209,6 +209,30 @@ TEST(ProtobufRules, CompareOneofs) {
   });
 }
 
+TEST(ProtobufData, IsMeasuredBeforeItIsBuilt) {
+  std::string wide = "message W {";
+  for (int number = 1; number <= 2'000; ++number)
+    wide += "optional int64 f" + std::to_string(number) + " = " + std::to_string(number) + ";";
+  const std::string many = "\0"s + repeated(embedded(1, ""), 100'000) + "\n";
+  for (const char* holder : {"message A { repeated W w = 1; }",
+                             "message A { extensions 1; } extend A { repeated W w = 1; }"})
+    EXPECT_THAT(protobuf_kit().decode(holder + wide + "}", many), IsRefusal("MiB"));
+  EXPECT_THAT(protobuf_kit().decode(
+                  proto3("repeated E e = 1;", "enum E { " + repeated("X", 490) + " = 0; }"),
+                  "\0"s + embedded(1, std::string(900'000, '\0'))),
+              IsRefusal("MiB"));
+  const std::string holds_any =
+      proto3("google.protobuf.Any a = 1;", "import \"google/protobuf/any.proto\";");
+  std::string nested;
+  for (int level = 1; level <= 60; ++level) {
+    nested = embedded(1, embedded(1, "type.googleapis.com/A") + embedded(2, nested));
+    if (level > 1) continue;
+    EXPECT_EQ(protobuf_kit().decode(holds_any, "\0"s + nested),
+              R"({"a":{"@type":"type.googleapis.com/A"}})");
+  }
+  EXPECT_THAT(protobuf_kit().decode(holds_any, "\0"s + nested), IsRefusal("levels"));
+}
+
 TEST(ProtobufData, BeginsWithTheIndexesOfItsMessage) {
   const std::string schema =
       proto3("int32 some_number = 1;", "message B { message C { string s = 1; } }");
