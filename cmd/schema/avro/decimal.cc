@@ -63,10 +63,10 @@ std::optional<std::string> decimal_bytes(std::string_view number, const Node& ty
   const size_t point = std::min(number.find('.'), number.size());
   std::string fraction(number.substr(std::min(point + 1, number.size())));
   fraction.erase(fraction.find_last_not_of('0') + 1);
-  if (fraction.size() > scale || number.find_first_of("eE") != std::string_view::npos)
-    return std::nullopt;
+  if (point == 0 || fraction.size() > scale) return std::nullopt;
   fraction.resize(scale, '0');
   std::string digits = std::string(number.substr(0, point)) + fraction;
+  if (digits.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
   digits.erase(0, digits.find_first_not_of('0'));
   const int64_t precision = (*type.source)["precision"].integer().value_or(kDecimalDigitsMax);
   if (std::ssize(digits) > std::min(precision, kDecimalDigitsMax)) return std::nullopt;

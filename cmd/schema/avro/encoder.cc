@@ -77,8 +77,11 @@ class Encoder {
 
   bool bytes(const Node& type, const Json& json) {
     std::optional<std::string> bytes;
-    if (json.is_string()) bytes = bytes_of_text(json.text());
-    if (json.is_number() && scale_of(type)) bytes = decimal_bytes(json.text(), type);
+    // Only a default has the bytes of a decimal: "12.34" of a user is a number.
+    const bool is_number =
+        scale_of(type) && (json.is_number() || (json.is_string() && !is_default_));
+    if (is_number) bytes = decimal_bytes(json.text(), type);
+    if (!is_number && json.is_string()) bytes = bytes_of_text(json.text());
     if (!bytes || (type.kind == Kind::kFixed && bytes->size() != type.size)) return false;
     type.kind == Kind::kFixed ? void(data_ += *bytes) : sized(*bytes);
     return true;
@@ -124,9 +127,12 @@ class Encoder {
     }
     for (const Field& field : type.fields) {
       const Json* given = json.find(field.name);
+      const bool was_default = std::exchange(is_default_, is_default_ || given == nullptr);
       if (given == nullptr) given = field.default_value();
+      const bool fits = given != nullptr && value(*field.type, *given, depth + 1);
+      is_default_ = was_default;
       if (given == nullptr) return refuse(field.name, "this field is missing, and has no default");
-      if (value(*field.type, *given, depth + 1)) continue;
+      if (fits) continue;
       path_.push_back(field.name);
       return false;
     }
@@ -143,6 +149,12 @@ class Encoder {
     }
     data_ += '\0';
     return true;
+  }
+
+  // A number takes the branch that rounds it least, and a default the first.
+  int rounding_of(Kind kind) const {
+    if (is_default_) return 0;
+    return kind == Kind::kFloat ? 2 : int{kind == Kind::kDouble};
   }
 
   bool branch(const Node& type, const Json& json, size_t depth) {
@@ -168,10 +180,7 @@ class Encoder {
     for (int rounding = 0; rounding <= 2 && steps_ <= kStepsMax; ++rounding) {
       for (size_t index = 0; index < type.parts.size(); ++index) {
         const Kind kind = type.parts[index]->kind;
-        if ((kind == Kind::kNull) != json.is_null() || rounding != (kind == Kind::kFloat    ? 2
-                                                                    : kind == Kind::kDouble ? 1
-                                                                                            : 0))
-          continue;
+        if ((kind == Kind::kNull) != json.is_null() || rounding != rounding_of(kind)) continue;
         if (fits(index, json)) return true;
         ++tried;
       }
@@ -194,6 +203,7 @@ class Encoder {
 
   std::string data_;
   size_t steps_ = 0;
+  bool is_default_ = false;  // the value comes from the schema
   // The last problem: a rule, or else a value and the type that it does not have.
   const char* rule_ = nullptr;
   const Json* wrong_ = nullptr;

@@ -102,7 +102,7 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
     return invalid(fmt::format("the schema has no message {}", message));
   // The library's parser takes more than JSON, and has other limits.
   if (const auto value = Json::parse(json); !value) return value.error();
-  // This builds no messages, which may take a thousand times the memory of their JSON.
+  // To bytes first, so that the message is measured before it is built.
   const std::string prefix = "type.googleapis.com";
   const std::unique_ptr<pb::util::TypeResolver> types(
       pb::util::NewTypeResolverForDescriptorPool(prefix, file.pool()));
@@ -110,7 +110,13 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
   const auto status = pb::util::JsonToBinaryString(
       types.get(), prefix + "/" + std::string(type->full_name()), std::string(json), &data);
   if (!status.ok()) return invalid(std::string(status.message()));
-  return indexes_of(*type) + data;
+  if (auto fits = check_cost(*type, data); !fits) return fits.error();
+  // Packed and without zeros, as other serializers write it: equal keys must have equal bytes.
+  pb::DynamicMessageFactory factory;
+  const std::unique_ptr<pb::Message> value(factory.GetPrototype(type)->New());
+  if (!value->ParseFromString(data))
+    return invalid(fmt::format("the value is no {}", std::string(type->full_name())));
+  return indexes_of(*type) + value->SerializeAsString();
 }
 
 }  // namespace schema::protobuf

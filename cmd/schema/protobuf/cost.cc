@@ -1,6 +1,7 @@
 #include "cmd/schema/protobuf/cost.h"
 
 #include <algorithm>
+#include <set>
 
 #include <fmt/core.h>
 
@@ -12,53 +13,71 @@ namespace {
 
 constexpr size_t kMessageMemoryMax = size_t{128} << 20;
 constexpr size_t kBytesPerField = 32;
+constexpr size_t kBytesPerMap = 160;
 constexpr size_t kMessageDepthMax =
     100;  // as the library's parser, which does not look into an Any
+constexpr char kAnyName[] = "google.protobuf.Any";
 
 enum class WireType : uint8_t { kVarint, kFixed64, kSized, kGroup, kGroupEnd, kFixed32 };
 
 class CostWalk {
  public:
-  // Takes the message from the front of `data`.  `type` is null for a group that the schema lacks.
-  bool take(const pb::Descriptor* type, std::string_view& data, size_t depth) {
-    if (type != nullptr) bytes_ += kBytesPerField * (1 + static_cast<size_t>(type->field_count()));
-    const bool is_any = type != nullptr && type->full_name() == "google.protobuf.Any";
+  explicit CostWalk(const pb::DescriptorPool& pool)
+      : pool_(pool), any_(pool.FindMessageTypeByName(kAnyName)) {}
+
+  wire::Status visit(const pb::Descriptor& type, std::string_view data, size_t depth) {
+    const auto refuse = [&type](std::string_view why) {
+      return invalid(fmt::format("the data is no {}{}", std::string(type.full_name()), why));
+    };
+    if (depth > kMessageDepthMax)
+      return invalid(fmt::format("it has more than {} levels", kMessageDepthMax));
+    if (auto fits = spend(object_bytes(type)); !fits) return fits;
     std::string_view any_parts[2];
+    std::set<int> single_messages;
     while (!data.empty()) {
-      const auto tag = take_unsigned_varint(data);
-      if (!tag || is_too_large() || depth > kMessageDepthMax) return false;
-      const auto number = static_cast<int>(static_cast<uint32_t>(*tag) >> 3);
-      const auto wire_type = static_cast<WireType>(*tag & 7);
-      if (wire_type == WireType::kGroupEnd) break;  // the library checks that it fits
-      const pb::FieldDescriptor* const field = find_field(type, number);
-      const pb::Descriptor* const inner = field == nullptr ? nullptr : field->message_type();
-      if (wire_type == WireType::kGroup) {
-        bytes_ += kBytesPerField;
-        if (!take(inner, data, depth + 1)) return false;
-        continue;
-      }
-      auto value = take_value(wire_type, data);
-      if (!value) return false;
-      if (field != nullptr)
-        bytes_ += field->full_name().size() + name_bytes(*field) * value->size();
+      const uint64_t tag = take_unsigned_varint(data).value_or(7);
+      const auto number = static_cast<int>(static_cast<uint32_t>(tag) >> 3);
+      const auto wire_type = static_cast<WireType>(tag & 7);
+      // The library would leave them out of the JSON, or cut them short.
+      const pb::FieldDescriptor* const field = type.FindFieldByNumber(number);
+      if (wire_type == WireType::kGroup ||
+          (field == nullptr && pool_.FindExtensionByNumber(&type, number) != nullptr))
+        return refuse(" that JSON can show: it has a group or an extension");
+      const auto value = take_value(wire_type, data);
+      if (!value) return refuse("");
+      if (field == nullptr) continue;
+      if (auto fits = spend(field->full_name().size() + name_bytes(*field) * value->size()); !fits)
+        return fits;
       if (wire_type != WireType::kSized) continue;
-      if (is_any && (number == 1 || number == 2)) any_parts[number - 1] = *value;
-      if (inner != nullptr && !take(inner, *value, depth + 1)) return false;
+      if (&type == any_ && (number == 1 || number == 2)) any_parts[number - 1] = *value;
+      if (field->message_type() == nullptr) continue;
+      // The parser would merge them, and join the type of one Any to the value of another.
+      if (any_ != nullptr && !field->is_repeated() && !single_messages.insert(number).second)
+        return refuse(fmt::format(": it has the field {} twice", number));
+      if (auto fits = visit(*field->message_type(), *value, depth + 1); !fits) return fits;
     }
-    if (!is_any) return !is_too_large();
-    bytes_ += any_parts[1].size();  // each level has a copy
-    const std::string name(any_parts[0].substr(any_parts[0].rfind('/') + 1));
-    const pb::Descriptor* const packed = type->file()->pool()->FindMessageTypeByName(name);
-    return packed == nullptr || take(packed, any_parts[1], depth + 1);
+    return &type == any_ ? visit_packed(any_parts[0], any_parts[1], depth + 1) : wire::Status();
   }
 
-  bool is_too_large() const { return bytes_ > kMessageMemoryMax; }
-
  private:
-  static const pb::FieldDescriptor* find_field(const pb::Descriptor* type, int number) {
-    if (type == nullptr) return nullptr;
-    const pb::FieldDescriptor* const field = type->FindFieldByNumber(number);
-    return field != nullptr ? field : type->file()->pool()->FindExtensionByNumber(type, number);
+  wire::Status spend(size_t bytes) {
+    bytes_ += bytes;
+    if (bytes_ <= kMessageMemoryMax) return {};
+    return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
+  }
+
+  wire::Status visit_packed(std::string_view url, std::string_view data, size_t depth) {
+    const pb::Descriptor* const type =
+        pool_.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
+    const wire::Status fits = spend(data.size());  // each level has a copy
+    return fits && type != nullptr ? visit(*type, data, depth) : fits;
+  }
+
+  size_t object_bytes(const pb::Descriptor& type) {
+    const auto [known, is_new] = sizes_.try_emplace(&type, kBytesPerField);
+    for (int at = 0; is_new && at < type.field_count(); ++at)
+      known->second += type.field(at)->is_map() ? kBytesPerMap : kBytesPerField;
+    return known->second;
   }
 
   static std::optional<std::string_view> take_value(WireType type, std::string_view& data) {
@@ -78,25 +97,22 @@ class CostWalk {
   size_t name_bytes(const pb::FieldDescriptor& field) {
     const pb::EnumDescriptor* const type = field.enum_type();
     if (type == nullptr) return 0;
-    const auto [longest, is_new] = longest_.try_emplace(type);
+    const auto [longest, is_new] = sizes_.try_emplace(type);
     for (int at = 0; is_new && at < type->value_count(); ++at)
       longest->second = std::max(longest->second, type->value(at)->name().size());
     return longest->second;
   }
 
+  const pb::DescriptorPool& pool_;
+  const pb::Descriptor* const any_;  // null if the schema has none
   size_t bytes_ = 0;
-  absl::flat_hash_map<const pb::EnumDescriptor*, size_t> longest_;
+  absl::flat_hash_map<const void*, size_t> sizes_;  // of messages and enums
 };
 
 }  // namespace
 
 wire::Status check_cost(const pb::Descriptor& type, std::string_view data) {
-  CostWalk walk;
-  if (walk.take(&type, data, 0)) return {};
-  if (walk.is_too_large())
-    return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
-  return invalid(fmt::format("the data is no {}, or has more than {} levels",
-                             std::string(type.full_name()), kMessageDepthMax));
+  return CostWalk(*type.file()->pool()).visit(type, data, 0);
 }
 
 }  // namespace schema::protobuf

@@ -10,7 +10,7 @@
 
 namespace schema::protobuf {
 
-// Fails if the data is malformed or too deep, or if its objects and its JSON would need too much memory.
+// Fails if the data is malformed or too deep, has a group or an extension, or if its objects and its JSON would need too much memory.
 wire::Status check_cost(const google::protobuf::Descriptor& type, std::string_view data);
 
 }  // namespace schema::protobuf

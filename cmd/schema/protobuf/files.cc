@@ -77,6 +77,7 @@ wire::Status Files::add(const std::string& name, std::string_view text) {
   const auto serialized = parse_serialized(text);
   wire::Result<FileProto> file = serialized ? *serialized : parse_text(text);
   if (!file) return file.error();
+  if (auto fits = check_names(*file); !fits) return fits;
   if (auto shallow = check_options(*file); !shallow) return shallow;
   add_dependencies(*file);
   file->set_name(name);

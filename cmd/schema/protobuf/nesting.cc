@@ -23,6 +23,19 @@ wire::Error too_deep() {
   return invalid(fmt::format("it is nested deeper than {} levels", kLevelsMax));
 }
 
+// Each type, field and constant gets a copy of the names around it.
+wire::Status check_scope(const pb::RepeatedPtrField<MessageProto>& messages, size_t scope_bytes) {
+  if (scope_bytes > kIdentifierBytesMax)
+    return invalid(
+        fmt::format("a name has more than {} bytes with those around it", kIdentifierBytesMax));
+  for (const MessageProto& message : messages) {
+    if (auto fits = check_scope(message.nested_type(), scope_bytes + 1 + message.name().size());
+        !fits)
+      return fits;
+  }
+  return {};
+}
+
 // `scope` is null for the file itself.
 wire::Status check_groups_among(const std::vector<const pb::FieldDescriptor*>& fields,
                                 const pb::Descriptor* scope) {
@@ -72,6 +85,10 @@ wire::Result<std::string> check_tokens(std::string_view text) {
     follows_dot = token.text == ".";
   }
   return first.value_or("");
+}
+
+wire::Status check_names(const FileProto& file) {
+  return check_scope(file.message_type(), file.package().size());
 }
 
 wire::Status check_options(const pb::Message& part) {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include <google/protobuf/descriptor.h>
+#include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/message.h>
 
 #include "wire/base/result.h"
@@ -13,6 +14,7 @@ namespace schema::protobuf {
 
 // Returns the first token.
 wire::Result<std::string> check_tokens(std::string_view text);
+wire::Status check_names(const google::protobuf::FileDescriptorProto& file);
 // Of a FileDescriptorProto, or a part of one.
 wire::Status check_options(const google::protobuf::Message& part);
 // Each group has a message of its own beside it, as in a text.

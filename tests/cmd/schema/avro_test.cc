@@ -140,6 +140,14 @@ TEST(AvroData, TakesTheBranchThatKeepsTheValue) {
   EXPECT_EQ(round_trip(R"(["float","long"])", "9007199254740993"), R"({"long":9007199254740993})");
   EXPECT_EQ(round_trip(R"(["float","double"])", "0.1234567890123"),
             R"({"double":0.1234567890123})");
+  EXPECT_EQ(round_trip(avro_record(R"({"name":"a","type":["double","long"],"default":1})"), "{}"),
+            R"({"a":{"double":1}})");
+  const std::string decimal = R"({"type":"bytes","logicalType":"decimal","precision":9,"scale":2})";
+  EXPECT_EQ(round_trip(decimal, R"("12.34")"), "12.34");
+  for (const char* wrong : {R"("")", R"("-")", R"("1.2.3")", R"("a")", "0.001"})
+    EXPECT_THAT(avro().encode(decimal, wrong), IsRefusal("decimal")) << wrong;
+  EXPECT_EQ(round_trip(avro_record(R"({"name":"a","default":"1","type":)" + decimal + "}"), "{}"),
+            R"({"a":0.49})");
 }
 
 TEST(AvroText, KeepsANameWithoutNamespaceApartFromItsTwin) {

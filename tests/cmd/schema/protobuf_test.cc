@@ -96,6 +96,8 @@ TEST(ProtobufText, KnowsTheUsualImports) {
 TEST(ProtobufText, RefusesWhatIsNoSchema) {
   EXPECT_THAT(protobuf_kit().text("message {"), IsRefusal("line 1"));
   EXPECT_THAT(protobuf_kit().text(proto3("B b = 1;", "import \"/dev/null\";")), IsRefusal("A.b: "));
+  EXPECT_THAT(protobuf_kit().text(repeated("message " + repeated("A", 400) + " {", 2) + "}}"),
+              IsRefusal("around it"));
   EXPECT_THAT(protobuf_kit().text("edition = \"2023\";"), IsRefusal("editions"));
   EXPECT_THAT(protobuf_kit().text(repeated("message A {", 10'000)), IsRefusal("deeper"));
   const std::string twice = proto3("int32 a = 1; int32 b = 1;");
@@ -214,9 +216,8 @@ TEST(ProtobufData, IsMeasuredBeforeItIsBuilt) {
   for (int number = 1; number <= 2'000; ++number)
     wide += "optional int64 f" + std::to_string(number) + " = " + std::to_string(number) + ";";
   const std::string many = "\0"s + repeated(embedded(1, ""), 100'000) + "\n";
-  for (const char* holder : {"message A { repeated W w = 1; }",
-                             "message A { extensions 1; } extend A { repeated W w = 1; }"})
-    EXPECT_THAT(protobuf_kit().decode(holder + wide + "}", many), IsRefusal("MiB"));
+  EXPECT_THAT(protobuf_kit().decode("message A { repeated W w = 1; }" + wide + "}", many),
+              IsRefusal("MiB"));
   EXPECT_THAT(protobuf_kit().decode(
                   proto3("repeated E e = 1;", "enum E { " + repeated("X", 490) + " = 0; }"),
                   "\0"s + embedded(1, std::string(900'000, '\0'))),
@@ -231,6 +232,25 @@ TEST(ProtobufData, IsMeasuredBeforeItIsBuilt) {
               R"({"a":{"@type":"type.googleapis.com/A"}})");
   }
   EXPECT_THAT(protobuf_kit().decode(holds_any, "\0"s + nested), IsRefusal("levels"));
+}
+
+TEST(ProtobufData, IsRefusedWhereJsonWouldLoseAPart) {
+  const std::string schema =
+      proto2("optional group G = 1 {} extensions 2;") + "extend A { optional int32 e = 2; }";
+  EXPECT_THAT(protobuf_kit().decode(schema, "\0\x0B\x0C"s), IsRefusal("group"));
+  EXPECT_THAT(protobuf_kit().decode(schema, "\0\x10\x01"s), IsRefusal("extension"));
+  EXPECT_THAT(protobuf_kit().encode(schema, R"({"g":{}})"), IsRefusal("group"));
+  const std::string holds_any =
+      proto3("google.protobuf.Any a = 1;", "import \"google/protobuf/any.proto\";");
+  const std::string halves =
+      embedded(1, embedded(1, "type.googleapis.com/A")) + embedded(1, embedded(2, ""));
+  EXPECT_THAT(protobuf_kit().decode(holds_any, "\0"s + halves), IsRefusal("twice"));
+}
+
+TEST(ProtobufData, HasTheBytesOfOtherSerializers) {
+  EXPECT_EQ(
+      protobuf_kit().encode(proto3("int32 a = 1; repeated int32 b = 2;"), R"({"b":[1,2],"a":0})"),
+      "\0\x12\x02\x01\x02"s);
 }
 
 TEST(ProtobufData, BeginsWithTheIndexesOfItsMessage) {
