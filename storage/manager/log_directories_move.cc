@@ -141,7 +141,9 @@ bool LogDirectories::may_promote(const TopicPartition& name) const {
          future.syncs().flushed_offset() >= log->syncs().flushed_offset() &&
          future.log_start_offset() == log->log_start_offset() &&
          found->second.synced_log_start == log->log_start_offset() &&
-         !future.syncs().sync_in_progress();
+         !future.syncs().sync_in_progress() &&
+         // A recovery cannot find the epochs that begin in a gap of compaction.
+         !future.folder().unsynced().epochs;
 }
 
 wire::Result<Log*> LogDirectories::promote_future(const TopicPartition& name) {

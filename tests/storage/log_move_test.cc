@@ -289,6 +289,10 @@ TEST_F(LogMoveTest, IsNotPromotedBeforeItIsAsDurableAsTheLog) {
   ASSERT_TRUE(copy_rest(*directories_).ok());
   EXPECT_FALSE(directories_->may_promote(kName)) << "its log start offset is in no checkpoint";
   ASSERT_TRUE(sync_future(*directories_, disk_).ok());
+
+  directories_->future(kName)->epochs().set_source(log_->leader_epochs());
+  EXPECT_FALSE(directories_->may_promote(kName)) << "the epochs in its gaps are in no file";
+  ASSERT_TRUE(sync_future(*directories_, disk_).ok());
   EXPECT_TRUE(directories_->may_promote(kName));
 }
 
