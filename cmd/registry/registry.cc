@@ -22,9 +22,14 @@ Refusal refusal_of(const wire::Error& error) {
   const Code code = error.code == wire::ErrorCode::kRequestTimedOut ? Code::kTimeout
                     : wire::is_retriable(error.code)                ? Code::kNoLeader
                                                                     : Code::kStoreFailed;
-  const bool is_denied = error.code == wire::ErrorCode::kTopicAuthorizationFailed;
-  return {code, fmt::format("the topic {} cannot be used: {}{}", kSchemasTopic, error.detail,
-                            is_denied ? " Add the brokers' principal to super.users" : "")};
+  const char* const advice =
+      error.code == wire::ErrorCode::kTopicAuthorizationFailed
+          ? " Add the brokers' principal to super.users"
+      : error.code == wire::ErrorCode::kNetworkException
+          ? ". The registry connects and logs in as brokers do with each other"
+          : "";
+  return {code,
+          fmt::format("the topic {} cannot be used: {}{}", kSchemasTopic, error.detail, advice)};
 }
 
 wire::Error still_reading() {
@@ -113,7 +118,7 @@ std::optional<http::ServerResponse> Registry::read(const http::ServerRequest& re
          Steady::now() < arrival + kReadWait) {
     lock.unlock();
     std::this_thread::sleep_for(kRetryPause);
-    fresh = catch_up(Patience::kShort);
+    fresh = catch_up(Patience::kFull);
     lock.lock();
   }
   if (!is_loaded_) return response_to(request, refusal_of(fresh ? still_reading() : fresh.error()));

@@ -57,8 +57,8 @@ http::ServerResponse redpanda_http_answer(const http::ServerRequest& request) {
   http::ServerResponse response{.status = is_ready ? 200 : 404, .content_type = "application/json"};
   response.body.emplace_back(
       is_ready ? "{\"status\": \"ready\"}\n"
-               : "{\"code\": 404, \"message\": \"This is Odradek, which has no admin API, schema "
-                 "registry or HTTP proxy\"}\n");
+               : "{\"code\": 404, \"message\": \"This is Odradek, which has no admin API or HTTP "
+                 "proxy. --schema-registry-addr starts its schema registry\"}\n");
   return response;
 }
 

@@ -66,7 +66,9 @@ wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string
   if (auto fits = check_cost(type, data); !fits) return fits.error();
   pb::DynamicMessageFactory factory;
   const std::unique_ptr<pb::Message> message(factory.GetPrototype(&type)->New());
-  if (!message->ParseFromArray(data.data(), static_cast<int>(data.size())))
+  // The whole parse would list the path of each required field that is missing.
+  if (!message->ParsePartialFromArray(data.data(), static_cast<int>(data.size())) ||
+      !message->IsInitialized())
     return invalid(fmt::format("the data is no {}", std::string(type.full_name())));
   pb::util::JsonPrintOptions options;
   options.preserve_proto_field_names = true;
@@ -101,7 +103,9 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
   if (type == nullptr || type->file() != &file || type->options().map_entry())
     return invalid(fmt::format("the schema has no message {}", message));
   // The library's parser takes more than JSON, and has other limits.
-  if (const auto value = Json::parse(json); !value) return value.error();
+  const auto tree = Json::parse(json);
+  if (!tree) return tree.error();
+  if (auto fits = check_cost(*type, *tree); !fits) return fits.error();
   // To bytes first, so that the message is measured before it is built.
   const std::string prefix = "type.googleapis.com";
   const std::unique_ptr<pb::util::TypeResolver> types(
@@ -114,7 +118,7 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
   // Packed and without zeros, as other serializers write it: equal keys must have equal bytes.
   pb::DynamicMessageFactory factory;
   const std::unique_ptr<pb::Message> value(factory.GetPrototype(type)->New());
-  if (!value->ParseFromString(data))
+  if (!value->ParsePartialFromString(data) || !value->IsInitialized())
     return invalid(fmt::format("the value is no {}", std::string(type->full_name())));
   return indexes_of(*type) + value->SerializeAsString();
 }

@@ -109,7 +109,27 @@ class CostWalk {
   absl::flat_hash_map<const void*, size_t> sizes_;  // of messages and enums
 };
 
+// The parser keeps a copy of a value for each Any around it.  In a FieldMask, "a(b,c)" repeats the "a".
+size_t parser_bytes(const Json& value, size_t copies, bool has_masks) {
+  constexpr size_t kBytesPerValue = 160;
+  const std::string& text = value.text();
+  size_t bytes = copies * (kBytesPerValue + value.name().size() + text.size());
+  if (has_masks && text.find('(') != std::string::npos)
+    bytes += text.size() * static_cast<size_t>(std::ranges::count_if(
+                               text, [](char c) { return c == ',' || c == '('; }));
+  if (value.find("@type") != nullptr) ++copies;
+  for (const Json& item : value.items()) bytes += parser_bytes(item, copies, has_masks);
+  return bytes;
+}
+
 }  // namespace
+
+wire::Status check_cost(const pb::Descriptor& type, const Json& value) {
+  const bool has_masks =
+      type.file()->pool()->FindMessageTypeByName("google.protobuf.FieldMask") != nullptr;
+  if (parser_bytes(value, 0, has_masks) <= kMessageMemoryMax) return {};
+  return invalid(fmt::format("its JSON needs more than {} MiB", kMessageMemoryMax >> 20));
+}
 
 wire::Status check_cost(const pb::Descriptor& type, std::string_view data) {
   return CostWalk(*type.file()->pool()).visit(type, data, 0);

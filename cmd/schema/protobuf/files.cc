@@ -65,6 +65,7 @@ wire::Status Files::read(std::string_view text, const std::vector<Import>& impor
   }
   if (auto added = add(kMainName, text); !added) return added;
   for (const FileProto& file : files_) index(file);
+  has_imitation_ |= types_.contains("google.protobuf");
   if (!repeated_name_.empty()) return invalid(repeated_name_ + " is defined twice");
   for (const MessageProto& message : main().message_type()) {
     if (auto valid = check(message, main().package(), origin); !valid) return valid;
@@ -79,6 +80,7 @@ wire::Status Files::add(const std::string& name, std::string_view text) {
   if (!file) return file.error();
   if (auto fits = check_names(*file); !fits) return fits;
   if (auto shallow = check_options(*file); !shallow) return shallow;
+  has_imitation_ |= file->package() == "google.protobuf";
   add_dependencies(*file);
   file->set_name(name);
   by_name_[name] = &files_.emplace_back(*std::move(file));

@@ -44,6 +44,9 @@ class Files {
   // By the rules of C++.  `scope` is the package or the message in which the name stands.
   const NamedType* find(std::string_view name, std::string_view scope) const;
 
+  // The library converts the types of google.protobuf to JSON in its own way, whatever fields they have.
+  bool has_imitation() const { return has_imitation_; }
+
   struct Linked {
     std::unique_ptr<pb::DescriptorPool> pool;
     const pb::FileDescriptor* main = nullptr;
@@ -62,6 +65,7 @@ class Files {
   absl::flat_hash_map<std::string, const FileProto*> by_name_;
   absl::flat_hash_map<std::string, NamedType> types_;
   std::string repeated_name_;
+  bool has_imitation_ = false;
 };
 
 // The syntax is empty if the text names none.

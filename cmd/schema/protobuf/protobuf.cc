@@ -31,17 +31,23 @@ class ProtobufSchema final : public Schema {
     return compare(files_, static_cast<const ProtobufSchema&>(writer).files_);
   }
   wire::Result<std::string> decode(std::string_view data) const override {
-    if (!linked()) return linked().error();
+    if (auto usable = check_usable(); !usable) return usable.error();
     return protobuf::decode(*linked()->main, data);
   }
   wire::Result<std::string> encode(std::string_view json, std::string_view message) const override {
-    if (!linked()) return linked().error();
+    if (auto usable = check_usable(); !usable) return usable.error();
     return protobuf::encode(*linked()->main, json, message);
   }
 
   Files& files() { return files_; }
 
  private:
+  wire::Status check_usable() const {
+    if (files_.has_imitation())
+      return invalid("the schema has types of its own in google.protobuf");
+    return linked() ? wire::Status() : linked().error();
+  }
+
   const wire::Result<Files::Linked>& linked() const {
     std::call_once(is_linked_, [this] { linked_.emplace(files_.link()); });
     return *linked_;

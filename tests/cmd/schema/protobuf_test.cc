@@ -247,6 +247,24 @@ TEST(ProtobufData, IsRefusedWhereJsonWouldLoseAPart) {
   EXPECT_THAT(protobuf_kit().decode(holds_any, "\0"s + halves), IsRefusal("twice"));
 }
 
+TEST(ProtobufData, IsKeptFromWhatTheLibraryDoesNotSurvive) {
+  for (const char* schema :
+       {"package google.protobuf; message Struct { optional int32 fields = 1; }",
+        "package google; message protobuf { message Struct {} }"})
+    EXPECT_THAT(protobuf_kit().decode(schema, "\0\x08\x01"s), IsRefusal("of its own"));
+  const std::string schema =
+      proto3("google.protobuf.FieldMask m = 1; google.protobuf.Any a = 2; repeated int32 n = 3;",
+             R"(import "google/protobuf/field_mask.proto"; import "google/protobuf/any.proto";)");
+  EXPECT_THAT(protobuf_kit().encode(schema, R"({"m":")" + repeated("a", 30'000) + "(" +
+                                                repeated("b,", 20'000) + "b)\"}"),
+              IsRefusal("MiB"));
+  EXPECT_THAT(protobuf_kit().encode(
+                  schema, repeated(R"({"a":)", 90) + R"({"n":[)" + repeated("1,", 20'000) + "1]" +
+                              repeated(R"(,"@type":"type.googleapis.com/A"})", 90) + "}"),
+              IsRefusal("MiB"));
+  EXPECT_THAT(protobuf_kit().decode(proto2("required int32 a = 1;"), "\0"s), IsRefusal("is no A"));
+}
+
 TEST(ProtobufData, HasTheBytesOfOtherSerializers) {
   EXPECT_EQ(
       protobuf_kit().encode(proto3("int32 a = 1; repeated int32 b = 2;"), R"({"b":[1,2],"a":0})"),
