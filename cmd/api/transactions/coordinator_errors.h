@@ -18,10 +18,11 @@ inline constexpr int16_t kFencedVersion = 2;
 inline wire::ErrorCode known_to_client(const Services& services, wire::ErrorCode error,
                                        int16_t version, int16_t fenced_version) {
   using wire::ErrorCode;
-  // A coordinator that wakes from a pause judges by what it knew before, and these errors end a producer.
-  const bool is_fatal = error == ErrorCode::kProducerFenced ||
-                        error == ErrorCode::kInvalidTxnState ||
-                        error == ErrorCode::kInvalidProducerIdMapping;
+  // A coordinator that wakes from a pause judges by what it knew before, and these errors end a producer
+  // or its transaction.
+  const bool is_fatal =
+      error == ErrorCode::kProducerFenced || error == ErrorCode::kInvalidTxnState ||
+      error == ErrorCode::kInvalidProducerIdMapping || error == ErrorCode::kTransactionAbortable;
   if (is_fatal && services.coordinators.may_be_replaced()) return ErrorCode::kNotCoordinator;
   const bool is_new = error == ErrorCode::kProducerFenced && version < fenced_version;
   return is_new ? ErrorCode::kInvalidProducerEpoch : error;

@@ -76,6 +76,17 @@ TEST_F(TransactionHandlersTest, ACoordinatorThatMayBeReplacedEndsNoProducer) {
   EXPECT_EQ(call(handle_end_txn, request, 3).error_code, ErrorCode::kNotCoordinator);
   ++request.producer_epoch;
   EXPECT_EQ(call(handle_end_txn, request, 3).error_code, ErrorCode::kNotCoordinator);
+
+  wire::AddPartitionsToTxnRequest verify;
+  auto& transaction = verify.transactions.emplace_back();
+  transaction.transactional_id = "tx";
+  transaction.producer_id = known.id;
+  transaction.producer_epoch = known.epoch;
+  transaction.verify_only = true;
+  transaction.topics.push_back({"topic", {0}, {}});
+  const auto verified = call(handle_add_partitions_to_txn, verify, 5).results_by_transaction;
+  EXPECT_EQ(verified.at(0).topic_results.at(0).results_by_partition.at(0).partition_error_code,
+            ErrorCode::kNotCoordinator);
 }
 
 TEST_F(TransactionHandlersTest, OldClientsHearOfFencingAsOfAnInvalidEpoch) {
