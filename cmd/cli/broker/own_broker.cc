@@ -135,7 +135,17 @@ int ask_probe(const BrokerConfig& config, const std::string& path) {
   http::Request request;
   request.url = {
       .host = own_host(where->host), .port = std::to_string(where->port), .target = path};
-  const auto response = http::send(request, {.timeout_ms = kProbeTimeoutMs});
+  http::ClientOptions options{.timeout_ms = kProbeTimeoutMs};
+  for (const Endpoint& endpoint : config.listeners()) {
+    if (!wire::equals_ignore_case(endpoint.listener,
+                                  config.get_string("odradek.http.tls.listener")))
+      continue;
+    const auto security = security_towards(endpoint, config);
+    if (!security.ok()) return fail(security.error());
+    if (*security != nullptr) options.tls = (*security)->tls;
+  }
+  request.url.has_tls = options.tls != nullptr;
+  const auto response = http::send(request, options);
   if (!response.ok())
     return fail(fmt::format("{}{}: {}", request.url.authority(), path, response.error().detail));
   if (response->status == 200) return kDone;

@@ -229,10 +229,12 @@ void print_cluster(const UpOptions& options, const Layout& layout, const DevSecr
   }
   std::printf("Clients: bootstrap.servers=%s\n", wire::join(bootstrap, ",").c_str());
   std::vector<std::string> urls;
-  for (const uint16_t port : layout.http_ports)
-    urls.push_back(fmt::format("http://127.0.0.1:{}", port));
   if (const auto settings = parse_settings(options.broker.settings);
       settings.ok() && !settings->contains("odradek.http.listener")) {
+    const auto keys = settings->find("odradek.http.tls.listener");
+    const char* const scheme = keys == settings->end() || keys->second.empty() ? "http" : "https";
+    for (const uint16_t port : layout.http_ports)
+      urls.push_back(fmt::format("{}://127.0.0.1:{}", scheme, port));
     std::printf("HTTP: %s\n", wire::join(urls, ",").c_str());
     const auto console = settings->find("odradek.http.console");
     if (console == settings->end() || wire::equals_ignore_case(console->second, "true"))

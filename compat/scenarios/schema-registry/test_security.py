@@ -5,6 +5,7 @@ import json
 import ssl
 import urllib.error
 import urllib.request
+from pathlib import Path
 
 import pytest
 from odradek.testing import Broker
@@ -36,7 +37,7 @@ def test_a_port_with_tls_speaks_nothing_else() -> None:
         urllib.request.urlopen(urls(broker)[0].replace('https', 'http') + '/subjects', timeout=SECONDS)
 
 
-def test_the_console_and_the_controls_have_tls() -> None:
+def test_the_console_the_probes_and_the_controls_have_tls(tmp_path: Path) -> None:
     with Broker({'odradek.http.tls.listener': 'SASL_SSL'}, 'orders', secure=True, schema_registry=True) as broker:
         assert broker.login
         assert broker.http_urls[0].startswith('https://')
@@ -45,6 +46,9 @@ def test_the_console_and_the_controls_have_tls() -> None:
         assert json.load(urllib.request.urlopen(request, timeout=SECONDS, context=ssl.create_default_context(cafile=broker.login.authority)))['user'] == 'dev'
         with pytest.raises(urllib.error.URLError, match='CERTIFICATE_VERIFY_FAILED'):
             urllib.request.urlopen(request, timeout=SECONDS)
+        (tmp_path / 'server.properties').write_text(f'listeners=SSL://{broker.bootstrap_servers}\ninter.broker.listener.name=SSL\nodradek.http.tls.listener=SSL\n'
+                                                    f'odradek.http.listener={broker.http_urls[0].removeprefix("https://")}\n')
+        command(broker, 'healthcheck', '--ready', '-c', str(tmp_path / 'server.properties'))
         register(broker, 'a', numbered(1))
         command(broker, 'reset')
         assert call(broker, 'GET', '/subjects') == []
