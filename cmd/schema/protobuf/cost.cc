@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -33,7 +34,8 @@ class CostWalk {
       return invalid(fmt::format("it has more than {} levels", kMessageDepthMax));
     if (auto fits = spend(object_bytes(type)); !fits) return fits;
     std::string_view any_parts[2];
-    std::set<int> single_messages;
+    std::set<int> seen;
+    int previous = 0;
     while (!data.empty()) {
       const uint64_t tag = take_unsigned_varint(data).value_or(7);
       const auto number = static_cast<int>(static_cast<uint32_t>(tag) >> 3);
@@ -48,12 +50,18 @@ class CostWalk {
       if (field == nullptr) continue;
       if (auto fits = spend(field->full_name().size() + name_bytes(*field) * value->size()); !fits)
         return fits;
+      // The parser would merge two messages, and join the type of one Any to the value of another.  Within an
+      // Any nothing is merged, and the JSON would have a name twice.
+      const bool is_message = field->message_type() != nullptr;
+      const bool continues = std::exchange(previous, number) == number && field->is_repeated() &&
+                             !(field->is_packable() && wire_type == WireType::kSized);
+      const bool must_be_whole =
+          anys_ > 0 || (any_ != nullptr && is_message && !field->is_repeated());
+      if (must_be_whole && !seen.insert(number).second && !continues)
+        return refuse(fmt::format(" that JSON can show: it has the field {} twice", number));
       if (wire_type != WireType::kSized) continue;
       if (&type == any_ && (number == 1 || number == 2)) any_parts[number - 1] = *value;
-      if (field->message_type() == nullptr) continue;
-      // The parser would merge them, and join the type of one Any to the value of another.
-      if (any_ != nullptr && !field->is_repeated() && !single_messages.insert(number).second)
-        return refuse(fmt::format(": it has the field {} twice", number));
+      if (!is_message) continue;
       if (auto fits = visit(*field->message_type(), *value, depth + 1); !fits) return fits;
     }
     return &type == any_ ? visit_packed(any_parts[0], any_parts[1], depth + 1) : wire::Status();
@@ -69,8 +77,11 @@ class CostWalk {
   wire::Status visit_packed(std::string_view url, std::string_view data, size_t depth) {
     const pb::Descriptor* const type =
         pool_.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
-    const wire::Status fits = spend(data.size());  // each level has a copy
-    return fits && type != nullptr ? visit(*type, data, depth) : fits;
+    wire::Status fits = spend(data.size());  // each level has a copy
+    ++anys_;
+    if (fits && type != nullptr) fits = visit(*type, data, depth);
+    --anys_;
+    return fits;
   }
 
   size_t object_bytes(const pb::Descriptor& type) {
@@ -106,29 +117,83 @@ class CostWalk {
   const pb::DescriptorPool& pool_;
   const pb::Descriptor* const any_;  // null if the schema has none
   size_t bytes_ = 0;
+  size_t anys_ = 0;                                 // around the message that is visited
   absl::flat_hash_map<const void*, size_t> sizes_;  // of messages and enums
 };
 
-// The parser keeps a copy of a value for each Any around it.  In a FieldMask, "a(b,c)" repeats the "a".
-size_t parser_bytes(const Json& value, size_t copies, bool has_masks) {
-  constexpr size_t kBytesPerValue = 160;
-  const std::string& text = value.text();
-  size_t bytes = copies * (kBytesPerValue + value.name().size() + text.size());
-  if (has_masks && text.find('(') != std::string::npos)
-    bytes += text.size() * static_cast<size_t>(std::ranges::count_if(
-                               text, [](char c) { return c == ',' || c == '('; }));
-  if (value.find("@type") != nullptr) ++copies;
-  for (const Json& item : value.items()) bytes += parser_bytes(item, copies, has_masks);
-  return bytes;
-}
+// The library's parser of JSON goes on behind an error, keeps a copy of a value for each Any around it, and takes
+// "a(b,c)" in a FieldMask for "a.b,a.c".
+class JsonWalk {
+ public:
+  // `type` is null for a value that is no message.
+  wire::Status visit(const pb::Descriptor* type, const Json& value, size_t copies) {
+    constexpr size_t kBytesPerValue = 160;
+    bytes_ += copies * (kBytesPerValue + value.name().size() + value.text().size());
+    if (type != nullptr && value.is_object())
+      bytes_ += kBytesPerField * static_cast<size_t>(type->field_count());
+    if (bytes_ > kMessageMemoryMax)
+      return invalid(fmt::format("its JSON needs more than {} MiB", kMessageMemoryMax >> 20));
+    const std::string_view name =
+        type == nullptr ? std::string_view() : std::string_view(type->full_name());
+    if (name == "google.protobuf.FieldMask" && value.text().find('(') != std::string::npos)
+      return invalid("a FieldMask is a list of paths, without parentheses");
+    if (name == kAnyName && value.is_object()) return visit_any(*type, value, copies + 1);
+    if (name == "google.protobuf.Struct" || name == "google.protobuf.Value") type = nullptr;
+    return type != nullptr && value.is_object() ? visit_fields(*type, value, copies)
+                                                : visit_all(type, value, copies);
+  }
+
+ private:
+  wire::Status visit_all(const pb::Descriptor* type, const Json& holder, size_t copies) {
+    for (const Json& item : holder.items()) {
+      if (auto fits = visit(type, item, copies); !fits) return fits;
+    }
+    return {};
+  }
+
+  wire::Status visit_any(const pb::Descriptor& any, const Json& value, size_t copies) {
+    const std::string& url = value["@type"].text();
+    const pb::Descriptor* const type =
+        any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
+    // Those with a JSON of their own stand in the member "value".
+    const bool is_wrapped = type == nullptr || (type->file()->package() == "google.protobuf" &&
+                                                value.find("value") != nullptr);
+    return is_wrapped ? visit_all(type, value, copies) : visit_fields(*type, value, copies);
+  }
+
+  wire::Status visit_fields(const pb::Descriptor& type, const Json& value, size_t copies) {
+    size_t known = value.find("@type") != nullptr ? 1 : 0;
+    for (int at = 0; at < type.field_count(); ++at) {
+      const pb::FieldDescriptor& field = *type.field(at);
+      const Json* member = value.find(field.json_name());
+      if (member == nullptr) member = value.find(field.name());
+      if (field.is_required() && (member == nullptr || member->is_null()))
+        return invalid(fmt::format("the field {} is required", std::string(field.full_name())));
+      if (member == nullptr) continue;
+      ++known;
+      auto fits = field.is_map() && member->is_object()
+                      ? visit_all(field.message_type()->field(1)->message_type(), *member, copies)
+                      : visit(field.message_type(), *member, copies);
+      if (!fits) return fits;
+    }
+    if (known >= value.items().size()) return {};
+    for (const Json& member : value.items()) {
+      if (type.FindFieldByName(member.name()) == nullptr &&
+          type.FindFieldByCamelcaseName(member.name()) == nullptr)
+        return invalid(
+            fmt::format("{} has no field {:.80}", std::string(type.full_name()), member.name()));
+    }
+    return invalid(
+        fmt::format("a field of {} is given under two names", std::string(type.full_name())));
+  }
+
+  size_t bytes_ = 0;
+};
 
 }  // namespace
 
 wire::Status check_cost(const pb::Descriptor& type, const Json& value) {
-  const bool has_masks =
-      type.file()->pool()->FindMessageTypeByName("google.protobuf.FieldMask") != nullptr;
-  if (parser_bytes(value, 0, has_masks) <= kMessageMemoryMax) return {};
-  return invalid(fmt::format("its JSON needs more than {} MiB", kMessageMemoryMax >> 20));
+  return JsonWalk().visit(&type, value, 0);
 }
 
 wire::Status check_cost(const pb::Descriptor& type, std::string_view data) {

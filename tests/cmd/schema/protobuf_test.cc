@@ -257,11 +257,21 @@ TEST(ProtobufData, IsKeptFromWhatTheLibraryDoesNotSurvive) {
              R"(import "google/protobuf/field_mask.proto"; import "google/protobuf/any.proto";)");
   EXPECT_THAT(protobuf_kit().encode(schema, R"({"m":")" + repeated("a", 30'000) + "(" +
                                                 repeated("b,", 20'000) + "b)\"}"),
-              IsRefusal("MiB"));
+              IsRefusal("parentheses"));
   EXPECT_THAT(protobuf_kit().encode(
                   schema, repeated(R"({"a":)", 90) + R"({"n":[)" + repeated("1,", 20'000) + "1]" +
                               repeated(R"(,"@type":"type.googleapis.com/A"})", 90) + "}"),
               IsRefusal("MiB"));
+  EXPECT_THAT(
+      protobuf_kit().encode(
+          schema,
+          R"json({"a":{"@type":"type.googleapis.com/google.protobuf.FieldMask","value":"a(b)"}})json"),
+      IsRefusal("parentheses"));
+  const std::string split =
+      embedded(1, "type.googleapis.com/A") + embedded(2, embedded(3, "\1") + embedded(3, "\2"));
+  EXPECT_THAT(protobuf_kit().decode(schema, "\0"s + embedded(2, split)), IsRefusal("twice"));
+  EXPECT_THAT(protobuf_kit().encode(proto2("required int32 a = 1;"), "{}"),
+              IsRefusal("A.a is required"));
   EXPECT_THAT(protobuf_kit().decode(proto2("required int32 a = 1;"), "\0"s), IsRefusal("is no A"));
 }
 
