@@ -8,12 +8,11 @@
 #include <fmt/core.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/json_util.h>
-#include <google/protobuf/util/type_resolver.h>
-#include <google/protobuf/util/type_resolver_util.h>
 
 #include "cmd/schema/json.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/files.h"
+#include "cmd/schema/protobuf/json_reader.h"
 #include "cmd/schema/varint.h"
 
 namespace schema::protobuf {
@@ -102,25 +101,13 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
   }
   if (type == nullptr || type->file() != &file || type->options().map_entry())
     return invalid(fmt::format("the schema has no message {}", message));
-  // The library's parser takes more than JSON, and has other limits.
   const auto tree = Json::parse(json);
   if (!tree) return tree.error();
-  if (auto fits = check_cost(*type, *tree); !fits) return fits.error();
-  // To bytes first, so that the message is measured before it is built.
-  const std::string prefix = "type.googleapis.com";
-  const std::unique_ptr<pb::util::TypeResolver> types(
-      pb::util::NewTypeResolverForDescriptorPool(prefix, file.pool()));
-  std::string data;
-  const auto status = pb::util::JsonToBinaryString(
-      types.get(), prefix + "/" + std::string(type->full_name()), std::string(json), &data);
-  if (!status.ok()) return invalid(std::string(status.message()));
-  if (auto fits = check_cost(*type, data); !fits) return fits.error();
-  // Packed and without zeros, as other serializers write it: equal keys must have equal bytes.
-  pb::DynamicMessageFactory factory;
-  const std::unique_ptr<pb::Message> value(factory.GetPrototype(type)->New());
-  if (!value->ParsePartialFromString(data) || !value->IsInitialized())
-    return invalid(fmt::format("the value is no {}", std::string(type->full_name())));
-  return indexes_of(*type) + value->SerializeAsString();
+  const auto data = serialize_json(*type, *tree);
+  if (!data) return data.error();
+  // What is written must be readable.
+  if (auto fits = check_cost(*type, *data); !fits) return fits.error();
+  return indexes_of(*type) + *data;
 }
 
 }  // namespace schema::protobuf

@@ -12,13 +12,6 @@
 namespace schema::protobuf {
 namespace {
 
-constexpr size_t kMessageMemoryMax = size_t{128} << 20;
-constexpr size_t kBytesPerField = 32;
-constexpr size_t kBytesPerMap = 160;
-constexpr size_t kMessageDepthMax =
-    100;  // as the library's parser, which does not look into an Any
-constexpr char kAnyName[] = "google.protobuf.Any";
-
 enum class WireType : uint8_t { kVarint, kFixed64, kSized, kGroup, kGroupEnd, kFixed32 };
 
 class CostWalk {
@@ -32,7 +25,7 @@ class CostWalk {
     };
     if (depth > kMessageDepthMax)
       return invalid(fmt::format("it has more than {} levels", kMessageDepthMax));
-    if (auto fits = spend(object_bytes(type)); !fits) return fits;
+    if (auto fits = spend(size_of(type)); !fits) return fits;
     std::string_view any_parts[2];
     std::set<int> seen;
     int previous = 0;
@@ -84,10 +77,9 @@ class CostWalk {
     return fits;
   }
 
-  size_t object_bytes(const pb::Descriptor& type) {
-    const auto [known, is_new] = sizes_.try_emplace(&type, kBytesPerField);
-    for (int at = 0; is_new && at < type.field_count(); ++at)
-      known->second += type.field(at)->is_map() ? kBytesPerMap : kBytesPerField;
+  size_t size_of(const pb::Descriptor& type) {
+    const auto [known, is_new] = sizes_.try_emplace(&type);
+    if (is_new) known->second = object_bytes(type);
     return known->second;
   }
 
@@ -121,79 +113,15 @@ class CostWalk {
   absl::flat_hash_map<const void*, size_t> sizes_;  // of messages and enums
 };
 
-// The library's parser of JSON goes on behind an error, keeps a copy of a value for each Any around it, and takes
-// "a(b,c)" in a FieldMask for "a.b,a.c".
-class JsonWalk {
- public:
-  // `type` is null for a value that is no message.
-  wire::Status visit(const pb::Descriptor* type, const Json& value, size_t copies) {
-    constexpr size_t kBytesPerValue = 160;
-    bytes_ += copies * (kBytesPerValue + value.name().size() + value.text().size());
-    if (type != nullptr && value.is_object())
-      bytes_ += kBytesPerField * static_cast<size_t>(type->field_count());
-    if (bytes_ > kMessageMemoryMax)
-      return invalid(fmt::format("its JSON needs more than {} MiB", kMessageMemoryMax >> 20));
-    const std::string_view name =
-        type == nullptr ? std::string_view() : std::string_view(type->full_name());
-    if (name == "google.protobuf.FieldMask" && value.text().find('(') != std::string::npos)
-      return invalid("a FieldMask is a list of paths, without parentheses");
-    if (name == kAnyName && value.is_object()) return visit_any(*type, value, copies + 1);
-    if (name == "google.protobuf.Struct" || name == "google.protobuf.Value") type = nullptr;
-    return type != nullptr && value.is_object() ? visit_fields(*type, value, copies)
-                                                : visit_all(type, value, copies);
-  }
-
- private:
-  wire::Status visit_all(const pb::Descriptor* type, const Json& holder, size_t copies) {
-    for (const Json& item : holder.items()) {
-      if (auto fits = visit(type, item, copies); !fits) return fits;
-    }
-    return {};
-  }
-
-  wire::Status visit_any(const pb::Descriptor& any, const Json& value, size_t copies) {
-    const std::string& url = value["@type"].text();
-    const pb::Descriptor* const type =
-        any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
-    // Those with a JSON of their own stand in the member "value".
-    const bool is_wrapped = type == nullptr || (type->file()->package() == "google.protobuf" &&
-                                                value.find("value") != nullptr);
-    return is_wrapped ? visit_all(type, value, copies) : visit_fields(*type, value, copies);
-  }
-
-  wire::Status visit_fields(const pb::Descriptor& type, const Json& value, size_t copies) {
-    size_t known = value.find("@type") != nullptr ? 1 : 0;
-    for (int at = 0; at < type.field_count(); ++at) {
-      const pb::FieldDescriptor& field = *type.field(at);
-      const Json* member = value.find(field.json_name());
-      if (member == nullptr) member = value.find(field.name());
-      if (field.is_required() && (member == nullptr || member->is_null()))
-        return invalid(fmt::format("the field {} is required", std::string(field.full_name())));
-      if (member == nullptr) continue;
-      ++known;
-      auto fits = field.is_map() && member->is_object()
-                      ? visit_all(field.message_type()->field(1)->message_type(), *member, copies)
-                      : visit(field.message_type(), *member, copies);
-      if (!fits) return fits;
-    }
-    if (known >= value.items().size()) return {};
-    for (const Json& member : value.items()) {
-      if (type.FindFieldByName(member.name()) == nullptr &&
-          type.FindFieldByCamelcaseName(member.name()) == nullptr)
-        return invalid(
-            fmt::format("{} has no field {:.80}", std::string(type.full_name()), member.name()));
-    }
-    return invalid(
-        fmt::format("a field of {} is given under two names", std::string(type.full_name())));
-  }
-
-  size_t bytes_ = 0;
-};
-
 }  // namespace
 
-wire::Status check_cost(const pb::Descriptor& type, const Json& value) {
-  return JsonWalk().visit(&type, value, 0);
+size_t object_bytes(const pb::Descriptor& type) {
+  constexpr size_t kBytesPerField = 32;
+  constexpr size_t kBytesPerMap = 160;
+  size_t bytes = kBytesPerField;
+  for (int at = 0; at < type.field_count(); ++at)
+    bytes += type.field(at)->is_map() ? kBytesPerMap : kBytesPerField;
+  return bytes;
 }
 
 wire::Status check_cost(const pb::Descriptor& type, std::string_view data) {

@@ -6,14 +6,18 @@
 
 #include <google/protobuf/descriptor.h>
 
-#include "cmd/schema/json.h"
 #include "wire/base/result.h"
 
 namespace schema::protobuf {
 
+inline constexpr size_t kMessageMemoryMax = size_t{128} << 20;
+// As the library's parser, which does not look into an Any.
+inline constexpr size_t kMessageDepthMax = 100;
+inline constexpr char kAnyName[] = "google.protobuf.Any";
+
+// About what an empty message takes.
+size_t object_bytes(const google::protobuf::Descriptor& type);
 // Fails if the data is malformed or too deep, has a group or an extension, or if its objects and its JSON would need too much memory.
 wire::Status check_cost(const google::protobuf::Descriptor& type, std::string_view data);
-// Fails if the library's parser of JSON would need too much memory.
-wire::Status check_cost(const google::protobuf::Descriptor& type, const Json& value);
 
 }  // namespace schema::protobuf

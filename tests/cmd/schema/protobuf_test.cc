@@ -257,22 +257,38 @@ TEST(ProtobufData, IsKeptFromWhatTheLibraryDoesNotSurvive) {
              R"(import "google/protobuf/field_mask.proto"; import "google/protobuf/any.proto";)");
   EXPECT_THAT(protobuf_kit().encode(schema, R"({"m":")" + repeated("a", 30'000) + "(" +
                                                 repeated("b,", 20'000) + "b)\"}"),
-              IsRefusal("parentheses"));
+              IsRefusal("is no FieldMask"));
   EXPECT_THAT(protobuf_kit().encode(
                   schema, repeated(R"({"a":)", 90) + R"({"n":[)" + repeated("1,", 20'000) + "1]" +
                               repeated(R"(,"@type":"type.googleapis.com/A"})", 90) + "}"),
-              IsRefusal("MiB"));
+              IsRefusal("levels"));
   EXPECT_THAT(
       protobuf_kit().encode(
           schema,
           R"json({"a":{"@type":"type.googleapis.com/google.protobuf.FieldMask","value":"a(b)"}})json"),
-      IsRefusal("parentheses"));
+      IsRefusal("is no FieldMask"));
   const std::string split =
       embedded(1, "type.googleapis.com/A") + embedded(2, embedded(3, "\1") + embedded(3, "\2"));
   EXPECT_THAT(protobuf_kit().decode(schema, "\0"s + embedded(2, split)), IsRefusal("twice"));
   EXPECT_THAT(protobuf_kit().encode(proto2("required int32 a = 1;"), "{}"),
               IsRefusal("A.a is required"));
   EXPECT_THAT(protobuf_kit().decode(proto2("required int32 a = 1;"), "\0"s), IsRefusal("is no A"));
+}
+
+TEST(ProtobufData, TakesTheJsonOfEachType) {
+  const std::string schema = proto3(
+      "map<bool, E> m = 1; oneof o { uint64 u = 2; bytes b = 3; } repeated float f = 4; "
+      "google.protobuf.ListValue l = 5;"
+      "google.protobuf.Int32Value w = 6; google.protobuf.Duration d = 7;",
+      R"(enum E { X = 0; Y = 1; } import "google/protobuf/struct.proto"; import "google/protobuf/wrappers.proto";)"
+      R"(import "google/protobuf/duration.proto";)");
+  const std::string json =
+      R"({"m":{"true":"Y"},"u":"18446744073709551615","f":[1.5,"NaN"],"l":[{"a":null},"x"],"w":0,"d":"1s"})";
+  EXPECT_EQ(protobuf_kit().decode(schema, protobuf_kit().encode(schema, json)), json);
+  for (const char* wrong : {R"({"u":-1})", R"({"u":1.5})", R"({"u":1,"b":""})", R"({"b":"!"})",
+                            R"({"f":1})", R"({"f":[null]})", R"({"f":[1e39]})",
+                            R"({"m":{"yes":"Y"}})", R"({"m":{"true":"Z"}})", R"({"d":1})"})
+    EXPECT_THAT(protobuf_kit().encode(schema, wrong), IsRefusal("error: /")) << wrong;
 }
 
 TEST(ProtobufData, HasTheBytesOfOtherSerializers) {

@@ -1,0 +1,263 @@
+#include "cmd/schema/protobuf/json_reader.h"
+
+#include <cmath>
+#include <map>
+#include <set>
+
+#include <fmt/core.h>
+#include <google/protobuf/dynamic_message.h>
+#include <google/protobuf/util/json_util.h>
+
+#include "absl/strings/escaping.h"
+#include "absl/strings/numbers.h"
+#include "cmd/schema/protobuf/cost.h"
+#include "cmd/schema/protobuf/files.h"
+
+namespace schema::protobuf {
+namespace {
+
+using Field = pb::FieldDescriptor;
+
+// The JSON that a type has.
+enum class Shape : uint8_t { kFields, kAny, kValue, kFirstField, kText };
+
+Shape shape_of(const pb::Descriptor& type) {
+  if (type.file()->package() != "google.protobuf") return Shape::kFields;
+  const std::string_view name = type.name();
+  if (name == "Any") return Shape::kAny;
+  if (name == "Value") return Shape::kValue;
+  if (name == "Timestamp" || name == "Duration" || name == "FieldMask") return Shape::kText;
+  const bool is_wrapper = type.file()->name() == "google/protobuf/wrappers.proto";
+  return is_wrapper || name == "Struct" || name == "ListValue" ? Shape::kFirstField
+                                                               : Shape::kFields;
+}
+
+bool takes_null(const Field& field) {
+  return field.enum_type() != nullptr
+             ? field.enum_type()->full_name() == "google.protobuf.NullValue"
+             : field.message_type() != nullptr && shape_of(*field.message_type()) == Shape::kValue;
+}
+
+// A number may stand in quotes, and a whole one may have an exponent.
+template <typename Number>
+std::optional<Number> number_in(const Json& json) {
+  constexpr double kExactMax = 0x1p53;
+  Number number = 0;
+  double real = 0;
+  if constexpr (std::is_integral_v<Number>) {
+    if (absl::SimpleAtoi(json.text(), &number)) return number;
+    if (absl::SimpleAtod(json.text(), &real) && std::abs(real) < kExactMax &&
+        real == std::trunc(real) && std::in_range<Number>(static_cast<int64_t>(real)))
+      return static_cast<Number>(real);
+  } else if (absl::SimpleAtod(json.text(), &real)) {
+    number = static_cast<Number>(real);
+    if (std::isfinite(number) || json.text() == "NaN" || json.text().ends_with("Infinity"))
+      return number;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> string_in(const Json& json, const Field& field) {
+  if (!json.is_string()) return std::nullopt;
+  if (field.type() == Field::TYPE_STRING) return json.text();
+  std::string bytes;
+  if (absl::Base64Unescape(json.text(), &bytes) || absl::WebSafeBase64Unescape(json.text(), &bytes))
+    return bytes;
+  return std::nullopt;
+}
+
+std::optional<int> constant_in(const Json& json, const Field& field) {
+  if (json.is_null() && takes_null(field)) return 0;
+  const auto* const constant =
+      json.is_string() ? field.enum_type()->FindValueByName(json.text()) : nullptr;
+  return constant != nullptr ? constant->number() : number_in<int32_t>(json);
+}
+
+// Sets the field, or adds to it.  False if the value has another type.
+bool put_scalar(pb::Message& message, const Field& field, const Json& json) {
+  using Access = pb::Reflection;
+  const Access& access = *message.GetReflection();
+  const auto put = [&](auto value, auto set, auto add) {
+    if (value) (access.*(field.is_repeated() ? add : set))(&message, &field, *value);
+    return value.has_value();
+  };
+  switch (field.cpp_type()) {
+    case Field::CPPTYPE_INT32:
+      return put(number_in<int32_t>(json), &Access::SetInt32, &Access::AddInt32);
+    case Field::CPPTYPE_INT64:
+      return put(number_in<int64_t>(json), &Access::SetInt64, &Access::AddInt64);
+    case Field::CPPTYPE_UINT32:
+      return put(number_in<uint32_t>(json), &Access::SetUInt32, &Access::AddUInt32);
+    case Field::CPPTYPE_UINT64:
+      return put(number_in<uint64_t>(json), &Access::SetUInt64, &Access::AddUInt64);
+    case Field::CPPTYPE_FLOAT:
+      return put(number_in<float>(json), &Access::SetFloat, &Access::AddFloat);
+    case Field::CPPTYPE_DOUBLE:
+      return put(number_in<double>(json), &Access::SetDouble, &Access::AddDouble);
+    case Field::CPPTYPE_ENUM:
+      return put(constant_in(json, field), &Access::SetEnumValue, &Access::AddEnumValue);
+    case Field::CPPTYPE_BOOL:  // in quotes as the key of a map
+      return (json.text() == "true" || json.text() == "false") &&
+             put(std::optional(json.text() == "true"), &Access::SetBool, &Access::AddBool);
+    default:
+      auto text = string_in(json, field);
+      if (!text) return false;
+      field.is_repeated() ? access.AddString(&message, &field, *std::move(text))
+                          : access.SetString(&message, &field, *std::move(text));
+      return true;
+  }
+}
+
+class JsonReader {
+ public:
+  // `is_packed`: it stands in an Any, beside "@type".
+  wire::Result<std::string> serialize(const pb::Descriptor& type, const Json& json,
+                                      bool is_packed) {
+    const std::unique_ptr<pb::Message> message(factory_.GetPrototype(&type)->New());
+    const bool has_fields = shape_of(type) == Shape::kFields;
+    if (auto read = read_message(*message, is_packed && !has_fields ? json["value"] : json,
+                                 is_packed && has_fields);
+        !read)
+      return read.error();
+    return message->SerializePartialAsString();
+  }
+
+  const std::string& path() const { return path_; }
+
+ private:
+  wire::Status read_message(pb::Message& message, const Json& json, bool has_type_member = false) {
+    const pb::Descriptor& type = *message.GetDescriptor();
+    bytes_ += object_bytes(type);
+    if (bytes_ > kMessageMemoryMax)
+      return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
+    const Shape shape = shape_of(type);
+    if (shape == Shape::kFirstField) return read_field(message, *type.field(0), json);
+    if (shape == Shape::kValue) return read_value(message, json);
+    if (shape == Shape::kText) return read_text(message, json);
+    if (!json.is_object())
+      return invalid(fmt::format("{} is no {}", excerpt(json), std::string(type.full_name())));
+    return shape == Shape::kAny ? read_any(message, json)
+                                : read_fields(message, json, has_type_member);
+  }
+
+  wire::Status read_value(pb::Message& message, const Json& json) {
+    const char* const name = json.is_null()      ? "null_value"
+                             : json.is_boolean() ? "bool_value"
+                             : json.is_number()  ? "number_value"
+                             : json.is_string()  ? "string_value"
+                             : json.is_array()   ? "list_value"
+                                                 : "struct_value";
+    return read_field(message, *message.GetDescriptor()->FindFieldByName(name), json);
+  }
+
+  wire::Status read_text(pb::Message& message, const Json& json) {
+    constexpr size_t kBytesPerCall = 2'000;  // for its time
+    bytes_ += kBytesPerCall;
+    // In a FieldMask the library takes "a(b,c)" for "a.b,a.c".
+    if (json.is_string() && json.text().find('(') == std::string::npos &&
+        pb::util::JsonStringToMessage(json_text(json), &message).ok())
+      return {};
+    return invalid(
+        fmt::format("{} is no {}", excerpt(json), std::string(message.GetDescriptor()->name())));
+  }
+
+  wire::Status read_any(pb::Message& message, const Json& json) {
+    if (json.items().empty()) return {};
+    const pb::Descriptor& any = *message.GetDescriptor();
+    const std::string& url = json["@type"].text();
+    const pb::Descriptor* const type =
+        any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
+    if (type == nullptr)
+      return invalid(fmt::format("\"@type\" is {}, which is no message of the schema",
+                                 excerpt(json["@type"])));
+    auto data = serialize(*type, json, true);
+    if (!data) return data.error();
+    bytes_ += data->size();
+    message.GetReflection()->SetString(&message, any.field(0), url);
+    message.GetReflection()->SetString(&message, any.field(1), *std::move(data));
+    return {};
+  }
+
+  const Field* find_field(const pb::Descriptor& type, std::string_view name) {
+    const auto [fields, is_new] = fields_.try_emplace(&type);
+    for (int at = 0; is_new && at < type.field_count(); ++at) {
+      fields->second[type.field(at)->json_name()] = type.field(at);
+      fields->second.emplace(type.field(at)->name(), type.field(at));
+    }
+    const auto found = fields->second.find(name);
+    return found == fields->second.end() ? nullptr : found->second;
+  }
+
+  wire::Status read_fields(pb::Message& message, const Json& json, bool has_type_member) {
+    const pb::Descriptor& type = *message.GetDescriptor();
+    std::set<const void*> taken;  // fields and oneofs
+    for (const Json& member : json.items()) {
+      if (has_type_member && member.name() == "@type") continue;
+      const Field* const field = find_field(type, member.name());
+      if (field == nullptr)
+        return invalid(
+            fmt::format("{} has no field {:.80}", std::string(type.full_name()), member.name()));
+      if (member.is_null() && (field->is_repeated() || !takes_null(*field))) continue;
+      const void* const oneof = field->containing_oneof();
+      wire::Status status = taken.insert(oneof != nullptr ? oneof : field).second
+                                ? read_field(message, *field, member)
+                                : invalid("this field, or its oneof, has a value already");
+      if (status) continue;
+      path_.insert(0, "/" + member.name());
+      return status;
+    }
+    for (int at = 0; at < type.field_count(); ++at) {
+      if (type.field(at)->is_required() && !taken.contains(type.field(at)))
+        return invalid(
+            fmt::format("the field {} is required", std::string(type.field(at)->full_name())));
+    }
+    return {};
+  }
+
+  wire::Status read_field(pb::Message& message, const Field& field, const Json& json) {
+    if (!field.is_repeated()) return put(message, field, json);
+    if (field.is_map() ? !json.is_object() : !json.is_array())
+      return invalid(fmt::format("{} is no {}", excerpt(json), field.is_map() ? "map" : "list"));
+    for (const Json& item : json.items()) {
+      if (auto added = field.is_map() ? add_entry(message, field, item) : put(message, field, item);
+          !added)
+        return added;
+    }
+    return {};
+  }
+
+  wire::Status add_entry(pb::Message& message, const Field& map, const Json& member) {
+    pb::Message& entry = *message.GetReflection()->AddMessage(&message, &map, &factory_);
+    if (auto key = put(entry, *map.message_type()->field(0), Json::string(member.name())); !key)
+      return key;
+    return put(entry, *map.message_type()->field(1), member);
+  }
+
+  wire::Status put(pb::Message& message, const Field& field, const Json& json) {
+    const pb::Reflection& access = *message.GetReflection();
+    if (field.message_type() != nullptr) {
+      return read_message(field.is_repeated() ? *access.AddMessage(&message, &field, &factory_)
+                                              : *access.MutableMessage(&message, &field, &factory_),
+                          json);
+    }
+    if (put_scalar(message, field, json)) return {};
+    return invalid(fmt::format("{} is no {}", excerpt(json), std::string(field.type_name())));
+  }
+
+  pb::DynamicMessageFactory factory_;
+  std::map<const pb::Descriptor*, std::map<std::string_view, const Field*>>
+      fields_;  // by both names
+  size_t bytes_ = 0;
+  std::string path_;  // of the problem
+};
+
+}  // namespace
+
+wire::Result<std::string> serialize_json(const pb::Descriptor& type, const Json& value) {
+  JsonReader reader;
+  auto data = reader.serialize(type, value, false);
+  if (data || reader.path().empty()) return data;
+  return invalid(fmt::format("{:.500}: {}", reader.path(), data.error().detail));
+}
+
+}  // namespace schema::protobuf
