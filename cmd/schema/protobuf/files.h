@@ -47,6 +47,8 @@ class Files {
   // The library converts the types of google.protobuf to JSON in its own way, whatever fields they have.
   bool has_imitation() const { return has_imitation_; }
 
+  size_t type_count() const { return types_.size(); }
+
   struct Linked {
     std::unique_ptr<pb::DescriptorPool> pool;
     const pb::FileDescriptor* main = nullptr;

@@ -1,6 +1,7 @@
 #include "cmd/schema/protobuf/json_reader.h"
 
 #include <cmath>
+#include <limits>
 #include <map>
 #include <set>
 
@@ -41,15 +42,16 @@ bool takes_null(const Field& field) {
 // A number may stand in quotes, and a whole one may have an exponent.
 template <typename Number>
 std::optional<Number> number_in(const Json& json) {
-  constexpr double kExactMax = 0x1p53;
   Number number = 0;
-  double real = 0;
   if constexpr (std::is_integral_v<Number>) {
     if (absl::SimpleAtoi(json.text(), &number)) return number;
-    if (absl::SimpleAtod(json.text(), &real) && std::abs(real) < kExactMax &&
-        real == std::trunc(real) && std::in_range<Number>(static_cast<int64_t>(real)))
+    const auto parsed = Json::parse(json.text());
+    if (!parsed || !parsed->is_number()) return std::nullopt;
+    const long double real = parsed->real();
+    if (real == std::trunc(real) && real >= std::numeric_limits<Number>::min() &&
+        real <= std::numeric_limits<Number>::max())
       return static_cast<Number>(real);
-  } else if (absl::SimpleAtod(json.text(), &real)) {
+  } else if (double real = 0; absl::SimpleAtod(json.text(), &real)) {
     number = static_cast<Number>(real);
     if (std::isfinite(number) || json.text() == "NaN" || json.text().ends_with("Infinity"))
       return number;
@@ -125,11 +127,15 @@ class JsonReader {
   const std::string& path() const { return path_; }
 
  private:
+  wire::Status spend(size_t bytes) {
+    bytes_ += bytes;
+    if (bytes_ <= kMessageMemoryMax) return {};
+    return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
+  }
+
   wire::Status read_message(pb::Message& message, const Json& json, bool has_type_member = false) {
     const pb::Descriptor& type = *message.GetDescriptor();
-    bytes_ += object_bytes(type);
-    if (bytes_ > kMessageMemoryMax)
-      return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
+    if (auto fits = spend(object_bytes(type)); !fits) return fits;
     const Shape shape = shape_of(type);
     if (shape == Shape::kFirstField) return read_field(message, *type.field(0), json);
     if (shape == Shape::kValue) return read_value(message, json);
@@ -151,8 +157,10 @@ class JsonReader {
   }
 
   wire::Status read_text(pb::Message& message, const Json& json) {
-    constexpr size_t kBytesPerCall = 2'000;  // for its time
-    bytes_ += kBytesPerCall;
+    constexpr size_t kBytesPerCall = 2'000;    // for its time
+    constexpr size_t kBytesPerCharacter = 64;  // a path of a FieldMask may have two
+    if (auto fits = spend(kBytesPerCall + kBytesPerCharacter * json.text().size()); !fits)
+      return fits;
     // In a FieldMask the library takes "a(b,c)" for "a.b,a.c".
     if (json.is_string() && json.text().find('(') == std::string::npos &&
         pb::util::JsonStringToMessage(json_text(json), &message).ok())
@@ -170,6 +178,8 @@ class JsonReader {
     if (type == nullptr)
       return invalid(fmt::format("\"@type\" is {}, which is no message of the schema",
                                  excerpt(json["@type"])));
+    if (shape_of(*type) != Shape::kFields && json.items().size() > 2)
+      return invalid("an Any of this type has only \"@type\" and \"value\"");
     auto data = serialize(*type, json, true);
     if (!data) return data.error();
     bytes_ += data->size();
@@ -240,7 +250,8 @@ class JsonReader {
                                               : *access.MutableMessage(&message, &field, &factory_),
                           json);
     }
-    if (put_scalar(message, field, json)) return {};
+    // A number that an enum of proto2 lacks would become an unknown field.
+    if (put_scalar(message, field, json) && access.GetUnknownFields(message).empty()) return {};
     return invalid(fmt::format("{} is no {}", excerpt(json), std::string(field.type_name())));
   }
 

@@ -43,6 +43,10 @@ class ProtobufSchema final : public Schema {
 
  private:
   wire::Status check_usable() const {
+    // The library recurses from each message to those of its fields.
+    constexpr size_t kTypesMax = 4'000;
+    if (files_.type_count() > kTypesMax)
+      return invalid("the schema has more than " + std::to_string(kTypesMax) + " types");
     if (files_.has_imitation())
       return invalid("the schema has types of its own in google.protobuf");
     return linked() ? wire::Status() : linked().error();

@@ -291,6 +291,23 @@ TEST(ProtobufData, TakesTheJsonOfEachType) {
     EXPECT_THAT(protobuf_kit().encode(schema, wrong), IsRefusal("error: /")) << wrong;
 }
 
+TEST(ProtobufData, TakesOnlyNumbersThatFit) {
+  const std::string schema = proto2("optional int64 n = 1; repeated E e = 2; enum E { X = 0; }");
+  EXPECT_EQ(protobuf_kit().decode(schema, protobuf_kit().encode(schema, R"({"n":1e18})")),
+            R"({"n":"1000000000000000000"})");
+  for (const char* wrong :
+       {R"({"n":1e19})", R"({"n":4503599627370497.5})", R"({"n":"0x10"})", R"({"e":[7]})"})
+    EXPECT_THAT(protobuf_kit().encode(schema, wrong), IsRefusal("is no")) << wrong;
+}
+
+TEST(ProtobufData, HasALimitOnTypes) {
+  std::string chain = "message M4000 {}";
+  for (int number = 0; number < 4'000; ++number)
+    chain += "message M" + std::to_string(number) + " { optional M" + std::to_string(number + 1) +
+             " a = 1; }";
+  EXPECT_THAT(protobuf_kit().decode(chain, "\0"s), IsRefusal("4000 types"));
+}
+
 TEST(ProtobufData, HasTheBytesOfOtherSerializers) {
   EXPECT_EQ(
       protobuf_kit().encode(proto3("int32 a = 1; repeated int32 b = 2;"), R"({"b":[1,2],"a":0})"),
