@@ -52,3 +52,12 @@ def test_the_console_the_probes_and_the_controls_have_tls(tmp_path: Path) -> Non
         register(broker, 'a', numbered(1))
         command(broker, 'reset')
         assert call(broker, 'GET', '/subjects') == []
+
+
+def test_connections_beyond_the_limit_are_refused() -> None:
+    with Broker({'odradek.schema.registry.max.connections': 1}, schema_registry=True) as broker:
+        first, second = (http.client.HTTPConnection(urls(broker)[0].removeprefix('http://'), timeout=SECONDS) for _ in range(2))
+        first.request('GET', '/subjects')
+        assert first.getresponse().read() == b'[]'
+        second.connect()  # the refusal comes without a request
+        assert b'odradek.schema.registry.max.connections' in second.sock.makefile('rb').read()
