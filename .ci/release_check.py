@@ -1,6 +1,7 @@
 """Runs the checks that CI has no time for. All of them take many hours.
 
-A step that has passed for this commit is not run again, so an interrupted check goes on where it stopped.
+A step that has passed for this code is not run again, so an interrupted check goes on where it stopped.
+The suites record their results in compat/results.tsv and in the manual: commit these afterwards.
 The output of each step is in build/release-check/COMMIT.
 """
 import argparse
@@ -15,6 +16,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 PROGRESS_SECONDS = 60
 PASSED = 'passed'
+# What the checks and the benchmarks write. A change of it leaves their results valid.
+CODE = ('--', '.', ':!docs', ':!README.md', ':!compat/results.tsv')
 
 
 @dataclass(frozen=True)
@@ -29,15 +32,15 @@ class Step:
 def all_steps() -> list[Step]:
     platforms = sorted(path.stem for path in (ROOT / 'tests/platforms').glob('*.check'))
     rows = [line.split('\t') for line in (ROOT / 'compat/suites.tsv').read_text().splitlines() if not line.startswith('#')]
-    suites = dict.fromkeys(row[0] for row in rows if row[1] == 'long' and row[0] != 'upgrade')  # upgrade is a part of its own
+    suites = dict.fromkeys(row[0] for row in rows)
     return [
         Step('tsan', ['./dev', 'test', '--tsan']),
         Step('debug', ['./dev', 'test', '--debug']),
         Step('prove', ['./dev', 'sim', '--prove']),
         Step('disks', ['./dev', 'cluster', 'disks']),
-        Step('upgrade', ['./dev', 'upgrade']),
         *(Step(f'platforms:{name}', ['./dev', 'platforms', name]) for name in platforms),
-        *(Step(f'suites:{name}', ['./dev', 'suites', '--long', name]) for name in suites),
+        *(Step(f'suites:{name}', ['./dev', 'suites', '--doc', name]) for name in suites),
+        Step('recorded', [sys.executable, '.ci/recorded.py']),
     ]
 
 
@@ -121,11 +124,11 @@ def main() -> int:
     if arguments.parts:
         steps = [step for step in steps if any(step.belongs_to(wanted) for wanted in arguments.parts)]
 
-    results = Results(ROOT / 'build/release-check' / git('rev-parse', '--short=8', 'HEAD'))
+    results = Results(ROOT / 'build/release-check' / git('log', '-1', '--abbrev=8', '--format=%h', *CODE))
     if arguments.list:
         summarize(steps, results)
         return 0
-    if changes := git('status', '--short'):
+    if changes := git('status', '--short', *CODE):
         parser.error(f'the results belong to a commit, and these changes are in none. Commit or stash them:\n{changes}')
     if arguments.again:
         for step in steps:

@@ -212,8 +212,13 @@ def parse(arguments=None):
     parser.add_argument('--json', metavar='FILE', help='what was found, kept row by row (build/bench/results.json; of a part some.json)')
     parser.add_argument('--resume', action='store_true', help='leaves out what that file has, if this commit on this machine found it')
     parser.add_argument('--plot', metavar='FILE.png')
-    parser.add_argument('--write-doc', action='store_true')
+    parser.add_argument('--write-doc', action='store_true', help='measures the workloads of %s, and writes it and the README' % page.PATH)
     options = parser.parse_args(arguments)
+    if options.write_doc:
+        options.seconds = options.seconds or page.SECONDS_MIN
+        if options.only or options.quick or options.alone or options.against or options.seconds < page.SECONDS_MIN:
+            parser.error('--write-doc chooses its workloads and brokers itself, and needs runs of %d s or more' % page.SECONDS_MIN)
+        options.only = list(page.SHOWN)
     options.seconds = options.seconds or (1.5 if options.quick else 2.5)
     return options
 
@@ -227,8 +232,9 @@ def main():
     print('\n' + report.table(rows))
     if options.plot:
         plot(result_file(options), os.path.abspath(options.plot))
-    if options.write_doc:
-        page.write(ROOT, rows, report.machine_line(described), time.strftime('%Y-%m-%d', time.gmtime()))
+    if options.write_doc and not failures:
+        page.write(ROOT, rows, ['Odradek ' + harness.Odradek.version(), 'Apache Kafka ' + harness.Apache.release],
+                   'on %s, runs of %g s: %s' % (time.strftime('%Y-%m-%d', time.gmtime()), options.seconds, report.machine_line(described)))
     missed = [row.name for row in rows if row.missed()]
     print('\n%d rows, %d reached, %d not%s' % (len(rows), len(rows) - len(missed), len(missed), ': ' + ', '.join(missed) if missed else ''))
     failed = list(failures) + fallen(rows, options.floor)

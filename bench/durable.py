@@ -1,13 +1,12 @@
 #!/usr/bin/env python3
 """Durable writes to many partitions: Odradek with fsync, beside Odradek with relaxed and Apache Kafka with its defaults.
 
-Each flag of a dimension takes one value or several. The results are merged into a file, so a run of some rows is judged
-with the figures that earlier runs have left for the other contestants; these have a star. bench/README.md has the method.
+Each flag of a dimension takes one value or several. The results are merged into a file, so a run of some rows is shown
+beside the figures that earlier runs have left for the other contestants; these have a star. bench/README.md has the method.
 
 $ODRADEK and $ODRADEK_LOAD name the programs, and $ORACLE_VERSION the release of Apache Kafka.
 """
 import argparse
-import collections
 import contextlib
 import itertools
 import os
@@ -20,9 +19,10 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import durable_page
 import load
 import machine
+import page
 import report
 import rivals
-from durable_goals import CONTESTANTS, DELAYS_MS, MEASURES, RATE, Case, Figures, Key, Result, read_results, rows_of, schedule, write_results
+from durable_results import CONTESTANTS, DELAYS_MS, MEASURES, RATE, Case, Figures, Key, Result, read_results, rows_of, schedule, write_results
 from durable_runs import HOME, REQUESTS_IN_FLIGHT, Contestant
 from slow_disk import SlowDisk
 
@@ -44,7 +44,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument('--json', metavar='FILE', default=os.path.join(rivals.HOME, 'durable.json'), help='the results (build/bench/durable.json)')
     parser.add_argument('--bare', action='store_true', help='starts no broker, and prints what bare writers get from the disk')
     parser.add_argument('--show', action='store_true', help='measures nothing, and prints the saved results')
-    parser.add_argument('--write-doc', action='store_true', help='measures nothing, and writes all saved results to docs/performance.md and README.md')
+    parser.add_argument('--write-doc', action='store_true', help=f'measures nothing, and writes the saved results to {page.PATH}')
     options = parser.parse_args()
     given = {name for name, value in vars(options).items() if value != parser.get_default(name)}
     if options.bare and given - {'bare', 'nodes', 'disk', 'seconds', 'rounds'}:
@@ -99,7 +99,7 @@ def measure_all(options: argparse.Namespace, began: str) -> None:
     for nodes in options.nodes:
         for key, program, figures in runs_on(nodes, options, disk):
             earlier = results[key].runs if key in results and results[key].began == began else []
-            results[key] = Result([*earlier, figures], program, described, began)
+            results[key] = Result([*earlier, figures], program, described, began, options.seconds)
             write_results(options.json, results)
             print(f'{time.monotonic() - start:4.0f} s', *key.case, key.measure, key.contestant + ':',
                   *(f'{name}={value:.{2 if value < 100 else 0}f}' for name, value in figures.items()), file=sys.stderr, flush=True)
@@ -137,12 +137,14 @@ def main() -> int:
     if not results:
         sys.exit(f'no results in {options.json}')
     if options.write_doc:
-        durable_page.write(rivals.ROOT, results)
+        shown = durable_page.for_doc(results)
+        if (shortest := min((result.seconds for result in shown.values()), default=0)) < page.SECONDS_MIN:
+            sys.exit(f'{options.json} has runs of {shortest:g} s. Measure again with --seconds {page.SECONDS_MIN} or more')
+        durable_page.write(rivals.ROOT, shown)
     cases = itertools.starmap(Case, itertools.product(options.client, options.nodes, options.partitions, options.disk))
     rows = [row for case in cases for measure in MEASURES if measure in options.measure for row in rows_of(results, case, measure)]
     print('\n' + durable_page.terminal_table(results, rows, began))
-    verdicts = collections.Counter(row.verdict().partition(':')[0] for row in rows)
-    print('\n' + ', '.join(f'{verdict}: {count}' for verdict, count in verdicts.most_common()) + '. * is from an earlier run.')
+    print('\n* is from an earlier run.')
     print('CPU of the brokers leaves out kernel threads. CPU of the machine includes them, and all other programs except the load.')
     return 0
 

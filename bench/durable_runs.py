@@ -11,7 +11,7 @@ from collections.abc import Sequence
 
 import load
 import rivals
-from durable_goals import RATE, RECORD_BYTES, SYNCING, Case, Figures
+from durable_results import RATE, RECORD_BYTES, SYNCING, Case, Figures
 from slow_disk import MIB, SlowDisk
 
 import harness  # rivals has added compat/lib to the path
@@ -37,7 +37,7 @@ class Contestant:
     def __init__(self, name: str, nodes: int, program: str, disk: SlowDisk) -> None:
         self.name, self.nodes, self.disk = name, nodes, disk
         is_apache = name == 'apache'
-        self.program = f'Apache Kafka {harness.Apache.release}' if is_apache else program
+        self.program = f'Apache Kafka {harness.Apache.release}' if is_apache else f'Odradek {harness.Odradek.version(program)}'
         durability = None if is_apache else 'fsync' if name in SYNCING else 'relaxed'
         self.cluster = harness.Cluster(rivals.Apache if is_apache else harness.Odradek, os.path.join(HOME, name),
                                        {**PROPERTIES, 'min.insync.replicas': min(nodes, 2), 'odradek.durability': durability},
@@ -68,11 +68,7 @@ class Contestant:
 
     def latency(self, case: Case, seconds: float) -> Figures:
         probe = {'sync_ms': self.disk.sync_ms(self.nodes)} if self.name in SYNCING else {}
-        figures = {**self._produce(case, RATE, seconds), **probe}
-        if self.name == 'relaxed':
-            with self.disk.bare_syncs(self.nodes, round(figures['requests_per_s'])):
-                figures['p99_beside_syncs_ms'] = self._produce(case, RATE, seconds)['p99_ms']
-        return figures
+        return {**self._produce(case, RATE, seconds), **probe}
 
     def speed(self, case: Case, seconds: float) -> Figures:
         figures = self._produce(case, 0, seconds)
@@ -143,7 +139,7 @@ class Contestant:
         syncs = self.disk.syncs
         run = self._load(*keyed, '--rate', rate, '--warm-up', WARM_UP_SECONDS, '--seconds', seconds)
         syncs = self.disk.syncs - syncs
-        if self.name in SYNCING and syncs == 0:
+        if case.disk == 'slow' and syncs == 0:
             raise load.LoadError(f'no sync of {self.program} was seen: a static program ignores LD_PRELOAD')
         return {
             'p50_ms': run['p50_us'] / 1000, 'p99_ms': run['p99_us'] / 1000, 'late_p99_ms': run['late_p99_us'] / 1000,

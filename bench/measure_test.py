@@ -1,6 +1,8 @@
 """What a table says of runs: which figures are reached, ratios, whose core was the limit."""
 import os
+import pathlib
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
@@ -100,17 +102,24 @@ class ReportTest(unittest.TestCase):
 
 
 class PageTest(unittest.TestCase):
-    def test_each_workload_is_explained(self):
-        self.assertEqual({name.removesuffix(page.FSYNC) for name in bench.names()}, set(page.LOADS))
+    def test_the_page_shows_workloads_that_exist(self):
+        self.assertLessEqual(set(page.SHOWN), set(bench.names()))
 
-    def test_the_default_durability_stands_beside_relaxed(self):
-        relaxed = measure.Row('acks-all', 'cpu/request', {'rate': 4000, 'cpu/request': 2}, {'rate': 3000}, to_reach={'rate': 7777})
-        synced = measure.Row('acks-all-fsync', 'cpu/request', {'rate': 2000}, {'rate': 1000}, durability='fsync')
-        text = page.tables([relaxed, synced])
-        self.assertRegex(text, r'(?s)`fsync` \(default\) \| 2,000 .*`relaxed` \| 4,000 .*`flush.messages=1` \| 1,000 .*\(default\) \| 3,000 ')
-        self.assertIn('| 4,000 | 3,000 | 2.00 | not run |', text)
-        self.assertNotIn('7,777', text)
-        self.assertNotIn('Latency', text)
+    def test_the_page_and_the_readme_get_figures_and_versions_but_no_targets(self):
+        rows = [measure.Row(name, figures[0], dict.fromkeys(figures, 4000), {'rate': 3000}, to_reach={'rate': 7777}) for name, (_, figures) in page.SHOWN.items()]
+        with tempfile.TemporaryDirectory() as root:
+            paths = [pathlib.Path(root, path) for path in (page.PATH, 'README.md')]
+            for path in paths:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_text(f'before\n{page.BEGIN}\nstale\n{page.END}\nafter\n')
+            page.write(root, rows, ['Odradek 9.1.0', 'Apache Kafka 9.2.0'], 'today')
+            texts = [path.read_text() for path in paths]
+        self.assertIn('| requests/s | 4,000 | 3,000 |\n', texts[0])
+        self.assertIn('| MiB/s | 4,000 | not run |\n', texts[0])
+        self.assertIn('| 4,000 a second | 3,000 a second |\n', texts[1])
+        for text in texts:
+            self.assertRegex(text, r'(?s)\Abefore\n.*Odradek 9.1.0.*Apache Kafka 9.2.0.*\nafter\n\Z')
+            self.assertNotRegex(text, 'stale|7,777')
 
 
 class InstructionsTest(unittest.TestCase):

@@ -6,7 +6,7 @@
   acls        20,000, and as many users and quotas
   tls         three nodes with TLS and three replicas: with 1 and 4 shards, --other with 1, and Apache Kafka
 
-All parts take about 15 minutes, and 8 GiB in build/bench/scale. docs/performance.md has the figures and the method.
+All parts take about 15 minutes, and 8 GiB in build/bench/scale. docs/reference/performance.md has the figures and the method.
 """
 import argparse
 import os

@@ -1,4 +1,4 @@
-# How the sources are compiled: in batches by folder, or each alone.  See "Build time" in docs/contributing.md.
+# How the sources are compiled: in batches by folder, or each alone.  See "Build time" in README.md.
 
 # add_tier(NAME OPTIONS [HEADER...]): the target tier_NAME, with a list of compiler options and the headers precompiled for them.
 # The headers are those that nearly every batch includes.  Project headers are not among them: they would wait for the generator.

@@ -6,7 +6,7 @@
 BROKER=odradek (default) or apache: then each client meets the release that serves it, or ORACLE_VERSION; JOBS=2 stories at once.
 --long: 20,000 tweets with each client.  The table is printed and kept as build/compat/matrix.md (matrix-apache.md for Apache
 Kafka); all files of a story are in build/compat/story/<broker>/<client>-<version>.  A whole run on Odradek also compares the
-table in docs/clients.md with what came out; --doc writes it.  The closing line is `N passed, N failed`.
+table in docs/develop/clients.md with what came out; --doc writes it.  The closing line is `N passed, N failed`.
 """
 import concurrent.futures
 import os
@@ -89,8 +89,8 @@ def table(rows, columns=len(HEADER)):
 
 
 def page_agrees(text, write):
-    """Whether docs/clients.md shows this table."""
-    path = os.path.join(ROOT, 'docs', 'clients.md')
+    """Whether docs/develop/clients.md shows this table."""
+    path = os.path.join(ROOT, 'docs', 'develop', 'clients.md')
     with open(path) as file:
         page = file.read()
     before, begin, rest = page.partition(BEGIN)
@@ -123,7 +123,7 @@ def main():
     is_whole = make_broker is harness.Odradek and not wanted
     disagrees = is_whole and not page_agrees(table(rows, STABLE_COLUMNS), '--doc' in options)
     if disagrees:
-        print('', 'docs/clients.md shows another table: ./dev compat --doc writes this one', sep='\n')
+        print('', 'docs/develop/clients.md shows another table: ./dev compat --doc writes this one', sep='\n')
     print('', '%d passed, %d failed' % (len(rows) - failed, failed), sep='\n')
     sys.exit(1 if failed or disagrees or not rows else 0)
 

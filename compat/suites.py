@@ -4,7 +4,7 @@
   suites.py [--ci | --long | --all] [--doc] [SUITE...]            BROKER=odradek (default) or apache
 
 Alone it lists them with their last results.  --ci: those that CI runs as well; --long: the others; --all: each; with names, of these.
---doc: writes what came of them to compat/results.tsv, and docs/compatibility.md anew.  A suite's closing line is `N passed, N failed`; its output is in
+--doc: writes what came of them to compat/results.tsv, and docs/reference/compatibility.md anew.  A suite's closing line is `N passed, N failed`; its output is in
 build/suites/<broker>.  The closing line here is the sum.
 """
 import argparse
@@ -99,7 +99,8 @@ def main():
         print('%-58s %5d passed %3d failed %5.0f s' % (suite.command, passed, failed, seconds), flush=True)
         total['passed'], total['failed'] = total['passed'] + passed, total['failed'] + failed
         if options.doc:
-            suite_results.keep(suite.command, broker, passed, failed, round(seconds))
+            version = harness.Odradek.version() if broker == 'odradek' else harness.Apache.release
+            suite_results.keep(suite.command, broker, suite_results.Result(passed, failed, round(seconds), version))
     if options.doc:
         subprocess.run([sys.executable, os.path.join(ROOT, 'tests', 'oracle', 'oracle.py'), '--renew-doc'], check=True)
     print('%(passed)d passed, %(failed)d failed' % total)

@@ -1,5 +1,5 @@
 # Odradek where apache/kafka, confluentinc/cp-kafka, bitnami/kafka, wurstmeister/kafka or redpandadata/redpanda stood: their
-# entry points, folders and variables, one static program.  See docs/images.md.
+# entry points, folders and variables, one static program.  See docs/develop/containers.md.
 #
 #   docker build -f docker/Dockerfile -t odradek .    compiles the program in here; --platform linux/arm64 or linux/amd64 cross-compiles
 #   ./dev image                                       compiles it on this machine, then builds this image from it

@@ -30,7 +30,7 @@ wire::Status check_unmarked(storage::FileSystem& files, const std::string& log_p
         fmt::format(
             "this node has found that the controllers lost metadata, and {0} may be the last copy. "
             "When they have their latest data again, remove {1} there. To follow them as they are, "
-            "move {0} away. See docs/clusters.md, \"Restore controllers from a backup\"",
+            "move {0} away. See docs/operate/recover.md, \"Restore controllers from a backup\"",
             log_path, entry.name)};
   }
   return {};

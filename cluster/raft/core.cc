@@ -109,7 +109,8 @@ void log_refusal(const Config& config, wire::NodeId from, const Response& respon
   if (code == wire::ErrorCode::kInconsistentVoterSet) {
     return wire::log::error(
         "raft: {} is the only voter of another quorum with this cluster.id. Voters cannot be added "
-        "by editing controller.quorum.voters: see docs/clusters.md, \"Add controllers\"",
+        "by editing controller.quorum.voters: see docs/operate/change-a-cluster.md, \"Add "
+        "controllers\"",
         who);
   }
   const auto api = std::visit([](const auto& answer) { return answer.kApiKey; }, response);

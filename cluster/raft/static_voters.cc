@@ -21,7 +21,7 @@ wire::Status check_static_voters(const std::vector<wire::NodeId>& previous,
       wire::ErrorCode::kInvalidConfig,
       fmt::format("controller.quorum.voters adds the voters {} to a quorum of {}. The new ones are "
                   "a majority without the metadata, so all topics would be lost. Stop them, undo "
-                  "the edit, and see docs/clusters.md, \"Add controllers\"",
+                  "the edit, and see docs/operate/change-a-cluster.md, \"Add controllers\"",
                   wire::join(added, ","), wire::join(previous, ","))};
 }
 

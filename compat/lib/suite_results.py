@@ -5,10 +5,10 @@ import os
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SUITES = os.path.join(ROOT, 'compat', 'suites.tsv')
 RESULTS = os.path.join(ROOT, 'compat', 'results.tsv')
-HEADER = '# What came of the suites of suites.tsv; written by ./dev suites --doc.\n# command\tbroker\tpassed\tfailed\tseconds\n'
+HEADER = '# What came of the suites of suites.tsv; written by ./dev suites --doc.\n# command\tbroker\tpassed\tfailed\tseconds\tversion\n'
 
 Suite = collections.namedtuple('Suite', 'name when apache command')
-Result = collections.namedtuple('Result', 'passed failed seconds')
+Result = collections.namedtuple('Result', 'passed failed seconds version')
 
 
 def rows(path: str) -> list[list[str]]:
@@ -24,16 +24,16 @@ def suites():
 
 def results(path=RESULTS):
     """(command, broker) -> Result"""
-    return {(command, broker): Result(*map(int, numbers)) for command, broker, *numbers in rows(path)}
+    return {(command, broker): Result(*map(int, numbers), version) for command, broker, *numbers, version in rows(path)}
 
 
-def keep(command, broker, passed, failed, seconds, path=RESULTS):
+def keep(command, broker, result, path=RESULTS):
     every = results(path)
-    every[command, broker] = Result(passed, failed, seconds)
+    every[command, broker] = result
     with open(path, 'w', encoding='utf-8') as file:
         file.write(HEADER)
-        for (command, broker), result in sorted(every.items()):
-            file.write('\t'.join(map(str, (command, broker, *result))) + '\n')
+        for key, kept in sorted(every.items()):
+            file.write('\t'.join(map(str, (*key, *kept))) + '\n')
 
 
 def recorded_by_apache(path):

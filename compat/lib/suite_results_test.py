@@ -38,10 +38,10 @@ class Suites(unittest.TestCase):
     def test_a_result_replaces_the_one_before(self):
         with tempfile.TemporaryDirectory() as folder:
             path = os.path.join(folder, 'results.tsv')
-            suite_results.keep('a', 'odradek', 1, 2, 3, path)
-            suite_results.keep('a', 'apache', 4, 0, 5, path)
-            suite_results.keep('a', 'odradek', 6, 0, 7, path)
-            self.assertEqual(suite_results.results(path), {('a', 'odradek'): Result(6, 0, 7), ('a', 'apache'): Result(4, 0, 5)})
+            suite_results.keep('a', 'odradek', Result(1, 2, 3, '1.0'), path)
+            suite_results.keep('a', 'apache', Result(4, 0, 5, '1.0'), path)
+            suite_results.keep('a', 'odradek', Result(6, 0, 7, '1.0'), path)
+            self.assertEqual(suite_results.results(path), {('a', 'odradek'): Result(6, 0, 7, '1.0'), ('a', 'apache'): Result(4, 0, 5, '1.0')})
 
 
 if __name__ == '__main__':

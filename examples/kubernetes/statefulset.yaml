@@ -1,4 +1,4 @@
-# Three nodes, each both broker and controller. See docs/kubernetes.md.
+# Three nodes, each both broker and controller. See docs/operate/kubernetes.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -4,7 +4,7 @@
 // the machine may have taken some of it.  So RocksDB never waits for the disk, which a starting broker
 // needs for its own logs; RocksStore syncs the folder once, when it closes.
 //
-// The program lets RocksDB go its own way to the disk (docs/decisions/0006); the crash matrix sends
+// The program lets RocksDB go its own way to the disk (docs/internals/decisions/0006); the crash matrix sends
 // it through the file-system port, so that a faulty file system stops, tears and forgets its writes
 // like all others.  Directories and names pass through unchanged.
 #pragma once

@@ -5,7 +5,7 @@
 
 A round: the clients work for a while, then the broker is killed with -9, loses its power, is stopped with SIGSTOP for a moment, or shut
 down in an orderly way, and goes on.  After a power cut the logs hold what had been synced and no more; Apache Kafka, which
-acknowledges what is in the page cache, is spared it.  --rounds 0: nothing happens to it for a while (A26 of docs/anomalies.md).
+acknowledges what is in the page cache, is spared it.  --rounds 0: nothing happens to it for a while (A26 of tests/anomalies.md).
 The clients are clients.py, the promises checker.py.  The closing line is `N passed, N failed`; a run is repeated with --seed (what
 clients and broker make of it is up to the scheduler).  Files: build/chaos.
 

@@ -1,6 +1,6 @@
 """The checker finds each kind of loss in a history that has it, and nothing in one that has none.
 
-Numbers like A20 are those of docs/anomalies.md."""
+Numbers like A20 are those of tests/anomalies.md."""
 import copy
 import unittest
 

@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / '.ci'))
+from recorded import PAGES, stale  # noqa: E402
 from release_check import Results, Step, all_steps, check  # noqa: E402
 
 
@@ -38,7 +39,15 @@ class ReleaseCheck(unittest.TestCase):
         self.assertFalse(check([step], self.results))
         self.assertEqual(self.results.of(step), 'NOT RUN: no namespaces')
 
-    def test_finds_the_platforms_and_the_long_suites(self):
+    def test_finds_the_platforms_and_the_suites(self):
         names = {step.name for step in all_steps()}
-        self.assertLessEqual({'platforms:debian13', 'platforms:arm64', 'suites:streams'}, names)
-        self.assertNotIn('suites:readme', names)
+        self.assertLessEqual({'platforms:debian13', 'platforms:arm64', 'suites:streams', 'suites:readme', 'suites:upgrade'}, names)
+
+    def test_figures_and_results_of_another_version_are_stale(self):
+        files = {page: '<!-- figures: written by bench -->\nOdradek 1.2.0 and Apache Kafka 4.4.0\n<!-- end of figures -->' for page in PAGES}
+        files['compat/results.tsv'] = '# header\na\todradek\t1\t0\t5\t1.2.0\na\tapache\t1\t0\t5\t4.4.0\n'
+        for version, count in (('1.2.0', 0), ('1.3.0', 3)):
+            for name, text in {**files, 'CMakeLists.txt': f'project(odradek VERSION {version} LANGUAGES CXX)'}.items():
+                (self.home / name).parent.mkdir(parents=True, exist_ok=True)
+                (self.home / name).write_text(text)
+            self.assertEqual(len(list(stale(self.home))), count)

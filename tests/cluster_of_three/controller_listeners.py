@@ -1,4 +1,4 @@
-"""Running clusters move to a second controller listener in three rolling restarts, as docs/clusters.md describes."""
+"""Running clusters move to a second controller listener in three rolling restarts, as docs/operate/change-a-cluster.md says."""
 from cluster import BOTH, Cluster, harness
 
 LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="node" password="secret" user_node="secret";'

@@ -4,7 +4,7 @@
   run.py [--long] [STORY...]
 
 Alone it runs the quick stories, which take seconds each; --long runs the others, which measure how long clients have to wait
-(docs/clusters.md).  Closing line: `N passed, N failed`.
+(docs/reference/performance.md).  Closing line: `N passed, N failed`.
 """
 import sys
 import time

@@ -19,7 +19,7 @@ from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 from traffic import Traffic
 
-# docs/clusters.md names these.
+# docs/reference/replication.md names these.
 SHORT_TIMEOUTS = {
     'broker.session.timeout.ms': 1500, 'broker.heartbeat.interval.ms': 250, 'controller.quorum.fetch.timeout.ms': 1000,
     'controller.quorum.election.timeout.ms': 250, 'controller.quorum.election.backoff.max.ms': 250,

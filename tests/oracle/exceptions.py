@@ -1,7 +1,7 @@
 """What may differ between Apache Kafka and Odradek, by name, each with its reason; and what is not compared yet.
 
 An exception is a rule over one difference: the API, the path of the field, the two values.  A run counts how often each was
-used, and docs/compatibility.md is written from this list.
+used, and docs/reference/compatibility.md is written from this list.
 """
 import collections
 import functools

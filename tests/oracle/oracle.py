@@ -12,7 +12,7 @@ release_exceptions.py).  A difference that exceptions.py does not name is shrunk
 sequence and printed; it fails the run.  One that three replays of its episode do not show again is told, and the second of them fails
 the run.  Closing line: `N passed, N failed`, a request each.
 
---check-doc only tells whether docs/compatibility.md is what the sources make of it, --renew-doc makes it that; --write-doc writes it with
+--check-doc only tells whether docs/reference/compatibility.md is what the sources make of it, --renew-doc makes it that; --write-doc writes it with
 the counts of the run.
 """
 import argparse
@@ -293,7 +293,7 @@ def main():
         return
     if options.check_doc:
         if report.stale():
-            sys.exit('docs/compatibility.md is not what the sources say: ./dev oracle --renew-doc')
+            sys.exit('docs/reference/compatibility.md is not what the sources say: ./dev oracle --renew-doc')
         return
     harness.end_all_on_signals()
     pair_of = emulation_and_release(options) if options.as_version else brokers(options)

@@ -1,4 +1,4 @@
-"""What --as-version does not draw, because the release treats it by rules that are not emulated. docs/other-releases.md has them in short.
+"""What --as-version does not draw, because the release treats it by rules that are not emulated. docs/reference/releases.md has them in short.
 
 An exception would not do for these: the release never responds, its whole response is another, or the brokers are in different states afterwards.
 """

@@ -1,4 +1,4 @@
-"""What may differ between a real release and Odradek with --as-version, beyond exceptions.py. docs/other-releases.md has it in short.
+"""What may differ between a real release and Odradek with --as-version, beyond exceptions.py. docs/reference/releases.md has it in short.
 
 Odradek serves a request that the release knows by today's rules. Each exception names a field or a pair of error codes in which those differ.
 """

@@ -1,4 +1,4 @@
-"""Writes docs/compatibility.md: each API and each test suite beside Apache Kafka.
+"""Writes docs/reference/compatibility.md: each API and each test suite beside Apache Kafka.
 
 Written from cmd/api/api_table.cc (what is served), exceptions.py, the counts of a run, and compat/results.tsv.  The counts and Apache's
 versions are read back from the page itself when it is checked without a run, so that whatever else is stale shows.
@@ -15,7 +15,7 @@ import schema
 import suite_results
 from generate import WEIGHTS
 
-PAGE = os.path.join(schema.ROOT, 'docs', 'compatibility.md')
+PAGE = os.path.join(schema.ROOT, 'docs', 'reference', 'compatibility.md')
 TABLE_ROW = re.compile(r'\{ApiKey::k(\w+), (\d+), (\d+), k(Broker|Controller|Both),')
 PAGE_ROW = re.compile(r'\| (\w+) \| \d+ \| [^|]*\| ([^|]*) \| ([\d,]*) \| ([\d,]*) \|')
 
@@ -39,7 +39,7 @@ def remembered():
     """What the page says of Apache's versions and of the counts: compared, differing."""
     apache, counts, differing = {}, {}, {}
     if os.path.exists(PAGE):
-        for name, versions, count, differs in PAGE_ROW.findall(read('docs', 'compatibility.md')):
+        for name, versions, count, differs in PAGE_ROW.findall(read('docs', 'reference', 'compatibility.md')):
             if versions != '-':
                 first, _, last = versions.partition('-')
                 apache[name] = int(first), int(last or first)
@@ -85,32 +85,18 @@ def folder(name):
     return ('suites/' if os.path.isdir(os.path.join(schema.ROOT, 'compat', 'suites', name)) else 'scenarios/') + name
 
 
-def first_words(name):
-    """What a script says of itself in its first comment."""
-    found = re.search(r'^# run\.sh[^:]*: (.*(?:\n#.*)*)', read('compat', folder(name), 'run.sh'), re.M)
-    return re.sub(r'\n# *', ' ', found.group(1)).replace('|', '/') if found else ''
-
-
 def of(result):
     return '' if result is None else '{:,} of {:,}'.format(result.passed, result.passed + result.failed)
 
 
-def left_out(name):
-    if not os.path.exists(os.path.join(schema.ROOT, 'compat', folder(name), 'skip')):
-        return ''
-    count = sum(1 for line in read('compat', folder(name), 'skip').splitlines() if line and not line.startswith('#'))
-    return '[%d, with reasons](../compat/%s/skip)' % (count, folder(name))
-
-
-def described(name):
-    """The name as a link, and what it does."""
-    if name == 'chaos':
-        return '[chaos](../tests/chaos)', 'clients produce, consume and commit while the broker is killed, frozen and loses power; then every guarantee is checked'
-    if name == 'matrix':
-        tests = sum(1 for line in read('compat', 'clients.tsv').splitlines() if line and not line.startswith('#'))
-        return '[matrix](../compat/clients.tsv)', '%d tests with old and new clients, in groups that rebalance while the broker is killed (table in [clients.md](clients.md))' % tests
-    rows = dict(re.findall(r'^\| `([\w./-]+)/run\.sh` \| (.*) \|$', read('compat', 'README.md'), re.M))
-    return '[%s](../compat/%s)' % (name, folder(name)), rows.get(folder(name)) or first_words(name)
+def notes(name):
+    """Links to the tests that a suite leaves out, and to what it has found."""
+    if os.path.exists(os.path.join(schema.ROOT, 'compat', folder(name), 'skip')):
+        count = sum(1 for line in read('compat', folder(name), 'skip').splitlines() if line and not line.startswith('#'))
+        if count:
+            yield '[%d left out](../../compat/%s/skip)' % (count, folder(name))
+    if os.path.exists(os.path.join(schema.ROOT, 'compat', folder(name), 'FINDINGS.md')):
+        yield '[findings](../../compat/%s/FINDINGS.md)' % folder(name)
 
 
 def scores(suite, results):
@@ -125,17 +111,19 @@ def scores(suite, results):
 
 def suite_lines():
     results = suite_results.results()
-    yield '| suite | what it does | command | Odradek | Apache | left out | findings |'
-    yield '|---|---|---|---|---|---|---|'
+    yield '| suite | Odradek | Apache |'
+    yield '|---|---|---|'
     last = None
     for suite in suite_results.suites():
         if (suite.command, 'odradek') not in results:
             continue
-        link, text = described(suite.name) if suite.name != last else ('', '')
-        findings = '[findings](../compat/%s/FINDINGS.md)' % folder(suite.name) if os.path.exists(os.path.join(schema.ROOT, 'compat', folder(suite.name), 'FINDINGS.md')) else ''
-        yield '| %s | %s | `%s` | %s | %s | %s | %s |' % (
-            link, text, suite.command, *scores(suite, results), left_out(suite.name) if link else '', findings if link else '')
+        name = re.sub(r'^(compat/\w+/|\./dev )|/run\.sh', '', suite.command)
+        yield '| %s | %s | %s |' % (', '.join(['`%s`' % name, *(notes(suite.name) if suite.name != last else ())]), *scores(suite, results))
         last = suite.name
+
+
+def recorded_versions(broker):
+    return ' or '.join(sorted({result.version for (_, name), result in suite_results.results().items() if name == broker}, reverse=True))
 
 
 def page(apache, counts, differing):
@@ -153,9 +141,8 @@ def page(apache, counts, differing):
               'Differences that do not count:', '']
     lines += exception_lines()
     lines += ['', '## Test suites', '',
-              'Passed tests of each suite, as `./dev suites --doc` records them. "Apache" was recorded with Apache Kafka 4.3.1, or 3.9.2 for old clients;',
-              '`-` marks a suite that cannot run on it.',
-              '[compat/README.md](../compat/README.md) says how to run them, and `./dev suites` lists those without a recorded run, too.', '',
+              'Passed tests, as `./dev suites --doc` has recorded them with Odradek %s and Apache Kafka %s.' % tuple(map(recorded_versions, ('odradek', 'apache'))),
+              '`-` marks a suite that cannot run on Apache Kafka. [compat/README.md](../../compat/README.md) says what each does, and how to run it.', '',
               'For librdkafka, Sarama and franz-go on three nodes, both columns count only the tests that Apache Kafka passes in the same setup. "Not run" are those',
               'that the recorded run on Odradek did not include, such as the slow ones without `--all`.', '']
     lines += suite_lines()
@@ -183,4 +170,4 @@ def renew():
 
 def stale():
     """Whether the page is another than what the sources make of it."""
-    return not os.path.exists(PAGE) or read('docs', 'compatibility.md') != page(*remembered())
+    return not os.path.exists(PAGE) or read('docs', 'reference', 'compatibility.md') != page(*remembered())

@@ -100,10 +100,10 @@ succeeds() {  # ACCOUNT SCRIPT
 
 as() { succeeds "$@" || fail "this has failed: $2"; }  # ACCOUNT SCRIPT
 
-# readme TAG: the block of code that opens with this tag, in the README.
+# readme TAG: the block of code that opens with this tag, in the README or the page on installing.
 readme() {
-  awk -v start="\`\`\`$1" '$0 == start { on = 1; next } /^```/ { on = 0 } on' README.md | grep . ||
-    { echo "README.md has no block '$1'" >&2; return 1; }
+  awk -v start="\`\`\`$1" '$0 == start { on = 1; next } /^```/ { on = 0 } on' README.md docs/develop/install.md | grep . ||
+    { echo "neither README.md nor docs/develop/install.md has a block '$1'" >&2; return 1; }
 }
 
 # serve SCRIPT: its last command starts a broker, here on a free port.  The README's Python program must get its ten records back.

@@ -22,7 +22,7 @@ PROPERTIES = {'num.partitions': 1, 'offsets.topic.num.partitions': 1, 'transacti
 # Each broker chooses these itself. Only whether they are set is compared.
 CHOSEN = ('port', 'cluster_id', 'topic_id', 'member_id', 'leader', 'producer_id', 'finalized_features_epoch')
 UNSET = (None, '', -1, '0' * 32)
-# What is not emulated, as docs/other-releases.md says: a pattern of "REQUEST FIELD: APACHE'S VALUE / OURS", and the release from which on it must be equal.
+# What is not emulated, as docs/reference/releases.md says: a pattern of "REQUEST FIELD: APACHE'S VALUE / OURS", and the release from which on it must be equal.
 NOT_EMULATED = {
     'offsets in ZooKeeper': (r'Offset(Commit|Fetch) v0: ', '3.3'),
     'error of a disabled deletion': (r'DeleteTopics .*error_code: 7 / 42', '1.0'),

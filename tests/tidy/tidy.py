@@ -427,10 +427,15 @@ def rule_tests_built(tree):
             yield '%s: has no tests' % path
 
 
+def anchors(text):
+    headings = re.findall(r'^#+ (.*)', re.sub(r'(?ms)^ *```.*?^ *```', '', text), re.M)
+    return {re.sub(r'[^\w -]', '', heading.lower()).replace(' ', '-') for heading in headings}
+
+
 def rule_documents(tree):
-    """A path that a document names is there; wire/{api,metadata,coordinator,control} are made by the build."""
+    """A path or a heading that a document names is there; wire/{api,metadata,coordinator,control} are made by the build."""
     folders = '|'.join(LEVELS + ['tests', 'bench', 'compat', 'docs', 'cmake', r'\.ci'])
-    named = re.compile(r'`((?:%s)/[\w./-]*\w/?)`|\]\(([\w./-]+)\)' % folders)
+    named = re.compile(r'`((?:%s)/[\w./-]*\w/?)`|\]\(([\w./-]*)(?:#([\w-]+))?\)' % folders)
     known = set(tree.files)
     for path in list(known):
         while '/' in path:
@@ -439,10 +444,16 @@ def rule_documents(tree):
     for path in sorted(tree.files):
         if path.endswith('.md'):
             for number, line in enumerate(tree.files[path].split('\n'), 1):
-                for code, link in named.findall(line):
-                    target = code or os.path.normpath(os.path.join(os.path.dirname(path), link))
+                for code, link, anchor in named.findall(line):
+                    target = code or (os.path.normpath(os.path.join(os.path.dirname(path), link)) if link else path)
                     if target.rstrip('/') not in known and not re.match('wire/(api|metadata|coordinator|control)/', target):
                         yield '%s:%d: there is no %s' % (path, number, target)
+                    elif anchor and anchor not in anchors(tree.files.get(target, '')):
+                        yield '%s:%d: %s has no heading for #%s' % (path, number, target, anchor)
+        elif path.endswith(('.cc', '.h')):
+            for page in re.findall(r'\bdocs/[\w/-]+\.md', tree.files[path]):
+                if page not in known:
+                    yield '%s: there is no %s' % (path, page)
 
 
 API_ROW = re.compile(r'\{ApiKey::k(\w+),[^}]*?\b((?:handle|serve)_\w+)')
@@ -475,8 +486,8 @@ def rule_handlers(tree):
 
 
 def rule_anomalies(tree):
-    """Each known anomaly is in the name of a test, and no name has a number that docs/anomalies.md has not."""
-    page = 'docs/anomalies.md'
+    """Each known anomaly is in the name of a test, and no name has a number that tests/anomalies.md has not."""
+    page = 'tests/anomalies.md'
     rows = re.findall(r'^\| A(\d+) \|', tree.files.get(page, ''), re.M)
     tested = set()
     for path in sorted(tree.files):

@@ -141,12 +141,12 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.assertEqual([], breaches('configs', {**table, 'cmd/a.cc': 'get(prefix + ".ms")\n'}))
 
     def test_anomalies_have_their_tests(self):
-        page = {'docs/anomalies.md': '| A2 | torn | elsewhere | none | one |\n'}
-        self.assertEqual(['docs/anomalies.md: no test is about A2'], breaches('anomalies', page))
+        page = {'tests/anomalies.md': '| A2 | torn | elsewhere | none | one |\n'}
+        self.assertEqual(['tests/anomalies.md: no test is about A2'], breaches('anomalies', page))
         tested = {'tests/storage/log_test.cc': 'TEST_F(LogTest, A2_IsWhole) {\n'}
         self.assertEqual([], breaches('anomalies', {**page, **tested}))
         unknown = {'tests/chaos/a_test.py': '    def test_A3_is_whole(self):\n'}
-        self.assertEqual(['docs/anomalies.md: there is no A3, and a test is about it'], breaches('anomalies', {**page, **tested, **unknown}))
+        self.assertEqual(['tests/anomalies.md: there is no A3, and a test is about it'], breaches('anomalies', {**page, **tested, **unknown}))
 
     def test_leftovers_and_machine_paths(self):
         self.planted('leftovers', 'cmd/a.cc', '// TO' 'DO: later\n')
@@ -180,6 +180,16 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         there = {'docs/a.md': text, 'docs/b.md': '', 'cmd/api/a.cc': ''}
         self.assertEqual([], breaches('documents', there))
         self.assertEqual(3, len(breaches('documents', {'docs/a.md': text})))
+
+    def test_links_name_headings_that_are_there(self):
+        other = {'docs/b.md': '## `acks=all` waits\n\n```sh\n# comment\n```\n'}
+        self.assertEqual([], breaches('documents', {'docs/a.md': '# A\n[b](b.md#acksall-waits), [a](#a)\n', **other}))
+        self.assertEqual(2, len(breaches('documents', {'docs/a.md': '[b](b.md#comment), [a](#a)\n', **other})))
+
+    def test_messages_name_pages_that_are_there(self):
+        source = {'cmd/a.cc': 'warn("see docs/operate/b.md");\n'}
+        self.assertEqual([], breaches('documents', {**source, 'docs/operate/b.md': ''}))
+        self.assertEqual(1, len(breaches('documents', source)))
 
 
     def test_schemas_name_their_handlers(self):

@@ -1,4 +1,4 @@
-// The facts and actions of the console, as JSON (docs/console.md).
+// The facts and actions of the console, as JSON (docs/reference/http-api.md).
 #pragma once
 
 #include <string_view>

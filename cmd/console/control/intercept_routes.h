@@ -1,4 +1,4 @@
-// /api/v1/faults and /api/v1/tap (docs/testing.md), and /api/v1/node, by which commands know whose
+// /api/v1/faults and /api/v1/tap (docs/develop/testing.md), and /api/v1/node, by which commands know whose
 // port they have reached.
 #pragma once
 

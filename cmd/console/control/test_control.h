@@ -1,4 +1,4 @@
-// /api/v1/clock and /api/v1/reset, for brokers with odradek.test.control (docs/testing.md).
+// /api/v1/clock and /api/v1/reset, for brokers with odradek.test.control (docs/develop/testing.md).
 //
 // Both respond when their effects are there.  One runs at a time.  Lives on shard 0.
 #pragma once

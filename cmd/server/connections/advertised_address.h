@@ -3,7 +3,7 @@
 // A client that dialled an address of this machine can dial it again: with `auto` that is what it
 // is told.  It is the peer's own address that says when that is not so: the gateway of a
 // container's network stands for all who came through a published port, and they must be told the
-// port's other side.  docs/decisions/0007 has the reasons.
+// port's other side.  docs/internals/decisions/0007 has the reasons.
 //
 // Pure: what the machine has is in NetworkFacts, and whoever calls reads it.
 #pragma once

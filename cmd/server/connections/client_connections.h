@@ -4,7 +4,7 @@
 // With one shard every request runs to completion where it was read.  With more, the first has the
 // partitions, the coordinators and the controller, and each other one has its share of the sockets:
 // it reads and cuts requests, and writes responses, with what memory and time bounds that takes;
-// the requests go to the first and back (request_hop.h).  docs/decisions/0008 says what that costs.
+// the requests go to the first and back (request_hop.h).  docs/internals/decisions/0008 says what that costs.
 //
 // Lives on the broker's shard.
 #pragma once

@@ -130,7 +130,8 @@ void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
     if (!is_reached || addresses_.facts().place != os::Place::kMachine) return;
     return wire::log::warn(
         "listener {} is in the clear and asks nobody who he is, and other machines reach it: for "
-        "this machine alone set listeners={}://127.0.0.1:{}; docs/security.md has TLS and logins",
+        "this machine alone set listeners={}://127.0.0.1:{}; docs/operate/secure.md has TLS and "
+        "logins",
         endpoint.listener, endpoint.listener, endpoint.port);
   }
   const auto& all = security_.snapshot().listeners;

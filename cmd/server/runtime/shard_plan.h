@@ -1,4 +1,4 @@
-// How many shards a broker has, and what each is for (docs/decisions/0008).
+// How many shards a broker has, and what each is for (docs/internals/decisions/0008).
 #pragma once
 
 #include <algorithm>

@@ -161,6 +161,10 @@ class Odradek(Node):
         if not os.access(cls.program, os.X_OK):
             raise BrokerError(f'no program {cls.program}: ./dev build makes it')
 
+    @classmethod
+    def version(cls, program: str | None = None) -> str:
+        return subprocess.check_output([program or cls.program, '--version'], text=True).split()[-1]
+
     def command(self) -> list[str]:
         return [self.program, 'serve', '-c', self.config]
 

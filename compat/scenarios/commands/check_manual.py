@@ -7,32 +7,33 @@ Every `sh` block of the pages in PAGES must be run by a story. What a page says 
 There are stand-ins for what such a machine lacks. systemctl.sh runs the service file, dpkg runs the package's postinst, and Odradek's
 kafka-server-start takes the place of Apache Kafka. scenarios/packages installs the real package, and scenarios/interchange runs the real Apache Kafka.
 """
-import os
 import re
 import sys
 import textwrap
 from collections.abc import Callable
+from pathlib import Path
 
 import harness
 import machines
 from machines import Failed, Machine, Network
 
-PAGES = ('docs/operations.md', 'docs/migration.md', 'docs/clusters.md', 'docs/security.md', 'docs/metrics.md', 'docs/addresses.md')
+PAGES = ('docs/operate/*.md', 'docs/develop/listeners.md', 'docs/develop/local-broker.md', 'docs/reference/replication.md', 'docs/reference/metrics.md')
+CHECKED_ELSEWHERE = 'kubernetes.md'  # by scenarios/kubernetes
 CLUSTER_ID, DIRECTORY_ID = 'MkU3OEVBNTcwNTJENDM2Qg', 'qVTjmxKoRjifU-LnZTSYmw'
 CONFIG = '/etc/odradek/server.properties'
 STARTED = 'Kafka Server started'
 QUORUM = 'odradek kafka-metadata-quorum --bootstrap-server 10.0.0.2:9092'
 
 
-class Page:
-    """The code blocks of a page, by their language, their heading and their number below it."""
+class Pages:
+    """The code blocks of some pages, by their language, their heading and their number below it."""
 
-    def __init__(self, name: str) -> None:
-        self.name = name
+    def __init__(self, *patterns: str) -> None:
         self.blocks: dict[tuple[str, str], list[str]] = {}
-        with open(os.path.join(harness.ROOT, name), encoding='utf-8') as file:
+        paths = sorted(path for pattern in patterns for path in Path(harness.ROOT).glob(pattern) if path.name != CHECKED_ELSEWHERE)
+        for path in paths:
             heading = ''
-            for title, language, code in re.findall(r'(?m)^#+ (.*)$|^ *```(.*)\n((?s:.*?))^ *```$', file.read()):
+            for title, language, code in re.findall(r'(?m)^#+ (.*)$|^ *```(.*)\n((?s:.*?))^ *```$', path.read_text(encoding='utf-8')):
                 heading = title or heading
                 if code:
                     self.blocks.setdefault((language, heading), []).append(textwrap.dedent(code))
@@ -42,7 +43,7 @@ class Page:
         try:
             return self.blocks[language, heading][number]
         except LookupError:
-            raise Failed(f'{self.name} has no {language} block {number + 1} below "{heading}"') from None
+            raise Failed(f'the manual has no {language} block {number + 1} below "{heading}"') from None
 
     def sh(self, heading: str, number: int = 0) -> str:
         self.unused.discard((heading, number))
@@ -52,8 +53,7 @@ class Page:
         return self.block('properties', heading, number)
 
 
-OPERATIONS, MIGRATION, CLUSTERS, SECURITY, METRICS, ADDRESSES = ALL = [Page(name) for name in PAGES]
-README, COMMAND_LINE = Page('README.md'), Page('docs/command-line.md')
+MANUAL, COMMANDS = Pages(*PAGES), Pages('docs/reference/commands.md')
 
 
 def expect(machine: Machine, script: str, pattern: str) -> None:
@@ -103,7 +103,7 @@ def server_with_package(network: Network, number: int) -> Machine:
 def service_with_records(network: Network) -> Machine:
     """It has 100 tweets, of which the group `readers` has read 40."""
     machine = server_with_package(network, 1)
-    expect(machine, OPERATIONS.sh('Install the service'), '^healthy')
+    expect(machine, MANUAL.sh('Install the service'), '^healthy')
     machine.run('seq 40 | odradek produce tweets; odradek consume tweets -g readers -o start -e; seq 41 100 | odradek produce tweets')
     return machine
 
@@ -116,24 +116,24 @@ def expect_records_and_offsets(machine: Machine) -> None:
 def single_node(network: Network) -> None:
     node = service_with_records(network)
     node.run(f'echo num.partitions=2 >>{CONFIG}')
-    expect(node, OPERATIONS.sh('Install the service', 1), 'num.partitions')
-    expect(node, OPERATIONS.sh('Log levels'), 'Data in /var/lib/odradek/logs')
+    expect(node, MANUAL.sh('Install the service', 1), 'num.partitions')
+    expect(node, MANUAL.sh('Log levels'), 'Data in /var/lib/odradek/logs')
     expect(node, 'odradek kafka-configs --bootstrap-server localhost:9092 --describe --entity-type broker-loggers --entity-name 1', 'root=DEBUG')
-    expect(node, OPERATIONS.sh('Sizing'), 'tweets-0')
-    expect(node, ADDRESSES.sh('When a client does not connect'), 'A client here can work')
-    node.run(OPERATIONS.sh('Back up a cluster'))
+    expect(node, MANUAL.sh('Sizing'), 'tweets-0')
+    expect(node, MANUAL.sh('When a client does not connect'), 'A client here can work')
+    node.run(MANUAL.sh('Back up a cluster'))
     expect(node, 'odradek consume tweets-restored -o start -e | sort -u | wc -l', '^100$')
 
-    node.run(OPERATIONS.sh('Back up a single node'))
+    node.run(MANUAL.sh('Back up a single node'))
     node.run('echo lost | odradek produce tweets --wait 30s')
     new = server_with_package(network, 2)
     new.write('/var/backups/odradek.tar.gz', node.read('/var/backups/odradek.tar.gz'))
     for machine in (node, new):
-        machine.run(OPERATIONS.sh('Restore a single node'))
+        machine.run(MANUAL.sh('Restore a single node'))
         expect_records_and_offsets(machine)
         expect(machine, f'cat {CONFIG}', '^num.partitions=2$')
 
-    node.run(OPERATIONS.sh('Upgrade'))
+    node.run(MANUAL.sh('Upgrade'))
     expect(node, f'grep -c "{STARTED}" /run/journal', '^5$')
     expect_records_and_offsets(node)
 
@@ -150,56 +150,56 @@ def two_disks(network: Network) -> None:
     mount = 'mkdir -p /var/lib/odradek/disks/2; mount -t tmpfs disk /var/lib/odradek/disks/2; mkdir -m 700 /var/lib/odradek/disks/2/lost+found'
     node, new = server_with_package(network, 1), server_with_package(network, 2)
     node.run(f'{mount}; echo log.dirs=/var/lib/odradek/logs,/var/lib/odradek/disks/2/logs >>{CONFIG}')
-    node.run(OPERATIONS.sh('Install the service'))
+    node.run(MANUAL.sh('Install the service'))
     produce = 'for p in 0 1; do seq 50 | odradek produce tweets -p $p --wait 30s; done'
     node.run(f'odradek topic create tweets -p 2; {produce}; ls -d /var/lib/odradek/disks/2/logs/tweets-?')
-    node.run(OPERATIONS.sh('Back up a single node'))
+    node.run(MANUAL.sh('Back up a single node'))
     node.run(produce)
 
     archive = node.read('/var/backups/odradek.tar.gz')
     node.write('/var/backups/odradek.tar.gz', archive[:len(archive) // 2])
-    expect(node, pasted(OPERATIONS.sh('Restore a single node')), '^exit code [1-9]')
+    expect(node, pasted(MANUAL.sh('Restore a single node')), '^exit code [1-9]')
     expect_tweets(node, 200)
 
     new.run(mount)
     for machine in (node, new):
         machine.write('/var/backups/odradek.tar.gz', archive)
-        machine.run(OPERATIONS.sh('Restore a single node'))
+        machine.run(MANUAL.sh('Restore a single node'))
         expect_tweets(machine, 100)
 
 
 def growth(network: Network) -> None:
     first = service_with_records(network)
-    properties = OPERATIONS.properties('Prepare the first node')
+    properties = MANUAL.properties('Prepare the first node')
     first.write(CONFIG, properties)
-    first.run(OPERATIONS.sh('Prepare the first node'))
-    properties += OPERATIONS.properties('Prepare the first node', 1)
+    first.run(MANUAL.sh('Prepare the first node'))
+    properties += MANUAL.properties('Prepare the first node', 1)
     first.write(CONFIG, properties)
     first.run('systemctl restart odradek')
 
     def add(machine: Machine) -> Machine:
         machine.write(CONFIG, of_node(properties, machine.number))
-        machine.run(OPERATIONS.sh('Add a node'))
+        machine.run(MANUAL.sh('Add a node'))
         return machine
     second, third = (add(server_with_package(network, number)) for number in (2, 3))
-    first.run(OPERATIONS.sh('Replicate the topics'))
+    first.run(MANUAL.sh('Replicate the topics'))
     expect_voters(first, 1, 2, 3)
     soon(first, 'odradek kafka-topics --bootstrap-server localhost:9092 --describe | grep -cE "Isr: .,.,."', '^51$')
 
     third.run('systemctl stop odradek; rm -r /var/lib/odradek/logs')
-    second.run(OPERATIONS.sh('Replace a disk or a machine'))
+    second.run(MANUAL.sh('Replace a disk or a machine', 1))
     add(third)
     expect_voters(first, 1, 2, 3)
     expect(third, 'odradek log dump /var/lib/odradek/logs/tweets-0/*.log', r'\b99\b')
 
     for machine in (first, second, third):
         machine.run('echo 1 >/run/installed')
-        machine.run(OPERATIONS.sh('Upgrade'))
+        machine.run(MANUAL.sh('Upgrade'))
 
-    expect(third, pasted(OPERATIONS.sh('Remove a node')), '(?s)partitions stay on broker 3.*^exit code 1')
+    expect(third, pasted(MANUAL.sh('Remove a node')), '(?s)partitions stay on broker 3.*^exit code 1')
     expect_voters(first, 1, 2, 3)
     fourth = add(server_with_package(network, 4))
-    third.run(OPERATIONS.sh('Remove a node'))
+    third.run(MANUAL.sh('Remove a node'))
     expect_voters(first, 1, 2, 4)
     first.run('systemctl stop odradek')
     expect_records_and_offsets(fourth)
@@ -213,7 +213,7 @@ def start_nodes(network: Network, properties: str, script: str) -> list[Machine]
     for terminal in [node.start(script) for node in nodes]:
         terminal.wait_for(STARTED)
     soon(nodes[0], 'odradek kafka-broker-api-versions --bootstrap-server 10.0.0.1:9092 | grep -c "^10.*isFenced: false"', '^3$')
-    expect(nodes[0], CLUSTERS.sh('Three nodes', 1), CLUSTER_ID)
+    expect(nodes[0], MANUAL.sh('Three nodes', 1), CLUSTER_ID)
     nodes[0].run('seq 100 | odradek produce tweets -b 10.0.0.1:9092')
     return nodes
 
@@ -232,102 +232,103 @@ def stop_server(machine: Machine, script: str = 'odradek kafka-server-stop') -> 
 
 
 def migration(network: Network) -> None:
-    properties = with_dynamic_quorum(CLUSTERS.properties('Three nodes'))
+    properties = with_dynamic_quorum(MANUAL.properties('Three nodes'))
     voters = f'1@10.0.0.1:9093:{DIRECTORY_ID},2@10.0.0.2:9093:MvDxzVmcRsaTz33bUuRU6A,3@10.0.0.3:9093:07R5amHmR32VDA6jHkGbTA'
     nodes = start_nodes(network, properties, f'''odradek shims /machine
                         kafka-storage.sh format -c server.properties -t {CLUSTER_ID} --initial-controllers {voters} --release-version 4.3
                         exec kafka-server-start.sh server.properties''')
-    expect(nodes[0], MIGRATION.sh('Replace nodes in place'), 'process.roles')
+    expect(nodes[0], MANUAL.sh('Replace nodes in place'), 'process.roles')
     for node in nodes:
-        stop_server(node, MIGRATION.sh('Replace nodes in place', 1))
-        node.run(MIGRATION.sh('Replace nodes in place', 2))
-    expect(nodes[0], MIGRATION.sh('Versions'), 'metadata.version was upgraded to 33')
+        stop_server(node, MANUAL.sh('Replace nodes in place', 1))
+        node.run(MANUAL.sh('Replace nodes in place', 2))
+    expect(nodes[0], MANUAL.sh('Feature levels'), 'streams.version was upgraded to 1')
+    expect(nodes[0], MANUAL.sh('Feature levels', 1), 'metadata.version was upgraded to 33')
 
     fourth = network.add(4)
     fourth.write('server.properties', mere_broker(properties, 4))
-    fourth.run(MIGRATION.sh('Add new nodes'))
+    fourth.run(MANUAL.sh('Add new nodes'))
     expect(fourth, 'ls -d /var/lib/odradek/tweets-* | wc -l', '^6$')
 
     fifth = network.add(5)
     fifth.write('controller.properties', of_node(properties, 5).replace('broker,controller', 'controller').replace('PLAINTEXT://10.0.0.5:9092,', ''))
     fifth.run('odradek shims /machine')
-    fifth.start(MIGRATION.sh('Replace controllers by new ones')).wait_for(STARTED)
-    fifth.run(MIGRATION.sh('Replace controllers by new ones', 1))
+    fifth.start(MANUAL.sh('Replace controllers by new ones')).wait_for(STARTED)
+    fifth.run(MANUAL.sh('Replace controllers by new ones', 1))
     expect_voters(fifth, 2, 3, 5)
     stop_server(nodes[0])
-    expect(fifth, CLUSTERS.sh('Remove a controller'), 'Controller 1 is no longer registered')
+    expect(fifth, MANUAL.sh('Remove a node', 1), 'Controller 1 is no longer registered')
     expect_tweets(fourth, 100, '10.0.0.4:9092')
 
 
 def static_quorum(network: Network) -> None:
-    properties = CLUSTERS.properties('Three nodes')
-    first, _, third = start_nodes(network, properties, CLUSTERS.sh('Three nodes'))
+    properties = MANUAL.properties('Three nodes')
+    first, _, third = start_nodes(network, properties, MANUAL.sh('Three nodes'))
     stop_server(third)
     third.run('rm -r /var/lib/odradek')
-    third.run(CLUSTERS.sh('Replace a disk'))
+    third.run(MANUAL.sh('Replace a disk or a machine'))
     third.start('odradek serve -c server.properties').wait_for(STARTED)
     soon(third, 'odradek cluster health -b 10.0.0.3:9092', '^healthy')
 
     fourth = network.add(4)
     fourth.write('server.properties', mere_broker(properties, 4))
-    fourth.start(CLUSTERS.sh('Three nodes')).wait_for(STARTED)
-    first.run('export ODRADEK_BOOTSTRAP=10.0.0.4:9092\n' + CLUSTERS.sh('Where partitions are'))
-    expect(first, CLUSTERS.sh('Fetchers'), 'Completed')
+    fourth.start(MANUAL.sh('Three nodes')).wait_for(STARTED)
+    first.run('export ODRADEK_BOOTSTRAP=10.0.0.4:9092\n' + MANUAL.sh('Move partitions'))
+    expect(first, MANUAL.sh('Fetchers'), 'Completed')
     stop_server(first)
     expect_tweets(fourth, 100, '10.0.0.4:9092')
 
 
 def added_controllers(network: Network) -> None:
-    properties = CLUSTERS.properties('Three nodes')
+    """The steps of "Add controllers" from controller.quorum.voters, without the service."""
+    properties = MANUAL.properties('Three nodes')
     first = network.add(1)
     first.write('server.properties', re.sub(',2@.*', '', properties))
-    first.start(CLUSTERS.sh('Three nodes')).wait_for(STARTED)
+    first.start(MANUAL.sh('Three nodes')).wait_for(STARTED)
     first.run('seq 100 | odradek produce tweets -b 10.0.0.1:9092')
-    first.run(CLUSTERS.sh('Add controllers'))
+    first.run('odradek kafka-features --bootstrap-server 10.0.0.1:9092 upgrade --feature kraft.version=1')
     stop_server(first)
     first.write('server.properties', with_dynamic_quorum(properties))
     first.start('odradek serve -c server.properties').wait_for(STARTED)
     for number in (2, 3):
         node = network.add(number)
         node.write('server.properties', of_node(with_dynamic_quorum(properties), number))
-        node.start(CLUSTERS.sh('Add controllers', 1)).wait_for(STARTED)
-        node.run(CLUSTERS.sh('Add controllers', 2))
+        node.run(f'odradek storage format -t {CLUSTER_ID} -c server.properties --no-initial-controllers')
+        node.start('odradek serve -c server.properties').wait_for(STARTED)
+        node.run('odradek kafka-metadata-quorum --bootstrap-server 10.0.0.1:9092 --command-config server.properties add-controller')
     expect_voters(first, 1, 2, 3)
     expect_tweets(first, 100, '10.0.0.3:9092')
 
 
-def development(network: Network) -> None:
+def monitor(network: Network) -> None:
     machine = network.add(1)
-    machine.start(CLUSTERS.sh('On one machine')).wait_for('Cluster started')
-    machine.run(CLUSTERS.sh('On one machine', 1))
-    soon(machine, 'odradek cluster health', '^healthy')
-    machine = network.add(2)
     machine.write('server.properties', '')
-    machine.run(METRICS.sh('Health checks and metrics'))
+    machine.run(MANUAL.sh('Monitor'))
     soon(machine, 'curl -f localhost:9644/metrics', '^kafka_server')
-    machine.run(METRICS.sh('Client telemetry'))
+    machine.run(MANUAL.sh('Client telemetry'))
 
 
-def readme(network: Network) -> None:
-    machine, heading = network.add(1), 'A broker for development'
+def local_broker(network: Network) -> None:
+    machine, heading = network.add(1), 'One broker'
     for _ in range(2):  # afresh, the first greeting is gone
-        broker = machine.start('echo $$ >/run/broker; exec ' + README.block('sh dev', heading, 0))
+        broker = machine.start('echo $$ >/run/broker; exec ' + MANUAL.block('sh dev', heading, 0))
         broker.wait_for(STARTED)
-        expect(machine, README.block('sh hello', heading, 0), r'\A(?s:(?!.*hello.*hello).*)^hello$')
+        expect(machine, MANUAL.block('sh hello', heading, 0), r'\A(?s:(?!.*hello.*hello).*)^hello$')
         machine.run('kill -INT $(cat /run/broker)')
         broker.finish()
-        machine.run(README.block('sh afresh', heading, 0))
+        machine.run(MANUAL.block('sh afresh', heading, 0))
 
-    heading = 'Three brokers, one of which dies'
-    machine.start(README.block('sh up', heading, 0)).wait_for('Cluster started')
-    expect(machine, README.block('sh cluster', heading, 0), r'^1000\n(?s:.*)(^ +\d +[13] +\S+ +[13],[13] .*\n){3}')
-    machine.run(COMMAND_LINE.sh("Kafka's tools"))
+    heading = 'Three brokers'
+    machine.start(MANUAL.block('sh up', heading, 0)).wait_for('Cluster started')
+    expect(machine, MANUAL.block('sh cluster', heading, 0), r'^1000\n(?s:.*)(^ +\d +[13] +\S+ +[13],[13] .*\n){3}')
+    machine.run(MANUAL.sh(heading))
+    soon(machine, 'odradek cluster health', '^healthy')
+    machine.run(COMMANDS.sh("Kafka's tools"))
 
 
 def security(network: Network) -> None:
     for number, ready in enumerate((STARTED, 'Cluster started')):
         machine = network.add(2 + number)
-        terminal = machine.start(SECURITY.sh('Security', number))
+        terminal = machine.start(MANUAL.sh('Secure a cluster', number))
         terminal.wait_for(ready)
         terminal.wait_for('export ODRADEK_USER')
         machine.run(re.findall('export ODRADEK_USER.*', terminal.output())[0] + '\necho hello | odradek produce greetings')
@@ -337,14 +338,14 @@ def security(network: Network) -> None:
                    openssl req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=broker -keyout key.pem -out ca.pem \\
                      -addext subjectAltName=DNS:broker1.example.com,DNS:localhost
                    openssl pkcs12 -export -inkey key.pem -in ca.pem -passout pass:changeit | tee /etc/kafka/secrets/kafka.{key,trust}store.jks >/dev/null''')
-    machine.write('server.properties', SECURITY.properties('Listeners') + SECURITY.properties('ACLs') + 'delegation.token.secret.key=secret\n')
+    machine.write('server.properties', MANUAL.properties('Listeners') + MANUAL.properties('ACLs') + 'delegation.token.secret.key=secret\n')
     machine.start('odradek serve -c server.properties').wait_for(STARTED)
     login = 'export ODRADEK_CA=ca.pem ODRADEK_USER={0} ODRADEK_PASSWORD={0}-secret\n'.format
-    expect(machine, login('broker') + SECURITY.sh('ACLs'), 'readers')
-    expect(machine, login('broker') + 'odradek topic create tweets\n' + SECURITY.sh('Commands of odradek'), '^tweets$')
+    expect(machine, login('broker') + MANUAL.sh('ACLs'), 'readers')
+    expect(machine, login('broker') + 'odradek topic create tweets\n' + MANUAL.sh('Commands of odradek'), '^tweets$')
     expect(machine, login('anna') + 'echo hello | odradek produce tweets; odradek consume tweets -g readers -o start -e', '^hello$')
     machine.write('anna.properties', 'security.protocol=SASL_SSL\nssl.ca.location=ca.pem\nsasl.mechanism=PLAIN\nsasl.username=anna\nsasl.password=anna-secret\n')
-    expect(machine, SECURITY.sh('Delegation tokens'), 'User:spark')
+    expect(machine, MANUAL.sh('Delegation tokens'), 'User:spark')
 
 
 def on_network(story: Callable[[Network], None]) -> Callable[[], None]:
@@ -355,7 +356,7 @@ def on_network(story: Callable[[Network], None]) -> Callable[[], None]:
 
 
 def all_blocks_were_run() -> None:
-    if unused := [f'{page.name}, "{heading}", block {number + 1}' for page in ALL for heading, number in sorted(page.unused)]:
+    if unused := [f'"{heading}", block {number + 1}' for heading, number in sorted(MANUAL.unused)]:
         raise Failed('no story has run:\n' + '\n'.join(unused))
 
 
@@ -364,7 +365,7 @@ def main() -> int:
     if not machines.are_possible():
         return 0
     stories = {story.__name__: on_network(story)
-               for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, development, readme, security)}
+               for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, monitor, local_broker, security)}
     results = machines.run_all({name: stories[name] for name in sys.argv[1:] or stories})
     if all(results) and not sys.argv[1:]:
         results += machines.run_all({'all blocks': all_blocks_were_run})

@@ -25,7 +25,7 @@ class Failure(Exception):
 
 
 def blocks() -> list[str]:
-    pages = [ROOT / 'README.md', *sorted(ROOT.glob('docs/*.md'))]
+    pages = [ROOT / 'README.md', *sorted(ROOT.glob('docs/*/*.md'))]
     codes = [code for page in pages for code in re.findall(r'(?ms)^ *```sh\b[^\n]*\n(.*?)^ *```$', page.read_text(encoding='utf-8'))]
     return [code for code in codes if re.search(r'(?m)^ *docker ', code)]
 

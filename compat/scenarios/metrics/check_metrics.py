@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """check_metrics.py PROMTOOL HOME [--java]: a broker is used for a while, then looked at through its HTTP port.  So are three, of which one is killed.
 
-Every metric that docs/grafana-dashboard.json asks for must be there, with the labels that it asks for; promtool must find nothing
+Every metric that docs/operate/grafana-dashboard.json asks for must be there, with the labels that it asks for; promtool must find nothing
 to say.  The closing line is `N passed, N failed`.
 """
 import json
@@ -18,7 +18,7 @@ import harness
 import probes
 
 ODRADEK = harness.Odradek.program
-DASHBOARD = os.path.join(harness.ROOT, 'docs', 'grafana-dashboard.json')
+DASHBOARD = os.path.join(harness.ROOT, 'docs', 'operate', 'grafana-dashboard.json')
 PROMQL_WORDS = {'sum', 'max', 'rate', 'by', 'le', 'histogram_quantile', 'label_values'}
 
 

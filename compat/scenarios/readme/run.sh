@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh: what the README and the pages of docs/ tell to type works: ./dev run, and the examples, copied out of them, on a free port.
-# The README's blocks that need port 9092 are run by scenarios/commands/check_manual.py.
+# The blocks that need port 9092 are run by scenarios/commands/check_manual.py.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source compat/lib/venv.sh
@@ -10,7 +10,7 @@ work=$PWD/build/compat/readme
 rm -rf "$work"; mkdir -p "$work"
 port=$(PYTHONPATH=compat/lib python3 -m harness free-port)
 
-block() { awk -v start="\`\`\`$1" '$0 == start { on = 1; next } /^```/ { on = 0 } on' README.md docs/*.md | sed "s/:9092/:$port/g"; }
+block() { awk -v start="\`\`\`$1" '$0 == start { on = 1; next } /^```/ { on = 0 } on' README.md docs/*/*.md | sed "s/:9092/:$port/g"; }
 block python >"$work/round_trip.py"
 block scala >"$work/RoundTrip.scala"
 

@@ -1,4 +1,4 @@
-"""`odradek schema`, `produce --encode` and `consume --decode`, and the examples of docs/schemas.md."""
+"""`odradek schema`, `produce --encode` and `consume --decode`, and the examples of docs/develop/schemas.md."""
 import json
 import os
 import re
@@ -12,7 +12,7 @@ from confluent_kafka import Producer
 from odradek.testing import Broker
 from registry_steps import SECONDS, command, decoded, environment, numbered, register
 
-PAGE = Path(__file__).parents[3] / 'docs/schemas.md'
+PAGE = Path(__file__).parents[3] / 'docs/develop/schemas.md'
 
 
 def test_the_examples_of_the_manual_run(tmp_path: Path) -> None:

@@ -1,4 +1,4 @@
-"""The figures of docs/schemas.md."""
+"""The figures of docs/reference/performance.md."""
 import http.client
 import json
 import random

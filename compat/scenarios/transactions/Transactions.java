@@ -8,7 +8,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 
 /** The life of transactional producers: a line for each thing that a user would notice; what the driver is to do is asked for by lines
-    like KILL.  Numbers like A10 are those of docs/anomalies.md. */
+    like KILL.  Numbers like A10 are those of tests/anomalies.md. */
 public class Transactions {
   static String bootstrap, name, topic;
   static Admin admin;

@@ -1,6 +1,6 @@
 """Transactions in every state, answer by answer over a plain socket, and the life of transactional producers with clients of
 both kinds (before and since KIP-890), compared with what the same gave on Apache Kafka 4.3.1.  Numbers like A10 are those of
-docs/anomalies.md.
+tests/anomalies.md.
 
 What Apache answered is in apache-4.3.1.txt; with BROKER=apache and the argument --rewrite it is written anew.  Closing line:
 `N passed, N failed`, an answer each.

@@ -1,5 +1,5 @@
 """The life of transactional producers with librdkafka.  Prints a line for each thing that a user would notice; what the driver is to do
-is asked for by lines like KILL.  Numbers like A10 are those of docs/anomalies.md."""
+is asked for by lines like KILL.  Numbers like A10 are those of tests/anomalies.md."""
 import sys
 import time
 

@@ -1,4 +1,4 @@
-"""Nodes of the last release become this build, by the steps of docs/operations.md.
+"""Nodes of the last release become this build, by the steps of docs/operate/upgrade.md.
 
 rolling: three nodes in fsync mode, one by one. An idempotent producer, a transactional copier and a classic group work all the while, and get each
 record once and in order (tests/cluster_of_three/traffic.py). Then the features are raised, and a consumer group and a share group read all records.
