@@ -234,10 +234,10 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
       partition->leader_epoch() == wanted.leader_epoch)
     return;
   if (const auto others = unproven_.witnesses(*partition, wanted, image);
-      fetchers_ != nullptr && !others.empty())
+      fetchers_ != nullptr && !others.ids.empty())
     return take_over(partition, others, TailReason::kCrash, wanted);
   if (const auto others = predecessors(*partition, wanted); !others.empty())
-    return take_over(partition, others, TailReason::kHandOver, wanted);
+    return take_over(partition, {.ids = others}, TailReason::kHandOver, wanted);
   lead_partition(partition, wanted);
 }
 

@@ -149,9 +149,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   // The brokers that can still give the last records of the partition's former leaders.
   std::vector<wire::NodeId> predecessors(const Partition& partition,
                                          const metadata::PartitionImage& wanted) const;
-  void take_over(const std::shared_ptr<Partition>& partition,
-                 const std::vector<wire::NodeId>& sources, TailReason reason,
-                 const metadata::PartitionImage& wanted);
+  void take_over(const std::shared_ptr<Partition>& partition, const TailSources& sources,
+                 TailReason reason, const metadata::PartitionImage& wanted);
   // Tells the controller if it has the replica in another directory.
   void report_directory(const std::shared_ptr<Partition>& partition, const wire::Uuid& assigned);
   // The directory that this broker has chosen has made the log, or has failed to.

@@ -72,9 +72,8 @@ std::vector<wire::NodeId> ReplicaSet::predecessors(const Partition& partition,
   return sources;
 }
 
-void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
-                           const std::vector<wire::NodeId>& sources, TailReason reason,
-                           const metadata::PartitionImage& wanted) {
+void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition, const TailSources& sources,
+                           TailReason reason, const metadata::PartitionImage& wanted) {
   partition->prepare_to_lead(wanted);
   // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
   if (reason == TailReason::kCrash) (void)partition->as_follower()->start();

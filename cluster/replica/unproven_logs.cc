@@ -26,25 +26,25 @@ void UnprovenLogs::note_following(const Partition& partition,
   eligible.insert(eligible.end(), wanted.elr.begin(), wanted.elr.end());
 }
 
-std::vector<wire::NodeId> UnprovenLogs::witnesses(const Partition& partition,
-                                                  const metadata::PartitionImage& wanted,
-                                                  const metadata::MetadataImage& image) const {
+TailSources UnprovenLogs::witnesses(const Partition& partition,
+                                    const metadata::PartitionImage& wanted,
+                                    const metadata::MetadataImage& image) const {
   const auto found = logs_.find(key_of(partition));
   const storage::Log& log = *partition.log();
   // Records of the old formats have no epochs, by which two logs are compared.
   if (found == logs_.end() || (log.leader_epochs().empty() && !log.empty())) return {};
   std::vector<wire::NodeId> others = found->second.eligible;
   std::erase_if(others, [&](wire::NodeId id) { return id == self_ || !wanted.has_replica(id); });
-  if (!others.empty()) return others;
+  if (!others.empty()) return {.ids = others, .are_eligible = true};
   // They may be about to start.  A new replica would be the first to say that it has nothing more.
   if (found->second.is_suspect || wanted.is_reassigning()) {
     std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), [&](wire::NodeId id) {
       return id == self_ || std::ranges::count(wanted.adding_replicas, id) > 0;
     });
-    if (!others.empty()) return others;
+    if (!others.empty()) return {.ids = others};
   }
   // An election before the last stop may have taken their eligibility, and left them their records.
-  return living_replicas(wanted, image, self_);
+  return {.ids = living_replicas(wanted, image, self_)};
 }
 
 }  // namespace cluster::replica

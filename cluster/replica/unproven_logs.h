@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cluster/metadata/image.h"
+#include "cluster/replica/follower/tail_fetcher.h"
 #include "cluster/replica/partition.h"
 
 namespace cluster::replica {
@@ -29,9 +30,8 @@ class UnprovenLogs {
   void note_following(const Partition& partition, const metadata::PartitionImage& wanted);
   bool empty() const { return logs_.empty(); }
   // Whom to ask before it leads; none if it is proven.  REQUIRES: it has a log.
-  std::vector<wire::NodeId> witnesses(const Partition& partition,
-                                      const metadata::PartitionImage& wanted,
-                                      const metadata::MetadataImage& image) const;
+  TailSources witnesses(const Partition& partition, const metadata::PartitionImage& wanted,
+                        const metadata::MetadataImage& image) const;
 
  private:
   using Key = std::pair<wire::Uuid, wire::PartitionIndex>;

@@ -42,19 +42,19 @@ void ReplicaFetchers::follow(const std::shared_ptr<Partition>& partition, wire::
 }
 
 void ReplicaFetchers::copy_tail(const std::shared_ptr<Partition>& partition,
-                                const std::vector<wire::NodeId>& sources, TailReason reason,
+                                const TailSources& sources, TailReason reason,
                                 wire::Callback<void()> done) {
   unfollow(*partition);
   struct Copy {
     size_t sources_left;
     wire::Callback<void()> done;
   };
-  const auto copy = std::make_shared<Copy>(Copy{sources.size(), std::move(done)});
-  for (const wire::NodeId source : sources) {
+  const auto copy = std::make_shared<Copy>(Copy{sources.ids.size(), std::move(done)});
+  for (const wire::NodeId source : sources.ids) {
     TailFetcher& fetcher = tails_.try_emplace(source, ports_, options_, source).first->second;
     // After a crash each source has all committed records.  In a hand-over any may have the most.
     const bool is_one_enough = reason == TailReason::kCrash;
-    fetcher.add(partition, reason, sources.size(), [=, this](bool is_complete) {
+    fetcher.add(partition, reason, sources, [=, this](bool is_complete) {
       if (--copy->sources_left > 0 && !(is_complete && is_one_enough)) return;
       forget_tail(*partition);
       copy->done();

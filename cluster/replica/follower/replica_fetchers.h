@@ -30,9 +30,8 @@ class ReplicaFetchers {
   void follow(const std::shared_ptr<Partition>& partition, wire::NodeId leader);
   // It is to be led here: calls `done` when it has all that one of `sources` has, or none gives that.  See
   // TailFetcher.  REQUIRES: there is a source.
-  void copy_tail(const std::shared_ptr<Partition>& partition,
-                 const std::vector<wire::NodeId>& sources, TailReason reason,
-                 wire::Callback<void()> done);
+  void copy_tail(const std::shared_ptr<Partition>& partition, const TailSources& sources,
+                 TailReason reason, wire::Callback<void()> done);
   // It leads here, has no leader, or is gone.
   void unfollow(const Partition& partition);
   // num.replica.fetchers has changed: spreads the partitions over so many fetchers for each leader.

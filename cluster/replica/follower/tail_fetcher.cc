@@ -42,6 +42,12 @@ bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReas
          (data.error_code == ErrorCode::kFencedLeaderEpoch && reason == TailReason::kHandOver);
 }
 
+// A log whose records are all deleted has no epoch by which the source could find a divergence.  But a
+// log never diverges below its high watermark.
+bool may_have_diverged(const storage::Log& log, const wire::FetchResponse::PartitionData& source) {
+  return log.empty() && source.high_watermark < log.log_end_offset();
+}
+
 }  // namespace
 
 std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
@@ -72,13 +78,16 @@ TailFetcher::~TailFetcher() {
 }
 
 void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason reason,
-                      size_t sources, Done done) {
+                      const TailSources& sources, Done done) {
   CHECK(partition->state() == ReplicaState::kTakingOver);
   const Key key = key_of(*partition);
   remove(*partition);
-  Tail& tail =
-      tails_.emplace(key, Tail{.partition = partition, .reason = reason, .done = std::move(done)})
-          .first->second;
+  Tail& tail = tails_
+                   .emplace(key, Tail{.partition = partition,
+                                      .reason = reason,
+                                      .is_source_eligible = sources.are_eligible,
+                                      .done = std::move(done)})
+                   .first->second;
   if (reason == TailReason::kHandOver) {
     progress_ns_ = ports_.clock.precise_ns();
     if (progress_timer_ == kNoTimer) {
@@ -88,7 +97,7 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
     }
     ++hand_overs_;
   } else {
-    tail.deadline = ports_.timers.schedule(crash_deadline_ms(sources), [this, key] {
+    tail.deadline = ports_.timers.schedule(crash_deadline_ms(sources.ids.size()), [this, key] {
       tails_.at(key).deadline = kNoTimer;
       wire::log::info(
           "{}: broker {} does not give its last records in time, after the crash of this one",
@@ -220,6 +229,8 @@ TailFetcher::Next TailFetcher::take(const Key& key, const Tail& tail,
       return Next::kComplete;
     if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
     if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
+    if (!tail.is_source_eligible && may_have_diverged(*tail.partition->log(), data))
+      return Next::kGiveUp;
     const auto appended = follower->apply(
         {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});
     if (!appended.ok()) {

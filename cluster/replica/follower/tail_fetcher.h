@@ -31,6 +31,12 @@ namespace cluster::replica {
 
 enum class TailReason : uint8_t { kHandOver, kCrash };
 
+// The brokers that are asked for the last records of one partition.
+struct TailSources {
+  std::vector<wire::NodeId> ids;
+  bool are_eligible = false;  // each has all committed records
+};
+
 // The brokers that may have records which this one, `self`, lacks when it is elected in `elected`.  That is the
 // last leader.  If that one may not have ended its own take-over, they are all that have a replica.
 std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
@@ -49,10 +55,10 @@ class TailFetcher {
   TailFetcher(const TailFetcher&) = delete;
   TailFetcher& operator=(const TailFetcher&) = delete;
 
-  // Calls `done` when the partition has all that the source has, or that cannot be had.  `sources`: how
-  // many brokers are asked for it.  REQUIRES: partition->prepare_to_lead() was called.
-  void add(const std::shared_ptr<Partition>& partition, TailReason reason, size_t sources,
-           Done done);
+  // Calls `done` when the partition has all that the source has, or that cannot be had.
+  // REQUIRES: partition->prepare_to_lead() was called, and the source is one of `sources`.
+  void add(const std::shared_ptr<Partition>& partition, TailReason reason,
+           const TailSources& sources, Done done);
   // `done` is not called.
   void remove(const Partition& partition);
 
@@ -61,6 +67,7 @@ class TailFetcher {
   struct Tail {
     std::shared_ptr<Partition> partition;
     TailReason reason;
+    bool is_source_eligible;
     Done done;
     TimerId deadline = kNoTimer;  // after a crash; hand-overs share one
   };

@@ -28,7 +28,7 @@ class HandoverTest : public ReplicationTest {
   // As ReplicaSet does, when broker 2 has read the metadata.
   void take_over() {
     broker(2).partition->prepare_to_lead(image_);
-    broker(2).fetchers.copy_tail(broker(2).partition, {1}, TailReason::kHandOver,
+    broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kHandOver,
                                  [this] { broker(2).become(image_); });
   }
 };
@@ -52,7 +52,7 @@ TEST_F(HandoverTest, TheSuccessorHasAllRecordsBeforeItLeads) {
 TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   cut_ = {1};
   broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, {1}, TailReason::kCrash,
+  broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kCrash,
                                [this] { broker(2).become(image_); });
   settle(1'000);
   EXPECT_FALSE(broker(2).partition->is_leader());
@@ -66,7 +66,7 @@ TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
 TEST_F(HandoverTest, AfterACrashItWaitsLongerForOneOfSeveralReplicas) {
   cut_ = {1, 3};
   broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, {1, 3}, TailReason::kCrash,
+  broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1, 3}}, TailReason::kCrash,
                                [this] { broker(2).become(image_); });
   settle(29'000);
   EXPECT_FALSE(broker(2).partition->is_leader());
@@ -80,7 +80,7 @@ TEST_F(HandoverTest, AfterACrashAReplicaWithFewerRecordsEndsTheWait) {
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(1).partition->prepare_to_lead(image_);
-  broker(1).fetchers.copy_tail(broker(1).partition, {2, 3}, TailReason::kCrash,
+  broker(1).fetchers.copy_tail(broker(1).partition, {.ids = {2, 3}}, TailReason::kCrash,
                                [this] { broker(1).become(image_); });
   settle();
   EXPECT_TRUE(broker(1).partition->is_leader());
@@ -178,7 +178,7 @@ TEST_F(HandoverTest, AsksAgainAfterAFailureAndAfterAResponseWithoutRoom) {
   broker(2).partition->prepare_to_lead(image_);
   int fetches_until_done = 0;
 
-  fetcher.add(broker(2).partition, TailReason::kHandOver, 1,
+  fetcher.add(broker(2).partition, TailReason::kHandOver, {.ids = {1}},
               [&](bool) { fetches_until_done = source.fetches; });
   timers_.run_due();
 
@@ -222,11 +222,40 @@ TEST_F(HandoverTest, ASecondElectionCopiesFromTheReplicaThatHasTheMost) {
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(3).partition->prepare_to_lead(image_);
-  broker(3).fetchers.copy_tail(broker(3).partition, {2, 1}, TailReason::kHandOver,
+  broker(3).fetchers.copy_tail(broker(3).partition, {.ids = {2, 1}}, TailReason::kHandOver,
                                [this] { broker(3).become(image_); });
   settle();
   EXPECT_TRUE(broker(3).partition->is_leader());
   EXPECT_EQ(broker(3).end(), 3);
+}
+
+class EmptiedLogTest : public HandoverTest {
+ protected:
+  // Broker 2 starts at `start`, and is elected. Broker 1 has committed one of its three records.
+  wire::Offset end_after_take_over(wire::Offset start, const TailSources& sources) {
+    broker(1).become(image_);
+    broker(2).fetchers.unfollow(*broker(2).partition);
+    EXPECT_TRUE(broker(2).partition->log()->truncate_fully_and_start_at(start).ok());
+    broker(2).restart();
+    broker(2).partition->prepare_to_lead(image_);
+    broker(2).fetchers.copy_tail(broker(2).partition, sources, TailReason::kCrash,
+                                 [this] { broker(2).become(image_); });
+    settle();
+    EXPECT_TRUE(broker(2).partition->is_leader());
+    return broker(2).end();
+  }
+};
+
+TEST_F(EmptiedLogTest, TakesNoRecordsOfAReplicaThatMayHaveDivergedBelowItsStart) {
+  EXPECT_EQ(end_after_take_over(2, {.ids = {1}}), 2);
+}
+
+TEST_F(EmptiedLogTest, TakesTheRecordsOfAReplicaThatHasCommittedAllBelowItsStart) {
+  EXPECT_EQ(end_after_take_over(1, {.ids = {1}}), 3);
+}
+
+TEST_F(EmptiedLogTest, TakesTheRecordsOfAnEligibleReplicaWhoseHighWatermarkIsBehind) {
+  EXPECT_EQ(end_after_take_over(2, {.ids = {1}, .are_eligible = true}), 3);
 }
 
 TEST_F(HandoverTest, ASuccessorThatIsReplacedAlreadyDoesNotLead) {
