@@ -150,7 +150,9 @@ class Decoder {
     // A million nulls take three bytes.
     if (json_.size() > kDecodedBytesMax)
       fail(fmt::format("its JSON has more than {} bytes", kDecodedBytesMax));
-    if (depth > kJsonDepthMax) fail(fmt::format("it is nested deeper than {}", kJsonDepthMax));
+    // As in the encoder: a union is a level here, and often none in JSON.
+    if (depth > 2 * kJsonDepthMax)
+      fail(fmt::format("it is nested deeper than {}, with its unions", 2 * kJsonDepthMax));
     if (!problem_.empty()) return;
     switch (type.kind) {
       case Kind::kNull:

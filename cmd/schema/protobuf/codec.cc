@@ -6,12 +6,11 @@
 #include <algorithm>
 
 #include <fmt/core.h>
-#include <google/protobuf/dynamic_message.h>
-#include <google/protobuf/util/json_util.h>
 
 #include "cmd/schema/json.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/files.h"
+#include "cmd/schema/protobuf/json_printer.h"
 #include "cmd/schema/protobuf/json_reader.h"
 #include "cmd/schema/varint.h"
 
@@ -63,20 +62,7 @@ wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string
   if (data.size() > kDecodedBytesMax)
     return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
   if (auto fits = check_cost(type, data); !fits) return fits.error();
-  pb::DynamicMessageFactory factory;
-  const std::unique_ptr<pb::Message> message(factory.GetPrototype(&type)->New());
-  // The whole parse would list the path of each required field that is missing.
-  if (!message->ParsePartialFromArray(data.data(), static_cast<int>(data.size())) ||
-      !message->IsInitialized())
-    return invalid(fmt::format("the data is no {}", std::string(type.full_name())));
-  pb::util::JsonPrintOptions options;
-  options.preserve_proto_field_names = true;
-  std::string json;
-  const auto status = pb::util::MessageToJsonString(*message, &json, options);
-  if (!status.ok()) return invalid(std::string(status.message()));
-  if (json.size() > kDecodedBytesMax)
-    return invalid(fmt::format("its JSON has more than {} bytes", kDecodedBytesMax));
-  return json;
+  return print_json(type, data);
 }
 
 }  // namespace
@@ -106,7 +92,7 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
   const auto data = serialize_json(*type, *tree);
   if (!data) return data.error();
   // What is written must be readable.
-  if (auto fits = check_cost(*type, *data); !fits) return fits.error();
+  if (auto read = decode_message(*type, *data); !read) return read.error();
   return indexes_of(*type) + *data;
 }
 

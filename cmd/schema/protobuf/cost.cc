@@ -1,12 +1,11 @@
 #include "cmd/schema/protobuf/cost.h"
 
-#include <algorithm>
 #include <set>
-#include <utility>
 
 #include <fmt/core.h>
 
 #include "cmd/schema/protobuf/files.h"
+#include "cmd/schema/protobuf/json_shape.h"
 #include "cmd/schema/varint.h"
 
 namespace schema::protobuf {
@@ -28,12 +27,11 @@ class CostWalk {
     if (auto fits = spend(size_of(type)); !fits) return fits;
     std::string_view any_parts[2];
     std::set<int> seen;
-    int previous = 0;
     while (!data.empty()) {
       const uint64_t tag = take_unsigned_varint(data).value_or(7);
       const auto number = static_cast<int>(static_cast<uint32_t>(tag) >> 3);
       const auto wire_type = static_cast<WireType>(tag & 7);
-      // The library would leave them out of the JSON, or cut them short.
+      // Protobuf's JSON has no form for them that all libraries read.
       const pb::FieldDescriptor* const field = type.FindFieldByNumber(number);
       if (wire_type == WireType::kGroup ||
           (field == nullptr && pool_.FindExtensionByNumber(&type, number) != nullptr))
@@ -41,16 +39,13 @@ class CostWalk {
       const auto value = take_value(wire_type, data);
       if (!value) return refuse("");
       if (field == nullptr) continue;
-      if (auto fits = spend(field->full_name().size() + name_bytes(*field) * value->size()); !fits)
+      const bool is_packed = field->is_packable() && wire_type == WireType::kSized;
+      if (auto fits = spend(is_packed ? sizeof(uint64_t) * value->size() : sizeof(std::string));
+          !fits)
         return fits;
-      // The parser would merge two messages, and join the type of one Any to the value of another.  Within an
-      // Any nothing is merged, and the JSON would have a name twice.
+      // The parser would merge two messages, and join the type of one Any to the value of another.
       const bool is_message = field->message_type() != nullptr;
-      const bool continues = std::exchange(previous, number) == number && field->is_repeated() &&
-                             !(field->is_packable() && wire_type == WireType::kSized);
-      const bool must_be_whole =
-          anys_ > 0 || (any_ != nullptr && is_message && !field->is_repeated());
-      if (must_be_whole && !seen.insert(number).second && !continues)
+      if (any_ != nullptr && is_message && !field->is_repeated() && !seen.insert(number).second)
         return refuse(fmt::format(" that JSON can show: it has the field {} twice", number));
       if (wire_type != WireType::kSized) continue;
       if (&type == any_ && (number == 1 || number == 2)) any_parts[number - 1] = *value;
@@ -68,12 +63,9 @@ class CostWalk {
   }
 
   wire::Status visit_packed(std::string_view url, std::string_view data, size_t depth) {
-    const pb::Descriptor* const type =
-        pool_.FindMessageTypeByName(std::string(url.substr(url.rfind('/') + 1)));
+    const pb::Descriptor* const type = packed_type(*any_, url);
     wire::Status fits = spend(data.size());  // each level has a copy
-    ++anys_;
     if (fits && type != nullptr) fits = visit(*type, data, depth);
-    --anys_;
     return fits;
   }
 
@@ -96,21 +88,10 @@ class CostWalk {
     return value;
   }
 
-  // Of the longest constant; 0 if it is no enum.
-  size_t name_bytes(const pb::FieldDescriptor& field) {
-    const pb::EnumDescriptor* const type = field.enum_type();
-    if (type == nullptr) return 0;
-    const auto [longest, is_new] = sizes_.try_emplace(type);
-    for (int at = 0; is_new && at < type->value_count(); ++at)
-      longest->second = std::max(longest->second, type->value(at)->name().size());
-    return longest->second;
-  }
-
   const pb::DescriptorPool& pool_;
   const pb::Descriptor* const any_;  // null if the schema has none
   size_t bytes_ = 0;
-  size_t anys_ = 0;                                 // around the message that is visited
-  absl::flat_hash_map<const void*, size_t> sizes_;  // of messages and enums
+  absl::flat_hash_map<const pb::Descriptor*, size_t> sizes_;
 };
 
 }  // namespace

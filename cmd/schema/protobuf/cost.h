@@ -1,5 +1,5 @@
 // Walks over a message before libprotobuf builds it.  Two bytes of data become an object with room for all
-// fields of its type, and one byte becomes the name of a constant.
+// fields of its type.
 #pragma once
 
 #include <string_view>
@@ -17,7 +17,7 @@ inline constexpr char kAnyName[] = "google.protobuf.Any";
 
 // About what an empty message takes.
 size_t object_bytes(const google::protobuf::Descriptor& type);
-// Fails if the data is malformed or too deep, has a group or an extension, or if its objects and its JSON would need too much memory.
+// Fails if the data is malformed or too deep, has a group or an extension, or if its objects would need too much memory.
 wire::Status check_cost(const google::protobuf::Descriptor& type, std::string_view data);
 
 }  // namespace schema::protobuf

@@ -13,25 +13,12 @@
 #include "absl/strings/numbers.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/files.h"
+#include "cmd/schema/protobuf/json_shape.h"
 
 namespace schema::protobuf {
 namespace {
 
 using Field = pb::FieldDescriptor;
-
-// The JSON that a type has.
-enum class Shape : uint8_t { kFields, kAny, kValue, kFirstField, kText };
-
-Shape shape_of(const pb::Descriptor& type) {
-  if (type.file()->package() != "google.protobuf") return Shape::kFields;
-  const std::string_view name = type.name();
-  if (name == "Any") return Shape::kAny;
-  if (name == "Value") return Shape::kValue;
-  if (name == "Timestamp" || name == "Duration" || name == "FieldMask") return Shape::kText;
-  const bool is_wrapper = type.file()->name() == "google/protobuf/wrappers.proto";
-  return is_wrapper || name == "Struct" || name == "ListValue" ? Shape::kFirstField
-                                                               : Shape::kFields;
-}
 
 bool takes_null(const Field& field) {
   return field.enum_type() != nullptr
@@ -173,8 +160,7 @@ class JsonReader {
     if (json.items().empty()) return {};
     const pb::Descriptor& any = *message.GetDescriptor();
     const std::string& url = json["@type"].text();
-    const pb::Descriptor* const type =
-        any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
+    const pb::Descriptor* const type = packed_type(any, url);
     if (type == nullptr)
       return invalid(fmt::format("\"@type\" is {}, which is no message of the schema",
                                  excerpt(json["@type"])));

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -71,6 +72,17 @@ class BrokerTest {
             String urls = cluster.schemaRegistryUrl();
             assertEquals(urls, cluster.restart().schemaRegistryUrl());
             try (InputStream subjects = URI.create(urls.split(",")[1] + "/subjects").toURL().openStream()) {
+                assertEquals("[]", new String(subjects.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    @Nested
+    @OdradekTest(schemaRegistry = true)
+    class WithRegistry {
+        @Test
+        void theAnnotationStartsIt(Broker broker) throws Exception {
+            try (InputStream subjects = URI.create(broker.schemaRegistryUrl() + "/subjects").toURL().openStream()) {
                 assertEquals("[]", new String(subjects.readAllBytes(), StandardCharsets.UTF_8));
             }
         }

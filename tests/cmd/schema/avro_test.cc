@@ -158,6 +158,12 @@ TEST(AvroText, KeepsANameWithoutNamespaceApartFromItsTwin) {
   EXPECT_EQ(avro().text(schema), schema);
 }
 
+TEST(AvroData, DecodesAsDeepAsItEncodes) {
+  const std::string list = avro_record(R"({"name":"a","type":["null","A"]})");
+  const std::string json = repeated(R"({"a":)", 290) + "null" + repeated("}", 290);
+  EXPECT_EQ(avro().decode(list, avro().encode(list, json)), json);
+}
+
 TEST(AvroData, HasLimits) {
   EXPECT_THAT(avro().decode(R"("boolean")", "\x07"), IsRefusal("boolean"));
   EXPECT_THAT(avro().decode(R"("int")", "\x80\x80\x80\x80\x10"), IsRefusal("no int"));

@@ -221,7 +221,7 @@ TEST(ProtobufData, IsMeasuredBeforeItIsBuilt) {
   EXPECT_THAT(protobuf_kit().decode(
                   proto3("repeated E e = 1;", "enum E { " + repeated("X", 490) + " = 0; }"),
                   "\0"s + embedded(1, std::string(900'000, '\0'))),
-              IsRefusal("MiB"));
+              IsRefusal("its JSON has more than"));
   const std::string holds_any =
       proto3("google.protobuf.Any a = 1;", "import \"google/protobuf/any.proto\";");
   std::string nested;
@@ -269,7 +269,8 @@ TEST(ProtobufData, IsKeptFromWhatTheLibraryDoesNotSurvive) {
       IsRefusal("is no FieldMask"));
   const std::string split =
       embedded(1, "type.googleapis.com/A") + embedded(2, embedded(3, "\1") + embedded(3, "\2"));
-  EXPECT_THAT(protobuf_kit().decode(schema, "\0"s + embedded(2, split)), IsRefusal("twice"));
+  EXPECT_EQ(protobuf_kit().decode(schema, "\0"s + embedded(2, split)),
+            R"({"a":{"@type":"type.googleapis.com/A","n":[1,2]}})");
   EXPECT_THAT(protobuf_kit().encode(proto2("required int32 a = 1;"), "{}"),
               IsRefusal("A.a is required"));
   EXPECT_THAT(protobuf_kit().decode(proto2("required int32 a = 1;"), "\0"s), IsRefusal("is no A"));
@@ -289,6 +290,79 @@ TEST(ProtobufData, TakesTheJsonOfEachType) {
                             R"({"f":1})", R"({"f":[null]})", R"({"f":[1e39]})",
                             R"({"m":{"yes":"Y"}})", R"({"m":{"true":"Z"}})", R"({"d":1})"})
     EXPECT_THAT(protobuf_kit().encode(schema, wrong), IsRefusal("error: /")) << wrong;
+}
+
+std::string with_well_known_types(const std::string& fields) {
+  std::string imports;
+  for (const char* file : {"any", "duration", "field_mask", "struct", "timestamp", "wrappers"})
+    imports += "import \"google/protobuf/"s + file + ".proto\";";
+  return proto3(fields, imports);
+}
+
+TEST(ProtobufData, IsTheSameWithinAnAny) {
+  const std::string schema = with_well_known_types(
+      "google.protobuf.Any a = 1; map<string, int32> m = 2; google.protobuf.ListValue l = 3;");
+  const std::string key = embedded(1, "k");
+  const std::pair<std::string, std::string> cases[] = {
+      {embedded(2, key), R"("m":{"k":0})"},
+      {embedded(2, "\x10\x02" + key), R"("m":{"k":2})"},
+      {embedded(2, key + "\x10\x01") + embedded(2, key + "\x10\x02"), R"("m":{"k":2})"},
+      {embedded(3, embedded(1, "") + embedded(1, "\x20\x01")), R"("l":[null,true])"}};
+  for (const auto& [data, members] : cases) {
+    EXPECT_EQ(protobuf_kit().decode(schema, "\0"s + data), "{" + members + "}");
+    EXPECT_EQ(protobuf_kit().decode(
+                  schema, "\0"s + embedded(1, embedded(1, "example.com/x/A") + embedded(2, data))),
+              R"({"a":{"@type":"example.com/x/A",)" + members + "}}");
+  }
+}
+
+TEST(ProtobufData, KeepsWellKnownTypesInAnAny) {
+  const std::string schema = with_well_known_types("google.protobuf.Any a = 1;");
+  const std::pair<std::string, std::string> cases[] = {
+      {"Int32Value", "0"},
+      {"Int64Value", R"("0")"},
+      {"BoolValue", "false"},
+      {"StringValue", R"("")"},
+      {"BytesValue", R"("/wA=")"},
+      {"FloatValue", "0.1"},
+      {"DoubleValue", R"("-Infinity")"},
+      {"Struct", "{}"},
+      {"ListValue", "[]"},
+      {"Value", "null"},
+      {"Any", "{}"},
+      {"Timestamp", R"("1970-01-01T00:00:00Z")"},
+      {"Timestamp", R"("0001-01-01T00:00:00.010Z")"},
+      {"Timestamp", R"("9999-12-31T23:59:59.999999999Z")"},
+      {"Duration", R"("0s")"},
+      {"Duration", R"("-0.000001s")"},
+      {"FieldMask", R"("")"},
+      {"FieldMask", R"("someName.x,y")"}};
+  for (const auto& [type, value] : cases) {
+    const std::string json = R"({"a":{"@type":"type.googleapis.com/google.protobuf.)" + type +
+                             R"(","value":)" + value + "}}";
+    EXPECT_EQ(protobuf_kit().decode(schema, protobuf_kit().encode(schema, json)), json);
+  }
+}
+
+TEST(ProtobufData, IsRefusedWhereJsonWouldHaveAnotherValue) {
+  const std::string schema = with_well_known_types(
+      "google.protobuf.Duration d = 1; google.protobuf.Timestamp t = 2; google.protobuf.FieldMask "
+      "f = 3; google.protobuf.Any a = 4;");
+  const std::string minus_one = repeated("\xFF", 9) + "\x01";
+  for (const std::string& data :
+       {embedded(1, "\x08\x01\x10" + minus_one), embedded(2, "\x10" + minus_one),
+        embedded(2, "\x08" + repeated("\xFF", 8) + "\x7F"), embedded(3, embedded(1, "Upper")),
+        embedded(3, embedded(1, "a_")), embedded(4, embedded(1, "x/Unknown"))})
+    EXPECT_THAT(protobuf_kit().decode(schema, "\0"s + data), IsRefusal("is no"));
+  EXPECT_THAT(protobuf_kit().decode(proto2("optional string s = 1;"), "\0"s + embedded(1, "\xFF")),
+              IsRefusal("A.s is not UTF-8"));
+}
+
+TEST(ProtobufData, DecodesAsDeepAsItEncodes) {
+  const std::string schema = proto3("A a = 1;");
+  const std::string json = repeated(R"({"a":)", 100) + "{}" + repeated("}", 100);
+  EXPECT_EQ(protobuf_kit().decode(schema, protobuf_kit().encode(schema, json)), json);
+  EXPECT_THAT(protobuf_kit().encode(schema, R"({"a":)" + json + "}"), IsRefusal("100 levels"));
 }
 
 TEST(ProtobufData, TakesOnlyNumbersThatFit) {
