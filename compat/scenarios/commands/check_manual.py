@@ -187,7 +187,7 @@ def growth(network: Network) -> None:
     soon(first, 'odradek kafka-topics --bootstrap-server localhost:9092 --describe | grep -cE "Isr: .,.,."', '^51$')
 
     third.run('systemctl stop odradek; rm -r /var/lib/odradek/logs')
-    second.run(MANUAL.sh('Replace a disk or a machine', 1))
+    second.run(MANUAL.sh('A controller with controller.quorum.bootstrap.servers'))
     add(third)
     expect_voters(first, 1, 2, 3)
     expect(third, 'odradek log dump /var/lib/odradek/logs/tweets-0/*.log', r'\b99\b')
@@ -207,7 +207,7 @@ def growth(network: Network) -> None:
 
 def start_nodes(network: Network, properties: str, script: str) -> list[Machine]:
     """Three nodes, each started by the script. The topic `tweets` has 100 records and three replicas."""
-    nodes = [network.add(number) for number in (1, 2, 3)]
+    nodes = [server_with_package(network, number) for number in (1, 2, 3)]
     for node in nodes:
         node.write('server.properties', of_node(properties, node.number))
     for terminal in [node.start(script) for node in nodes]:
@@ -264,9 +264,8 @@ def static_quorum(network: Network) -> None:
     properties = MANUAL.properties('Three nodes')
     first, _, third = start_nodes(network, properties, MANUAL.sh('Three nodes'))
     stop_server(third)
-    third.run('rm -r /var/lib/odradek')
-    third.run(MANUAL.sh('Replace a disk or a machine'))
-    third.start('odradek serve -c server.properties').wait_for(STARTED)
+    third.run(f'rm -r /var/lib/odradek/*; cp server.properties {CONFIG}')
+    third.run(MANUAL.sh('A broker, or a controller with controller.quorum.voters'))
     soon(third, 'odradek cluster health -b 10.0.0.3:9092', '^healthy')
 
     fourth = network.add(4)
