@@ -58,28 +58,31 @@ std::string indexes_of(const pb::Descriptor& message) {
   return data;
 }
 
-wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string_view data) {
+wire::Result<std::string> decode_message(const pb::Descriptor& type, std::string_view data,
+                                         pb::MessageFactory& factory) {
   if (data.size() > kDecodedBytesMax)
     return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
   if (auto fits = check_cost(type, data); !fits) return fits.error();
-  return print_json(type, data);
+  return print_json(type, data, factory);
 }
 
 }  // namespace
 
-wire::Result<std::string> decode(const pb::FileDescriptor& file, std::string_view data) {
+wire::Result<std::string> decode(const Files::Linked& schema, std::string_view data) {
+  const pb::FileDescriptor& file = *schema.main;
   std::string_view rest = data;
   const auto type = take_message(file, rest);
-  if (type) return decode_message(**type, rest);
+  if (type) return decode_message(**type, rest, *schema.factory);
   // @kafkajs/confluent-schema-registry writes no indexes.
   if (file.message_type_count() > 0) {
-    if (auto json = decode_message(*file.message_type(0), data)) return json;
+    if (auto json = decode_message(*file.message_type(0), data, *schema.factory)) return json;
   }
   return type.error();
 }
 
-wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_view json,
+wire::Result<std::string> encode(const Files::Linked& schema, std::string_view json,
                                  std::string_view message) {
+  const pb::FileDescriptor& file = *schema.main;
   const pb::Descriptor* type = file.message_type_count() > 0 ? file.message_type(0) : nullptr;
   if (!message.empty()) {
     type = file.pool()->FindMessageTypeByName(in_scope(file.package(), message));
@@ -89,10 +92,10 @@ wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_vie
     return invalid(fmt::format("the schema has no message {}", message));
   const auto tree = Json::parse(json);
   if (!tree) return tree.error();
-  const auto data = serialize_json(*type, *tree);
+  const auto data = serialize_json(*type, *tree, *schema.factory);
   if (!data) return data.error();
   // What is written must be readable.
-  if (auto read = decode_message(*type, *data); !read) return read.error();
+  if (auto read = decode_message(*type, *data, *schema.factory); !read) return read.error();
   return indexes_of(*type) + *data;
 }
 

@@ -38,11 +38,8 @@ class CostWalk {
         return refuse(" that JSON can show: it has a group or an extension");
       const auto value = take_value(wire_type, data);
       if (!value) return refuse("");
+      if (auto fits = spend(bytes_of(field, wire_type, value->size())); !fits) return fits;
       if (field == nullptr) continue;
-      const bool is_packed = field->is_packable() && wire_type == WireType::kSized;
-      if (auto fits = spend(is_packed ? sizeof(uint64_t) * value->size() : sizeof(std::string));
-          !fits)
-        return fits;
       // The parser would merge two messages, and join the type of one Any to the value of another.
       const bool is_message = field->message_type() != nullptr;
       if (any_ != nullptr && is_message && !field->is_repeated() && !seen.insert(number).second)
@@ -64,9 +61,17 @@ class CostWalk {
 
   wire::Status visit_packed(std::string_view url, std::string_view data, size_t depth) {
     const pb::Descriptor* const type = packed_type(*any_, url);
-    wire::Status fits = spend(data.size());  // each level has a copy
+    wire::Status fits = spend(2 * data.size());  // the message and the printer have copies
     if (fits && type != nullptr) fits = visit(*type, data, depth);
     return fits;
+  }
+
+  // The parser keeps unknown fields, and as such the numbers that an enum of proto2 lacks.
+  static size_t bytes_of(const pb::FieldDescriptor* field, WireType type, size_t size) {
+    constexpr size_t kBytesPerValue = 64;
+    if (field == nullptr || !field->is_packable() || type != WireType::kSized)
+      return kBytesPerValue;
+    return size * (field->enum_type() != nullptr ? kBytesPerValue / 2 : sizeof(uint64_t));
   }
 
   size_t size_of(const pb::Descriptor& type) {

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 #include <google/protobuf/compiler/parser.h>
+#include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/io/tokenizer.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
@@ -62,6 +63,8 @@ wire::Status Files::read(std::string_view text, const std::vector<Import>& impor
       continue;
     if (auto added = add(import.name, import.text); !added)
       return invalid(fmt::format("the reference {}: {}", import.name, added.error().detail));
+    // It is most of a file's memory, and only the main file is printed.
+    delete files_.back().release_source_code_info();
   }
   if (auto added = add(kMainName, text); !added) return added;
   for (const FileProto& file : files_) index(file);
@@ -119,6 +122,12 @@ void Files::index(const FileProto& file, const MessageProto& message, const std:
   NamedType& type = types_[name];
   if (type.file == &main()) repeated_name_ = name;
   type = {name, &message, &file};
+  for (const FieldProto& field : message.field()) {
+    for (const auto& option : field.options().uninterpreted_option()) {
+      has_weak_field_ |= option.name_size() == 1 && option.name(0).name_part() == "weak" &&
+                         option.identifier_value() == "true";
+    }
+  }
   for (const MessageProto& nested : message.nested_type()) index(file, nested, name);
   for (const auto& each : message.enum_type()) {
     const std::string inner = in_scope(name, each.name());
@@ -171,6 +180,7 @@ wire::Result<Files::Linked> Files::link() const {
     linked.main = linked.pool->BuildFileCollectingErrors(file, &error);
     if (linked.main == nullptr) return invalid(error.text());
   }
+  linked.factory = std::make_unique<pb::DynamicMessageFactory>();
   return linked;
 }
 

@@ -44,14 +44,18 @@ class Files {
   // By the rules of C++.  `scope` is the package or the message in which the name stands.
   const NamedType* find(std::string_view name, std::string_view scope) const;
 
-  // The library converts the types of google.protobuf to JSON in its own way, whatever fields they have.
+  // The JSON of the types in google.protobuf relies on their fields.
   bool has_imitation() const { return has_imitation_; }
+  // The library's dynamic messages fail a check on such a field.
+  bool has_weak_field() const { return has_weak_field_; }
 
   size_t type_count() const { return types_.size(); }
 
   struct Linked {
     std::unique_ptr<pb::DescriptorPool> pool;
     const pb::FileDescriptor* main = nullptr;
+    // Any thread may use it. It prepares each type once.
+    std::unique_ptr<pb::MessageFactory> factory = nullptr;
   };
   // Fails where protoc would.
   wire::Result<Linked> link() const;
@@ -68,6 +72,7 @@ class Files {
   absl::flat_hash_map<std::string, NamedType> types_;
   std::string repeated_name_;
   bool has_imitation_ = false;
+  bool has_weak_field_ = false;
 };
 
 // The syntax is empty if the text names none.
@@ -89,8 +94,8 @@ inline bool is_in_oneof(const FieldProto& field) {
 std::string print(const FileProto& file, const Files& files, Form form);
 std::vector<std::string> compare(const Files& reader, const Files& writer);
 // The data begins with the indexes of its message.
-wire::Result<std::string> decode(const pb::FileDescriptor& file, std::string_view data);
-wire::Result<std::string> encode(const pb::FileDescriptor& file, std::string_view json,
+wire::Result<std::string> decode(const Files::Linked& schema, std::string_view data);
+wire::Result<std::string> encode(const Files::Linked& schema, std::string_view json,
                                  std::string_view message);
 
 }  // namespace schema::protobuf

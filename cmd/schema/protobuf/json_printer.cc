@@ -7,7 +7,7 @@
 #include <vector>
 
 #include <fmt/core.h>
-#include <google/protobuf/dynamic_message.h>
+#include <google/protobuf/unknown_field_set.h>
 
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
@@ -108,8 +108,19 @@ struct Element {
   }
 };
 
+// A number that an enum of proto2 lacks makes the whole entry of a map unknown.
+bool has_unknown_value(const pb::Message& entry) {
+  const pb::UnknownFieldSet& unknown = entry.GetReflection()->GetUnknownFields(entry);
+  for (int at = 0; at < unknown.field_count(); ++at) {
+    if (unknown.field(at).number() == 2) return true;
+  }
+  return false;
+}
+
 class JsonPrinter {
  public:
+  explicit JsonPrinter(pb::MessageFactory& factory) : factory_(factory) {}
+
   // `is_packed`: it stands in an Any, whose object is open.
   wire::Status print_data(const pb::Descriptor& type, std::string_view data, bool is_packed) {
     const std::unique_ptr<pb::Message> message(factory_.GetPrototype(&type)->New());
@@ -204,13 +215,16 @@ class JsonPrinter {
     const pb::FieldDescriptor& key_field = *map.message_type()->field(0);
     const int count = access.FieldSize(message, &map);
     absl::flat_hash_map<std::string, int> last;
-    for (int index = 0; index < count; ++index)
-      last[Element{access.GetRepeatedMessage(message, &map, index), key_field}.text()] = index;
+    for (int index = 0; index < count; ++index) {
+      const pb::Message& entry = access.GetRepeatedMessage(message, &map, index);
+      if (!has_unknown_value(entry)) last[Element{entry, key_field}.text()] = index;
+    }
     json_.object();
     for (int index = 0; index < count; ++index) {
       const pb::Message& entry = access.GetRepeatedMessage(message, &map, index);
       const std::string key = Element{entry, key_field}.text();
-      if (last[key] != index) continue;
+      if (const auto found = last.find(key); found == last.end() || found->second != index)
+        continue;
       if (!wire::is_utf8(key)) return is_no_text(map);
       json_.key(key);
       if (auto status = print({entry, *map.message_type()->field(1)}); !status) return status;
@@ -221,6 +235,8 @@ class JsonPrinter {
 
   template <typename Real>
   void print_real(Real number) {
+    // Parsers take -0 for a whole number, which has no sign.
+    if (number == 0 && std::signbit(number)) return void(json_.raw("-0.0"));
     std::isfinite(number) ? json_.raw(fmt::format("{}", number))
                           : json_.float64(static_cast<double>(number));
   }
@@ -273,14 +289,15 @@ class JsonPrinter {
     return {};
   }
 
-  pb::DynamicMessageFactory factory_;
+  pb::MessageFactory& factory_;
   wire::JsonWriter json_;
 };
 
 }  // namespace
 
-wire::Result<std::string> print_json(const pb::Descriptor& type, std::string_view data) {
-  JsonPrinter printer;
+wire::Result<std::string> print_json(const pb::Descriptor& type, std::string_view data,
+                                     pb::MessageFactory& factory) {
+  JsonPrinter printer(factory);
   if (auto printed = printer.print_data(type, data, false); !printed) return printed.error();
   if (auto fits = printer.check_size(); !fits) return fits.error();
   return printer.take();

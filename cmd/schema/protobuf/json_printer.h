@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include <google/protobuf/descriptor.h>
+#include <google/protobuf/message.h>
 
 #include "wire/base/result.h"
 
@@ -13,6 +14,7 @@ namespace schema::protobuf {
 
 // Fields have the names of the schema.  REQUIRES: check_cost() has passed.
 wire::Result<std::string> print_json(const google::protobuf::Descriptor& type,
-                                     std::string_view data);
+                                     std::string_view data,
+                                     google::protobuf::MessageFactory& factory);
 
 }  // namespace schema::protobuf

@@ -4,11 +4,12 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <utility>
 
 #include <fmt/core.h>
-#include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/json_util.h>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "cmd/schema/protobuf/cost.h"
@@ -26,6 +27,32 @@ bool takes_null(const Field& field) {
              : field.message_type() != nullptr && shape_of(*field.message_type()) == Shape::kValue;
 }
 
+// A float is not read as a double, which would round it twice.
+bool parse_real(std::string_view text, float& number) {
+  return absl::SimpleAtof({text.data(), text.size()}, &number);
+}
+bool parse_real(std::string_view text, double& number) {
+  return absl::SimpleAtod({text.data(), text.size()}, &number);
+}
+
+// The library's conversion from camel case joins words of one letter.  False if a path is not in camel case.
+bool read_field_mask(pb::Message& mask, std::string_view text) {
+  // Other libraries take "a(b,c)" for "a.b,a.c".
+  if (text.find_first_of("_(") != std::string_view::npos) return false;
+  std::string path;
+  for (size_t at = 0; !text.empty() && at <= text.size(); ++at) {
+    if (at == text.size() || text[at] == ',') {
+      mask.GetReflection()->AddString(&mask, mask.GetDescriptor()->field(0),
+                                      std::exchange(path, {}));
+      continue;
+    }
+    const auto letter = static_cast<unsigned char>(text[at]);
+    if (absl::ascii_isupper(letter)) path += '_';
+    path += absl::ascii_tolower(letter);
+  }
+  return true;
+}
+
 // A number may stand in quotes, and a whole one may have an exponent.
 template <typename Number>
 std::optional<Number> number_in(const Json& json) {
@@ -38,8 +65,7 @@ std::optional<Number> number_in(const Json& json) {
     if (real == std::trunc(real) && real >= std::numeric_limits<Number>::min() &&
         real <= std::numeric_limits<Number>::max())
       return static_cast<Number>(real);
-  } else if (double real = 0; absl::SimpleAtod(json.text(), &real)) {
-    number = static_cast<Number>(real);
+  } else if (parse_real(json.text(), number)) {
     if (std::isfinite(number) || json.text() == "NaN" || json.text().ends_with("Infinity"))
       return number;
   }
@@ -99,6 +125,8 @@ bool put_scalar(pb::Message& message, const Field& field, const Json& json) {
 
 class JsonReader {
  public:
+  explicit JsonReader(pb::MessageFactory& factory) : factory_(factory) {}
+
   // `is_packed`: it stands in an Any, beside "@type".
   wire::Result<std::string> serialize(const pb::Descriptor& type, const Json& json,
                                       bool is_packed) {
@@ -148,9 +176,10 @@ class JsonReader {
     constexpr size_t kBytesPerCharacter = 64;  // a path of a FieldMask may have two
     if (auto fits = spend(kBytesPerCall + kBytesPerCharacter * json.text().size()); !fits)
       return fits;
-    // In a FieldMask the library takes "a(b,c)" for "a.b,a.c".
-    if (json.is_string() && json.text().find('(') == std::string::npos &&
-        pb::util::JsonStringToMessage(json_text(json), &message).ok())
+    const bool is_mask = message.GetDescriptor()->name() == "FieldMask";
+    if (json.is_string() &&
+        (is_mask ? read_field_mask(message, json.text())
+                 : pb::util::JsonStringToMessage(json_text(json), &message).ok()))
       return {};
     return invalid(
         fmt::format("{} is no {}", excerpt(json), std::string(message.GetDescriptor()->name())));
@@ -177,8 +206,9 @@ class JsonReader {
   const Field* find_field(const pb::Descriptor& type, std::string_view name) {
     const auto [fields, is_new] = fields_.try_emplace(&type);
     for (int at = 0; is_new && at < type.field_count(); ++at) {
-      fields->second[type.field(at)->json_name()] = type.field(at);
-      fields->second.emplace(type.field(at)->name(), type.field(at));
+      // The schema's names come first, because decoded records have them.
+      fields->second[type.field(at)->name()] = type.field(at);
+      fields->second.emplace(type.field(at)->json_name(), type.field(at));
     }
     const auto found = fields->second.find(name);
     return found == fields->second.end() ? nullptr : found->second;
@@ -241,7 +271,7 @@ class JsonReader {
     return invalid(fmt::format("{} is no {}", excerpt(json), std::string(field.type_name())));
   }
 
-  pb::DynamicMessageFactory factory_;
+  pb::MessageFactory& factory_;
   std::map<const pb::Descriptor*, std::map<std::string_view, const Field*>>
       fields_;  // by both names
   size_t bytes_ = 0;
@@ -250,8 +280,9 @@ class JsonReader {
 
 }  // namespace
 
-wire::Result<std::string> serialize_json(const pb::Descriptor& type, const Json& value) {
-  JsonReader reader;
+wire::Result<std::string> serialize_json(const pb::Descriptor& type, const Json& value,
+                                         pb::MessageFactory& factory) {
+  JsonReader reader(factory);
   auto data = reader.serialize(type, value, false);
   if (data || reader.path().empty()) return data;
   return invalid(fmt::format("{:.500}: {}", reader.path(), data.error().detail));

@@ -5,6 +5,7 @@
 #include <string>
 
 #include <google/protobuf/descriptor.h>
+#include <google/protobuf/message.h>
 
 #include "cmd/schema/json.h"
 
@@ -12,6 +13,7 @@ namespace schema::protobuf {
 
 // INVALID_REQUEST has the path of the first value that does not fit.
 wire::Result<std::string> serialize_json(const google::protobuf::Descriptor& type,
-                                         const Json& value);
+                                         const Json& value,
+                                         google::protobuf::MessageFactory& factory);
 
 }  // namespace schema::protobuf

@@ -32,11 +32,11 @@ class ProtobufSchema final : public Schema {
   }
   wire::Result<std::string> decode(std::string_view data) const override {
     if (auto usable = check_usable(); !usable) return usable.error();
-    return protobuf::decode(*linked()->main, data);
+    return protobuf::decode(*linked(), data);
   }
   wire::Result<std::string> encode(std::string_view json, std::string_view message) const override {
     if (auto usable = check_usable(); !usable) return usable.error();
-    return protobuf::encode(*linked()->main, json, message);
+    return protobuf::encode(*linked(), json, message);
   }
 
   Files& files() { return files_; }
@@ -49,6 +49,7 @@ class ProtobufSchema final : public Schema {
       return invalid("the schema has more than " + std::to_string(kTypesMax) + " types");
     if (files_.has_imitation())
       return invalid("the schema has types of its own in google.protobuf");
+    if (files_.has_weak_field()) return invalid("the schema has a field with [weak = true]");
     return linked() ? wire::Status() : linked().error();
   }
 

@@ -358,6 +358,33 @@ TEST(ProtobufData, IsRefusedWhereJsonWouldHaveAnotherValue) {
               IsRefusal("A.s is not UTF-8"));
 }
 
+TEST(ProtobufData, ComesBackFromItsJson) {
+  const std::string schema = proto2(
+                                 "optional int32 fooBar = 1; optional int32 foo_bar = 2; repeated "
+                                 "float f = 3; optional google.protobuf.FieldMask m = 4;") +
+                             R"(import "google/protobuf/field_mask.proto";)";
+  for (const std::string& data :
+       {"\x08\x05"s, "\x08\x05\x10\x06"s, "\x1D\0\0\0\x80"s, "\x1D\xFD\x43\xAE\x15"s,
+        embedded(4, embedded(1, "point_x_y") + embedded(1, "_a"))})
+    EXPECT_EQ(protobuf_kit().encode(schema, protobuf_kit().decode(schema, "\0"s + data)),
+              "\0"s + data);
+}
+
+TEST(ProtobufData, ShowsNoDefaultForAConstantThatAMapOfProto2Lacks) {
+  const std::string schema = proto2("map<string, E> m = 1; enum E { Z = 0; Y = 1; }");
+  const std::string key = embedded(1, "k");
+  EXPECT_EQ(protobuf_kit().decode(
+                schema, "\0"s + embedded(1, key + "\x10\x01") + embedded(1, key + "\x10\x07")),
+            R"({"m":{"k":"Y"}})");
+}
+
+TEST(ProtobufData, IsRefusedForWeakFieldsAndForMillionsOfUnknownOnes) {
+  EXPECT_THAT(protobuf_kit().decode(proto2("optional A a = 1 [weak = true];"), "\0"s),
+              IsRefusal("weak"));
+  EXPECT_THAT(protobuf_kit().decode(proto2(""), "\0"s + repeated(embedded(1, ""), 2'200'000)),
+              IsRefusal("MiB"));
+}
+
 TEST(ProtobufData, DecodesAsDeepAsItEncodes) {
   const std::string schema = proto3("A a = 1;");
   const std::string json = repeated(R"({"a":)", 100) + "{}" + repeated("}", 100);
