@@ -86,6 +86,7 @@ class Subject:
     def records(self, beside: str) -> Iterator[Figure]:
         """Of a partition that the first node leads."""
         self.create_topic('busy', len(self.nodes))
+        self.call(requests.set_config(TOPIC, 'busy', 'retention.ms', '-1'), error_at(8))  # the batch has an old timestamp
         error, batch = error_at(18), record_batch(bytes(100))
         candidates = [produce_request('busy', batch, index) for index in range(len(self.nodes))]
         until('the topic has leaders', lambda: any(error(self.client.call(each)) == 0 for each in candidates))
