@@ -11,10 +11,10 @@ constexpr ConfigDef kTopicsRows[] = {
      "Whether topics may be deleted."},
     {"num.partitions", Type::kInt, "1", at_least(1), Update::kReadOnly, Effect::kYes,
      "Partitions of a topic that is created without a number. The controller's value counts; for "
-     "automatic and first topics the broker's, if it is set."},
+     "automatic and configured topics the broker's, if it is set."},
     {"default.replication.factor", Type::kInt, "1", any(), Update::kReadOnly, Effect::kYes,
      "Replicas of a topic that is created without a number. The controller's value counts; for "
-     "automatic and first topics the broker's, if it is set."},
+     "automatic and configured topics the broker's, if it is set."},
     {"min.insync.replicas", Type::kInt, "1", at_least(1), Update::kClusterWide, Effect::kYes,
      "Replicas that must have a record before acks=all is answered."},
     {"unclean.leader.election.enable", Type::kBoolean, "false", any(), Update::kClusterWide,

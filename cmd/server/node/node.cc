@@ -359,7 +359,8 @@ std::string Node::why_not_ready(console::Readiness wanted) const {
   if (state_ == State::kReadingMetadata)
     return quorum.leader == wire::kNoNode ? "no active controller" : "reading metadata";
   if (state_ == State::kLoadingLogs) return "loading the logs";
-  if (state_ != State::kServing) return "waiting to be unfenced, and for its first topics";
+  if (state_ != State::kServing)
+    return "waiting to be unfenced, and for the topics of odradek.create.topics";
   std::string why_not = broker_->why_not_active();
   if (!why_not.empty() || wanted == console::Readiness::kServing) return why_not;
   // The image has this process's registration, before which the controller took the last process
