@@ -35,6 +35,10 @@ size_t memory_of_process() {
   return std::min(of_machine, memory_limit_of_groups(own_control_groups(), kControlGroupsRoot));
 }
 
+void join_freed_blocks() {
+  ::mallopt(M_MXFAST, 0);
+}
+
 void return_free_memory() {
   ::malloc_trim(0);
 }

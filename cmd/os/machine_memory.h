@@ -9,6 +9,10 @@ namespace os {
 
 size_t memory_of_process();
 
+// Makes the allocator join small blocks as they are freed.  Otherwise a response with 20,000 partitions leaves
+// as many in its fast bins, and the next one pays for sorting them.
+void join_freed_blocks();
+
 // Gives the system the free memory that the allocator would keep.
 void return_free_memory();
 

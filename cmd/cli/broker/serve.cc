@@ -21,6 +21,7 @@
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/os/ip_address.h"
+#include "cmd/os/machine_memory.h"
 #include "cmd/os/process_watch.h"
 #include "cmd/server/node/host_machine.h"
 #include "cmd/server/node/node.h"
@@ -162,6 +163,7 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
       run.is_for_tests ? in_each_directory(*config, claim_for_tests) : wire::Status();
   if (!claimed.ok()) return fail(claimed.error().detail);
   raise_descriptor_limit();
+  os::join_freed_blocks();
 
   server::Shard shard;
   server::HostMachine machine(shard, config->durability());
