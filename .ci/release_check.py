@@ -1,61 +1,80 @@
 """Runs the checks that CI has no time for. All of them take many hours.
 
-A step that has passed for this code is not run again, so an interrupted check goes on where it stopped.
+A step that has passed is not run again until the product or its own tests change, so an interrupted check goes on where it stopped.
 The suites record their results in compat/results.tsv and in the manual: commit these afterwards.
-The output of each step is in build/release-check/COMMIT.
+The output of each step is in build/release-check.
 """
 import argparse
+import hashlib
 import re
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 PROGRESS_SECONDS = 60
 PASSED = 'passed'
-# What the checks and the benchmarks write. A change of it leaves their results valid.
-CODE = ('--', '.', ':!docs', ':!README.md', ':!compat/results.tsv')
+# What ships, and what builds it.
+PRODUCT = ('wire', 'storage', 'cluster', 'cmd', 'cmake', 'CMakeLists.txt', 'CMakePresets.json', 'packaging', 'docker', 'environment.yml')
+# The checks and the benchmarks write these.
+WRITTEN = (':!*.md', ':!compat/results.tsv')
+UNIT_TESTS = tuple(f'tests/{name}' for name in ('wire', 'storage', 'cluster', 'cmd', 'node', 'malformed', 'golden', 'CMakeLists.txt', 'run_tests.py'))
 
 
 @dataclass(frozen=True)
 class Step:
     name: str  # PART, or PART:NAME
     command: Sequence[str]
+    tests: Sequence[str] = ()  # the paths of its own tests
 
     def belongs_to(self, wanted: str) -> bool:
         return wanted in (self.name, self.name.partition(':')[0])
 
 
+def suite_steps() -> list[Step]:
+    rows = [line.split('\t') for line in (ROOT / 'compat/suites.tsv').read_text().splitlines() if not line.startswith('#')]
+    behind_dev = {'chaos': ('tests/chaos',), 'matrix': ('compat/matrix.py', 'compat/clients', 'compat/clients.tsv')}
+    return [Step(f'suites:{name}', ['./dev', 'suites', '--doc', name], behind_dev.get(name) or (str(Path(command.split()[0]).parent),))
+            for name, command in {row[0]: row[-1] for row in rows}.items()]
+
+
 def all_steps() -> list[Step]:
     platforms = sorted(path.stem for path in (ROOT / 'tests/platforms').glob('*.check'))
-    rows = [line.split('\t') for line in (ROOT / 'compat/suites.tsv').read_text().splitlines() if not line.startswith('#')]
-    suites = dict.fromkeys(row[0] for row in rows)
     return [
-        Step('tsan', ['./dev', 'test', '--tsan']),
-        Step('debug', ['./dev', 'test', '--debug']),
-        Step('prove', ['./dev', 'sim', '--prove']),
-        Step('disks', ['./dev', 'cluster', 'disks']),
-        *(Step(f'platforms:{name}', ['./dev', 'platforms', name]) for name in platforms),
-        *(Step(f'suites:{name}', ['./dev', 'suites', '--doc', name]) for name in suites),
-        Step('recorded', [sys.executable, '.ci/recorded.py']),
+        Step('tsan', ['./dev', 'test', '--tsan'], UNIT_TESTS),
+        Step('debug', ['./dev', 'test', '--debug'], UNIT_TESTS),
+        Step('prove', ['./dev', 'sim', '--prove'], ('tests/sim',)),
+        Step('disks', ['./dev', 'cluster', 'disks'], ('tests/cluster_of_three',)),
+        *(Step(f'platforms:{name}', ['./dev', 'platforms', name], ('tests/platforms', '.ci/packages')) for name in platforms),
+        *suite_steps(),
+        Step('recorded', [sys.executable, '.ci/recorded.py'], ('.',)),
     ]
 
 
-class Results:
-    """The output and the result of each step, for one commit."""
+def code_of(step: Step) -> str:
+    """A digest of the product and the step's tests, as they are committed."""
+    return hashlib.sha256(git('ls-files', '--stage', '--', *PRODUCT, *step.tests, *WRITTEN).encode()).hexdigest()
 
-    def __init__(self, folder: Path) -> None:
+
+class Results:
+    """The output and the last result of each step. A result counts only for the code that it was made with."""
+
+    def __init__(self, folder: Path, code_of: Callable[[Step], str]) -> None:
         self.folder = folder
+        self.code_of = code_of
 
     def path(self, step: Step, suffix: str) -> Path:
         return self.folder / (step.name.replace(':', '-') + suffix)
 
     def of(self, step: Step) -> str:
         path = self.path(step, '.result')
-        return path.read_text() if path.exists() else 'not run'
+        if not path.exists():
+            return 'not run'
+        code, _, result = path.read_text().partition(' ')
+        return result if code == self.code_of(step) else f'not run; for other code: {result}'
 
     def forget(self, step: Step) -> None:
         self.path(step, '.result').unlink(missing_ok=True)
@@ -63,12 +82,12 @@ class Results:
     def run(self, step: Step) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)
         self.forget(step)
-        log = self.path(step, '.log')
+        log, tested = self.path(step, '.log'), self.code_of(step)
         print(f'{step.name}: {" ".join(step.command)} > {log}', flush=True)
         with log.open('w') as output, subprocess.Popen(step.command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=output, stderr=output) as process:
             code = wait_with_progress(process, log)
         result = judge(code, log.read_text(errors='replace'))
-        self.path(step, '.result').write_text(result)
+        self.path(step, '.result').write_text(f'{tested} {result}')
         print(f'{step.name}: {result}', flush=True)
 
 
@@ -94,7 +113,7 @@ def summarize(steps: Sequence[Step], results: Results) -> bool:
     for step in steps:
         print(f'{step.name:<28} {results.of(step)}')
     passed = sum(results.of(step) == PASSED for step in steps)
-    print(f'{passed} of {len(steps)} steps have passed for {results.folder.name}')
+    print(f'{passed} of {len(steps)} steps have passed')
     return passed == len(steps)
 
 
@@ -124,11 +143,11 @@ def main() -> int:
     if arguments.parts:
         steps = [step for step in steps if any(step.belongs_to(wanted) for wanted in arguments.parts)]
 
-    results = Results(ROOT / 'build/release-check' / git('log', '-1', '--abbrev=8', '--format=%h', *CODE))
+    results = Results(ROOT / 'build/release-check', code_of)
     if arguments.list:
         summarize(steps, results)
         return 0
-    if changes := git('status', '--short', *CODE):
+    if changes := git('status', '--short', '--', '.', *WRITTEN):
         parser.error(f'the results belong to a commit, and these changes are in none. Commit or stash them:\n{changes}')
     if arguments.again:
         for step in steps:

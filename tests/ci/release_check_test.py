@@ -8,14 +8,15 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / '.ci'))
 from recorded import PAGES, stale  # noqa: E402
-from release_check import Results, Step, all_steps, check  # noqa: E402
+from release_check import PRODUCT, ROOT, Results, Step, all_steps, check  # noqa: E402
 
 
 class ReleaseCheck(unittest.TestCase):
     def setUp(self):
         self.home = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.enterContext(contextlib.redirect_stdout(io.StringIO()))
-        self.results = Results(self.home / 'commit')
+        self.code = {}
+        self.results = Results(self.home / 'results', lambda step: self.code.get(step.name, 'first'))
 
     def step(self, name, script='true'):
         return Step(name, ['sh', '-c', f'echo {name} >>{self.home}/ran; {script}'])
@@ -29,10 +30,17 @@ class ReleaseCheck(unittest.TestCase):
         self.assertTrue(check([self.step('a'), self.step('b:1'), self.step('c')], self.results))
         self.assertEqual(self.ran(), ['a', 'b:1', 'c', 'b:1'])
 
-    def test_another_commit_starts_anew(self):
-        check([self.step('a')], self.results)
-        check([self.step('a')], Results(self.home / 'other'))
-        self.assertEqual(self.ran(), ['a', 'a'])
+    def test_runs_a_step_again_whose_code_has_changed(self):
+        check([self.step('a'), self.step('b')], self.results)
+        self.code['a'] = 'second'
+        self.assertEqual(self.results.of(self.step('a')), 'not run; for other code: passed')
+        check([self.step('a'), self.step('b')], self.results)
+        self.assertEqual(self.ran(), ['a', 'b', 'a'])
+
+    def test_the_paths_that_decide_exist(self):
+        paths = {*PRODUCT, *(path for step in all_steps() for path in step.tests)}
+        self.assertEqual([path for path in paths if not (ROOT / path).exists()], [])
+        self.assertEqual([step.name for step in all_steps() if '.' in step.tests], ['recorded'])
 
     def test_a_step_that_left_a_part_out_has_not_passed(self):
         step = self.step('a', 'echo "NOT RUN: no namespaces"')
