@@ -96,6 +96,7 @@ std::string BrokerLifecycle::awaited() const {
     return fmt::format("the metadata of controller {}, which it has read up to offset {}{}",
                        controller, loader_.image()->provenance().last_offset, error);
   }
+  if (!is_marked()) return "its log directories to write its epoch";
   return fmt::format("controller {} to unfence it{}", controller, error);
 }
 
@@ -133,7 +134,7 @@ void BrokerLifecycle::cancel_start_timers() {
 void BrokerLifecycle::cancel_timers() {
   cancel_start_timers();
   channel_.cancel_timer();
-  for (TimerId* timer : {&shutdown_timer_, &silence_timer_})
+  for (TimerId* timer : {&shutdown_timer_, &silence_timer_, &mark_timer_})
     timers_.cancel(std::exchange(*timer, kNoTimer));
   for (const auto& [directory, timer] : std::exchange(unreported_, {})) timers_.cancel(timer);
 }
@@ -141,6 +142,30 @@ void BrokerLifecycle::cancel_timers() {
 void BrokerLifecycle::ready(wire::Callback<void()> running) {
   ready_ = true;
   running_ = std::move(running);
+  mark_epoch();
+  communicate();
+}
+
+void BrokerLifecycle::mark_epoch() {
+  if (!ready_ || is_marked() || state_ == State::kStopped) return;
+  if (std::exchange(marking_epoch_, epoch_) == epoch_) return;
+  timers_.cancel(mark_timer_);
+  mark_timer_ = timers_.schedule(options_.mark_timeout_ms, [this] {
+    wire::log::warn(
+        "broker {} goes on although a log directory has not written its epoch within {} ms. If the "
+        "power fails before it does, the broker is not an eligible leader afterwards",
+        options_.node_id, options_.mark_timeout_ms);
+    on_marked(epoch_);
+  });
+  mark_(epoch_, [this, epoch = epoch_, alive = std::weak_ptr(alive_)] {
+    if (!alive.expired()) on_marked(epoch);
+  });
+}
+
+void BrokerLifecycle::on_marked(int64_t epoch) {
+  if (epoch != epoch_ || is_marked()) return;
+  timers_.cancel(std::exchange(mark_timer_, kNoTimer));
+  marked_epoch_ = epoch;
   communicate();
 }
 
@@ -299,6 +324,7 @@ void BrokerLifecycle::on_registered(const wire::BrokerRegistrationResponse* resp
   retries_.on_success();
   registered_ = true;
   epoch_ = response->broker_epoch;
+  mark_epoch();
   communicate();
 }
 
@@ -308,7 +334,7 @@ void BrokerLifecycle::send_heartbeat(wire::NodeId controller) {
   request.broker_epoch = epoch_;
   request.current_metadata_offset =
       applied_offset_.value_or(loader_.image()->provenance().last_offset);
-  request.want_fence = !ready_;
+  request.want_fence = !ready_ || !is_marked();
   request.want_shut_down = state_ == State::kLeaving;
   request.offline_log_dirs.assign(offline_.begin(), offline_.end());
   offline_in_heartbeat_ = offline_;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -41,6 +42,8 @@ struct BrokerLifecycleOptions {
   wire::DurationMs shutdown_timeout_ms = 60'000;  // leaves unasked after that
   // So it does when no controller has answered for so long: the others may have left before.
   wire::DurationMs silence_timeout_ms = 5'000;
+  // A log directory that hangs must not keep the others out of service: see mark_epochs_with().
+  wire::DurationMs mark_timeout_ms = 5'000;
   bool controlled_shutdown = true;                       // controlled.shutdown.enable
   wire::DurationMs log_dir_failure_timeout_ms = 30'000;  // log.dir.failure.timeout.ms
   // From start() on; nothing: no limit.
@@ -65,6 +68,10 @@ class BrokerLifecycle final : public metadata::ImageListener {
   void on_heartbeat_accepted(wire::Callback<void(const wire::BrokerHeartbeatResponse&)> accepted) {
     accepted_ = std::move(accepted);
   }
+  // `mark` writes the epoch to the disks.  It is called once for each epoch, after ready(), and the broker
+  // stays fenced until it is done.  Call before start().
+  using MarkEpoch = wire::Callback<void(int64_t epoch, wire::Callback<void()> done)>;
+  void mark_epochs_with(MarkEpoch mark) { mark_ = std::move(mark); }
   // Registers, as soon as there is a controller.  Logs what it waits for until the broker is running.
   void start();
   bool holds_registration() const { return options_.holds_registration && !previous_epoch_; }
@@ -103,6 +110,9 @@ class BrokerLifecycle final : public metadata::ImageListener {
  private:
   using Outcome = ControllerChannel::Outcome;
 
+  bool is_marked() const { return !mark_ || marked_epoch_ == epoch_; }
+  void mark_epoch();
+  void on_marked(int64_t epoch);
   void communicate();
   void schedule(wire::DurationMs delay_ms);
   void retry(const char* request, Outcome outcome, bool has_response);
@@ -137,6 +147,8 @@ class BrokerLifecycle final : public metadata::ImageListener {
   bool is_duplicate_ =
       false;  // the last controller that decided said that another process has the id
   int64_t epoch_ = -1;
+  int64_t marking_epoch_ = -1;
+  int64_t marked_epoch_ = -1;
   std::optional<int64_t> previous_epoch_;
   wire::Offset previous_offset_ = wire::kNoOffset;  // of the image before the newest
   std::optional<wire::Offset> applied_offset_;
@@ -150,6 +162,7 @@ class BrokerLifecycle final : public metadata::ImageListener {
   std::vector<wire::Uuid> cordoned_;
   wire::Callback<void(wire::Error)> failed_;
   wire::Callback<void(const wire::BrokerHeartbeatResponse&)> accepted_;
+  MarkEpoch mark_;
   wire::Callback<void()> running_;
   wire::Callback<void()> stopped_;
   TimerId shutdown_timer_ = kNoTimer;
@@ -157,6 +170,8 @@ class BrokerLifecycle final : public metadata::ImageListener {
   TimerId wait_timer_ = kNoTimer;
   TimerId registration_timer_ = kNoTimer;
   TimerId startup_timer_ = kNoTimer;
+  TimerId mark_timer_ = kNoTimer;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace cluster

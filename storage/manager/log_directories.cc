@@ -180,7 +180,7 @@ void LogDirectories::remember_crash() {
   }
 }
 
-void LogDirectories::mark_synced(int64_t broker_epoch) {
+void LogDirectories::mark_synced(int64_t broker_epoch, wire::Callback<void()> done) {
   for (const auto& directory : directories_) {
     if (!directory->online()) continue;
     // In the queue, so that the mark of an older epoch is not written later.  An error fails the directory.
@@ -189,6 +189,16 @@ void LogDirectories::mark_synced(int64_t broker_epoch) {
           return write_synced_mark(files, path, broker_epoch);
         });
     if (!status) directory->fail(status.error());
+  }
+  struct Waiter {
+    size_t directories;
+    wire::Callback<void()> done;
+  };
+  const auto waiter = std::make_shared<Waiter>(Waiter{directories_.size(), std::move(done)});
+  for (const auto& directory : directories_) {
+    directory->after_writes([waiter](const wire::Status&) {
+      if (--waiter->directories == 0) waiter->done();
+    });
   }
 }
 

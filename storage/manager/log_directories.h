@@ -85,7 +85,8 @@ class LogDirectories {
   // Before shut_down(): has_crashed() is true for the next process, too.
   void remember_crash();
   // This process has that epoch, and syncs all that it acknowledges: see synced_mark.h.
-  void mark_synced(int64_t broker_epoch);
+  // `done` is called when each directory has the mark on its disk, or has failed.
+  void mark_synced(int64_t broker_epoch, wire::Callback<void()> done);
 
   // A replica of this broker, as the metadata image has it.
   struct Assignment {

@@ -228,8 +228,11 @@ TEST_F(QueuedCallsTest, AnInterruptedCreationLeavesNoStray) {
 }
 
 TEST_F(QueuedCallsTest, ABrokerThatHasSyncedKeepsItsEpochThroughOnePowerCut) {
-  directories_->mark_synced(42);
-  write_all();
+  bool is_marked = false;
+  directories_->mark_synced(42, [&is_marked] { is_marked = true; });
+  EXPECT_FALSE(is_marked);
+  run_jobs();
+  EXPECT_TRUE(is_marked);
   kill();
   files_.lose_unsynced();
   start();
@@ -245,7 +248,7 @@ TEST_F(QueuedCallsTest, ABrokerThatHasLostSyncedRecordsForgetsItsEpoch) {
   for (const bool loses_log : {false, true}) {
     const std::string path = (loses_log ? log() : create()).path();
     append("a");
-    directories_->mark_synced(42);
+    directories_->mark_synced(42, [] {});
     checkpoint();
     kill();
     may_wait_ = true;

@@ -102,8 +102,13 @@ NodeBroker::NodeBroker(Ports ports)
     session_.on_heartbeat({.at_ms = ports_.machine.clock().monotonic_ms(),
                            .is_fenced = response.is_fenced,
                            .is_local = ports_.quorum.contact().is_leader});
-    mark_synced();
   });
+  // A broker that is in sync without the mark would not be an eligible leader after a power cut.
+  if (config_.durability() == cluster::config::Durability::kFsync) {
+    lifecycle_.mark_epochs_with([this](int64_t epoch, wire::Callback<void()> done) {
+      ports_.storage.directories().mark_synced(epoch, std::move(done));
+    });
+  }
 }
 
 NodeBroker::~NodeBroker() {
@@ -114,12 +119,6 @@ NodeBroker::~NodeBroker() {
   services_.records.transaction_verifier = nullptr;
   services_.records.fetch_sessions = nullptr;
   services_.records.share_sessions = nullptr;
-}
-
-void NodeBroker::mark_synced() {
-  if (config_.durability() != cluster::config::Durability::kFsync || !has_replicas()) return;
-  if (std::exchange(marked_epoch_, lifecycle_.epoch()) != lifecycle_.epoch())
-    ports_.storage.directories().mark_synced(marked_epoch_);
 }
 
 bool NodeBroker::is_registered() const {

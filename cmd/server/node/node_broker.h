@@ -91,7 +91,6 @@ class NodeBroker {
   const cluster::replica::ReplicaFetchers& fetchers() const { return *fetchers_; }
 
  private:
-  void mark_synced();
   void make_replica_set();
   void connect_replicas();
   void watch_directories();
@@ -115,7 +114,6 @@ class NodeBroker {
   std::unique_ptr<cluster::replica::ReplicationQuotas> quotas_;
   OwnSession session_;
   cluster::BrokerLifecycle lifecycle_;
-  int64_t marked_epoch_ = -1;
   std::unique_ptr<api::ProducerIds> producer_ids_;
   std::unique_ptr<cluster::replica::DirectoryAssignments> assignments_;
   std::unique_ptr<cluster::replica::InSyncChanges> in_sync_changes_;

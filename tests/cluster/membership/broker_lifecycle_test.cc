@@ -70,5 +70,76 @@ TEST(BrokerLifecycle, RetriesHeartbeatsOftenUntilItsSessionEnds) {
   EXPECT_EQ(controller.count - before, 4);
 }
 
+// A controller that unfences the broker as soon as it asks, and disks that write when the test says so.
+class EpochMarkTest : public testing::Test, public Transport {
+ protected:
+  EpochMarkTest() {
+    lifecycle_->mark_epochs_with([this](int64_t epoch, wire::Callback<void()> done) {
+      EXPECT_TRUE(marks_.emplace(epoch, std::move(done)).second);
+    });
+    log_.elect(2);
+    lifecycle_->start();
+  }
+
+  void send(Peer, PeerRequest request,
+            wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+    const auto* heartbeat = std::get_if<wire::BrokerHeartbeatRequest>(&request);
+    if (heartbeat == nullptr) {
+      wire::BrokerRegistrationResponse response;
+      response.broker_epoch = epoch_;
+      return done(PeerResponse(response));
+    }
+    const bool is_stale = heartbeat->broker_epoch != epoch_;
+    is_fenced_ = is_stale || heartbeat->want_fence;
+    wire::BrokerHeartbeatResponse response;
+    if (is_stale) response.error_code = wire::ErrorCode::kStaleBrokerEpoch;
+    response.is_caught_up = true;
+    response.is_fenced = is_fenced_;
+    done(PeerResponse(response));
+  }
+
+  int64_t epoch_ = 7;
+  bool is_fenced_ = true;
+  std::map<int64_t, wire::Callback<void()>> marks_;
+  wire::ManualClock clock_;
+  FakeTimers timers_{clock_};
+  controller::FakeMetadataLog log_;
+  metadata::ImageLoader loader_{{}, log_, clock_, timers_};
+  std::unique_ptr<BrokerLifecycle> lifecycle_ =
+      std::make_unique<BrokerLifecycle>(BrokerLifecycleOptions(), log_, loader_, *this, timers_);
+};
+
+TEST_F(EpochMarkTest, ABrokerStaysFencedUntilItsEpochIsOnTheDisks) {
+  EXPECT_TRUE(marks_.empty());
+  lifecycle_->ready([] {});
+  timers_.advance(4'000);
+  EXPECT_TRUE(is_fenced_);
+  marks_.at(7)();
+  EXPECT_FALSE(is_fenced_);
+}
+
+TEST_F(EpochMarkTest, TheMarkOfAnEarlierEpochDoesNotCount) {
+  lifecycle_->ready([] {});
+  epoch_ = 9;
+  timers_.advance(3'000);
+  marks_.at(7)();
+  EXPECT_TRUE(is_fenced_);
+  marks_.at(9)();
+  EXPECT_FALSE(is_fenced_);
+}
+
+TEST_F(EpochMarkTest, ADiskThatHangsDoesNotKeepTheBrokerFenced) {
+  lifecycle_->ready([] {});
+  timers_.advance(BrokerLifecycleOptions().mark_timeout_ms);
+  EXPECT_FALSE(is_fenced_);
+}
+
+TEST_F(EpochMarkTest, TheDisksMayAnswerAfterTheBrokerIsGone) {
+  lifecycle_->ready([] {});
+  lifecycle_.reset();
+  marks_.at(7)();
+  EXPECT_TRUE(is_fenced_);
+}
+
 }  // namespace
 }  // namespace cluster
