@@ -3,7 +3,7 @@
 
   run.py [--long] [STORY...]
 
-Alone it runs the quick stories, which take seconds each; --long runs the others, which measure how long clients have to wait
+Alone it runs the quick stories, which take seconds each; --long runs the others. Most of those measure how long clients have to wait
 (docs/reference/performance.md).  Closing line: `N passed, N failed`.
 """
 import sys
@@ -12,6 +12,7 @@ import time
 import networks
 from cluster import Cluster, harness, report
 from controller_listeners import second_listener_dynamic, second_listener_static
+from securing import secured
 from stories import run_stories
 from traffic import LIBRARIES, Traffic
 from up import development_cluster, lost_broker, moves
@@ -199,7 +200,7 @@ def isolated():
 
 QUICK = {story.__name__: story for story in (static_quorum, dynamic_quorum, growing_quorum, all_killed, separate_roles, second_listener_static,
                                                  second_listener_dynamic, development_cluster, lost_broker, moves, each_killed)}
-LONG = {story.__name__: story for story in (killed, restarted, all_restarted, isolated)}
+LONG = {story.__name__: story for story in (killed, restarted, all_restarted, isolated, secured)}
 
 
 if __name__ == '__main__':
