@@ -121,11 +121,11 @@ void LogDirectory::run(Job kind, DiskExecutor& threads, wire::Callback<void()> w
   if (kind == Job::kAwaited) id = health_.begin_job(now_ms());
   if (kind == Job::kRead) reads_.emplace(id = next_read_++, now_ms());
   if (files_->queue().size() > 0) {
-    // The work runs after a failure, too.  The directory is offline before its end is told.
-    work = [queue = write_queue(), ticket = files_->queue().last(),
+    // What these write may speak of changes that were not made: epochs, checkpoints, the journal.
+    const bool needs_changes = kind == Job::kAwaited || kind == Job::kBackground;
+    work = [queue = write_queue(), ticket = files_->queue().last(), needs_changes,
             work = std::move(work)]() mutable {
-      (void)queue->finish(ticket);
-      work();
+      if (queue->finish(ticket) || !needs_changes) work();
     };
   }
   threads.run(std::move(work),

@@ -81,8 +81,8 @@ class LogDirectory {
   // so.  In the order of the calls.
   void after_writes(Done done);
 
-  // --- Jobs.  Each begins when the changes before it are made.
-
+  // --- Jobs.  Each begins when the changes before it are made.  If one has failed, the work of an awaited
+  // or background job is left out.  The directory is offline then, before `done` is called.
   enum class Job : uint8_t {
     kAwaited,     // a producer or a follower waits for it
     kBackground,  // checkpoints, and other syncs that can wait

@@ -31,7 +31,6 @@ struct CheckpointWriter::Round {
 
   std::string path;
   std::shared_ptr<const DirectoryLock> lock;
-  std::shared_ptr<const WriteQueue> changes;
   Checkpoints checkpoints;
   bool has_all_logs = false;  // in `updates`
   std::vector<std::pair<TopicPartition, CheckpointedOffsets>> updates;
@@ -68,8 +67,6 @@ void CheckpointWriter::Round::apply_updates() {
 
 wire::Status CheckpointWriter::Round::run(FileSystem& files) {
   apply_updates();
-  // The offsets may speak of changes that were not made.
-  if (auto written = changes->status(); !written) return written;
   if (auto in_place = lock->check_in_place(); !in_place) return in_place;
   for (const std::string& log_path : unmarked_paths) {
     // The log may have been removed since.
@@ -166,7 +163,6 @@ std::shared_ptr<CheckpointWriter::Round> CheckpointWriter::collect() {
   auto round = std::make_shared<Round>();
   round->path = directory_.path();
   round->lock = directory_.lock();
-  round->changes = directory_.write_queue();
   round->has_all_logs = closed_ || !entries_ || !stale_.empty() || !unmarked_.empty();
   round->stale = std::exchange(stale_, {});
   round->checkpoints = std::exchange(entries_, std::nullopt).value_or(Checkpoints());

@@ -22,8 +22,9 @@ class QueuedCallsTest : public ::testing::Test {
     services_.queues_calls = true;
     files_.intercept([this](std::string_view operation, const std::string& path) -> wire::Status {
       EXPECT_TRUE(may_wait_ || files_.is_reading_cached()) << operation << " of " << path;
-      if (operation == failing_) return file_failure(operation, path, "Input/output error");
-      return {};
+      if (operation != failing_) return {};
+      if (fails_once_) failing_.clear();
+      return file_failure(operation, path, "Input/output error");
     });
     start();
   }
@@ -85,6 +86,7 @@ class QueuedCallsTest : public ::testing::Test {
   std::shared_ptr<LogOptions> options_ = std::make_shared<LogOptions>();
   bool may_wait_ = true;
   std::string failing_;
+  bool fails_once_ = false;
   std::unique_ptr<LogDirectories> directories_;
 };
 
@@ -127,6 +129,29 @@ TEST_F(QueuedCallsTest, AFailedWriteFailsItsWaitersAndTheDirectory) {
   EXPECT_FALSE(synced.ok());
   EXPECT_EQ(log().directory().health(), Health::kFailed);
   EXPECT_EQ(log().syncs().flushed_offset(), 0);
+}
+
+// Otherwise the records that were to be truncated would come back under the new leader's epoch.
+TEST_F(QueuedCallsTest, ASyncWritesNoEpochsAfterATruncationHasFailed) {
+  create();
+  for (const char* tag : {"a", "b", "c"}) {
+    append(tag);
+    ASSERT_TRUE(log().roll().ok());
+  }
+  checkpoint();
+  failing_ = "rename";
+  fails_once_ = true;
+  for (int reads = 0; reads < 10 && !log().truncate_to(1).ok(); ++reads) run_jobs();
+  LeaderEpochs of_leader;
+  of_leader.assign(0, 0);
+  of_leader.assign(1, 1);
+  log().epochs().set_source(of_leader);
+  checkpoint();
+  EXPECT_FALSE(log().directory().online());
+  kill();
+  start();
+  EXPECT_EQ(log().log_end_offset(), 3);
+  EXPECT_EQ(log().leader_epochs().latest_epoch(), 0);
 }
 
 TEST_F(QueuedCallsTest, ASyncCoversWhatItsOwnJobHasChanged) {
