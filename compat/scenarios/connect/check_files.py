@@ -12,6 +12,7 @@ import apache_tools
 import harness
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'connect')
+CONNECT_RELEASE = '4.3.1'  # of the worker and the file connectors alike: those of one release do not load in the next
 LINES = 3000
 STRING = 'org.apache.kafka.connect.storage.StringConverter'
 
@@ -57,8 +58,8 @@ def main():
     harness.end_all_on_signals()
     kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
     kind.prepare()
-    libs = apache_tools.jars('connect-' + harness.RELEASE, 'org.apache.kafka:connect-runtime:' + harness.RELEASE, 'org.apache.kafka:connect-file:4.3.1',
-                             'org.apache.kafka:kafka-tools:' + harness.RELEASE, 'org.slf4j:slf4j-simple:1.7.36')
+    artifacts = ['org.apache.kafka:%s:%s' % (name, CONNECT_RELEASE) for name in ('connect-runtime', 'connect-file', 'kafka-tools')]
+    libs = apache_tools.jars('connect-' + CONNECT_RELEASE, *artifacts, 'org.slf4j:slf4j-simple:1.7.36')
     shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)
     broker = kind(os.path.join(HOME, kind.name))
     source, sink = os.path.join(broker.home, 'source.txt'), os.path.join(broker.home, 'sink.txt')
