@@ -313,6 +313,10 @@ void Partition::read_for_successor(const FetchPartition& request, ReadLimits& li
   note_successor_at(request.fetch_offset);
   const size_t cold_before = limits.cold.size();
   log_->read(request, log()->log_end_offset(), limits, data);
+  // A successor that was restored from a backup starts again here, unless this log is of an older epoch.
+  if (data.error_code == ErrorCode::kOffsetOutOfRange &&
+      log()->epochs().last_known().value_or(wire::kNoEpoch) >= request.last_fetched_epoch)
+    data.log_start_offset = log()->log_start_offset();
   // A response without records would say that there are no more.
   if (limits.cold.size() > cold_before) data.error_code = ErrorCode::kOffsetNotAvailable;
 }

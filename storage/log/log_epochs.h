@@ -17,7 +17,16 @@ class LogEpochs {
   // For a recovery, which says itself what is unsynced.
   LeaderEpochs& recovered() { return epochs_; }
 
+  // The last epoch that the log knows of.  One whose records are all deleted has none in its table, but
+  // must not be mistaken for a log that has taken no part in them.
+  std::optional<wire::Epoch> last_known() const {
+    return epochs_.empty() ? of_empty_log_ : epochs_.latest_epoch();
+  }
+  // REQUIRES: the log has no records.
+  void note_empty(std::optional<wire::Epoch> last_known) { of_empty_log_ = last_known; }
+
   void assign(wire::Epoch epoch, wire::Offset offset) {
+    of_empty_log_.reset();
     has_grown_ |= epochs_.assign(epoch, offset);
   }
   // Takes those from the source that begin in the gap from `from` up to a batch of `epoch` at `to`.
@@ -32,6 +41,7 @@ class LogEpochs {
   }
   void clear() {
     epochs_.clear();
+    of_empty_log_.reset();
     folder_.unsynced().epochs = true;
   }
 
@@ -57,6 +67,7 @@ class LogEpochs {
     has_grown_ = false;
     LeaderEpochs epochs = epochs_;
     if (source_) epochs.extend(*source_, end_offset, INT64_MAX);
+    if (epochs.empty() && of_empty_log_) epochs.assign(*of_empty_log_, end_offset);
     return epochs.to_text();
   }
 
@@ -64,6 +75,7 @@ class LogEpochs {
   LogFolder& folder_;
   LeaderEpochs epochs_;
   std::optional<LeaderEpochs> source_;
+  std::optional<wire::Epoch> of_empty_log_;
   bool has_grown_ = false;
 };
 

@@ -248,7 +248,7 @@ wire::Status LogLoader::read_metadata() {
     if (!text) return text.error();
     auto parsed = LeaderEpochs::parse(*text, in_log(kEpochsFile));
     if (parsed) {
-      epochs() = std::move(*parsed);
+      epochs() = stored_epochs_ = std::move(*parsed);
       return {};
     }
     wire::log::warn("{} is damaged, and is rebuilt from all segments", in_log(kEpochsFile));
@@ -450,6 +450,9 @@ wire::Status LogLoader::settle_epochs_and_producers() {
   const bool cut_end = epochs().truncate_from_end(log_.segments_.end_offset);
   const bool cut_start = epochs().truncate_from_start(log_.segments_.start_offset);
   if (cut_end || cut_start) unsynced().epochs = true;
+  // After a truncation the file may name the epoch of records that were dropped.
+  if (log_.empty() && truncation() == nullptr)
+    log_.epochs_.note_empty(stored_epochs_.epoch_of(log_.log_end_offset()));
   if (auto status = rebuild_transaction_indexes(); !status) return status;
   if (auto status = keep_replay_behind_losses(); !status) return status;
   if (first_marker_) {

@@ -10,6 +10,8 @@ namespace storage {
 wire::Result<bool> LogTruncator::truncate_to(wire::Offset offset) {
   LogSegments& segments = log_.segments;
   if (offset >= segments.end_offset) {
+    if (segments.start_offset == segments.end_offset)
+      log_.epochs.note_empty(log_.epochs.last_known());
     log_.epochs.truncate_from_end(segments.end_offset);
     return false;
   }
@@ -83,12 +85,18 @@ wire::Status LogTruncator::continue_at(size_t keep, wire::Offset offset,
   log_.syncs.note_truncated(offset);
   if (auto status = log_.folder.clear_manifest(); !status) return status;
   if (auto status = log_.swaps.discard_unused(); !status) return status;
+  // Without it, a start after a crash would miss the deleted segments, and report damage.
+  const wire::Offset first_dropped =
+      keep == 0 ? std::min(offset, segments[0].base_offset()) : offset;
+  wire::Status status = log_.markers.mark_truncation(
+      {.offset = first_dropped, .log_start_offset = segments.start_offset});
+  if (!status) return status;
   // From the back, so that a crash in between leaves a log without a hole.
   for (size_t i = segments.size(); i > keep; --i) {
-    if (auto status = segments.delete_files(segments[i - 1]); !status) return status;
+    if (auto deleted = segments.delete_files(segments[i - 1]); !deleted) return deleted;
   }
   log_.producers.keep_snapshots(INT64_MIN, offset);
-  wire::Status status = log_.markers.remove_rolls(keep == 0 ? INT64_MIN : offset, INT64_MAX);
+  status = log_.markers.remove_rolls(keep == 0 ? INT64_MIN : offset, INT64_MAX);
   if (!status) return status;
   status =
       log_.markers.mark_truncation({.offset = offset,

@@ -8,7 +8,7 @@
 // A marker is created before the segment that takes the next records.  File systems with a journal
 // keep the order of changes within one directory, so no crash leaves these records without it.
 //
-// A truncation overwrites nothing.  It deletes the later segments, creates its marker, and starts a
+// A truncation overwrites nothing.  It creates its marker, deletes the later segments, and starts a
 // new segment at <offset>.  The next sync puts these names on the disk, and only then cuts the files
 // of the segment before.  The marker is removed when the checkpoints have been written again.  A
 // recovery that finds it trusts no checkpoint beyond <offset>, and makes the cut itself.

@@ -49,6 +49,7 @@ class TruncatingFollower {
     disk_ = std::make_unique<ManualDiskExecutor>();
     crash();
     ASSERT_TRUE(start());
+    EXPECT_FALSE(directories_->is_damaged()) << "a crash passes for damage";
     Log* const log = directories_->find(kName);
     Records found;
     if (log != nullptr) read(*log, found);

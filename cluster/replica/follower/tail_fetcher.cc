@@ -42,8 +42,8 @@ bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReas
          (data.error_code == ErrorCode::kFencedLeaderEpoch && reason == TailReason::kHandOver);
 }
 
-// A log whose records are all deleted has no epoch by which the source could find a divergence.  But a
-// log never diverges below its high watermark.
+// For an empty log that has named no epoch by which the source could find a divergence.  Without an
+// unclean election, a log does not diverge below its high watermark.
 bool may_have_diverged(const storage::Log& log, const wire::FetchResponse::PartitionData& source) {
   return log.empty() && source.high_watermark < log.log_end_offset();
 }
@@ -105,8 +105,19 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
       finish(key, false);
     });
   }
-  session_.put(partition->as_follower()->request(options_.partition_max_bytes));
+  session_.put(request_for(tail));
   fetch_soon(0);
+}
+
+FetchPartition TailFetcher::request_for(const Tail& tail) const {
+  FetchPartition request = tail.partition->as_follower()->request(options_.partition_max_bytes);
+  storage::Log& log = *tail.partition->log();
+  // So a replica that has missed an unclean election gives none of its records.
+  if (log.empty()) {
+    const auto epoch = tail.has_source_later_epoch ? std::nullopt : log.epochs().last_known();
+    request.last_fetched_epoch = epoch.value_or(wire::kNoEpoch);
+  }
+  return request;
 }
 
 void TailFetcher::check_progress() {
@@ -215,32 +226,44 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
   if (!tails_.empty()) fetch_soon(delay_ms);
 }
 
-TailFetcher::Next TailFetcher::take(const Key& key, const Tail& tail,
+TailFetcher::Next TailFetcher::take(const Key& key, Tail& tail,
                                     wire::FetchResponse::PartitionData data, bool is_full) {
   Follower* const follower = tail.partition->as_follower();
   if (follower == nullptr) return Next::kGiveUp;
   if (has_other_metadata(data, tail.reason) || data.error_code == ErrorCode::kOffsetNotAvailable)
     return Next::kFetchLater;
   // Otherwise another source was quicker.
-  if (session_.sent(key) == follower->position()) {
-    // Its log ends before this one, or goes another way: it has nothing to add.
-    if (data.error_code == ErrorCode::kOffsetOutOfRange ||
-        data.diverging_epoch.epoch != wire::kNoEpoch)
-      return Next::kComplete;
-    if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
-    if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
-    if (!tail.is_source_eligible && may_have_diverged(*tail.partition->log(), data))
-      return Next::kGiveUp;
-    const auto appended = follower->apply(
-        {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});
-    if (!appended.ok()) {
-      wire::log::error("{}: the last records of broker {} cannot be appended, {}",
-                       tail.partition->name().to_string(), source_, appended.error().detail);
-      return Next::kGiveUp;
-    }
+  const Next next = session_.sent(key) == follower->position()
+                        ? apply(tail, std::move(data), is_full)
+                        : Next::kFetch;
+  if (next == Next::kFetch) session_.put(request_for(tail));
+  return next;
+}
+
+TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionData data,
+                                     bool is_full) const {
+  Follower& follower = *tail.partition->as_follower();
+  const storage::Log& log = *tail.partition->log();
+  const auto go_on = [&](const wire::Result<Follower::Progress>& progress) {
+    if (progress.ok()) return Next::kFetch;
+    wire::log::error("{}: the last records of broker {} cannot be appended, {}",
+                     tail.partition->name().to_string(), source_, progress.error().detail);
+    return Next::kGiveUp;
+  };
+  if (data.error_code == ErrorCode::kOffsetOutOfRange) {
+    if (data.log_start_offset <= log.log_end_offset()) return Next::kComplete;
+    return go_on(follower.reset(data.log_start_offset, INT64_MAX));
   }
-  session_.put(follower->request(options_.partition_max_bytes));
-  return Next::kFetch;
+  if (data.diverging_epoch.epoch != wire::kNoEpoch) {
+    // The last epoch of an empty log may have had no records, and so be unknown to the source.
+    const bool asks_again = log.empty() && !std::exchange(tail.has_source_later_epoch, true);
+    return asks_again ? Next::kFetch : Next::kComplete;
+  }
+  if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
+  if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
+  if (!tail.is_source_eligible && may_have_diverged(log, data)) return Next::kGiveUp;
+  return go_on(follower.apply(
+      {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()}));
 }
 
 }  // namespace cluster::replica

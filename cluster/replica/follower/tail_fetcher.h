@@ -69,19 +69,23 @@ class TailFetcher {
     TailReason reason;
     bool is_source_eligible;
     Done done;
-    TimerId deadline = kNoTimer;  // after a crash; hand-overs share one
+    TimerId deadline = kNoTimer;          // after a crash; hand-overs share one
+    bool has_source_later_epoch = false;  // than the last one of this log, which is empty
   };
   enum class Next : uint8_t { kFetch, kFetchLater, kComplete, kGiveUp };
 
   static Key key_of(const Partition& partition);
+  FetchPartition request_for(const Tail& tail) const;
   // Gives up all hand-overs if the source has long brought none of them further.
   void check_progress();
   void fetch_soon(wire::DurationMs delay_ms);
   void fetch();
   void receive(wire::Result<PeerResponse> result);
-  // Appends what came.  `is_full`: other partitions may have taken the room in the response.
-  Next take(const Key& key, const Tail& tail, wire::FetchResponse::PartitionData data,
-            bool is_full);
+  // `is_full`: other partitions may have taken the room in the response.
+  Next take(const Key& key, Tail& tail, wire::FetchResponse::PartitionData data, bool is_full);
+  // Appends what came.  A source whose log ends before this one, or goes another way, has nothing to add.
+  // If its log starts behind the end of this one, this one starts again there.
+  Next apply(Tail& tail, wire::FetchResponse::PartitionData data, bool is_full) const;
   void finish(const Key& key, bool is_complete);
 
   const ReplicaFetcher::Ports& ports_;

@@ -1,7 +1,9 @@
 // A leader is replaced on purpose: what it has acknowledged with acks=1 alone goes on to its successor.
 #include "cluster/replica/follower/tail_fetcher.h"
 
+#include "cluster/replica/follower/follower.h"
 #include "tests/cluster/replica/replication_fixture.h"
+#include "tests/storage/log_fixture.h"
 
 namespace cluster::replica {
 namespace {
@@ -256,6 +258,78 @@ TEST_F(EmptiedLogTest, TakesTheRecordsOfAReplicaThatHasCommittedAllBelowItsStart
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAnEligibleReplicaWhoseHighWatermarkIsBehind) {
   EXPECT_EQ(end_after_take_over(2, {.ids = {1}, .are_eligible = true}), 3);
+}
+
+// Broker 1 has the offsets 0 to 2 of the first epoch, and has committed them. Broker 2 has offset 0.
+class DeletedRecordsTest : public HandoverTest {
+ protected:
+  void SetUp() override {
+    HandoverTest::SetUp();
+    broker(2).fetchers.unfollow(*broker(2).partition);
+    image_.leader_epoch += 10;
+  }
+  storage::Log& log(wire::NodeId id) { return *broker(id).partition->log(); }
+  void write(wire::NodeId id, wire::Epoch epoch) {
+    ASSERT_TRUE(log(id).append_as_leader(storage::testing::make_batch({}), epoch).ok());
+  }
+  void delete_before(wire::NodeId id, wire::Offset offset) {
+    log(id).note_high_watermark(log(id).log_end_offset());
+    ASSERT_TRUE(log(id).increment_log_start_offset(offset).ok());
+  }
+  void restart(wire::NodeId id) {
+    for (int round = 0; round < 2; ++round) {
+      broker(id).directories->checkpoint();
+      broker(id).disk.run_all();
+    }
+    broker(id).restart();
+  }
+  // The log start and end offsets of broker 2 when it leads.
+  std::pair<wire::Offset, wire::Offset> take_over_after_crash() {
+    restart(1);
+    broker(1).partition->follow(image_);
+    EXPECT_TRUE(
+        broker(1).partition->as_follower()->apply({.high_watermark = broker(1).end()}).ok());
+    // Twice, because the first start writes the epochs anew.
+    restart(2);
+    restart(2);
+    broker(2).partition->prepare_to_lead(image_);
+    broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kCrash,
+                                 [this] { broker(2).become(image_); });
+    settle();
+    EXPECT_TRUE(broker(2).partition->is_leader());
+    return {log(2).log_start_offset(), log(2).log_end_offset()};
+  }
+  using Offsets = std::pair<wire::Offset, wire::Offset>;
+  wire::Epoch later(int epochs) { return *log(1).leader_epochs().epoch_of(0) + epochs; }
+};
+
+TEST_F(DeletedRecordsTest, ABackupThatEndsBeforeTheOtherLogStartsAgainThere) {
+  delete_before(1, 2);
+  EXPECT_EQ(take_over_after_crash(), Offsets(2, 3));
+}
+
+TEST_F(DeletedRecordsTest, ABackupDoesNotBringBackWhatTheOtherLogHasDeletedWhole) {
+  delete_before(1, 3);
+  EXPECT_EQ(take_over_after_crash(), Offsets(3, 3));
+}
+
+TEST_F(DeletedRecordsTest, AnUncleanLeaderKeepsItsRecordsAlthoughAStaleLogStartsBehindThem) {
+  write(2, later(1));
+  delete_before(1, 3);
+  EXPECT_EQ(take_over_after_crash(), Offsets(0, 2));
+}
+
+TEST_F(DeletedRecordsTest, AnEmptiedUncleanLeaderTakesNoRecordsOfAStaleLog) {
+  write(2, later(1));
+  delete_before(2, 2);
+  EXPECT_EQ(take_over_after_crash(), Offsets(2, 2));
+}
+
+TEST_F(DeletedRecordsTest, AnEmptiedBackupTakesTheRecordsOfALaterEpoch) {
+  write(2, later(1));
+  delete_before(2, 2);
+  write(1, later(2));
+  EXPECT_EQ(take_over_after_crash(), Offsets(2, 4));
 }
 
 TEST_F(HandoverTest, ASuccessorThatIsReplacedAlreadyDoesNotLead) {
