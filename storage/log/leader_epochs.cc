@@ -2,12 +2,21 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include <fmt/core.h>
 
 #include "storage/directory/checkpoint_text.h"
+#include "wire/base/crc32c.h"
 
 namespace storage {
+namespace {
+
+void append_line(const EpochEntry& entry, std::string& text) {
+  fmt::format_to(std::back_inserter(text), "{} {}\n", entry.epoch, entry.start_offset);
+}
+
+}  // namespace
 
 bool LeaderEpochs::assign(wire::Epoch epoch, wire::Offset start_offset) {
   if (epoch < 0 || start_offset < 0) return false;
@@ -84,11 +93,17 @@ bool LeaderEpochs::truncate_from_start(wire::Offset start_offset) {
   return changed;
 }
 
+uint32_t LeaderEpochs::checksum(wire::Offset end_offset) const {
+  std::string text;
+  for (const EpochEntry& entry : entries_) {
+    if (entry.start_offset < end_offset) append_line(entry, text);
+  }
+  return text == "0 0\n" ? 0 : wire::crc32c(wire::Bytes::adopt(std::move(text)).span());
+}
+
 std::string LeaderEpochs::to_text() const {
   std::string text = checkpoint_head(entries_.size());
-  for (const EpochEntry& entry : entries_) {
-    fmt::format_to(std::back_inserter(text), "{} {}\n", entry.epoch, entry.start_offset);
-  }
+  for (const EpochEntry& entry : entries_) append_line(entry, text);
   return text;
 }
 

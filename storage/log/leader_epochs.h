@@ -9,6 +9,7 @@
 // Followers compare their table with the leader's to find where their logs part.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -63,6 +64,9 @@ class LeaderEpochs {
 
   const std::vector<EpochEntry>& entries() const { return entries_; }
   bool empty() const { return entries_.empty(); }
+
+  // Of the entries that begin below `end_offset`.  0 for a log that has only known epoch 0.
+  uint32_t checksum(wire::Offset end_offset) const;
 
   std::string to_text() const;
   // KAFKA_STORAGE_ERROR with `path` in the detail if the text is not a checkpoint.

@@ -230,7 +230,7 @@ class Log {
   LogEpochs epochs_{folder_};
   LogProducers producers_{folder_, segments_};
   LogMarkers markers_{folder_};
-  LogManifest manifest_{folder_, segments_};
+  LogManifest manifest_{folder_, segments_, epochs_.table()};
   LogChecks checks_{folder_, segments_, epochs_.table()};
   LogAborts aborts_{folder_, segments_, producers_, checks_};
   LogReader reader_{folder_, segments_, checks_, aborts_};

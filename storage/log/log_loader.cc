@@ -251,10 +251,7 @@ wire::Status LogLoader::read_metadata() {
       epochs() = stored_epochs_ = std::move(*parsed);
       return {};
     }
-    wire::log::warn("{} is damaged, and is rebuilt from all segments", in_log(kEpochsFile));
-    synced_offset_ = clean_ ? INT64_MAX : std::max(synced_offset_, recovery_point_);
-    clean_ = false;
-    recovery_point_ = 0;
+    wire::log::warn("{} is damaged, and is ignored", in_log(kEpochsFile));
     unsynced().epochs = true;
   }
   return {};
@@ -450,6 +447,7 @@ wire::Status LogLoader::settle_epochs_and_producers() {
   const bool cut_end = epochs().truncate_from_end(log_.segments_.end_offset);
   const bool cut_start = epochs().truncate_from_start(log_.segments_.start_offset);
   if (cut_end || cut_start) unsynced().epochs = true;
+  if (auto status = verify_epochs(); !status) return status;
   // After a truncation the file may name the epoch of records that were dropped.
   if (log_.empty() && truncation() == nullptr)
     log_.epochs_.note_empty(stored_epochs_.epoch_of(log_.log_end_offset()));
@@ -459,8 +457,7 @@ wire::Status LogLoader::settle_epochs_and_producers() {
     if (auto status = note_replayed(log_.producers_.complete_aborted(*first_marker_)); !status)
       return status;
   }
-  if (auto status = note_replayed(log_.producers_.recover(clean_ && !first_marker_)); !status)
-    return status;
+  if (auto status = note_replayed(log_.producers_.recover()); !status) return status;
   if (!first_marker_) return {};
   // The aborted transactions that this has found again belong into the files of sealed segments now:
   // checkpoints write the active one's, and the next recovery may begin behind them.

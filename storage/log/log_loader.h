@@ -1,6 +1,6 @@
 // Opens a partition's directory: finds its segments, mends what a crash left, and fills in the Log.
 //
-// After a clean shutdown the files are trusted.  Otherwise everything behind the recovery point is
+// After a clean shutdown the segments are trusted.  Otherwise everything behind the recovery point is
 // read and checked, batch by batch; the log ends at the first byte that is not part of a whole,
 // valid batch.  If only the process died, and the machine that has what it wrote runs on, the batches'
 // headers are read, and of each segment the last batch: a write that was cut short can be nowhere else.
@@ -76,6 +76,12 @@ class LogLoader {
   wire::Status drop_segments_from(size_t index);
   wire::Status find_log_end();
   wire::Status settle_recovery_point();
+  // Of a batch with that epoch and base offset.  `previous_base`: of the one before it in its segment.
+  void note_epoch(EpochEntry batch, wire::Offset next_offset, wire::Offset previous_base);
+  // Unless the manifest vouches for the epochs, reads the batches where these begin and end.
+  wire::Status verify_epochs();
+  wire::Result<bool> is_epoch_wrong_at(wire::Offset offset);
+  wire::Status rebuild_epochs();
   wire::Status rebuild_transaction_indexes();
   // Takes what LogProducers::recover() returns.
   wire::Status note_replayed(const wire::Result<wire::Offset>& damage);

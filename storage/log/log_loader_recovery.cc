@@ -9,18 +9,6 @@
 #include "wire/base/log.h"
 
 namespace storage {
-namespace {
-
-// No checksum covers the epoch of a batch.  One that is higher than those of both neighbours is damaged, and
-// would hide all later epochs.
-void forget_damaged_epoch(LeaderEpochs& epochs, wire::Offset previous_base, wire::Epoch epoch) {
-  const std::vector<EpochEntry>& entries = epochs.entries();
-  if (entries.empty() || entries.back().start_offset != previous_base) return;
-  const wire::Epoch before = entries.size() > 1 ? entries[entries.size() - 2].epoch : 0;
-  if (before <= epoch && epoch < entries.back().epoch) epochs.truncate_from_end(previous_base);
-}
-
-}  // namespace
 
 wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::Offset expected,
                                       Segment::Check check) {
@@ -42,16 +30,8 @@ wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::
         if (batch.is_control() && batch.is_transactional()) {
           first_marker_ = std::min(first_marker_.value_or(INT64_MAX), batch.base_offset());
         }
-        const wire::Epoch epoch = batch.partition_leader_epoch();
-        const wire::Offset gap_start = std::exchange(last_batch_end_, batch.next_offset());
-        forget_damaged_epoch(epochs(), std::exchange(last_base, batch.base_offset()), epoch);
-        if (epoch <= epochs().latest_epoch().value_or(wire::kNoEpoch)) return;
-        // Two logs with the same epoch at an offset have the same epochs before it.
-        const wire::Offset base = batch.base_offset();
-        if (base > gap_start && stored_epochs_.epoch_of(base) == epoch)
-          epochs().extend(stored_epochs_, gap_start, base);
-        epochs().assign(epoch, base);
-        unsynced().epochs = true;
+        note_epoch({batch.partition_leader_epoch(), batch.base_offset()}, batch.next_offset(),
+                   std::exchange(last_base, batch.base_offset()));
       });
   if (!recovered) return recovered.error();
   const bool is_cut = recovered->cut_bytes != 0;

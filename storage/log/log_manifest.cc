@@ -9,7 +9,7 @@ namespace storage {
 namespace {
 
 uint64_t fingerprint_of(const Manifest& manifest) {
-  uint64_t all = absl::HashOf(manifest.start_offset);
+  uint64_t all = absl::HashOf(manifest.start_offset, manifest.epochs_checksum);
   for (const Manifest::Entry& entry : manifest.segments)
     all = absl::HashOf(all, entry.base_offset, entry.size, entry.aborted.count, entry.aborted.crc);
   return all;
@@ -17,7 +17,8 @@ uint64_t fingerprint_of(const Manifest& manifest) {
 
 // Thousands of partitions may never outgrow their first segment.  The checkpoints tell if that is lost.
 bool is_trivial(const Manifest& manifest) {
-  return manifest.start_offset == 0 && std::ranges::all_of(manifest.segments, [](const auto& each) {
+  return manifest.start_offset == 0 && manifest.epochs_checksum == 0 &&
+         std::ranges::all_of(manifest.segments, [](const auto& each) {
            return each == Manifest::Entry{.size = Manifest::kActive};
          });
 }
@@ -30,7 +31,8 @@ void LogManifest::note_found(const Manifest& manifest) {
 }
 
 Manifest LogManifest::describe(wire::Offset recovery_point) const {
-  Manifest manifest{.start_offset = segments_.start_offset};
+  Manifest manifest{.start_offset = segments_.start_offset,
+                    .epochs_checksum = epochs_.checksum(recovery_point)};
   for (size_t i = 0; i < segments_.size(); ++i) {
     Segment& segment = segments_[i];
     const bool is_active = &segment == &segments_.active();

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 
+#include "storage/log/leader_epochs.h"
 #include "storage/log/log_segments.h"
 #include "storage/log/manifest_format.h"
 
@@ -13,12 +14,13 @@ namespace storage {
 
 class LogManifest {
  public:
-  LogManifest(LogFolder& folder, LogSegments& segments) : folder_(folder), segments_(segments) {}
+  LogManifest(LogFolder& folder, LogSegments& segments, const LeaderEpochs& epochs)
+      : folder_(folder), segments_(segments), epochs_(epochs) {}
 
   // A start has read it.
   void note_found(const Manifest& manifest);
   // Writes it if it has changed.
-  // REQUIRES: segments and indexes are synced below `recovery_point`.
+  // REQUIRES: segments, indexes and epochs are synced below `recovery_point`.
   void update(wire::Offset recovery_point);
 
  private:
@@ -26,6 +28,7 @@ class LogManifest {
 
   LogFolder& folder_;
   LogSegments& segments_;
+  const LeaderEpochs& epochs_;
   uint64_t fingerprint_ = 0;  // of the file, if the folder has one
 };
 

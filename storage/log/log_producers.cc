@@ -158,10 +158,9 @@ wire::Result<wire::Offset> LogProducers::complete_aborted(wire::Offset first_mar
   return replayed->last_damage;
 }
 
-wire::Result<wire::Offset> LogProducers::recover(bool has_none_without_snapshot) {
-  ProducerSources all =
+wire::Result<wire::Offset> LogProducers::recover() {
+  const ProducerSources all =
       sources(segments_.end_offset, segments_.size() - 1, segments_.active().size());
-  all.has_none_without_snapshot = has_none_without_snapshot;
   auto replayed = replay_producers(folder_.directory().services().files, all);
   if (!replayed) return replayed.error();
   // The index of a segment that was recovered lacks them.

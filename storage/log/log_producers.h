@@ -49,7 +49,7 @@ class LogProducers {
   // Takes them over, once the log ends there.
   void adopt(ReplayedProducers replayed);
   // At the start.  Returns the offset of damage that the replay has met, or kNoOffset.  Blocks.
-  wire::Result<wire::Offset> recover(bool has_none_without_snapshot);
+  wire::Result<wire::Offset> recover();
   // Likewise: adds the markers from that offset on to the indexes of aborted transactions.
   wire::Result<wire::Offset> complete_aborted(wire::Offset first_marker);
   // The log is empty now.

@@ -1,9 +1,9 @@
 // The file `manifest` in a partition's directory: what the log had on the disk at a recent moment.  By it a
-// start notices a segment that is gone or short, and a transaction index that has changed.
+// start notices a segment that is gone or short, and a transaction index or leader epochs that have changed.
 //
 //   0                        version
 //   4                        number of lines that follow
-//   1700                     log start offset
+//   1700 951033817           log start offset, and the checksum of the leader epochs
 //   0 1048210 2 3518112034   base offset, size, and the count and checksum of the aborted transactions
 //   1742 -1 0 0              the active segment
 //   #crc32c 0 2212294583     see checkpoint_text.h
@@ -34,6 +34,7 @@ struct Manifest {
   };
 
   wire::Offset start_offset = 0;
+  uint32_t epochs_checksum = 0;      // see LeaderEpochs::checksum()
   std::vector<Entry> segments = {};  // rising
 
   std::string to_text() const;

@@ -85,10 +85,10 @@ AbortedTransaction to_index_entry(const CompletedTransaction& aborted) {
 wire::Result<ReplayedProducers> replay_producers(FileSystem& files,
                                                  const ProducerSources& sources) {
   ReplayedProducers replayed;
-  const auto snapshot = restore_snapshot(files, sources, replayed);
-  const wire::Offset from = snapshot.value_or(sources.start_offset);
-  if ((!snapshot && sources.has_none_without_snapshot) || from >= sources.end_offset)
-    return replayed;
+  // Also after a clean stop: a log without a snapshot may have lost it.
+  const wire::Offset from =
+      restore_snapshot(files, sources, replayed).value_or(sources.start_offset);
+  if (from >= sources.end_offset) return replayed;
   const auto& segments = sources.segments;
   for (size_t i = 0; i < segments.size(); ++i) {
     const bool is_below = i + 1 < segments.size() && segments[i + 1].base_offset <= from;

@@ -26,8 +26,6 @@ struct ProducerSources {
   wire::Offset end_offset = 0;
   wire::TimestampMs now_ms = 0;
   wire::DurationMs expiration_ms = 0;
-  // Kafka's rule for logs that were written before there were snapshots.
-  bool has_none_without_snapshot = false;
 };
 
 struct ReplayedProducers {

@@ -1,5 +1,5 @@
-// Files that change or vanish behind the broker's back: segments, transaction indexes and the log start
-// offset.
+// Files that change or vanish behind the broker's back: segments, transaction indexes, producer snapshots,
+// leader epochs and the log start offset.
 #include <map>
 #include <memory>
 #include <string>
@@ -362,6 +362,93 @@ TEST_F(ManifestTest, ATornManifestSaysNothing) {
   put(manifest, text.substr(0, 20));
   start();
   EXPECT_TRUE(is_whole());
+}
+
+TEST_F(ManifestTest, AnOpenTransactionOutlivesAllProducerSnapshots) {
+  append(*log_, {.timestamp = clock_.wall_ms(),
+                 .producer_id = 9,
+                 .producer_epoch = 0,
+                 .base_sequence = 0,
+                 .transactional = true});
+  for (const bool is_removed : {false, true}) {
+    stop();
+    for (const std::string& name : names("/a/tweets-0")) {
+      if (!name.ends_with(kSnapshotSuffix)) continue;
+      put(join_path("/a/tweets-0", name), "damaged");
+      ASSERT_TRUE(!is_removed || files_.remove(join_path("/a/tweets-0", name)).ok());
+    }
+    start();
+    EXPECT_EQ(log_->first_unstable_offset(), 16);
+  }
+}
+
+class EpochsFileTest : public ManifestTest {
+ protected:
+  // Epoch 2 begins within a segment, and 5 with one.
+  void SetUp() override {
+    ManifestTest::SetUp();
+    for (const wire::Epoch epoch : {2, 2, 5, 5}) {
+      ASSERT_TRUE(log_->log_end_offset() != 20 || log_->roll().ok());
+      append(*log_, {.count = 2, .timestamp = clock_.wall_ms()}, epoch);
+    }
+    settle();
+  }
+  void expect_true_epochs() {
+    EXPECT_THAT(log_->leader_epochs().entries(),
+                ElementsAre(EpochEntry{0, 0}, EpochEntry{2, 16}, EpochEntry{5, 20}));
+    EXPECT_EQ(log_->log_end_offset(), 24);
+  }
+
+  const std::string file_ = join_path("/a/tweets-0", kEpochsFile);
+};
+
+TEST_F(EpochsFileTest, EveryBitIsCheckedAfterACleanStop) {
+  stop();
+  for_each_turned_bit(file_, [this] {
+    start();
+    expect_true_epochs();
+    stop();
+  });
+}
+
+TEST_F(EpochsFileTest, EveryBitIsCheckedAfterAKill) {
+  for_each_turned_bit(file_, [this] {
+    start();
+    EXPECT_EQ(log_->leader_epochs().end_offset_for(0, 24), (EpochEndOffset{0, 16}));
+    EXPECT_EQ(log_->leader_epochs().end_offset_for(2, 24), (EpochEndOffset{2, 20}));
+    EXPECT_EQ(log_->leader_epochs().latest_epoch(), 5);
+    settle();
+  });
+}
+
+TEST_F(EpochsFileTest, AMissingFileIsRebuilt) {
+  for (const bool is_clean : {false, true}) {
+    if (is_clean) stop();
+    ASSERT_TRUE(files_.remove(file_).ok());
+    start();
+    expect_true_epochs();
+  }
+}
+
+TEST_F(EpochsFileTest, ADamagedBatchDoesNotChangeARightFile) {
+  stop();
+  std::string segment = content(path(20, kLogSuffix));
+  constexpr size_t kInEpoch = 15;
+  segment[kInEpoch] = 4;
+  put(path(20, kLogSuffix), segment);
+  start();
+  expect_true_epochs();
+}
+
+TEST_F(ManifestTest, EpochsAreCheckedInALogThatHasNone) {
+  append(**directories_->create({"plain", 0}, wire::Uuid{2, 2}, std::make_shared<LogOptions>()));
+  stop();
+  for_each_turned_bit(join_path("/a/plain-0", kEpochsFile), [this] {
+    start();
+    EXPECT_THAT(directories_->find({"plain", 0})->leader_epochs().entries(),
+                ElementsAre(EpochEntry{0, 0}));
+    stop();
+  });
 }
 
 TEST_F(ManifestTest, ALogOfOnePlainSegmentHasNone) {

@@ -1,0 +1,89 @@
+// LogLoader: takes leader epochs from the batches, and compares leader-epoch-checkpoint with them.
+//
+// That file has no checksum.  A leader with a wrong digit in it would make its followers truncate.
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "storage/log/log_loader.h"
+#include "wire/base/log.h"
+
+namespace storage {
+namespace {
+
+// No checksum covers the epoch of a batch.  One that is higher than those of both neighbours is damaged, and
+// would hide all later epochs.
+void forget_damaged_epoch(LeaderEpochs& epochs, wire::Offset previous_base, wire::Epoch epoch) {
+  const std::vector<EpochEntry>& entries = epochs.entries();
+  if (entries.empty() || entries.back().start_offset != previous_base) return;
+  const wire::Epoch before = entries.size() > 1 ? entries[entries.size() - 2].epoch : 0;
+  if (before <= epoch && epoch < entries.back().epoch) epochs.truncate_from_end(previous_base);
+}
+
+}  // namespace
+
+void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset, wire::Offset previous_base) {
+  const auto [epoch, base] = batch;
+  const wire::Offset gap_start = std::exchange(last_batch_end_, next_offset);
+  forget_damaged_epoch(epochs(), previous_base, epoch);
+  if (epoch <= epochs().latest_epoch().value_or(wire::kNoEpoch)) return;
+  // Two logs with the same epoch at an offset have the same epochs before it.
+  if (base > gap_start && stored_epochs_.epoch_of(base) == epoch)
+    epochs().extend(stored_epochs_, gap_start, base);
+  epochs().assign(epoch, base);
+  unsynced().epochs = true;
+}
+
+wire::Status LogLoader::verify_epochs() {
+  const bool is_stored = !stored_epochs_.empty() && !epochs().empty();
+  // A damaged batch must not be believed more than a file that is known to be right.
+  if (is_stored && epochs().checksum(recovery_point_) == manifest_.epochs_checksum) return {};
+  wire::Offset first = log_.log_start_offset();
+  // A crash may have taken back a log start offset that the file knows of.
+  if (!clean_ && is_stored) first = std::max(first, epochs().entries().front().start_offset);
+  std::vector<wire::Offset> borders{first, recovery_point_ - 1};
+  for (const EpochEntry& entry : epochs().entries())
+    borders.insert(borders.end(), {entry.start_offset - 1, entry.start_offset});
+  for (const wire::Offset offset : borders) {
+    if (offset < first || offset >= recovery_point_) continue;
+    const auto is_wrong = is_epoch_wrong_at(offset);
+    if (!is_wrong) return is_wrong.error();
+    if (!*is_wrong) continue;
+    wire::log::warn("{} does not fit the batch at offset {}, and is rebuilt from all segments",
+                    in_log(kEpochsFile), offset);
+    return rebuild_epochs();
+  }
+  return {};
+}
+
+wire::Result<bool> LogLoader::is_epoch_wrong_at(wire::Offset offset) {
+  const auto found = segments()[log_.segments_.index_of(offset)]->find(offset);
+  // Damage is reported when it is read.
+  if (!found && found.error().code != wire::ErrorCode::kCorruptMessage) return found.error();
+  if (!found || !*found || (*found)->leader_epoch < 0) return false;
+  return epochs().epoch_of(std::max(offset, (*found)->base_offset)) != (*found)->leader_epoch;
+}
+
+wire::Status LogLoader::rebuild_epochs() {
+  stored_epochs_ = std::exchange(epochs(), {});
+  unsynced().epochs = true;
+  last_batch_end_ = segments().front()->base_offset();
+  for (const auto& segment : segments()) {
+    const auto file = segment->file();
+    if (!file) return file.error();
+    SegmentScanner scanner(**file, 0, segment->size(), SegmentScanner::Read::kHeaders);
+    for (wire::Offset previous_base = wire::kNoOffset;;) {
+      const auto more = scanner.next();
+      if (!more) return more.error();
+      if (!*more) break;
+      const LogEntry& batch = scanner.entry();
+      note_epoch({batch.leader_epoch, batch.base_offset}, batch.last_offset + 1,
+                 std::exchange(previous_base, batch.base_offset));
+    }
+  }
+  epochs().truncate_from_end(log_.log_end_offset());
+  epochs().truncate_from_start(log_.log_start_offset());
+  return {};
+}
+
+}  // namespace storage
