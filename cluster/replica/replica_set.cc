@@ -233,7 +233,7 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
   if (partition->state() == ReplicaState::kTakingOver &&
       partition->leader_epoch() == wanted.leader_epoch)
     return;
-  if (const auto others = unproven_.witnesses(*partition, wanted, image);
+  if (const auto others = unproven_.witnesses(*partition, wanted);
       fetchers_ != nullptr && !others.ids.empty())
     return take_over(partition, others, TailReason::kCrash, wanted);
   if (const auto others = predecessors(*partition, wanted); !others.empty())

@@ -4,6 +4,14 @@
 #include <iterator>
 
 namespace cluster::replica {
+namespace {
+
+// The brokers of a cluster that has lost its power start together.
+constexpr wire::DurationMs kPatienceMs = 5'000;
+// One of several will come soon, and the only other replica may be gone for good.
+constexpr wire::DurationMs kPatienceForSeveralMs = 30'000;
+
+}  // namespace
 
 std::vector<wire::NodeId> living_replicas(const metadata::PartitionImage& partition,
                                           const metadata::MetadataImage& image, wire::NodeId self) {
@@ -27,24 +35,22 @@ void UnprovenLogs::note_following(const Partition& partition,
 }
 
 TailSources UnprovenLogs::witnesses(const Partition& partition,
-                                    const metadata::PartitionImage& wanted,
-                                    const metadata::MetadataImage& image) const {
+                                    const metadata::PartitionImage& wanted) const {
   const auto found = logs_.find(key_of(partition));
   const storage::Log& log = *partition.log();
   // Records of the old formats have no epochs, by which two logs are compared.
   if (found == logs_.end() || (log.leader_epochs().empty() && !log.empty())) return {};
-  std::vector<wire::NodeId> others = found->second.eligible;
-  std::erase_if(others, [&](wire::NodeId id) { return id == self_ || !wanted.has_replica(id); });
-  if (!others.empty()) return {.ids = others, .are_eligible = true};
-  // They may be about to start.  A new replica would be the first to say that it has nothing more.
-  if (found->second.is_suspect || wanted.is_reassigning()) {
-    std::ranges::remove_copy_if(wanted.replicas, std::back_inserter(others), [&](wire::NodeId id) {
-      return id == self_ || std::ranges::count(wanted.adding_replicas, id) > 0;
-    });
-    if (!others.empty()) return {.ids = others};
-  }
-  // An election before the last stop may have taken their eligibility, and left them their records.
-  return {.ids = living_replicas(wanted, image, self_)};
+  const Unproven& unproven = found->second;
+  // One that is not eligible may still have the record that is damaged here.
+  TailSources sources{.ids = wanted.replicas,
+                      .trusted_end = unproven.is_suspect ? 0 : log.log_end_offset()};
+  std::erase(sources.ids, self_);
+  std::ranges::copy_if(unproven.eligible, std::back_inserter(sources.eligible),
+                       [&](wire::NodeId id) { return id != self_ && wanted.has_replica(id); });
+  const bool needs_any = unproven.is_suspect || wanted.is_reassigning();
+  const size_t awaited = (needs_any ? sources.ids : sources.eligible).size();
+  sources.patience_ms = awaited > 1 ? kPatienceForSeveralMs : kPatienceMs;
+  return sources;
 }
 
 }  // namespace cluster::replica

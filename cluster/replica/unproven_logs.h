@@ -30,8 +30,7 @@ class UnprovenLogs {
   void note_following(const Partition& partition, const metadata::PartitionImage& wanted);
   bool empty() const { return logs_.empty(); }
   // Whom to ask before it leads; none if it is proven.  REQUIRES: it has a log.
-  TailSources witnesses(const Partition& partition, const metadata::PartitionImage& wanted,
-                        const metadata::MetadataImage& image) const;
+  TailSources witnesses(const Partition& partition, const metadata::PartitionImage& wanted) const;
 
  private:
   using Key = std::pair<wire::Uuid, wire::PartitionIndex>;

@@ -52,10 +52,9 @@ void ReplicaFetchers::copy_tail(const std::shared_ptr<Partition>& partition,
   const auto copy = std::make_shared<Copy>(Copy{sources.ids.size(), std::move(done)});
   for (const wire::NodeId source : sources.ids) {
     TailFetcher& fetcher = tails_.try_emplace(source, ports_, options_, source).first->second;
-    // After a crash each source has all committed records.  In a hand-over any may have the most.
-    const bool is_one_enough = reason == TailReason::kCrash;
+    const bool is_enough = sources.is_eligible(source);
     fetcher.add(partition, reason, sources, [=, this](bool is_complete) {
-      if (--copy->sources_left > 0 && !(is_complete && is_one_enough)) return;
+      if (--copy->sources_left > 0 && !(is_complete && is_enough)) return;
       forget_tail(*partition);
       copy->done();
     });

@@ -28,7 +28,7 @@ class ReplicaFetchers {
 
   // `leader` leads the partition in its present epoch.
   void follow(const std::shared_ptr<Partition>& partition, wire::NodeId leader);
-  // It is to be led here: calls `done` when it has all that one of `sources` has, or none gives that.  See
+  // It is to be led here: calls `done` when it has all that an eligible source has, or none gives more.  See
   // TailFetcher.  REQUIRES: there is a source.
   void copy_tail(const std::shared_ptr<Partition>& partition, const TailSources& sources,
                  TailReason reason, wire::Callback<void()> done);

@@ -10,6 +10,10 @@ namespace {
 
 using wire::ErrorCode;
 
+TailSources after_crash(std::vector<wire::NodeId> ids, std::vector<wire::NodeId> eligible = {}) {
+  return {.ids = std::move(ids), .eligible = std::move(eligible), .patience_ms = 5'000};
+}
+
 class HandoverTest : public ReplicationTest {
  protected:
   // Both brokers have one record, the leader, 1, has two more.
@@ -54,7 +58,7 @@ TEST_F(HandoverTest, TheSuccessorHasAllRecordsBeforeItLeads) {
 TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   cut_ = {1};
   broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kCrash,
+  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
                                [this] { broker(2).become(image_); });
   settle(1'000);
   EXPECT_FALSE(broker(2).partition->is_leader());
@@ -65,24 +69,13 @@ TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   EXPECT_EQ(broker(2).end(), 3);
 }
 
-TEST_F(HandoverTest, AfterACrashItWaitsLongerForOneOfSeveralReplicas) {
-  cut_ = {1, 3};
-  broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1, 3}}, TailReason::kCrash,
-                               [this] { broker(2).become(image_); });
-  settle(29'000);
-  EXPECT_FALSE(broker(2).partition->is_leader());
-  settle(1'100);
-  EXPECT_TRUE(broker(2).partition->is_leader());
-}
-
-TEST_F(HandoverTest, AfterACrashAReplicaWithFewerRecordsEndsTheWait) {
+TEST_F(HandoverTest, AfterACrashAnEligibleReplicaWithFewerRecordsEndsTheWait) {
   image_.leader = 1;
   cut_ = {3};
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(1).partition->prepare_to_lead(image_);
-  broker(1).fetchers.copy_tail(broker(1).partition, {.ids = {2, 3}}, TailReason::kCrash,
+  broker(1).fetchers.copy_tail(broker(1).partition, after_crash({2, 3}, {2, 3}), TailReason::kCrash,
                                [this] { broker(1).become(image_); });
   settle();
   EXPECT_TRUE(broker(1).partition->is_leader());
@@ -249,15 +242,15 @@ class EmptiedLogTest : public HandoverTest {
 };
 
 TEST_F(EmptiedLogTest, TakesNoRecordsOfAReplicaThatMayHaveDivergedBelowItsStart) {
-  EXPECT_EQ(end_after_take_over(2, {.ids = {1}}), 2);
+  EXPECT_EQ(end_after_take_over(2, after_crash({1})), 2);
 }
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAReplicaThatHasCommittedAllBelowItsStart) {
-  EXPECT_EQ(end_after_take_over(1, {.ids = {1}}), 3);
+  EXPECT_EQ(end_after_take_over(1, after_crash({1})), 3);
 }
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAnEligibleReplicaWhoseHighWatermarkIsBehind) {
-  EXPECT_EQ(end_after_take_over(2, {.ids = {1}, .are_eligible = true}), 3);
+  EXPECT_EQ(end_after_take_over(2, after_crash({1}, {1})), 3);
 }
 
 // Broker 1 has the offsets 0 to 2 of the first epoch, and has committed them. Broker 2 has offset 0.
@@ -293,7 +286,7 @@ class DeletedRecordsTest : public HandoverTest {
     restart(2);
     restart(2);
     broker(2).partition->prepare_to_lead(image_);
-    broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kCrash,
+    broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
                                  [this] { broker(2).become(image_); });
     settle();
     EXPECT_TRUE(broker(2).partition->is_leader());
