@@ -1,7 +1,6 @@
 #include "cluster/replica/unproven_logs.h"
 
 #include <algorithm>
-#include <iterator>
 
 namespace cluster::replica {
 namespace {
@@ -10,6 +9,10 @@ namespace {
 constexpr wire::DurationMs kPatienceMs = 5'000;
 // One of several will come soon, and the only other replica may be gone for good.
 constexpr wire::DurationMs kPatienceForSeveralMs = 30'000;
+
+wire::DurationMs patience_for(const std::vector<wire::NodeId>& sources) {
+  return sources.size() > 1 ? kPatienceForSeveralMs : kPatienceMs;
+}
 
 }  // namespace
 
@@ -41,16 +44,20 @@ TailSources UnprovenLogs::witnesses(const Partition& partition,
   // Records of the old formats have no epochs, by which two logs are compared.
   if (found == logs_.end() || (log.leader_epochs().empty() && !log.empty())) return {};
   const Unproven& unproven = found->second;
-  // One that is not eligible may still have the record that is damaged here.
-  TailSources sources{.ids = wanted.replicas,
-                      .trusted_end = unproven.is_suspect ? 0 : log.log_end_offset()};
-  std::erase(sources.ids, self_);
-  std::ranges::copy_if(unproven.eligible, std::back_inserter(sources.eligible),
-                       [&](wire::NodeId id) { return id != self_ && wanted.has_replica(id); });
-  const bool needs_any = unproven.is_suspect || wanted.is_reassigning();
-  const size_t awaited = (needs_any ? sources.ids : sources.eligible).size();
-  sources.patience_ms = awaited > 1 ? kPatienceForSeveralMs : kPatienceMs;
-  return sources;
+  std::vector<wire::NodeId> eligible;
+  std::vector<wire::NodeId> others;  // may still have the record that is damaged here
+  for (const wire::NodeId id : wanted.replicas) {
+    if (id == self_) continue;
+    (std::ranges::count(unproven.eligible, id) > 0 ? eligible : others).push_back(id);
+  }
+  if (eligible.empty()) {
+    const bool needs_any = unproven.is_suspect || wanted.is_reassigning();
+    return {.ids = others, .patience_ms = needs_any ? patience_for(others) : kPatienceMs};
+  }
+  return {.ids = eligible,
+          .are_eligible = true,
+          .patience_ms = patience_for(eligible),
+          .fallback = others};
 }
 
 }  // namespace cluster::replica

@@ -46,17 +46,22 @@ void ReplicaFetchers::copy_tail(const std::shared_ptr<Partition>& partition,
                                 wire::Callback<void()> done) {
   unfollow(*partition);
   struct Copy {
+    TailSources sources;
     size_t sources_left;
     wire::Callback<void()> done;
   };
-  const auto copy = std::make_shared<Copy>(Copy{sources.ids.size(), std::move(done)});
+  const auto copy = std::make_shared<Copy>(Copy{sources, sources.ids.size(), std::move(done)});
   for (const wire::NodeId source : sources.ids) {
     TailFetcher& fetcher = tails_.try_emplace(source, ports_, options_, source).first->second;
-    const bool is_enough = sources.is_eligible(source);
     fetcher.add(partition, reason, sources, [=, this](bool is_complete) {
-      if (--copy->sources_left > 0 && !(is_complete && is_enough)) return;
+      const TailSources& asked = copy->sources;
+      const bool has_all = is_complete && asked.are_eligible;
+      if (--copy->sources_left > 0 && !has_all) return;
       forget_tail(*partition);
-      copy->done();
+      if (has_all || asked.fallback.empty() || partition->state() != ReplicaState::kTakingOver)
+        return copy->done();
+      copy_tail(partition, {.ids = asked.fallback, .patience_ms = asked.patience_ms}, reason,
+                std::move(copy->done));
     });
   }
 }

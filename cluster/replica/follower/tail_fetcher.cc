@@ -9,7 +9,6 @@
 #include "cluster/replica/follower/follower.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
-#include "wire/records/record_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -25,10 +24,6 @@ constexpr wire::DurationMs kTailRetryMs = 2;
 // While it answers that it has not read it yet, it acknowledges records, and is waited for longer.
 constexpr wire::DurationMs kUninformedPatienceMs = 5'000;
 constexpr wire::DurationMs kCrashRetryMs = 20;
-
-storage::EpochEndOffset end_of(const storage::Log& log) {
-  return {log.leader_epochs().latest_epoch().value_or(wire::kNoEpoch), log.log_end_offset()};
-}
 
 bool brings_records(const wire::FetchResponse::PartitionData& data) {
   return data.records && !data.records->empty();
@@ -83,8 +78,7 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
   Tail& tail = tails_
                    .emplace(key, Tail{.partition = partition,
                                       .reason = reason,
-                                      .is_source_eligible = sources.is_eligible(source_),
-                                      .trusted_end = sources.trusted_end,
+                                      .is_source_eligible = sources.are_eligible,
                                       .done = std::move(done)})
                    .first->second;
   if (reason == TailReason::kHandOver) {
@@ -98,23 +92,19 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
   } else {
     set_deadline(key, sources.patience_ms);
   }
-  ask(tail);
+  session_.put(request_for(tail));
   fetch_soon(0);
 }
 
-void TailFetcher::ask(Tail& tail) {
+FetchPartition TailFetcher::request_for(const Tail& tail) const {
   FetchPartition request = tail.partition->as_follower()->request(options_.partition_max_bytes);
   storage::Log& log = *tail.partition->log();
-  tail.asked_at = end_of(log);
-  if (tail.divergence) {
-    request.fetch_offset = tail.divergence->end_offset;
-    request.last_fetched_epoch = tail.divergence->epoch;
-  } else if (log.empty()) {
-    // So a replica that has missed an unclean election gives none of its records.
+  // So a replica that has missed an unclean election gives none of its records.
+  if (log.empty()) {
     const auto epoch = tail.has_source_later_epoch ? std::nullopt : log.epochs().last_known();
     request.last_fetched_epoch = epoch.value_or(wire::kNoEpoch);
   }
-  session_.put(std::move(request));
+  return request;
 }
 
 void TailFetcher::set_deadline(const Key& key, wire::DurationMs patience_ms) {
@@ -123,8 +113,7 @@ void TailFetcher::set_deadline(const Key& key, wire::DurationMs patience_ms) {
     tail.deadline = kNoTimer;
     const std::string name = tail.partition->name().to_string();
     if (std::exchange(tail.has_answered, false)) {
-      wire::log::info("{} has no leader until it is copied from broker {}; now at offset {}", name,
-                      source_, tail.asked_at.end_offset);
+      wire::log::info("{} is not led until its copy from broker {} is complete", name, source_);
       return set_deadline(key, patience_ms);
     }
     wire::log::info(
@@ -228,7 +217,7 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
         const bool is_after_crash = tail->second.reason == TailReason::kCrash;
         if (has_other_metadata(data, tail->second.reason) && !is_after_crash)
           not_yet_ns_ = ports_.clock.precise_ns();
-        const Next next = take(tail->second, std::move(data), is_full);
+        const Next next = take(key, tail->second, std::move(data), is_full);
         if (next == Next::kFetchLater) delay_ms = is_after_crash ? kCrashRetryMs : kTailRetryMs;
         has_progress |= next != Next::kFetchLater && !is_after_crash;
         if (next >= Next::kComplete) finished.emplace_back(key, next == Next::kComplete);
@@ -240,16 +229,18 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
   if (!tails_.empty()) fetch_soon(delay_ms);
 }
 
-TailFetcher::Next TailFetcher::take(Tail& tail, wire::FetchResponse::PartitionData data,
-                                    bool is_full) {
-  if (tail.partition->as_follower() == nullptr) return Next::kGiveUp;
+TailFetcher::Next TailFetcher::take(const Key& key, Tail& tail,
+                                    wire::FetchResponse::PartitionData data, bool is_full) {
+  Follower* const follower = tail.partition->as_follower();
+  if (follower == nullptr) return Next::kGiveUp;
   if (has_other_metadata(data, tail.reason) || data.error_code == ErrorCode::kOffsetNotAvailable)
     return Next::kFetchLater;
   tail.has_answered = true;
-  const bool was_other_quicker = tail.asked_at != end_of(*tail.partition->log());
-  if (was_other_quicker) tail.divergence.reset();
-  const Next next = was_other_quicker ? Next::kFetch : apply(tail, std::move(data), is_full);
-  if (next == Next::kFetch) ask(tail);
+  // Otherwise another source was quicker.
+  const Next next = session_.sent(key) == follower->position()
+                        ? apply(tail, std::move(data), is_full)
+                        : Next::kFetch;
+  if (next == Next::kFetch) session_.put(request_for(tail));
   return next;
 }
 
@@ -257,52 +248,26 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
                                      bool is_full) const {
   Follower& follower = *tail.partition->as_follower();
   const storage::Log& log = *tail.partition->log();
+  const auto go_on = [&](const wire::Result<Follower::Progress>& progress) {
+    if (progress.ok()) return Next::kFetch;
+    wire::log::error("{}: the last records of broker {} cannot be appended, {}",
+                     tail.partition->name().to_string(), source_, progress.error().detail);
+    return Next::kGiveUp;
+  };
   if (data.error_code == ErrorCode::kOffsetOutOfRange) {
     if (data.log_start_offset <= log.log_end_offset()) return Next::kComplete;
-    tail.divergence.reset();
-    return next_after(tail, follower.reset(data.log_start_offset, INT64_MAX));
+    return go_on(follower.reset(data.log_start_offset, INT64_MAX));
   }
-  if (data.diverging_epoch.epoch != wire::kNoEpoch)
-    return note_divergence(tail, {data.diverging_epoch.epoch, data.diverging_epoch.end_offset});
+  if (data.diverging_epoch.epoch != wire::kNoEpoch) {
+    // The last epoch of an empty log may have had no records, and so be unknown to the source.
+    const bool asks_again = log.empty() && !std::exchange(tail.has_source_later_epoch, true);
+    return asks_again ? Next::kFetch : Next::kComplete;
+  }
   if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
   if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
-  if (tail.divergence) return yield_to_later_epoch(tail, *data.records);
   if (!tail.is_source_eligible && may_have_diverged(log, data)) return Next::kGiveUp;
-  return next_after(tail, follower.apply({.records = *std::move(data.records),
-                                          .leader_epoch = tail.partition->leader_epoch()}));
-}
-
-TailFetcher::Next TailFetcher::note_divergence(Tail& tail, storage::EpochEndOffset divergence) {
-  const storage::Log& log = *tail.partition->log();
-  // The last epoch of an empty log may have had no records, and so be unknown to the source.
-  if (log.empty())
-    return std::exchange(tail.has_source_later_epoch, true) ? Next::kComplete : Next::kFetch;
-  const wire::Offset own_end =
-      log.leader_epochs().end_offset_for(divergence.epoch, log.log_end_offset()).end_offset;
-  if (tail.reason != TailReason::kCrash || tail.divergence ||
-      std::min(divergence.end_offset, own_end) < tail.trusted_end)
-    return Next::kComplete;
-  tail.divergence = divergence;
-  return Next::kFetch;
-}
-
-// The leader of that epoch had all committed records, so those that differ here are not committed.
-TailFetcher::Next TailFetcher::yield_to_later_epoch(Tail& tail, const wire::Bytes& records) const {
-  wire::BatchIterator batches(records);
-  if (!batches.next()) return Next::kGiveUp;
-  const wire::Epoch epoch = batches.batch().partition_leader_epoch();
-  if (epoch <= tail.asked_at.epoch || epoch >= tail.partition->leader_epoch())
-    return Next::kComplete;
-  return next_after(tail, tail.partition->as_follower()->apply(
-                              {.diverging = std::exchange(tail.divergence, std::nullopt)}));
-}
-
-TailFetcher::Next TailFetcher::next_after(const Tail& tail,
-                                          const wire::Result<LogFollower::Progress>& change) const {
-  if (change.ok()) return Next::kFetch;
-  wire::log::error("{}: the last records of broker {} cannot be appended, {}",
-                   tail.partition->name().to_string(), source_, change.error().detail);
-  return Next::kGiveUp;
+  return go_on(follower.apply(
+      {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()}));
 }
 
 }  // namespace cluster::replica

@@ -10,20 +10,16 @@
 // Kafka.
 //
 // The same serves a broker that is elected after its crash.  Damage to the end of its log looks like a torn
-// write, so it first copies what the other replicas have beyond that.  They may still be starting.  Where
-// their logs differ, the one with the later epoch is right.
+// write, so it first copies what other replicas have beyond that.  They may still be starting.
 //
 // One for each broker that is asked; lives on the partitions' shard.
 #pragma once
 
-#include <algorithm>
 #include <map>
 #include <memory>
-#include <optional>
 #include <vector>
 
 #include "cluster/replica/follower/fetch_session_handler.h"
-#include "cluster/replica/follower/log_follower.h"
 #include "cluster/replica/follower/replica_fetcher.h"
 #include "cluster/replica/partition.h"
 #include "cluster/timers.h"
@@ -40,11 +36,10 @@ struct TailSources {
   std::vector<wire::NodeId> ids;
 
   // After a crash:
-  std::vector<wire::NodeId> eligible = {};  // each has all committed records, so one is enough
-  wire::DurationMs patience_ms = 0;         // for one that is silent
-  wire::Offset trusted_end = 0;             // the records below it give way to no later epoch
-
-  bool is_eligible(wire::NodeId id) const { return std::ranges::count(eligible, id) > 0; }
+  bool are_eligible = false;         // each has all committed records, so one is enough
+  wire::DurationMs patience_ms = 0;  // for one that is silent
+  // Asked only if no eligible one gives its records.  Theirs may be uncommitted, and would be in the way.
+  std::vector<wire::NodeId> fallback = {};
 };
 
 // The brokers that may have records which this one, `self`, lacks when it is elected in `elected`.  That is the
@@ -78,11 +73,7 @@ class TailFetcher {
     std::shared_ptr<Partition> partition;
     TailReason reason;
     bool is_source_eligible;
-    wire::Offset trusted_end;
     Done done;
-    storage::EpochEndOffset asked_at = {};  // the end of this log; another source may move it
-    // While the source is asked what it has from there on.
-    std::optional<storage::EpochEndOffset> divergence = {};
     TimerId deadline = kNoTimer;          // after a crash; hand-overs share one
     bool has_answered = false;            // since the deadline was set
     bool has_source_later_epoch = false;  // than the last one of this log, which is empty
@@ -90,7 +81,7 @@ class TailFetcher {
   enum class Next : uint8_t { kFetch, kFetchLater, kComplete, kGiveUp };
 
   static Key key_of(const Partition& partition);
-  void ask(Tail& tail);
+  FetchPartition request_for(const Tail& tail) const;
   // Gives up after a crash if the source stays silent for so long.
   void set_deadline(const Key& key, wire::DurationMs patience_ms);
   // Gives up all hand-overs if the source has long brought none of them further.
@@ -99,14 +90,10 @@ class TailFetcher {
   void fetch();
   void receive(wire::Result<PeerResponse> result);
   // `is_full`: other partitions may have taken the room in the response.
-  Next take(Tail& tail, wire::FetchResponse::PartitionData data, bool is_full);
-  // Appends what came.  If the source's log starts behind the end of this one, this one starts again there.
+  Next take(const Key& key, Tail& tail, wire::FetchResponse::PartitionData data, bool is_full);
+  // Appends what came.  A source whose log ends before this one, or goes another way, has nothing to add.
+  // If its log starts behind the end of this one, this one starts again there.
   Next apply(Tail& tail, wire::FetchResponse::PartitionData data, bool is_full) const;
-  // The source's log ends before this one, or goes another way.
-  static Next note_divergence(Tail& tail, storage::EpochEndOffset divergence);
-  // Truncates to the divergence if `records`, which the source has there, are of a later epoch.
-  Next yield_to_later_epoch(Tail& tail, const wire::Bytes& records) const;
-  Next next_after(const Tail& tail, const wire::Result<LogFollower::Progress>& change) const;
   void finish(const Key& key, bool is_complete);
 
   const ReplicaFetcher::Ports& ports_;

@@ -64,7 +64,7 @@ TEST_F(UnprovenLogsTest, AReplicaThatIsNotEligibleIsAskedToo) {
   cut_ = {2};
   take_over(Start::kCrashed, {2});
   EXPECT_FALSE(leads());
-  settle(5'000);
+  settle(5'100);
   EXPECT_EQ(epochs_of_leader(), (std::vector{0, 0}));
 }
 
@@ -110,37 +110,24 @@ TEST_F(UnprovenLogsTest, ASlowCopyIsNotCutOff) {
   EXPECT_EQ(epochs_of_leader(), (std::vector{0, 0, 0, 0}));
 }
 
-TEST_F(UnprovenLogsTest, TheRecordsOfAStaleLeaderGiveWayToALaterEpoch) {
+TEST_F(UnprovenLogsTest, AStaleLeaderDoesNotComeBeforeAnEligibleReplica) {
   write(1, {0});
   write(2, {0, 2, 4});
   write(3, {0, 0, 1, 3});
   cut_ = {2};
   take_over(Start::kCrashed, {2});
-  EXPECT_EQ(broker(1).end(), 4);
+  settle(4'000);
   bring_back_all();
   EXPECT_EQ(epochs_of_leader(), (std::vector{0, 2, 4}));
 }
 
-TEST_F(UnprovenLogsTest, SoDoThoseOfARestoredBackup) {
-  write(1, {0, 0, 0});
-  write(2, {0, 2});
+// A leader commits the records of an earlier epoch without writing one of its own.
+TEST_F(UnprovenLogsTest, ALaterEpochTakesNoRecordsAway) {
+  write(1, {0, 0});
+  write(2, {0, 0});
+  write(3, {0, 1});
   take_over(Start::kSuspect, {});
-  EXPECT_EQ(epochs_of_leader(), (std::vector{0, 2}));
-}
-
-TEST_F(UnprovenLogsTest, AWholeLogKeepsItsOwnRecords) {
-  write(1, {0, 0, 0});
-  write(2, {0, 2});
-  take_over(Start::kCrashed, {});
-  EXPECT_EQ(epochs_of_leader(), (std::vector{0, 0, 0}));
-}
-
-TEST_F(UnprovenLogsTest, NeitherAShorterLogNorAnEarlierEpochTakesRecordsAway) {
-  write(1, {0, 2, 2});
-  write(2, {0, 2});
-  write(3, {0, 0, 1, 1});
-  take_over(Start::kSuspect, {});
-  EXPECT_EQ(epochs_of_leader(), (std::vector{0, 2, 2}));
+  EXPECT_EQ(epochs_of_leader(), (std::vector{0, 0}));
 }
 
 }  // namespace

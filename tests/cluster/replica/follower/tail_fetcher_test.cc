@@ -10,8 +10,8 @@ namespace {
 
 using wire::ErrorCode;
 
-TailSources after_crash(std::vector<wire::NodeId> ids, std::vector<wire::NodeId> eligible = {}) {
-  return {.ids = std::move(ids), .eligible = std::move(eligible), .patience_ms = 5'000};
+TailSources after_crash(std::vector<wire::NodeId> ids, bool are_eligible = false) {
+  return {.ids = std::move(ids), .are_eligible = are_eligible, .patience_ms = 5'000};
 }
 
 class HandoverTest : public ReplicationTest {
@@ -75,8 +75,8 @@ TEST_F(HandoverTest, AfterACrashAnEligibleReplicaWithFewerRecordsEndsTheWait) {
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(1).partition->prepare_to_lead(image_);
-  broker(1).fetchers.copy_tail(broker(1).partition, after_crash({2, 3}, {2, 3}), TailReason::kCrash,
-                               [this] { broker(1).become(image_); });
+  broker(1).fetchers.copy_tail(broker(1).partition, after_crash({2, 3}, /*are_eligible=*/true),
+                               TailReason::kCrash, [this] { broker(1).become(image_); });
   settle();
   EXPECT_TRUE(broker(1).partition->is_leader());
 }
@@ -250,7 +250,7 @@ TEST_F(EmptiedLogTest, TakesTheRecordsOfAReplicaThatHasCommittedAllBelowItsStart
 }
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAnEligibleReplicaWhoseHighWatermarkIsBehind) {
-  EXPECT_EQ(end_after_take_over(2, after_crash({1}, {1})), 3);
+  EXPECT_EQ(end_after_take_over(2, after_crash({1}, /*are_eligible=*/true)), 3);
 }
 
 // Broker 1 has the offsets 0 to 2 of the first epoch, and has committed them. Broker 2 has offset 0.
