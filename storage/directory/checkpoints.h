@@ -3,7 +3,7 @@
 //   recovery-point-offset-checkpoint   below it everything is on the disk
 //   log-start-offset-checkpoint        only logs that start above 0, and a checksum
 //   replication-offset-checkpoint      high watermarks
-//   cleaner-offset-checkpoint          compaction's progress
+//   cleaner-offset-checkpoint          compaction's progress, and a checksum
 //
 //   0                     version
 //   2                     number of lines that follow

@@ -129,8 +129,9 @@ wire::Result<std::optional<TimestampOffset>> find_offset_for_timestamp(
     if (!status) return status.error();
     const auto max = segment.max_timestamp();
     if (!max) return max.error();
-    // Of long segments only the last one is read for what its headers hide: it may be many GiB.
-    const bool may_hide = &segment == &segments.active() && segment.may_hide(timestamp);
+    // Of long segments only the last one is read for what its headers hide: it may be many GiB.  So is
+    // one whose time index is damaged, which may hide any time.
+    const bool may_hide = segment.may_hide(&segment == &segments.active() ? timestamp : INT64_MAX);
     if (max->timestamp < timestamp && !may_hide) continue;
     auto found = search_segment(segment, checks, segments.start_offset, timestamp);
     if (!found || *found) return found;

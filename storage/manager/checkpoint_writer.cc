@@ -90,8 +90,9 @@ wire::Status CheckpointWriter::Round::run(FileSystem& files) {
 wire::Status CheckpointWriter::Round::write_if_different(FileSystem& files, std::string_view name,
                                                          const OffsetCheckpoint& offsets,
                                                          std::string& text) const {
-  std::string next = name == kLogStartOffsetFile ? to_checked_checkpoint_text(offsets)
-                                                 : to_checkpoint_text(offsets);
+  // A wrong digit in these would delete records, or tombstones without their records.
+  const bool is_checked = name == kLogStartOffsetFile || name == kCleanerOffsetFile;
+  std::string next = is_checked ? to_checked_checkpoint_text(offsets) : to_checkpoint_text(offsets);
   if (next == text) return {};
   text = next;
   const std::string file_path = join_path(path, name);

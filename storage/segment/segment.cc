@@ -245,10 +245,18 @@ wire::Result<std::optional<LogEntry>> Segment::find_by_timestamp(wire::Timestamp
                                                                  wire::Offset start_offset) {
   const auto candidate = first_candidate(timestamp, start_offset);
   if (!candidate) return candidate.error();
-  const auto from = scan_start(*candidate);
+  auto from = scan_start(*candidate);
   if (!from) return from.error();
   const auto open = file();
   if (!open) return open.error();
+  if (*from > 0) {
+    // Nor has the offset index a checksum.  Its entry is wrong unless an earlier batch begins there.
+    SegmentScanner indexed(**open, *from, size_, SegmentScanner::Read::kHeaders);
+    const auto is_batch = indexed.next();
+    if (!is_batch) return is_batch.error();
+    if (!*is_batch || indexed.entry().last_offset > *candidate) from = last_indexed(*from - 1);
+    if (!from) return from.error();
+  }
   SegmentScanner scanner(**open, *from, size_, SegmentScanner::Read::kHeaders);
   for (;;) {
     const auto more = scanner.next();
@@ -284,6 +292,9 @@ wire::Result<MaxTimestamp> Segment::max_timestamp() {
   if (!max_timestamp_) {
     if (auto status = load_time_index(); !status) return status.error();
     const auto& entries = time_index_.entries();
+    // The entry of the newest record may be gone.  A recovery that has dropped it finds it again.
+    const bool is_emptied = entries.empty() && time_index_.has_file() && !time_index_.dirty();
+    if (is_emptied || time_index_.is_damaged()) doubt_timestamps(INT64_MAX);
     max_timestamp_ = entries.empty() ? MaxTimestamp{.offset = base_offset_}
                                      : MaxTimestamp{entries.back().timestamp,
                                                     base_offset_ + entries.back().relative_offset};

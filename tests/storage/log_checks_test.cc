@@ -333,6 +333,47 @@ TEST_F(LogChecksTest, NoDamageOfTheTimeIndexMakesALookupSkipRecords) {
   });
 }
 
+// Its first segment is too long to be read for each lookup.
+class LongSegmentTest : public LogFixture {
+ protected:
+  static constexpr wire::TimestampMs kFirstMs = 1'700'000'000'000;
+  static constexpr int kRecords = 6;
+
+  void SetUp() override {
+    const auto log = open();
+    for (int i = 0; i < kRecords; ++i)
+      append(*log, {.timestamp = kFirstMs + i, .value_size = 200'000});
+    ASSERT_TRUE(log->roll().ok());
+    ASSERT_TRUE(log->close().ok());
+  }
+  void expect_each_record_by_its_time() {
+    const auto log = open(true, kRecords);
+    for (int i = 0; i < kRecords; ++i) {
+      auto found = log->offset_for_timestamp(kFirstMs + i);
+      if (!found && found.error().code == ErrorCode::kOffsetNotAvailable) {
+        disk_.run_all();
+        found = log->offset_for_timestamp(kFirstMs + i);
+      }
+      ASSERT_TRUE(found.ok() && found->has_value());
+      EXPECT_EQ((*found)->offset, i);
+    }
+  }
+};
+
+TEST_F(LongSegmentTest, NoDamageOfTheOffsetIndexMisleadsALookupByTime) {
+  for_each_turned_bit("/data/tweets-0/00000000000000000000.index",
+                      [this] { expect_each_record_by_its_time(); });
+}
+
+TEST_F(LongSegmentTest, ATimeIndexThatIsEmptyOrCutHidesNoRecords) {
+  const auto index =
+      *files_.open("/data/tweets-0/00000000000000000000.timeindex", OpenMode::kUpdate);
+  for (const int64_t size : {30, 0}) {
+    ASSERT_TRUE(index->truncate(size).ok());
+    expect_each_record_by_its_time();
+  }
+}
+
 TEST_F(LogChecksTest, DamageIsLocatedFromAnEarlierOffset) {
   fill();
   EXPECT_EQ(*log_->checks().locate_damage(2), std::nullopt);

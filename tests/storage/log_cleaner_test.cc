@@ -139,6 +139,20 @@ TEST_F(LogCleanerTest, CompactsWhatIsDirtyAndKeepsHowFar) {
   EXPECT_EQ(log->swaps().compacted_offset, 10);
 }
 
+// With a higher offset it would drop tombstones, and keep the records that they delete.
+TEST_F(LogCleanerTest, NoDamageChangesHowFarALogCountsAsCompacted) {
+  fill(*create("tweets"), 5);
+  start_cleaner();
+  cleaner_disk_.run_all();
+  const OffsetCheckpoint right = checkpoint();
+  const std::string path = "/data/cleaner-offset-checkpoint";
+  for_each_turned_bit(path, [&] {
+    if (auto read = read_offset_checkpoint(files_, path)) {
+      EXPECT_EQ((*read)[right.begin()->first], right.begin()->second);
+    }
+  });
+}
+
 TEST_F(LogCleanerTest, LooksAgainAfterTheBackoff) {
   Log* log = create("tweets");
   start_cleaner();
