@@ -76,12 +76,14 @@ class LogLoader {
   wire::Status drop_segments_from(size_t index);
   wire::Status find_log_end();
   wire::Status settle_recovery_point();
-  // Of a batch with that epoch and base offset.  `previous_base`: of the one before it in its segment.
-  void note_epoch(EpochEntry batch, wire::Offset next_offset, wire::Offset previous_base);
+  // Of a batch with that epoch and base offset.
+  void note_epoch(EpochEntry batch, wire::Offset next_offset);
+  void note_unknown_epoch(wire::Offset offset);
   // Unless the manifest vouches for the epochs, reads the batches where these begin and end.
   wire::Status verify_epochs();
   wire::Result<bool> is_epoch_wrong_at(wire::Offset offset);
   wire::Status rebuild_epochs();
+  wire::Status read_epochs(Segment& segment);
   wire::Status rebuild_transaction_indexes();
   // Takes what LogProducers::recover() returns.
   wire::Status note_replayed(const wire::Result<wire::Offset>& damage);
@@ -109,6 +111,7 @@ class LogLoader {
   Manifest manifest_;               // empty if there is none to believe
   // All of the file, also behind the recovery point: no batch tells where an epoch begins in a gap.
   LeaderEpochs stored_epochs_;
+  EpochEntry last_batch_{wire::kNoEpoch, wire::kNoOffset};
   wire::Offset last_batch_end_ = 0;  // a gap may span empty segments
   // The first marker in what was recovered: transaction indexes have to be completed from there.
   std::optional<wire::Offset> first_marker_;

@@ -22,10 +22,14 @@ void forget_damaged_epoch(LeaderEpochs& epochs, wire::Offset previous_base, wire
 
 }  // namespace
 
-void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset, wire::Offset previous_base) {
+void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset) {
   const auto [epoch, base] = batch;
   const wire::Offset gap_start = std::exchange(last_batch_end_, next_offset);
-  forget_damaged_epoch(epochs(), previous_base, epoch);
+  const EpochEntry previous = std::exchange(last_batch_, batch);
+  if (previous.start_offset < base && epoch < previous.epoch && epoch != wire::kNoEpoch) {
+    forget_damaged_epoch(epochs(), previous.start_offset, epoch);
+    note_unknown_epoch(previous.start_offset);
+  }
   if (epoch <= epochs().latest_epoch().value_or(wire::kNoEpoch)) return;
   // Two logs with the same epoch at an offset have the same epochs before it.
   if (base > gap_start && stored_epochs_.epoch_of(base) == epoch)
@@ -34,13 +38,21 @@ void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset, wire::Off
   unsynced().epochs = true;
 }
 
+// An epoch may begin there, so only a new copy is sure to have the right ones.
+void LogLoader::note_unknown_epoch(wire::Offset offset) {
+  wire::log::warn(
+      "{} is damaged near offset {}, so its leader epochs are not sure. Another replica, if there "
+      "is one, gives the log back",
+      log_.path(), offset);
+  log_.checks_.note_lasting_damage(offset);
+  is_damaged_ = true;
+}
+
 wire::Status LogLoader::verify_epochs() {
   const bool is_stored = !stored_epochs_.empty() && !epochs().empty();
   // A damaged batch must not be believed more than a file that is known to be right.
   if (is_stored && epochs().checksum(recovery_point_) == manifest_.epochs_checksum) return {};
-  wire::Offset first = log_.log_start_offset();
-  // A crash may have taken back a log start offset that the file knows of.
-  if (!clean_ && is_stored) first = std::max(first, epochs().entries().front().start_offset);
+  const wire::Offset first = log_.log_start_offset();
   std::vector<wire::Offset> borders{first, recovery_point_ - 1};
   for (const EpochEntry& entry : epochs().entries())
     borders.insert(borders.end(), {entry.start_offset - 1, entry.start_offset});
@@ -69,21 +81,33 @@ wire::Status LogLoader::rebuild_epochs() {
   unsynced().epochs = true;
   last_batch_end_ = segments().front()->base_offset();
   for (const auto& segment : segments()) {
-    const auto file = segment->file();
-    if (!file) return file.error();
-    SegmentScanner scanner(**file, 0, segment->size(), SegmentScanner::Read::kHeaders);
-    for (wire::Offset previous_base = wire::kNoOffset;;) {
-      const auto more = scanner.next();
-      if (!more) return more.error();
-      if (!*more) break;
-      const LogEntry& batch = scanner.entry();
-      note_epoch({batch.leader_epoch, batch.base_offset}, batch.last_offset + 1,
-                 std::exchange(previous_base, batch.base_offset));
-    }
+    if (auto status = read_epochs(*segment); !status) return status;
   }
   epochs().truncate_from_end(log_.log_end_offset());
   epochs().truncate_from_start(log_.log_start_offset());
   return {};
+}
+
+wire::Status LogLoader::read_epochs(Segment& segment) {
+  const auto file = segment.file();
+  if (!file) return file.error();
+  for (int64_t from = 0;;) {
+    SegmentScanner scanner(**file, from, segment.size(), SegmentScanner::Read::kHeaders);
+    auto more = scanner.next();
+    for (; more && *more; more = scanner.next()) {
+      const LogEntry& batch = scanner.entry();
+      note_epoch({batch.leader_epoch, batch.base_offset}, batch.last_offset + 1);
+    }
+    if (!more) return more.error();
+    if (!scanner.invalid()) return {};
+    note_unknown_epoch(std::max(last_batch_end_, segment.base_offset()));
+    const auto indexed = segment.indexed_offsets();
+    if (!indexed) return indexed.error();
+    const auto next = std::ranges::upper_bound(indexed->entries, scanner.position(), {},
+                                               &OffsetIndexEntry::position);
+    if (next == indexed->entries.end() || next->position >= segment.size()) return {};
+    from = next->position;
+  }
 }
 
 }  // namespace storage

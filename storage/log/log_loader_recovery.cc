@@ -13,7 +13,6 @@ namespace storage {
 wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::Offset expected,
                                       Segment::Check check) {
   Segment& segment = *segments()[index];
-  wire::Offset last_base = wire::kNoOffset;
   const auto recovered = segment.recover(
       {.trusted_offset = trusted,
        .expected_offset = expected,
@@ -30,8 +29,7 @@ wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::
         if (batch.is_control() && batch.is_transactional()) {
           first_marker_ = std::min(first_marker_.value_or(INT64_MAX), batch.base_offset());
         }
-        note_epoch({batch.partition_leader_epoch(), batch.base_offset()}, batch.next_offset(),
-                   std::exchange(last_base, batch.base_offset()));
+        note_epoch({batch.partition_leader_epoch(), batch.base_offset()}, batch.next_offset());
       });
   if (!recovered) return recovered.error();
   const bool is_cut = recovered->cut_bytes != 0;

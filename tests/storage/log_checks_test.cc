@@ -395,6 +395,17 @@ TEST_F(LogChecksTest, ARecoveryDoesNotBelieveAnEpochThatIsTooHigh) {
   EXPECT_EQ(log_->leader_epochs().entries(), other_->leader_epochs().entries());
 }
 
+// No other replica's batch would fit the epochs that the recovery has found.
+TEST_F(LogChecksTest, ALogIsCopiedAgainIfTheFirstBatchOfAnEpochHasAWrongOne) {
+  fill();
+  for (const size_t byte : {12U, 13U}) {
+    flip((5 * batch_size() + byte) * 8 + 7);
+    log_ = open();
+    EXPECT_EQ(log_->checks().find_gap(0).value().first_offset, 0);
+    write(0, whole_);
+  }
+}
+
 TEST_F(LogChecksTest, AStartRebuildsLeaderEpochsThatDoNotDecode) {
   fill();
   ASSERT_TRUE(log_->close().ok());

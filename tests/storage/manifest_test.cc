@@ -393,6 +393,12 @@ class EpochsFileTest : public ManifestTest {
     }
     settle();
   }
+  void set_epoch(Offset segment, int64_t batch_position, char epoch) {
+    constexpr size_t kLastByteOfEpoch = 15;
+    std::string bytes = content(path(segment, kLogSuffix));
+    bytes[static_cast<size_t>(batch_position) + kLastByteOfEpoch] = epoch;
+    put(path(segment, kLogSuffix), bytes);
+  }
   void expect_true_epochs() {
     EXPECT_THAT(log_->leader_epochs().entries(),
                 ElementsAre(EpochEntry{0, 0}, EpochEntry{2, 16}, EpochEntry{5, 20}));
@@ -414,9 +420,7 @@ TEST_F(EpochsFileTest, EveryBitIsCheckedAfterACleanStop) {
 TEST_F(EpochsFileTest, EveryBitIsCheckedAfterAKill) {
   for_each_turned_bit(file_, [this] {
     start();
-    EXPECT_EQ(log_->leader_epochs().end_offset_for(0, 24), (EpochEndOffset{0, 16}));
-    EXPECT_EQ(log_->leader_epochs().end_offset_for(2, 24), (EpochEndOffset{2, 20}));
-    EXPECT_EQ(log_->leader_epochs().latest_epoch(), 5);
+    expect_true_epochs();
     settle();
   });
 }
@@ -432,12 +436,33 @@ TEST_F(EpochsFileTest, AMissingFileIsRebuilt) {
 
 TEST_F(EpochsFileTest, ADamagedBatchDoesNotChangeARightFile) {
   stop();
-  std::string segment = content(path(20, kLogSuffix));
-  constexpr size_t kInEpoch = 15;
-  segment[kInEpoch] = 4;
-  put(path(20, kLogSuffix), segment);
+  set_epoch(20, 0, 4);
   start();
   expect_true_epochs();
+}
+
+TEST_F(EpochsFileTest, WithoutAManifestADamagedBatchHidesNoLaterEpochs) {
+  const int64_t last_of_segment = (*log_->segments()[3].find(18))->position;
+  stop();
+  ASSERT_TRUE(files_.remove(join_path("/a/tweets-0", kManifestFile)).ok());
+  set_epoch(12, last_of_segment, 64);
+  start();
+  expect_true_epochs();
+}
+
+TEST_F(EpochsFileTest, ARebuildGoesOnBehindDamage) {
+  const int64_t position = log_->segments().active().size();
+  for (const wire::Epoch epoch : {5, 7, 7, 7})
+    append(*log_, {.timestamp = clock_.wall_ms(), .value_size = 5'000}, epoch);
+  stop();
+  put(file_, "damaged");
+  constexpr size_t kSectorBytes = 512;
+  put(path(20, kLogSuffix),
+      content(path(20, kLogSuffix))
+          .replace(static_cast<size_t>(position), kSectorBytes, std::string(kSectorBytes, '\0')));
+  start();
+  EXPECT_EQ(log_->leader_epochs().entries().back(), (EpochEntry{7, 25}));
+  EXPECT_FALSE(is_whole());
 }
 
 TEST_F(ManifestTest, EpochsAreCheckedInALogThatHasNone) {

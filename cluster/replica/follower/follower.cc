@@ -19,6 +19,19 @@ bool has_records_from(const storage::Log& log, Offset offset) {
   });
 }
 
+// Where the last batch begins if it alone has an epoch that no leader has had yet.  No checksum covers that
+// field.  Several such batches are no damage, but newer than the metadata.
+Result<std::optional<Offset>> find_damaged_last_batch(const storage::Log& log,
+                                                      wire::Epoch leader_epoch) {
+  if (log.leader_epochs().latest_epoch() <= leader_epoch) return std::optional<Offset>();
+  const Offset first =
+      log.leader_epochs().end_offset_for(leader_epoch, log.log_end_offset()).end_offset;
+  const auto batch = log.segments()[log.segments().index_of(first)].find(first);
+  if (!batch) return batch.error();
+  const bool is_last = *batch && (*batch)->last_offset + 1 == log.log_end_offset();
+  return is_last ? std::optional(first) : std::nullopt;
+}
+
 }  // namespace
 
 wire::Status Follower::start() {
@@ -140,7 +153,10 @@ Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_en
     end_epoch_search();
     return Progress{.truncated = true};
   }
-  return change_log([=](LogFollower& log) { return log.reset(leader_start, leader_end); });
+  const auto damaged = find_damaged_last_batch(log_.log(), partition_.leader_epoch());
+  if (!damaged) return damaged.error();
+  const Offset end = std::min(leader_end, damaged->value_or(leader_end));
+  return change_log([=](LogFollower& log) { return log.reset(leader_start, end); });
 }
 
 Result<Follower::Progress> Follower::change_log(

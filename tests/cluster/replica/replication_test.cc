@@ -1,6 +1,7 @@
 // What the leader appends is copied, acknowledged, and cut back where the logs differ.
 #include "cluster/metadata/delta.h"
 #include "tests/cluster/replica/replication_fixture.h"
+#include "tests/storage/log_fixture.h"
 
 namespace cluster::replica {
 namespace {
@@ -243,6 +244,38 @@ TEST_F(ReplicationTest, BeginsWhereTheLeadersLogStarts) {
   settle(2'000);
   EXPECT_EQ(broker(2).partition->log()->log_start_offset(), 2);
   EXPECT_EQ(broker(2).end(), 3);
+}
+
+class EpochAheadTest : public ReplicationTest {
+ protected:
+  // The follower has so many batches of an epoch that has not begun, where the leader has its own.
+  void follow_with(int batches) {
+    append(1);
+    cut_ = {2};
+    settle();
+    broker(2).fetchers.unfollow(*broker(2).partition);
+    for (int i = 0; i < batches; ++i) {
+      append(1, 1);
+      ASSERT_TRUE(log().append_as_leader(storage::testing::make_batch(), kLaterEpoch).ok());
+    }
+    cut_.clear();
+    broker(2).become(image_);
+    settle(200);
+  }
+  storage::Log& log() { return *broker(2).partition->log(); }
+
+  static constexpr wire::Epoch kLaterEpoch = 64;
+};
+
+TEST_F(EpochAheadTest, OneBatchIsDamagedAndIsCopiedAgain) {
+  follow_with(1);
+  EXPECT_EQ(log().leader_epochs().latest_epoch(), image_.leader_epoch);
+  EXPECT_EQ(broker(2).end(), 2);
+}
+
+TEST_F(EpochAheadTest, SeveralAreNewerThanTheMetadataAndStay) {
+  follow_with(2);
+  EXPECT_EQ(log().leader_epochs().latest_epoch(), kLaterEpoch);
 }
 
 }  // namespace
