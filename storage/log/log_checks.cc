@@ -321,8 +321,14 @@ wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage&
   const auto is_of_this_log = [this](const LogEntry& each) {
     return has_expected_epoch(each, epochs_);
   };
+  const LogEntry first = copies.front();
   copies.erase(std::ranges::find_if_not(copies, is_of_this_log), copies.end());
-  if (copies.empty()) return Repair::kBadCopies;
+  if (copies.empty()) {
+    // A start has taken the epochs from the batches, and missed one that begins within the damage.
+    const bool begins_epoch = epochs_.epoch_of(first.last_offset) < first.leader_epoch &&
+                              first.leader_epoch <= epochs_.latest_epoch();
+    return begins_epoch ? Repair::kImpossible : Repair::kBadCopies;
+  }
   const auto count =
       count_fitting(**file, bounds_of(index), damage.start, copies, folder_.options().compact);
   if (!count) return count.error();

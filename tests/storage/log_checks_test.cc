@@ -406,6 +406,18 @@ TEST_F(LogChecksTest, ALogIsCopiedAgainIfTheFirstBatchOfAnEpochHasAWrongOne) {
   }
 }
 
+TEST_F(LogChecksTest, ARepairNoticesAnEpochThatBeginsWithinTheDamage) {
+  fill();
+  flip((5 * batch_size() + 13) * 8);
+  log_ = open();
+  ASSERT_TRUE(log_->close().ok());
+  log_ = open(/*clean=*/true, 28);
+  log_->checks().forget_findings();  // as if a manifest had vouched for the epochs
+  log_->checks().set_listener([this](Offset offset) { damage_ = offset; });
+  EXPECT_EQ(error_at(10), ErrorCode::kKafkaStorageError);
+  EXPECT_EQ(repair(), Repair::kImpossible);
+}
+
 TEST_F(LogChecksTest, AStartRebuildsLeaderEpochsThatDoNotDecode) {
   fill();
   ASSERT_TRUE(log_->close().ok());
