@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/raft/driver.h"
+#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
 #include "sim/cluster/health.h"
 #include "sim/cluster/sim_node.h"
@@ -180,9 +181,19 @@ void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& 
     const auto& epochs = log->leader_epochs().entries();
     const wire::Offset inherited_end =
         epochs.empty() ? log->log_end_offset() : epochs.back().start_offset;
-    if (inherited_end < committed.end() && world_.leads_with_known_loss(node))
+    const auto only_copy = only_on_rotten_disk_.find({node, committed.name()});
+    const bool had_only_copy =
+        only_copy != only_on_rotten_disk_.end() && inherited_end >= only_copy->second;
+    if (inherited_end < committed.end() && (had_only_copy || world_.leads_with_known_loss(node)))
       return world_.history.abandon();
     world_.history.on_leader(node, committed, known.led_epoch, log->log_end_offset());
+  }
+  if (partition.is_leader() && high_watermark > committed.end()) {
+    if (node == world_.rotten_node && partition.as_leader()->in_sync().is_leader_alone()) {
+      only_on_rotten_disk_.try_emplace({node, committed.name()}, committed.end());
+    } else {
+      only_on_rotten_disk_.erase({node, committed.name()});
+    }
   }
   // After a jump of the clock, a single replica may commit records and delete them within one turn.
   if (world_.settings.replication_factor() == 1 && log->log_start_offset() > committed.end() &&

@@ -70,6 +70,8 @@ class NodeCheck {
   SimWorld& world_;
   SimDisks& disks_;
   std::map<wire::NodeId, Node> nodes_;
+  // From where on a leader with a damaged segment has committed alone, by min.insync.replicas=1.
+  std::map<std::pair<wire::NodeId, std::string>, wire::Offset> only_on_rotten_disk_;
   // Of the coverage: the states of replicas, then those of moves.
   std::vector<uint64_t*> states_;
   uint64_t& expired_ = world_.coverage.situation("retention has deleted a segment");
