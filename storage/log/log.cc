@@ -139,6 +139,7 @@ wire::Result<size_t> Log::apply_retention() {
 }
 
 wire::Status Log::give_up_missing_records() {
+  if (auto status = checks_.trust(); !status) return folder_.fail(status.error());
   if (!checks_.has_missing_records()) return {};
   for (const auto& segment : segments_.all()) segment->set_loss(std::nullopt);
   folder_.activity().take();
@@ -177,7 +178,7 @@ void Log::sweep() {
   folder_.remove_due(folder_.clock().monotonic_ms());
   const bool rests = are_files_released && do_producers_rest && !folder_.has_removals() &&
                      tail.rests() && !syncs_.sync_in_progress() && !syncs_.needs_checkpoint() &&
-                     is_checkpointed();
+                     is_checkpointed() && !(checks_.is_on() && checks_.is_distrusted());
   rests ? folder_.activity().leave() : folder_.activity().take();
 }
 

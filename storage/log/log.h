@@ -238,8 +238,8 @@ class Log {
   LogWrites writes_{folder_, segments_};
   LogSyncs syncs_{{folder_, segments_, epochs_, producers_, markers_, manifest_, swaps_, writes_}};
   SegmentRoller roller_{folder_, segments_, producers_, markers_, syncs_};
-  LogTruncator truncator_{
-      {folder_, segments_, epochs_, producers_, markers_, reader_, swaps_, syncs_, roller_}};
+  LogTruncator truncator_{{folder_, segments_, epochs_, producers_, markers_, checks_, reader_,
+                           swaps_, syncs_, roller_}};
   LogAppender appender_{{folder_, segments_, epochs_, producers_, reader_.tail(), writes_, syncs_,
                          roller_, truncator_}};
 };

@@ -162,6 +162,7 @@ wire::Status LogChecks::check_scan(Offset offset, int64_t end_position) {
 wire::Result<std::optional<Offset>> LogChecks::locate_damage(Offset offset) const {
   const Offset from = std::max(offset, segments_.start_offset);
   if (from >= segments_.end_offset) return std::optional<Offset>();
+  if (from == first_untrusted()) return std::optional(from);
   const auto walked = walk(from, kScannedBytesMax);
   if (!walked && is_being_read(walked.error())) return walked.error();
   if (!walked) return std::optional(offset);  // it cannot be read
@@ -270,6 +271,13 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
 // --- Repairing it --------------------------------------------------------------------------------
 
 wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Bytes& records) {
+  auto repaired = repair_in_place(offset, records);
+  const bool needs_new_copy = repaired && *repaired == Repair::kDone && offset == first_untrusted();
+  return needs_new_copy ? Repair::kImpossible : repaired;
+}
+
+wire::Result<LogChecks::Repair> LogChecks::repair_in_place(Offset offset,
+                                                           const wire::Bytes& records) {
   if (auto status = folder_.check_appendable(); !status) return status.error();
   // The log may have changed since the listener was called.
   const Offset from = std::max(offset, segments_.start_offset);

@@ -68,10 +68,17 @@ class LogChecks {
   void forget_gap(const Gap& gap);
   // For a start, after Segment::set_loss().
   void note_missing_records() { may_miss_records_ = true; }
-  void note_lasting_damage(wire::Offset offset) { finding_at(offset).is_lasting = true; }
+  // Producers or epochs were taken from a damaged batch there.  Its repair would leave them wrong, and
+  // snapshots pass them on, so a marker file keeps the log a gap until it is copied again.
+  wire::Status distrust(wire::Offset offset);
+  bool is_distrusted() const { return untrusted_.has_value(); }
+  // The log ends there now, so what was taken from later batches is gone.
+  wire::Status trust_if_cut(wire::Offset end_offset);
+  // For a log that has no other replica.
+  wire::Status trust();
   bool has_lasting_damage() const;
   bool has_missing_records();
-  // Tells the listener of them, now and then.
+  // Tells the listener of them, or of what is distrusted, now and then.
   void ask_for_missing_records();
   // Whether readers have waited long enough for them.
   bool has_given_up(const Segment::Loss& loss);
@@ -124,6 +131,9 @@ class LogChecks {
   wire::Result<std::optional<Walk>> walk_from_indexed(size_t segment, wire::Offset offset,
                                                       int64_t max_bytes) const;
   Finding& finding_at(wire::Offset offset);
+  // Within the log; nothing if all is trusted, or the log is empty.
+  std::optional<wire::Offset> first_untrusted() const;
+  wire::Result<Repair> repair_in_place(wire::Offset offset, const wire::Bytes& records);
   // Another replica has the same batch.
   wire::Result<Repair> correct_index(Segment& segment, int64_t position, const LogEntry& copy);
   wire::Result<Repair> overwrite(size_t segment, const Damage& damage, const wire::Bytes& records);
@@ -133,6 +143,7 @@ class LogChecks {
   const LeaderEpochs& epochs_;
   Listener listener_;
   std::map<wire::Offset, Finding> findings_;
+  std::optional<wire::Offset> untrusted_;  // as its marker says
   wire::Offset recent_offset_ = 0;
   // The log end offset at that time: the next recent_offset_.
   wire::Offset marked_offset_ = 0;

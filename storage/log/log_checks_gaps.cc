@@ -1,7 +1,9 @@
 // LogChecks: records that no repair in place brings back.
 #include <algorithm>
+#include <utility>
 
 #include "storage/log/log_checks.h"
+#include "storage/log/recovery_markers.h"
 
 namespace storage {
 namespace {
@@ -19,15 +21,18 @@ bool has_loss(const std::unique_ptr<Segment>& segment) {
 
 std::optional<LogChecks::Gap> LogChecks::find_gap(wire::Offset offset) const {
   const wire::Offset from = std::max(offset, segments_.start_offset);
-  const auto lasting = std::find_if(findings_.lower_bound(from), findings_.end(),
+  const auto finding = std::find_if(findings_.lower_bound(from), findings_.end(),
                                     [](const auto& each) { return each.second.is_lasting; });
-  if (!may_miss_records_ && lasting == findings_.end()) return std::nullopt;
+  wire::Offset lasting = finding == findings_.end() ? INT64_MAX : finding->first;
+  if (const auto untrusted = first_untrusted(); untrusted && *untrusted >= from)
+    lasting = std::min(lasting, *untrusted);
+  if (!may_miss_records_ && lasting == INT64_MAX) return std::nullopt;
   for (size_t i = segments_.index_of(from); i < segments_.size(); ++i) {
     const wire::Offset end = segments_.end_of(i);
     const auto& loss = segments_[i].loss();
-    const bool is_lasting = lasting != findings_.end() && lasting->first < end;
+    const bool is_lasting = lasting < end;
     if ((loss || is_lasting) && folder_.options().compact) return Gap{segments_.start_offset, end};
-    if (is_lasting && (!loss || lasting->first < loss->first_offset))
+    if (is_lasting && (!loss || lasting < loss->first_offset))
       return Gap{segments_[i].base_offset(), end};
     if (loss) return Gap{loss->first_offset, end, /*may_be_harmless=*/true};
   }
@@ -40,8 +45,34 @@ void LogChecks::forget_gap(const Gap& gap) {
   folder_.activity().take();
 }
 
+wire::Status LogChecks::distrust(wire::Offset offset) {
+  if (untrusted_ && *untrusted_ <= offset) return {};
+  folder_.unsynced().names = true;
+  wire::Status status = folder_.create_marker(folder_.path_of(offset, kUntrustedMarkerSuffix));
+  if (status) status = trust();
+  untrusted_ = offset;
+  return status;
+}
+
+wire::Status LogChecks::trust_if_cut(wire::Offset end_offset) {
+  const bool is_cut = untrusted_ && end_offset <= std::max(*untrusted_, segments_.start_offset);
+  return is_cut ? trust() : wire::Status();
+}
+
+wire::Status LogChecks::trust() {
+  const auto offset = std::exchange(untrusted_, std::nullopt);
+  if (!offset) return {};
+  return folder_.directory().remove(folder_.path_of(*offset, kUntrustedMarkerSuffix));
+}
+
+std::optional<wire::Offset> LogChecks::first_untrusted() const {
+  const wire::Offset offset = std::max(untrusted_.value_or(INT64_MAX), segments_.start_offset);
+  return offset < segments_.end_offset ? std::optional(offset) : std::nullopt;
+}
+
 bool LogChecks::has_lasting_damage() const {
-  return std::any_of(findings_.lower_bound(segments_.start_offset), findings_.end(),
+  return is_distrusted() ||
+         std::any_of(findings_.lower_bound(segments_.start_offset), findings_.end(),
                      [](const auto& each) { return each.second.is_lasting; });
 }
 
@@ -51,10 +82,12 @@ bool LogChecks::has_missing_records() {
 }
 
 void LogChecks::ask_for_missing_records() {
-  if (!is_on() || !has_missing_records()) return;
+  const auto untrusted = first_untrusted();
+  if (!is_on() || (!untrusted && !has_missing_records())) return;
   const wire::TimestampMs now_ms = folder_.clock().monotonic_ms();
   if (now_ms < next_ask_ms_) return;
   next_ask_ms_ = now_ms + kAskEveryMs;
+  if (untrusted) return listener_(*untrusted);
   const auto first = std::ranges::find_if(segments_.all(), has_loss);
   listener_((*first)->loss()->first_offset);
 }

@@ -76,6 +76,7 @@ wire::Status LogLoader::read_everything() {
   if (auto status = settle_recovery_point(); !status) return status;
   if (auto status = report_losses(); !status) return status;
   if (auto status = settle_epochs_and_producers(); !status) return status;
+  if (auto status = settle_trust(); !status) return status;
   if (!manifest_.segments.empty()) log_.syncs_.update_manifest();
   // Thousands of logs are opened at once, and most are not used soon.
   for (const auto& segment : segments()) {
@@ -111,6 +112,14 @@ wire::Status LogLoader::remove(const std::string& name) {
 wire::Status LogLoader::read_markers() {
   // By name, so the lowest truncation comes first.
   for (const std::string& name : std::vector(names_)) {
+    if (const auto untrusted = parse_segment_file_name(name, kUntrustedMarkerSuffix)) {
+      std::erase(names_, name);
+      // A crash may have come before the removal of a later one.
+      auto status = log_.checks_.is_distrusted() ? files().remove(in_log(name))
+                                                 : log_.checks_.distrust(*untrusted);
+      if (!status) return status;
+      continue;
+    }
     const auto truncation = TruncationMarker::parse(name);
     const auto roll = parse_segment_file_name(name, kRollMarkerSuffix);
     if (!truncation && !roll) continue;
@@ -433,13 +442,20 @@ wire::Status LogLoader::rebuild_transaction_indexes() {
 
 wire::Status LogLoader::note_replayed(const wire::Result<wire::Offset>& damage) {
   if (!damage) return damage.error();
-  if (*damage == wire::kNoOffset) return {};
+  if (*damage != wire::kNoOffset) note_misleading(*damage);
+  return {};
+}
+
+wire::Status LogLoader::settle_trust() {
+  wire::Status status = log_.checks_.trust_if_cut(log_.log_end_offset());
+  if (status && misleading_ < log_.log_end_offset() && !refuses_damage_)
+    status = log_.checks_.distrust(misleading_);
+  if (!status || !log_.checks_.is_distrusted()) return status;
   wire::log::warn(
-      "{} is damaged at offset {}, so its producers and transactions are not known. Another "
-      "replica, if there is one, gives the log back",
-      log_.path(), *damage);
-  log_.checks_.note_lasting_damage(*damage);
-  is_damaged_ = true;
+      "{} has had damage, so its producers, transactions or leader epochs may be wrong. Another "
+      "replica, if there is one, gives the log back from offset {}",
+      log_.path(), log_.checks_.find_gap(0).value_or(LogChecks::Gap{}).first_offset);
+  is_damaged_ = changed_ = true;
   return {};
 }
 
@@ -454,10 +470,12 @@ wire::Status LogLoader::settle_epochs_and_producers() {
   if (auto status = rebuild_transaction_indexes(); !status) return status;
   if (auto status = keep_replay_behind_losses(); !status) return status;
   if (first_marker_) {
-    if (auto status = note_replayed(log_.producers_.complete_aborted(*first_marker_)); !status)
+    if (auto status =
+            note_replayed(log_.producers_.complete_aborted(*first_marker_, recovery_point_));
+        !status)
       return status;
   }
-  if (auto status = note_replayed(log_.producers_.recover()); !status) return status;
+  if (auto status = note_replayed(log_.producers_.recover(recovery_point_)); !status) return status;
   if (!first_marker_) return {};
   // The aborted transactions that this has found again belong into the files of sealed segments now:
   // checkpoints write the active one's, and the next recovery may begin behind them.

@@ -10,6 +10,7 @@
 // other logs, while the shard waits.
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
@@ -78,7 +79,6 @@ class LogLoader {
   wire::Status settle_recovery_point();
   // Of a batch with that epoch and base offset.
   void note_epoch(EpochEntry batch, wire::Offset next_offset);
-  void note_unknown_epoch(wire::Offset offset);
   // Unless the manifest vouches for the epochs, reads the batches where these begin and end.
   wire::Status verify_epochs();
   wire::Result<bool> is_epoch_wrong_at(wire::Offset offset);
@@ -88,6 +88,9 @@ class LogLoader {
   // Takes what LogProducers::recover() returns.
   wire::Status note_replayed(const wire::Result<wire::Offset>& damage);
   wire::Status settle_epochs_and_producers();
+  // Producers or epochs were taken from a damaged batch there.
+  void note_misleading(wire::Offset offset) { misleading_ = std::min(misleading_, offset); }
+  wire::Status settle_trust();
 
   wire::Status remove(const std::string& name);
   std::string in_log(std::string_view name) const { return log_.folder_.path_of(name); }
@@ -115,6 +118,7 @@ class LogLoader {
   wire::Offset last_batch_end_ = 0;  // a gap may span empty segments
   // The first marker in what was recovered: transaction indexes have to be completed from there.
   std::optional<wire::Offset> first_marker_;
+  wire::Offset misleading_ = INT64_MAX;
   bool has_lost_manifest_ = false;  // a log like this would have one
   bool is_damaged_ = false;
   bool changed_ = false;  // names changed: the directory must be synced before the log grows

@@ -28,7 +28,7 @@ void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset) {
   const EpochEntry previous = std::exchange(last_batch_, batch);
   if (previous.start_offset < base && epoch < previous.epoch && epoch != wire::kNoEpoch) {
     forget_damaged_epoch(epochs(), previous.start_offset, epoch);
-    note_unknown_epoch(previous.start_offset);
+    note_misleading(previous.start_offset);
   }
   if (epoch <= epochs().latest_epoch().value_or(wire::kNoEpoch)) return;
   // Two logs with the same epoch at an offset have the same epochs before it.
@@ -36,16 +36,6 @@ void LogLoader::note_epoch(EpochEntry batch, wire::Offset next_offset) {
     epochs().extend(stored_epochs_, gap_start, base);
   epochs().assign(epoch, base);
   unsynced().epochs = true;
-}
-
-// An epoch may begin there, so only a new copy is sure to have the right ones.
-void LogLoader::note_unknown_epoch(wire::Offset offset) {
-  wire::log::warn(
-      "{} is damaged near offset {}, so its leader epochs are not sure. Another replica, if there "
-      "is one, gives the log back",
-      log_.path(), offset);
-  log_.checks_.note_lasting_damage(offset);
-  is_damaged_ = true;
 }
 
 wire::Status LogLoader::verify_epochs() {
@@ -100,7 +90,8 @@ wire::Status LogLoader::read_epochs(Segment& segment) {
     }
     if (!more) return more.error();
     if (!scanner.invalid()) return {};
-    note_unknown_epoch(std::max(last_batch_end_, segment.base_offset()));
+    // An epoch may begin within the damage.
+    note_misleading(std::max(last_batch_end_, segment.base_offset()));
     const auto indexed = segment.indexed_offsets();
     if (!indexed) return indexed.error();
     const auto next = std::ranges::upper_bound(indexed->entries, scanner.position(), {},

@@ -146,26 +146,29 @@ wire::Status LogProducers::note_all_aborted(const ReplayedProducers& replayed) {
   return {};
 }
 
-wire::Result<wire::Offset> LogProducers::complete_aborted(wire::Offset first_marker) {
+wire::Result<wire::Offset> LogProducers::complete_aborted(wire::Offset first_marker,
+                                                          wire::Offset recovery_point) {
   ProducerSources all =
       sources(segments_.end_offset, segments_.size() - 1, segments_.active().size());
+  all.recovered_from = recovery_point;
   // A later snapshot does not know where the marker's transaction began.  Without one, recover() does this.
   if (std::erase_if(all.snapshots, [=](wire::Offset offset) { return offset > first_marker; }) == 0)
     return wire::kNoOffset;
   const auto replayed = replay_producers(folder_.directory().services().files, all);
   if (!replayed) return replayed.error();
   if (auto status = note_all_aborted(*replayed); !status) return status.error();
-  return replayed->last_damage;
+  return replayed->first_damage;
 }
 
-wire::Result<wire::Offset> LogProducers::recover() {
-  const ProducerSources all =
+wire::Result<wire::Offset> LogProducers::recover(wire::Offset recovery_point) {
+  ProducerSources all =
       sources(segments_.end_offset, segments_.size() - 1, segments_.active().size());
+  all.recovered_from = recovery_point;
   auto replayed = replay_producers(folder_.directory().services().files, all);
   if (!replayed) return replayed.error();
   // The index of a segment that was recovered lacks them.
   if (auto status = note_all_aborted(*replayed); !status) return status.error();
-  const wire::Offset damage = replayed->last_damage;
+  const wire::Offset damage = replayed->first_damage;
   adopt(std::move(*replayed));
   return damage;
 }

@@ -48,10 +48,11 @@ class LogProducers {
   ProducerSources sources(wire::Offset end_offset, size_t last, int64_t last_size) const;
   // Takes them over, once the log ends there.
   void adopt(ReplayedProducers replayed);
-  // At the start.  Returns the offset of damage that the replay has met, or kNoOffset.  Blocks.
-  wire::Result<wire::Offset> recover();
+  // At the start.  Returns the offset of the first damage that the replay has met, or kNoOffset.  Blocks.
+  wire::Result<wire::Offset> recover(wire::Offset recovery_point);
   // Likewise: adds the markers from that offset on to the indexes of aborted transactions.
-  wire::Result<wire::Offset> complete_aborted(wire::Offset first_marker);
+  wire::Result<wire::Offset> complete_aborted(wire::Offset first_marker,
+                                              wire::Offset recovery_point);
   // The log is empty now.
   void clear();
 

@@ -57,6 +57,9 @@ wire::Status LogTruncator::truncate(size_t index, const Segment::Cut& cut,
   if (compacted_offset) compacted_offset = std::min(*compacted_offset, end);
   segments.high_watermark = std::min(segments.high_watermark, end);
   log_.epochs.truncate_from_end(end);
+  if (producers.first_damage != wire::kNoOffset && log_.checks.is_on()) {
+    if (auto status = log_.checks.distrust(producers.first_damage); !status) return status;
+  }
   log_.producers.adopt(std::move(producers));
   return log_.producers.take_snapshot();
 }
@@ -109,7 +112,7 @@ wire::Status LogTruncator::continue_at(size_t keep, wire::Offset offset,
   segments.push_back(std::move(*segment));
   segments.start_offset = log_start_offset;
   segments.end_offset = offset;
-  return {};
+  return log_.checks.trust_if_cut(offset);
 }
 
 }  // namespace storage

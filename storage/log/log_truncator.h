@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "storage/log/log_checks.h"
 #include "storage/log/log_epochs.h"
 #include "storage/log/log_reader.h"
 #include "storage/log/segment_roller.h"
@@ -18,6 +19,7 @@ class LogTruncator {
     LogEpochs& epochs;
     LogProducers& producers;
     LogMarkers& markers;
+    LogChecks& checks;
     LogReader& reader;
     SegmentSwaps& swaps;
     LogSyncs& syncs;

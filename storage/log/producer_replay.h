@@ -26,6 +26,8 @@ struct ProducerSources {
   wire::Offset end_offset = 0;
   wire::TimestampMs now_ms = 0;
   wire::DurationMs expiration_ms = 0;
+  wire::Offset recovered_from =
+      INT64_MAX;  // from there on only the checksums of markers are verified
 };
 
 struct ReplayedProducers {
@@ -33,7 +35,9 @@ struct ReplayedProducers {
   std::vector<wire::Error> unreadable_snapshots = {};  // of the newest ones
   int64_t bytes = 0;                                   // of the batches behind the snapshot
   std::vector<CompletedTransaction> aborted = {};      // in those batches
-  wire::Offset last_damage = wire::kNoOffset;  // where a header or a marker of them is damaged
+  // Of those batches that say something of a producer, or of their headers.
+  wire::Offset first_damage = wire::kNoOffset;
+  wire::Offset last_damage = wire::kNoOffset;
 };
 
 AbortedTransaction to_index_entry(const CompletedTransaction& aborted);

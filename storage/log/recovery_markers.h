@@ -4,6 +4,7 @@
 //   <offset>-<log start offset>.truncated   the log was truncated to <offset>
 //   <offset>-<log start offset>.rewound     the same, and its log start offset was lowered
 //   <offset>.unsynced                       the log rolled at <offset>, with records below not synced
+//   <offset>.untrusted                      see LogChecks::distrust()
 //
 // A marker is created before the segment that takes the next records.  File systems with a journal
 // keep the order of changes within one directory, so no crash leaves these records without it.
@@ -26,6 +27,7 @@
 namespace storage {
 
 inline constexpr std::string_view kRollMarkerSuffix = ".unsynced";
+inline constexpr std::string_view kUntrustedMarkerSuffix = ".untrusted";
 
 struct TruncationMarker {
   wire::Offset offset = 0;  // the lowest, of several truncations

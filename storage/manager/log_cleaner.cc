@@ -127,7 +127,7 @@ std::optional<Cleanable> LogCleaner::examine(Log& log) {
   if (directories_.future(log.name()) != nullptr || directories_.is_promoting(log.name()))
     return std::nullopt;
   // A compaction would hide where the records are missing.
-  if (log.checks().has_missing_records()) return std::nullopt;
+  if (log.checks().has_missing_records() || log.checks().is_distrusted()) return std::nullopt;
   const auto rolled = roll_overdue(log);
   const auto found = rolled ? find_cleanable(log) : rolled.error();
   if (!found) {

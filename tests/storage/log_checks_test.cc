@@ -412,7 +412,7 @@ TEST_F(LogChecksTest, ARepairNoticesAnEpochThatBeginsWithinTheDamage) {
   log_ = open();
   ASSERT_TRUE(log_->close().ok());
   log_ = open(/*clean=*/true, 28);
-  log_->checks().forget_findings();  // as if a manifest had vouched for the epochs
+  ASSERT_TRUE(log_->checks().trust().ok());  // as when it was the only replica
   log_->checks().set_listener([this](Offset offset) { damage_ = offset; });
   EXPECT_EQ(error_at(10), ErrorCode::kKafkaStorageError);
   EXPECT_EQ(repair(), Repair::kImpossible);

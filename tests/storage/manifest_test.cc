@@ -331,6 +331,46 @@ TEST_F(ManifestTest, DamageThatHidesProducersFromAStartIsAGap) {
   EXPECT_EQ(gap->first_offset, 12);
 }
 
+TEST_F(ManifestTest, SoIsEachTurnedBitOfAProducersBatchThatAStartReplays) {
+  append(*log_, {.value_size = 5'000});
+  append(*log_);
+  settle();
+  const auto first = static_cast<size_t>((*log_->segments().active().find(14))->position);
+  const std::string whole = content(path(12, kLogSuffix));
+  // The attributes, and the id, epoch and sequence of the producer.
+  for (const size_t byte : {22U, 43U, 50U, 52U, 56U}) {
+    for (int bit = 0; bit < 8; ++bit) {
+      std::string damaged = whole;
+      damaged[first + byte] = static_cast<char>(damaged[first + byte] ^ (1 << bit));
+      put(path(12, kLogSuffix), damaged);
+      start();
+      EXPECT_TRUE(log_->checks().find_gap(0).has_value()) << byte << " " << bit;
+      ASSERT_TRUE(log_->checks().trust().ok());
+    }
+  }
+}
+
+TEST_F(ManifestTest, SuchAGapOutlastsRepairsAndRestartsUntilTheLogIsCopiedAgain) {
+  const auto marker_end = static_cast<size_t>(log_->segments().active().size());
+  append(*log_, {.value_size = 5'000});
+  append(*log_);
+  settle();
+  const std::string whole = content(path(12, kLogSuffix));
+  put(path(12, kLogSuffix), std::string(whole).replace(marker_end - 2, 2, "??"));
+  start();
+  put(path(12, kLogSuffix), whole);
+  stop();
+  start();
+  EXPECT_FALSE(is_whole());
+  EXPECT_EQ(log_->checks().find_gap(0).value().first_offset, 12);
+  ASSERT_TRUE(log_->truncate_to(12).ok());
+  settle();
+  stop();
+  start();
+  EXPECT_TRUE(is_whole());
+  EXPECT_FALSE(log_->checks().find_gap(0).has_value());
+}
+
 TEST_F(ManifestTest, WhatTheBrokerHasDeletedIsNotMissed) {
   ASSERT_TRUE(log_->increment_log_start_offset(4).ok());
   ASSERT_EQ(*log_->apply_retention(), 1U);

@@ -20,7 +20,7 @@ TEST_F(ReplicaSetTest, AnEligibleReplicaWithLastingDamageResignsBeforeItFollows)
   const wire::Uuid own = directories_->all().front()->id();
   publish_topic("tweets", own, {kThisBroker, 2});
   const auto partition = replicas_->find("tweets", 0);
-  partition->log()->checks().note_lasting_damage(0);
+  ASSERT_TRUE(partition->log()->checks().distrust(0).ok());
   const auto change = [&](wire::PartitionChangeRecord record, wire::Offset offset) {
     record.topic_id = kTopicId;
     record.partition_id = 0;

@@ -97,6 +97,17 @@ TEST_F(DamageRepairsTest, ALeaderThatCannotBeRepairedHandsOverAndCopiesTheLogAga
   EXPECT_EQ(size(1), size(2));
 }
 
+TEST_F(DamageRepairsTest, SoDoesOneThatHasTakenItsProducersFromDamage) {
+  storage::Log& log = *broker(1).partition->log();
+  ASSERT_TRUE(log.checks().distrust(1).ok());
+  log.sweep();
+  settle();
+  EXPECT_EQ(broker(1).partition->state(), ReplicaState::kHandedOver);
+  elect(2, {2});
+  EXPECT_FALSE(log.checks().is_distrusted());
+  EXPECT_EQ(size(1), size(2));
+}
+
 TEST_F(DamageRepairsTest, ALeaderStaysIfNoReplicaHasTheRecords) {
   damage(1);
   damage(2);
