@@ -120,8 +120,12 @@ Result<Follower::Progress> Follower::receive_gap(const SourceResponse& response,
     find_gap(gap.end_offset);
     return Progress{};
   }
-  auto progress =
-      change_log([&gap](LogFollower& log) { return log.copy_again_from(gap.first_offset); });
+  return copy_gap_again();
+}
+
+Result<Follower::Progress> Follower::copy_gap_again() {
+  const Offset from = asked_gap_->gap.first_offset;
+  auto progress = change_log([from](LogFollower& log) { return log.copy_again_from(from); });
   if (progress) asked_gap_.reset();
   return progress;
 }
@@ -145,6 +149,9 @@ Result<Follower::Progress> Follower::apply(SourceResponse response) {
 
 Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_end) {
   if (asked_gap_) {
+    // The wrong producers would outlive the deleted batch.
+    if (leader_start > fetch_offset() && log_.log().checks().is_distrusted())
+      return copy_gap_again();
     leader_start > fetch_offset() ? find_gap(leader_start) : asked_gap_.reset();
     return Progress{.truncated = true};
   }

@@ -70,6 +70,7 @@ class Follower {
 
   void find_gap(wire::Offset from);
   wire::Result<Progress> receive_gap(const SourceResponse& response, bool is_crowded);
+  wire::Result<Progress> copy_gap_again();
   wire::Offset fetch_offset() const;
   // Begins a search if the response needs one.  Its records are then fetched again.
   bool begin_epoch_search(const SourceResponse& response);

@@ -108,6 +108,17 @@ TEST_F(DamageRepairsTest, SoDoesOneThatHasTakenItsProducersFromDamage) {
   EXPECT_EQ(size(1), size(2));
 }
 
+TEST_F(DamageRepairsTest, AFollowerCopiesSuchALogAlsoIfTheLeaderHasDeletedTheDamage) {
+  storage::Log& log = *broker(2).partition->log();
+  ASSERT_TRUE(log.checks().distrust(1).ok());
+  broker(2).fetchers.unfollow(*broker(2).partition);
+  ASSERT_TRUE(broker(1).partition->log()->increment_log_start_offset(2).ok());
+  elect(1, {1});
+  EXPECT_FALSE(log.checks().is_distrusted());
+  EXPECT_EQ(log.log_start_offset(), 2);
+  EXPECT_EQ(log.log_end_offset(), 3);
+}
+
 TEST_F(DamageRepairsTest, ALeaderStaysIfNoReplicaHasTheRecords) {
   damage(1);
   damage(2);
