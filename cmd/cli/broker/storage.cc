@@ -132,11 +132,12 @@ wire::Status read_quorum(const FormatFlags& flags, const BrokerConfig& config,
   return {};
 }
 
-wire::Status format_by(const FormatFlags& flags, const BrokerConfig& config) {
+wire::Status format_by(const FormatFlags& flags, const BrokerConfig& config,
+                       std::vector<std::string> directories) {
   cluster::FormatOptions options;
   options.node_id = config.node_id();
   options.cluster_id = flags.cluster_id;
-  options.directories = all_directories(config);
+  options.directories = std::move(directories);
   options.metadata_directory = config.metadata_log_dir();
   options.ignore_formatted = flags.ignore_formatted;
   if (auto read = read_features(flags, options); !read.ok()) return read;
@@ -159,7 +160,7 @@ wire::Status format_by(const FormatFlags& flags, const BrokerConfig& config) {
 int format(const FormatFlags& flags) {
   const auto config = read_config({.files = {flags.config}, .settings = {}});
   if (!config.ok()) return fail(config.error().detail);
-  const auto formatted = format_by(flags, *config);
+  const auto formatted = format_by(flags, *config, all_directories(*config));
   return formatted.ok() ? 0 : fail(formatted.error().detail);
 }
 
@@ -220,7 +221,7 @@ wire::Status format_in_container(const std::string& path) {
   flags.ignore_formatted = true;
   flags.initial_controllers = plan->initial_controllers;
   flags.no_initial_controllers = plan->kind == Kind::kJoin;
-  return format_by(flags, *config);
+  return format_by(flags, *config, plan->directories);
 }
 
 void add_storage(CLI::App& app, int& exit_code) {

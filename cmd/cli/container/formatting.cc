@@ -71,8 +71,8 @@ wire::Result<Formatting> first_formatting(const Container& container, const Brok
       doubt));
 }
 
-wire::Result<Formatting> choose_formatting(const Container& container, const BrokerConfig& config) {
-  const std::vector<std::string> directories = data_directories(config);
+wire::Result<Formatting> choose_formatting(const Container& container, const BrokerConfig& config,
+                                           const std::vector<std::string>& directories) {
   const auto formatted = std::count_if(directories.begin(), directories.end(),
                                        [&](const auto& path) { return container.has_data(path); });
   if (formatted == std::ssize(directories))
@@ -140,18 +140,17 @@ wire::Result<Formatting> plan_formatting(const Container& container, const Broke
   if (config.durability() == cluster::config::Durability::kMemory)
     return Formatting{Kind::kNone, "nothing is stored (odradek.durability)"};
   const std::string metadata = config.metadata_log_dir();
-  bool has_failed_disk = false;
+  std::vector<std::string> writable;
   for (const std::string& directory : data_directories(config)) {
     std::string why = container.why_unwritable(directory);
-    if (why.empty()) continue;
-    if (directory == metadata || !container.has_data(metadata))
-      return invalid_config(std::move(why));
-    // The broker takes it offline, and serves its other disks.
-    has_failed_disk = true;
+    // The broker takes a failed disk offline, and serves the others.
+    const bool is_needed = directory == metadata || !container.has_data(metadata);
+    if (!why.empty() && is_needed) return invalid_config(std::move(why));
+    if (why.empty()) writable.push_back(directory);
   }
-  auto formatting = has_failed_disk ? Formatting{Kind::kNone, "the data directory has it"}
-                                    : choose_formatting(container, config);
+  auto formatting = choose_formatting(container, config, writable);
   if (!formatting.ok()) return formatting;
+  formatting->directories = std::move(writable);
   // A node that is alone goes on with the id of its data, and warns.
   if (formatting->kind == Kind::kNone && !server::names_other_controllers(config))
     return formatting;

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/config/sources/config_sources.h"
@@ -27,6 +28,7 @@ struct Formatting {
   std::string reason;
   std::string cluster_id = {};
   std::string initial_controllers = {};
+  std::vector<std::string> directories = {};  // without those on failed disks
 };
 
 // For the arguments of `storage format`.  An error if a directory cannot be written, or if the node

@@ -129,6 +129,17 @@ TEST_F(ContainerQuorum, StartsWithAFailedDiskThatHasNoMetadata) {
   EXPECT_THAT(outcome(), HasSubstr("/a cannot be written"));
 }
 
+TEST_F(ContainerQuorum, FormatsAReplacedDiskBesideAFailedOne) {
+  variables_["KAFKA_CONTROLLER_QUORUM_VOTERS"] = "1@kafka-1:9093,2@kafka-2:9093";
+  variables_["KAFKA_LOG_DIRS"] = "/old,/failed,/new";
+  for (const char* path : {"/old", "/failed", "/new"}) container_.mount(path);
+  container_.add_data("/old");
+  container_.read_only = {"/failed"};
+  ASSERT_TRUE(formatting().ok());
+  EXPECT_EQ(formatting()->kind, Formatting::Kind::kPlain);
+  EXPECT_THAT(formatting()->directories, ::testing::ElementsAre("/old", "/new"));
+}
+
 TEST_F(ContainerQuorum, OfOneVoterDoesNotLimitInternalTopicsToOneReplica) {
   variables_["KAFKA_CONTROLLER_QUORUM_VOTERS"] = "1@kafka-1:9093";
   EXPECT_EQ(container_.planned("offsets.topic.replication.factor"), "");
