@@ -37,8 +37,10 @@ TailSources UnprovenLogs::witnesses(const Partition& partition,
                                     const metadata::PartitionImage& wanted) const {
   const auto found = logs_.find(key_of(partition));
   const storage::Log& log = *partition.log();
-  // Records of the old formats have no epochs, by which two logs are compared.
-  if (found == logs_.end() || (log.leader_epochs().empty() && !log.empty())) return {};
+  // Records of the old formats have no epochs, by which two logs are compared.  Only a known loss is
+  // worth a copy without that check.
+  const bool is_comparable = !log.leader_epochs().empty() || log.empty();
+  if (found == logs_.end() || (!is_comparable && !log.markers().is_incomplete())) return {};
   const Unproven& unproven = found->second;
   std::vector<wire::NodeId> eligible;
   std::vector<wire::NodeId> others;  // may still have the record that is damaged here

@@ -7,6 +7,7 @@
 #include "storage/directory/checkpoints.h"
 #include "tests/cluster/replica/replica_set_fixture.h"
 #include "tests/storage/log_fixture.h"
+#include "wire/records/message_set_builder.h"
 
 namespace cluster::replica {
 namespace {
@@ -52,6 +53,7 @@ class IncompleteLeaderTest : public ReplicaSetTest, private Transport {
   }
 
   wire::Bytes record_;
+  wire::Offset lost_offset_ = 0;
   wire::ErrorCode error_of_others_ = wire::ErrorCode::kNone;
 
  private:
@@ -69,7 +71,8 @@ class IncompleteLeaderTest : public ReplicaSetTest, private Transport {
     topic.topic_id = kTopicId;
     auto& data = topic.partitions.emplace_back();
     data.error_code = error_of_others_;
-    if (fetch->topics.at(0).partitions.at(0).fetch_offset == 0) data.records = logs_.at(id);
+    if (fetch->topics.at(0).partitions.at(0).fetch_offset == lost_offset_)
+      data.records = logs_.at(id);
     return PeerResponse(std::move(response));
   }
 
@@ -136,6 +139,23 @@ TEST_F(IncompleteLeaderTest, SoDoesALogWhoseTopicIdIsDamaged) {
     start_as_leader({kThisBroker, 2, 3});
     EXPECT_FALSE(partition().is_leader()) << text;
   }
+}
+
+TEST_F(IncompleteLeaderTest, SoDoesALogOfAnOldMessageFormat) {
+  const auto message_at = [](wire::Offset offset) {
+    wire::MessageSetBuilder builder(wire::MessageSetOptions{});
+    builder.append(offset, wire::kNoTimestamp, "key", "value");
+    return builder.build();
+  };
+  stop();
+  ASSERT_TRUE(storage::replace_file(files_, kSegment, message_at(0)).ok());
+  start_as_leader({kThisBroker, 2});
+  EXPECT_FALSE(partition().is_leader());
+  EXPECT_EQ(partition().log()->log_end_offset(), 1) << "it keeps what it has";
+  lost_offset_ = 1;
+  bring_back(2, message_at(1));
+  EXPECT_TRUE(partition().is_leader());
+  EXPECT_EQ(partition().log()->log_end_offset(), 2);
 }
 
 TEST_F(IncompleteLeaderTest, UncleanElectionsGiveTheRecordUp) {
