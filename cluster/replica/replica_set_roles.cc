@@ -91,11 +91,8 @@ std::vector<wire::NodeId> ReplicaSet::predecessors(const Partition& partition,
 void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition, const TailSources& sources,
                            TailReason reason, const metadata::PartitionImage& wanted) {
   partition->prepare_to_lead(wanted);
-  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.  A log without
-  // epochs would be truncated to its high watermark.
-  const storage::Log& log = *partition->log();
-  if (reason == TailReason::kCrash && (log.empty() || !log.leader_epochs().empty()))
-    (void)partition->as_follower()->start();
+  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
+  if (reason == TailReason::kCrash) (void)partition->as_follower()->start();
   fetchers_->copy_tail(partition, sources, reason, [this, partition](const auto& answered) {
     unproven_.note_answers(*partition, answered);
     // Who is in sync may have changed since.

@@ -12,6 +12,10 @@ using wire::Result;
 
 namespace {
 
+bool has_only_old_formats(const storage::Log& log) {
+  return !log.empty() && log.leader_epochs().empty();
+}
+
 // REQUIRES: a segment begins there.
 bool has_records_from(const storage::Log& log, Offset offset) {
   return std::ranges::any_of(log.segments().all(), [offset](const auto& segment) {
@@ -56,14 +60,19 @@ std::optional<wire::RecordBatchView> first_valid_batch(const wire::Bytes& record
 wire::Status Follower::start() {
   is_caught_up_ = false;
   epoch_search_.reset();
-  const auto started = change_log([](LogFollower& log) -> Result<Progress> {
+  const auto started = change_log([this](LogFollower& log) -> Result<Progress> {
+    // It would drop all above a high watermark that may be stale, and a damaged leader may need that.
+    if (has_only_old_formats(log_.log())) return Progress{};
     if (auto status = log.start(); !status) return status.error();
     return Progress{};
   });
+  needs_first_epoch_ =
+      partition_.state() == ReplicaState::kFollower && has_only_old_formats(log_.log());
   return started ? wire::Status() : started.error();
 }
 
 Offset Follower::fetch_offset() const {
+  if (needs_first_epoch_) return EpochSearch::kFetchOffset;
   if (comparison_) return comparison_->fetch_offset;
   return epoch_search_ ? EpochSearch::kFetchOffset : log_.log().log_end_offset();
 }
@@ -85,6 +94,7 @@ FetchPartition Follower::request(int32_t max_bytes) const {
     request.last_fetched_epoch =
         log_.log().leader_epochs().epoch_of(request.fetch_offset - 1).value_or(wire::kNoEpoch);
   }
+  if (needs_first_epoch_) request.last_fetched_epoch = 0;
   request.log_start_offset = log_.durable_log_start();
   request.max_bytes = max_bytes;
   return request;
@@ -101,7 +111,9 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
   if (data.records) response.records = *std::move(data.records);
   has_heard_leader_ = true;
   Result<Progress> progress = Progress{};
-  if (comparison_) {
+  if (needs_first_epoch_) {
+    progress = receive_first_epoch(response);
+  } else if (comparison_) {
     progress = receive_gap(response, is_crowded);
   } else if (epoch_search_) {
     if (!response.diverging || !epoch_search_->advance(*response.diverging)) end_epoch_search();
@@ -114,6 +126,21 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
   lag_ = std::max<Offset>(0, data.high_watermark - log_.log().log_end_offset());
   is_caught_up_ = lag_ == 0;
   return progress;
+}
+
+// No leader under KRaft writes an old format.  So the logs agree up to where its own epochs begin, which
+// it names as the end of epoch 0.
+Result<Follower::Progress> Follower::receive_first_epoch(const SourceResponse& response) {
+  if (response.diverging && response.diverging->end_offset < log_.log().log_end_offset()) {
+    if (auto truncated = apply({.diverging = response.diverging}); !truncated) return truncated;
+    comparison_.reset();
+  }
+  needs_first_epoch_ = false;
+  if (comparison_ || !response.diverging) return Progress{};
+  has_matched_leader_ = true;
+  // A fetch session tells the offsets only once.
+  return apply(
+      {.high_watermark = response.high_watermark, .log_start_offset = response.log_start_offset});
 }
 
 void Follower::compare_gaps() {
@@ -241,6 +268,8 @@ Result<Follower::Progress> Follower::apply(SourceResponse response) {
 }
 
 Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_end) {
+  // The leader has no epochs either.  The next fetch is at the log end.
+  if (std::exchange(needs_first_epoch_, false)) return Progress{.truncated = true};
   if (comparison_ && comparison_->is_eligible) {
     log_.log().checks().set_unconfirmed(std::nullopt);
     comparison_.reset();

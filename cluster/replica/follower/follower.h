@@ -77,6 +77,7 @@ class Follower {
     bool is_eligible = false;
   };
 
+  wire::Result<Progress> receive_first_epoch(const SourceResponse& response);
   void find_gap(wire::Offset from);
   wire::Result<Progress> receive_gap(const SourceResponse& response, bool is_crowded);
   wire::Result<Progress> receive_last_batch(const SourceResponse& response);
@@ -97,6 +98,8 @@ class Follower {
   std::optional<EpochSearch> epoch_search_;  // while there is one, the fetches are its own
   std::optional<Comparison> comparison_;     // likewise
   wire::Offset lag_ = 0;
+  bool needs_first_epoch_ =
+      false;  // of the leader, for a log without epochs; it is asked for first
   bool is_caught_up_ = false;
   bool has_heard_leader_ = false;
   bool has_matched_leader_ = false;
