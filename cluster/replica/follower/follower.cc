@@ -12,7 +12,8 @@ using wire::Result;
 
 namespace {
 
-bool has_only_old_formats(const storage::Log& log) {
+// Its last record is of an old message format.
+bool lacks_epochs(const storage::Log& log) {
   return !log.empty() && log.leader_epochs().empty();
 }
 
@@ -62,17 +63,15 @@ wire::Status Follower::start() {
   epoch_search_.reset();
   const auto started = change_log([this](LogFollower& log) -> Result<Progress> {
     // It would drop all above a high watermark that may be stale, and a damaged leader may need that.
-    if (has_only_old_formats(log_.log())) return Progress{};
+    if (lacks_epochs(log_.log())) return Progress{};
     if (auto status = log.start(); !status) return status.error();
     return Progress{};
   });
-  needs_first_epoch_ =
-      partition_.state() == ReplicaState::kFollower && has_only_old_formats(log_.log());
   return started ? wire::Status() : started.error();
 }
 
 Offset Follower::fetch_offset() const {
-  if (needs_first_epoch_) return EpochSearch::kFetchOffset;
+  if (needs_first_epoch()) return EpochSearch::kFetchOffset;
   if (comparison_) return comparison_->fetch_offset;
   return epoch_search_ ? EpochSearch::kFetchOffset : log_.log().log_end_offset();
 }
@@ -94,7 +93,7 @@ FetchPartition Follower::request(int32_t max_bytes) const {
     request.last_fetched_epoch =
         log_.log().leader_epochs().epoch_of(request.fetch_offset - 1).value_or(wire::kNoEpoch);
   }
-  if (needs_first_epoch_) request.last_fetched_epoch = 0;
+  if (needs_first_epoch()) request.last_fetched_epoch = 0;
   request.log_start_offset = log_.durable_log_start();
   request.max_bytes = max_bytes;
   return request;
@@ -111,7 +110,7 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
   if (data.records) response.records = *std::move(data.records);
   has_heard_leader_ = true;
   Result<Progress> progress = Progress{};
-  if (needs_first_epoch_) {
+  if (needs_first_epoch()) {
     progress = receive_first_epoch(response);
   } else if (comparison_) {
     progress = receive_gap(response, is_crowded);
@@ -128,14 +127,19 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
   return progress;
 }
 
+bool Follower::needs_first_epoch() const {
+  return compares_first_epoch_ && !has_matched_leader_ && lacks_epochs(log_.log());
+}
+
 // No leader under KRaft writes an old format.  So the logs agree up to where its own epochs begin, which
-// it names as the end of epoch 0.
+// it names as the end of epoch 0.  An old release may have left earlier epochs, and then too much is
+// dropped: an eligible replica must not do that.
 Result<Follower::Progress> Follower::receive_first_epoch(const SourceResponse& response) {
   if (response.diverging && response.diverging->end_offset < log_.log().log_end_offset()) {
     if (auto truncated = apply({.diverging = response.diverging}); !truncated) return truncated;
     comparison_.reset();
   }
-  needs_first_epoch_ = false;
+  compares_first_epoch_ = false;
   if (comparison_ || !response.diverging) return Progress{};
   has_matched_leader_ = true;
   // A fetch session tells the offsets only once.
@@ -144,6 +148,7 @@ Result<Follower::Progress> Follower::receive_first_epoch(const SourceResponse& r
 }
 
 void Follower::compare_gaps() {
+  compares_first_epoch_ = true;
   epoch_search_.reset();
   find_gap(0);
 }
@@ -269,7 +274,10 @@ Result<Follower::Progress> Follower::apply(SourceResponse response) {
 
 Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_end) {
   // The leader has no epochs either.  The next fetch is at the log end.
-  if (std::exchange(needs_first_epoch_, false)) return Progress{.truncated = true};
+  if (needs_first_epoch()) {
+    compares_first_epoch_ = false;
+    return Progress{.truncated = true};
+  }
   if (comparison_ && comparison_->is_eligible) {
     log_.log().checks().set_unconfirmed(std::nullopt);
     comparison_.reset();

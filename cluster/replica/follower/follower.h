@@ -34,6 +34,7 @@ class Follower {
 
   // If the log has a gap (LogChecks::Gap), the first fetch asks for its records.  If the leader has any,
   // the log is copied again from there.  Likewise for a LogChecks::UnconfirmedBatch, if the leader has another.
+  // Before that, a log without epochs is truncated to where those of the leader begin.
   // REQUIRES: the replica is neither in sync nor eligible, and no fetch that was sent can change that.
   void compare_gaps();
   // For a replica that is in sync or eligible: only the last batch is compared.
@@ -77,6 +78,7 @@ class Follower {
     bool is_eligible = false;
   };
 
+  bool needs_first_epoch() const;
   wire::Result<Progress> receive_first_epoch(const SourceResponse& response);
   void find_gap(wire::Offset from);
   wire::Result<Progress> receive_gap(const SourceResponse& response, bool is_crowded);
@@ -98,8 +100,7 @@ class Follower {
   std::optional<EpochSearch> epoch_search_;  // while there is one, the fetches are its own
   std::optional<Comparison> comparison_;     // likewise
   wire::Offset lag_ = 0;
-  bool needs_first_epoch_ =
-      false;  // of the leader, for a log without epochs; it is asked for first
+  bool compares_first_epoch_ = false;
   bool is_caught_up_ = false;
   bool has_heard_leader_ = false;
   bool has_matched_leader_ = false;

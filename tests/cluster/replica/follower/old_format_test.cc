@@ -1,6 +1,7 @@
 // Both replicas have only messages of an old format, and so no leader epochs to compare.
 #include <string>
 
+#include "cluster/replica/follower/follower.h"
 #include "tests/cluster/replica/replication_fixture.h"
 #include "wire/records/message_set_builder.h"
 
@@ -51,6 +52,27 @@ TEST_F(OldFormatFollowerTest, DropsWhatAnUncleanLeaderHasOverwritten) {
   elect(1, {1});
   EXPECT_EQ(broker(2).end(), 5);
   EXPECT_EQ(records_from(2, 2), records_from(1, 2));
+}
+
+TEST_F(OldFormatFollowerTest, AlsoAfterItHasDroppedAnEpochOfItsOwn) {
+  restart_with_messages(1, 2);
+  restart_with_messages(2, 4);
+  for (const wire::NodeId leader : {1, 2}) {
+    cut_ = {3 - leader};
+    elect(leader, {leader});
+    for (int i = 0; i < 3; ++i) append(leader);
+  }
+  cut_.clear();
+  elect(1, {1});
+  EXPECT_EQ(records_from(2, 2), records_from(1, 2));
+}
+
+// An old release may have left the leader an epoch that begins among committed messages.
+TEST_F(OldFormatFollowerTest, InSyncItDoesNotAskForTheFirstEpoch) {
+  restart_with_messages(2, 4);
+  cut_ = {1};
+  elect(1);
+  EXPECT_EQ(broker(2).partition->as_follower()->request(1).fetch_offset, 4);
 }
 
 }  // namespace
