@@ -128,18 +128,20 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
 }
 
 bool Follower::needs_first_epoch() const {
-  return compares_first_epoch_ && !has_matched_leader_ && lacks_epochs(log_.log());
+  return kept_without_epochs_ && !has_matched_leader_ && lacks_epochs(log_.log());
 }
 
 // No leader under KRaft writes an old format.  So the logs agree up to where its own epochs begin, which
-// it names as the end of epoch 0.  An old release may have left earlier epochs, and then too much is
-// dropped: an eligible replica must not do that.
+// it names as the end of epoch 0.
 Result<Follower::Progress> Follower::receive_first_epoch(const SourceResponse& response) {
-  if (response.diverging && response.diverging->end_offset < log_.log().log_end_offset()) {
-    if (auto truncated = apply({.diverging = response.diverging}); !truncated) return truncated;
+  const Offset end = log_.log().log_end_offset();
+  const Offset agreed = response.diverging ? response.diverging->end_offset : end;
+  if (const Offset kept = std::max(agreed, *kept_without_epochs_); kept < end) {
+    auto truncated = apply({.diverging = storage::EpochEndOffset{0, kept}});
+    if (!truncated) return truncated;
     comparison_.reset();
   }
-  compares_first_epoch_ = false;
+  kept_without_epochs_.reset();
   if (comparison_ || !response.diverging) return Progress{};
   has_matched_leader_ = true;
   // A fetch session tells the offsets only once.
@@ -148,13 +150,15 @@ Result<Follower::Progress> Follower::receive_first_epoch(const SourceResponse& r
 }
 
 void Follower::compare_gaps() {
-  compares_first_epoch_ = true;
+  kept_without_epochs_ = 0;
   epoch_search_.reset();
   find_gap(0);
 }
 
 void Follower::compare_last_batch() {
   storage::Log& log = log_.log();
+  // An old release may have left the leader an epoch that begins among committed messages.
+  kept_without_epochs_ = log.noted_high_watermark();
   const auto batch = log.checks().unconfirmed();
   if (batch && batch->fetch_offset == batch->base_offset &&
       batch->base_offset >= log.log_start_offset()) {
@@ -275,7 +279,7 @@ Result<Follower::Progress> Follower::apply(SourceResponse response) {
 Result<Follower::Progress> Follower::reset(Offset leader_start, Offset leader_end) {
   // The leader has no epochs either.  The next fetch is at the log end.
   if (needs_first_epoch()) {
-    compares_first_epoch_ = false;
+    kept_without_epochs_.reset();
     return Progress{.truncated = true};
   }
   if (comparison_ && comparison_->is_eligible) {

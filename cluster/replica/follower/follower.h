@@ -37,7 +37,8 @@ class Follower {
   // Before that, a log without epochs is truncated to where those of the leader begin.
   // REQUIRES: the replica is neither in sync nor eligible, and no fetch that was sent can change that.
   void compare_gaps();
-  // For a replica that is in sync or eligible: only the last batch is compared.
+  // For a replica that is in sync or eligible: only the last batch is compared.  A log without epochs is
+  // truncated as above, but not below its high watermark.
   void compare_last_batch();
   bool is_comparing() const { return comparison_.has_value(); }
   // Before the first fetch from the leader: see LogFollower::start().
@@ -99,8 +100,9 @@ class Follower {
   ReplicaLog& log_;
   std::optional<EpochSearch> epoch_search_;  // while there is one, the fetches are its own
   std::optional<Comparison> comparison_;     // likewise
+  // Until the leader has named its first epoch: a log without epochs is not truncated below this.
+  std::optional<wire::Offset> kept_without_epochs_;
   wire::Offset lag_ = 0;
-  bool compares_first_epoch_ = false;
   bool is_caught_up_ = false;
   bool has_heard_leader_ = false;
   bool has_matched_leader_ = false;

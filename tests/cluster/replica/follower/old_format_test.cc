@@ -67,12 +67,27 @@ TEST_F(OldFormatFollowerTest, AlsoAfterItHasDroppedAnEpochOfItsOwn) {
   EXPECT_EQ(records_from(2, 2), records_from(1, 2));
 }
 
-// An old release may have left the leader an epoch that begins among committed messages.
-TEST_F(OldFormatFollowerTest, InSyncItDoesNotAskForTheFirstEpoch) {
+TEST_F(OldFormatFollowerTest, InSyncItDropsItsUncommittedMessages) {
+  restart_with_messages(1, 2);
   restart_with_messages(2, 4);
+  cut_ = {2};
+  elect(1);
+  for (int i = 0; i < 3; ++i) append(1);
+  cut_.clear();
+  elect(1);
+  EXPECT_EQ(records_from(2, 2), records_from(1, 2));
+}
+
+TEST_F(OldFormatFollowerTest, InSyncItKeepsCommittedMessagesAboveAStaleEpochOfItsLeader) {
+  restart_with_messages(2, 4);
+  broker(2).partition->log()->note_high_watermark(4);
   cut_ = {1};
   elect(1);
-  EXPECT_EQ(broker(2).partition->as_follower()->request(1).fetch_offset, 4);
+  wire::FetchResponse::PartitionData response;
+  response.diverging_epoch.epoch = 0;
+  response.diverging_epoch.end_offset = 1;
+  ASSERT_TRUE(broker(2).partition->as_follower()->receive(response).ok());
+  EXPECT_EQ(broker(2).end(), 4);
 }
 
 }  // namespace
