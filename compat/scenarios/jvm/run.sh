@@ -50,3 +50,4 @@ for part in "${@:-core}"; do
     *) sed -n '2,6s/^# //p' "$0" >&2; exit 2 ;;
   esac
 done
+echo "$(($# ? $# : 1)) passed, 0 failed"  # a part that fails ends the script
