@@ -9,7 +9,6 @@ build/suites/<broker>.  The closing line here is the sum.
 """
 import argparse
 import os
-import re
 import signal
 import subprocess
 import sys
@@ -21,7 +20,6 @@ import harness  # noqa: E402
 import suite_results  # noqa: E402
 
 LIMIT_SECONDS = 2400
-CLOSING = re.compile(r'^(\d+) passed, (\d+) failed', re.M)
 
 
 def end(process):
@@ -59,9 +57,8 @@ def run(suite, broker, number):
     seconds = time.monotonic() - start
     with open(path, errors='replace') as file:
         text = file.read()
-    counts = CLOSING.findall(text)
-    passed, failed = map(int, counts[-1]) if counts else (0, 0)
-    if code != 0 or not counts or (not failed and not passed):
+    passed, failed = suite_results.counts_in(text)
+    if code != 0 or (not failed and not passed):
         failed = max(failed, 1)
         print('\n'.join(text.splitlines()[-40:]))
         print('=== %s: %s; all of it is in %s' % (suite.command, code, os.path.relpath(path, ROOT)))

@@ -1,6 +1,7 @@
 """compat/suites.tsv and compat/results.tsv: what suites there are, and what came of their last runs."""
 import collections
 import os
+import re
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SUITES = os.path.join(ROOT, 'compat', 'suites.tsv')
@@ -16,6 +17,13 @@ def rows(path: str) -> list[list[str]]:
         return []
     with open(path, encoding='utf-8') as file:
         return [line.rstrip('\n').split('\t') for line in file if line.strip() and not line.startswith('#')]
+
+
+def counts_in(output: str) -> tuple[int, int]:
+    """The passed and the failed tests by the last closing line, which may be pytest's."""
+    lines = re.findall(r'^\d+ passed, \d+ failed|^\d+ \w+(?:, \d+ \w+)* in [\d.]+s', output, re.MULTILINE)
+    counts = {word: int(count) for count, word in re.findall(r'(\d+) (passed|failed|error)', lines[-1])} if lines else {}
+    return counts.get('passed', 0), counts.get('failed', 0) + counts.get('error', 0)
 
 
 def suites():

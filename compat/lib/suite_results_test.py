@@ -35,6 +35,15 @@ class Suites(unittest.TestCase):
             self.assertIn(broker, ('odradek', 'apache'))
             self.assertGreater(result.passed + result.failed, 0)
 
+    def test_the_last_closing_line_counts(self):
+        for output, counts in {
+            '1 passed, 0 failed\n7 passed, 2 failed, 1 skipped\n': (7, 2),
+            '....\n51 passed in 70.74s (0:01:10)\n': (51, 0),
+            '1 failed, 20 passed, 3 warnings, 2 errors in 3.20s\n': (20, 3),
+            'no tests ran in 0.01s\n': (0, 0),
+        }.items():
+            self.assertEqual(suite_results.counts_in(output), counts, output)
+
     def test_a_result_replaces_the_one_before(self):
         with tempfile.TemporaryDirectory() as folder:
             path = os.path.join(folder, 'results.tsv')

@@ -16,11 +16,13 @@ import harness
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
 SECONDS = 30
+PASSED: list[str] = []
 
 
 def expect(what: str, found: object, wanted: object) -> None:
     if found != wanted:
         raise harness.BrokerError(f'{what}: {found!r}, not {wanted!r}')
+    PASSED.append(what)
     print('ok', what, flush=True)
 
 
@@ -195,6 +197,7 @@ def main() -> None:
         check_cluster(Broker(home, 'up', 'up', '3'))
         check_serve(home)
         harness.end_all()
+    print(f'{len(PASSED)} passed, 0 failed')  # a failure raises
 
 
 if __name__ == '__main__':
