@@ -41,6 +41,17 @@ bool may_have_diverged(const storage::Log& log, const wire::FetchResponse::Parti
   return log.empty() && source.high_watermark < log.log_end_offset();
 }
 
+// Whether the source has committed records of a later epoch where this log has uncommitted ones.  An
+// incomplete log may have copied those from a deposed leader that answered first.
+bool supersedes_end(const storage::Log& log, const wire::FetchResponse::PartitionData& source) {
+  const auto& diverging = source.diverging_epoch;
+  if (!log.markers().is_incomplete() || source.high_watermark <= diverging.end_offset) return false;
+  const wire::Offset end = log.log_end_offset();
+  const wire::Offset agreed = std::min(
+      diverging.end_offset, log.leader_epochs().end_offset_for(diverging.epoch, end).end_offset);
+  return agreed >= std::max(log.noted_high_watermark(), log.log_start_offset()) && agreed < end;
+}
+
 }  // namespace
 
 std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
@@ -250,6 +261,7 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
   const storage::Log& log = *tail.partition->log();
   const auto go_on = [&](const wire::Result<Follower::Progress>& progress) {
     if (progress.ok()) return Next::kFetch;
+    if (storage::is_being_read(progress.error())) return Next::kFetchLater;
     wire::log::error("{}: the last records of broker {} cannot be appended, {}",
                      tail.partition->name().to_string(), source_, progress.error().detail);
     return Next::kGiveUp;
@@ -259,6 +271,11 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
     return go_on(follower.reset(data.log_start_offset, INT64_MAX));
   }
   if (data.diverging_epoch.epoch != wire::kNoEpoch) {
+    if (supersedes_end(log, data)) {
+      const storage::EpochEndOffset end{data.diverging_epoch.epoch,
+                                        data.diverging_epoch.end_offset};
+      return go_on(follower.apply({.diverging = end}));
+    }
     // The last epoch of an empty log may have had no records, and so be unknown to the source.
     const bool asks_again = log.empty() && !std::exchange(tail.has_source_later_epoch, true);
     return asks_again ? Next::kFetch : Next::kComplete;

@@ -339,6 +339,39 @@ TEST_F(DeletedRecordsTest, AnEmptiedBackupTakesTheRecordsOfALaterEpoch) {
   EXPECT_EQ(take_over_after_crash(), Offsets(2, 4));
 }
 
+// Broker 2 ends with a record of a deposed leader. Broker 1 has committed a later epoch.
+class SupersededEndTest : public DeletedRecordsTest {
+ protected:
+  void SetUp() override {
+    DeletedRecordsTest::SetUp();
+    write(2, later(1));
+    write(1, later(2));
+  }
+};
+
+TEST_F(SupersededEndTest, AnIncompleteLogTakesTheCommittedRecordsInstead) {
+  log(2).set_incomplete(true);
+  EXPECT_EQ(take_over_after_crash(), Offsets(0, 4));
+  EXPECT_EQ(log(2).leader_epochs().epoch_of(1), later(0));
+}
+
+TEST_F(SupersededEndTest, ItKeepsWhatItHasCommittedAsAnUncleanLeader) {
+  log(2).set_incomplete(true);
+  log(2).note_high_watermark(2);
+  broker(2).partition->prepare_to_lead(image_);
+  broker(1).partition->follow(image_);
+  ASSERT_TRUE(broker(1).partition->as_follower()->apply({.high_watermark = 4}).ok());
+  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
+                               [this](const auto&) { broker(2).become(image_); });
+  settle();
+  EXPECT_TRUE(broker(2).partition->is_leader());
+  EXPECT_EQ(broker(2).end(), 2);
+}
+
+TEST_F(SupersededEndTest, AWholeLogKeepsItsEnd) {
+  EXPECT_EQ(take_over_after_crash(), Offsets(0, 2));
+}
+
 TEST_F(HandoverTest, ASuccessorThatIsReplacedAlreadyDoesNotLead) {
   metadata::PartitionImage later = image_;
   later.leader = 3;
