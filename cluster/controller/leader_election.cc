@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "cluster/controller/api_error.h"
 #include "cluster/controller/partition_change.h"
 #include "cluster/controller/refusals.h"
 

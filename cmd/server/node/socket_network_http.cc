@@ -13,6 +13,7 @@
 #include "cmd/os/network_facts.h"
 #include "cmd/server/listeners/console_host.h"
 #include "cmd/server/node/socket_network.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace server {
