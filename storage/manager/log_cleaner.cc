@@ -128,6 +128,8 @@ std::optional<Cleanable> LogCleaner::examine(Log& log) {
     return std::nullopt;
   // A compaction would hide where the records are missing.
   if (log.checks().has_missing_records() || log.checks().is_distrusted()) return std::nullopt;
+  // It would copy a wrong leader epoch, and the log would forget that it needs a new copy.
+  if (log.checks().is_on() && log.checks().has_lasting_damage()) return std::nullopt;
   const auto rolled = roll_overdue(log);
   const auto found = rolled ? find_cleanable(log) : rolled.error();
   if (!found) {
