@@ -42,6 +42,13 @@ wire::Status set_unknown_aside(FileSystem& files, const std::string& path,
 
 }  // namespace
 
+wire::Error last_directory_failure(const LogDirectory& directory) {
+  return {directory.failure().code,
+          fmt::format("the log directory {} has failed, and no other is left: {}. Make room on it "
+                      "or repair it, and start the broker again",
+                      directory.path(), directory.failure().detail)};
+}
+
 LogDirectories::LogDirectories(StorageServices& services, Options options)
     : services_(services),
       options_(std::move(options)),
@@ -70,7 +77,7 @@ wire::Result<std::unique_ptr<LogDirectories>> LogDirectories::open(StorageServic
                                      directory.path(), directory.id().to_string())};
     }
   }
-  if (online == nullptr) return result->directories_.front()->failure();
+  if (online == nullptr) return last_directory_failure(*result->directories_.front());
   result->previous_broker_epoch_ = epochs.size() == 1 ? *epochs.begin() : -1;
   return result;
 }

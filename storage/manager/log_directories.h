@@ -280,4 +280,7 @@ class LogDirectories {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
+// Why a broker ends when `directory` has failed and no other is online.
+wire::Error last_directory_failure(const LogDirectory& directory);
+
 }  // namespace storage

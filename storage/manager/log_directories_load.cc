@@ -111,7 +111,7 @@ wire::Status LogDirectories::load(OptionsOf options_of, Helpers helpers) {
   }
   const bool any_online = std::any_of(directories_.begin(), directories_.end(),
                                       [](const auto& directory) { return directory->online(); });
-  if (!any_online) return directories_.front()->failure();
+  if (!any_online) return last_directory_failure(*directories_.front());
   return {};
 }
 

@@ -175,6 +175,9 @@ TEST_F(LogDirectoriesTest, OneDamagedDirectoryIsOffline) {
   directories = start();
   EXPECT_TRUE(directories->find_path("/a")->online());
   EXPECT_THAT(directories->find_path("/b")->failure().detail, HasSubstr("/b/meta.properties"));
+  directories.reset();
+  EXPECT_THAT(open_directories({"/b"}).error().detail,
+              HasSubstr("the log directory /b has failed, and no other is left: "));
 }
 
 TEST_F(LogDirectoriesTest, MetadataLogBelongsInItsOwnDirectoryOnly) {

@@ -139,7 +139,7 @@ cluster::raft::DriverOptions NodeQuorum::driver_options() {
 wire::Status NodeQuorum::open() {
   auto opened =
       cluster::raft::Driver::open(ports_.storage.services(), transport_, timers_, driver_options());
-  if (!opened.ok()) return opened.error();
+  if (!opened.ok()) return metadata_open_failure(config_, opened.error());
   raft_ = std::move(*opened);
   ports_.services.quorum.raft = raft_.get();
   make_loader();

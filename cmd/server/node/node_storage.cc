@@ -81,12 +81,13 @@ wire::Status NodeStorage::open_log_directories() {
   const storage::LogDirectory* shared = directories_->find_path(config_.metadata_log_dir());
   if (shared == nullptr) return lock_metadata_directory();
   metadata_lock_ = shared->lock();
-  return shared->online() ? wire::Status() : wire::Status(shared->failure());
+  if (!shared->online()) return metadata_log_failure(config_, shared->failure());
+  return {};
 }
 
 wire::Status NodeStorage::lock_metadata_directory() {
   auto locked = storage::DirectoryLock::take(storage_.files, config_.metadata_log_dir());
-  if (!locked.ok()) return locked.error();
+  if (!locked.ok()) return metadata_open_failure(config_, locked.error());
   metadata_lock_ = std::move(*locked);
   return {};
 }
@@ -223,10 +224,7 @@ std::optional<wire::Error> NodeStorage::fatal_error_for(
   const auto& all = directories_->all();
   if (std::any_of(all.begin(), all.end(), [](const auto& each) { return each->online(); }))
     return std::nullopt;
-  return wire::Error{directory.failure().code,
-                     fmt::format("the log directory {} has failed, and no other is left: {}. Make "
-                                 "room on it or repair it, and start the broker again",
-                                 directory.path(), directory.failure().detail)};
+  return storage::last_directory_failure(directory);
 }
 
 wire::Error metadata_log_failure(const cluster::config::BrokerConfig& config,
@@ -235,6 +233,11 @@ wire::Error metadata_log_failure(const cluster::config::BrokerConfig& config,
           fmt::format("the log directory {} has failed, which holds the metadata log: {}. Make "
                       "room on it or repair it, and start the broker again",
                       config.metadata_log_dir(), why.detail)};
+}
+
+wire::Error metadata_open_failure(const cluster::config::BrokerConfig& config,
+                                  const wire::Error& why) {
+  return why.code == wire::ErrorCode::kKafkaStorageError ? metadata_log_failure(config, why) : why;
 }
 
 }  // namespace server

@@ -103,5 +103,8 @@ class NodeStorage {
 // The error with which a node ends when the directory of its metadata log fails.
 wire::Error metadata_log_failure(const cluster::config::BrokerConfig& config,
                                  const wire::Error& why);
+// The same at a start, for an error of the disk.  Other errors name their own way out.
+wire::Error metadata_open_failure(const cluster::config::BrokerConfig& config,
+                                  const wire::Error& why);
 
 }  // namespace server

@@ -222,6 +222,30 @@ TEST_F(NodeOnDisk, KeepsAcknowledgedRecordsOverARestart) {
   EXPECT_THAT(consume((*client)->any(), "tweets"), testing::ElementsAre("one", "two"));
 }
 
+TEST_F(NodeOnDisk, AStartOnAFailedDiskNamesTheDirectoryAndTheWayOut) {
+  for (const char* const file :
+       {"tweets-0/partition.metadata", "__cluster_metadata-0/partition.metadata"}) {
+    SCOPED_TRACE(file);
+    const std::string logs = directory_ + "/logs";
+    std::filesystem::remove_all(logs);
+    {
+      BrokerThread broker(properties());
+      ASSERT_EQ(broker.failure(), "");
+      auto client = client::connect_for_test(broker.bootstrap());
+      ASSERT_TRUE(client.ok());
+      ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
+      ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
+    }
+    // Unlike a file mode, a directory in the place of a file also stops root.
+    std::filesystem::remove(logs + "/" + file);
+    std::filesystem::create_directory(logs + "/" + file);
+    BrokerThread broker(properties());
+    EXPECT_THAT(broker.failure(),
+                testing::AllOf(testing::HasSubstr("log directory " + logs + " has failed"),
+                               testing::HasSubstr(file), testing::HasSubstr("repair it")));
+  }
+}
+
 // Somebody cleans /tmp.
 TEST_F(NodeOnDisk, EndsWhenItsOnlyLogDirectoryVanishesAndMakesNoOther) {
   for (const char* const durability : {"fsync", "relaxed"}) {
