@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "storage/log/checked_scanner.h"
 #include "wire/records/message_set.h"
 
 namespace storage {
@@ -363,6 +364,8 @@ wire::Status Compaction::write_kept(KeptBatch kept) {
     return corrupt("what stays of its segment is more than a segment holds");
   }
   const LogEntry& source = scanner_->entry();
+  if (!unexpected_epoch_offset_ && !has_expected_epoch(source, plan_.epochs))
+    unexpected_epoch_offset_ = source.base_offset;
   pending_notes_.push_back({.last_offset = kept.last_offset,
                             .max_timestamp = kept.max_timestamp,
                             .size = size,

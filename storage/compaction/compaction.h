@@ -21,6 +21,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,9 @@ class Compaction {
   wire::Offset start_offset() const { return plan_.first_dirty_offset; }
   // After CORRUPT_MESSAGE: the damage is in one of the two batches from there on.
   wire::Offset suspect_offset() const { return suspect_offset_; }
+  // Of the first batch that was copied with another leader epoch than the log's table names.  That
+  // stops no compaction: the table may be what is wrong, and the copy still shows the damage.
+  std::optional<wire::Offset> unexpected_epoch_offset() const { return unexpected_epoch_offset_; }
   // The log changed under it: what was not done yet is for another time.
   bool interrupted() const { return interrupted_; }
   const CompactionStats& stats() const { return stats_; }
@@ -151,6 +155,7 @@ class Compaction {
   wire::Offset entry_offset_ = 0;    // behind the one before it
   wire::Offset suspect_offset_ = 0;  // and behind the one before that
   std::vector<MappedKey> keys_;      // of the batch at hand
+  std::optional<wire::Offset> unexpected_epoch_offset_;
   wire::Offset mapped_end_ = 0;
   wire::Offset end_offset_ = 0;
 

@@ -101,6 +101,7 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
                       .now_ms = now,
                       .skipped_ms = std::max<wire::DurationMs>(horizons_now - now, 0),
                       .options = log.options(),
+                      .epochs = log.leader_epochs(),
                       .has_other_replicas = log.checks().is_on(),
                       .truncations = segments.truncations()};
   for (size_t i = 0; i + 1 < segments.size(); ++i) {

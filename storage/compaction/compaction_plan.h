@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "storage/compaction/compaction_filter.h"
+#include "storage/log/leader_epochs.h"
 #include "storage/log/log.h"
 #include "storage/log_options.h"
 #include "storage/segment/transaction_index.h"
@@ -46,6 +47,7 @@ struct CompactionPlan {
   std::vector<CompactionSource> sources = {};    // every segment below the upper bound
   std::vector<AbortedTransaction> aborted = {};  // that have records in the sources
   LastRecords last_records = {};
+  LeaderEpochs epochs = {};
   bool has_other_replicas = false;  // that tell whether a batch or its index entry is damaged
   uint64_t truncations = 0;         // of the log, so far: another one spoils the plan
 };

@@ -223,6 +223,7 @@ void LogCleaner::finish(const std::shared_ptr<Run>& run) {
     }
     return look_later();
   }
+  if (const auto offset = done.unexpected_epoch_offset()) log.checks().suspect(*offset);
   if (done.interrupted()) return look_later();
   log.swaps().compacted_offset = done.end_offset();
   const CompactionStats& stats = done.stats();

@@ -265,6 +265,26 @@ TEST_F(LogCleanerTest, ADamagedOffsetInAReplicatedLogIsReportedAndNotCompacted) 
   EXPECT_EQ(*log->checks().locate_damage(*suspect), 0);
 }
 
+TEST_F(LogCleanerTest, ADamagedLeaderEpochIsReportedAfterTheCompaction) {
+  std::vector<std::pair<Log*, wire::Offset>> suspects;
+  for (const char* topic : {"sound", "tweets"}) {
+    Log* log = create(topic);
+    for (const char* key : {"first", "k", "k", "last"}) append_keyed(*log, {{key, "v"}});
+    seal(*log);
+    log->checks().set_listener(
+        [&suspects, log](wire::Offset offset) { suspects.emplace_back(log, offset); });
+  }
+  auto file = files_.open("/data/tweets-0/00000000000000000000.log", OpenMode::kUpdate);
+  ASSERT_TRUE((*file)->write(14, wire::Bytes::copy("\1")).ok());
+  start_cleaner();
+  cleaner_disk_.run_all();
+  ASSERT_EQ(suspects.size(), 1U);
+  const auto [log, offset] = suspects.front();
+  EXPECT_EQ(log->name().topic, "tweets");
+  EXPECT_EQ(log->swaps().compacted_offset, 4);
+  EXPECT_EQ(*log->checks().locate_damage(offset), 0);
+}
+
 TEST_F(LogCleanerTest, ASegmentThatHasShrunkIsReportedAndItsDirectoryStaysOnline) {
   Log* log = create("tweets");
   fill(*log, 5);
