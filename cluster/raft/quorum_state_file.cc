@@ -26,7 +26,9 @@ std::string quorum_state_text(const Election& election, int16_t kraft_version,
 wire::Result<Election> parse_quorum_state(std::string_view text, const std::string& path) {
   const auto json = wire::JsonObject::parse(text);
   auto broken = [&path](const std::string& why) {
-    return wire::Error{wire::ErrorCode::kKafkaStorageError, path + ": " + why};
+    return wire::Error{
+        wire::ErrorCode::kCorruptMessage,
+        path + ": " + why + ". See docs/operate/recover.md, \"Replace a disk or a machine\""};
   };
   if (!json) return broken("is not a JSON object");
   const auto version = json->integer("data_version");

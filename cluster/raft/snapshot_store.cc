@@ -129,9 +129,10 @@ wire::Status SnapshotStore::open(wire::Offset log_start) {
     sizes_[*id] = info->size;
   }
   if (log_start > 0 && (sizes_.empty() || sizes_.rbegin()->first.end_offset < log_start)) {
-    return wire::Error{wire::ErrorCode::kKafkaStorageError,
+    return wire::Error{wire::ErrorCode::kCorruptMessage,
                        directory_ + ": the log begins at " + std::to_string(log_start) +
-                           " but no snapshot reaches that far"};
+                           " but no snapshot reaches that far. Restore it from a backup, or copy "
+                           "the metadata log of another node"};
   }
   return {};
 }

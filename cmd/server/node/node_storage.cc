@@ -231,7 +231,7 @@ wire::Error metadata_log_failure(const cluster::config::BrokerConfig& config,
                                  const wire::Error& why) {
   return {why.code,
           fmt::format("the log directory {} has failed, which holds the metadata log: {}. Make "
-                      "room on it or repair it, and start the broker again",
+                      "room on it or repair it, and start the node again",
                       config.metadata_log_dir(), why.detail)};
 }
 
