@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/log/damage_repair.h"
+#include "wire/base/log.h"
 #include "wire/records/record_batch.h"
 
 namespace cluster::replica {
@@ -54,6 +56,12 @@ std::optional<wire::RecordBatchView> first_valid_batch(const wire::Bytes& record
   const wire::RecordBatchView first = batches.batch();
   if (batches.next() && batches.batch().base_offset() < first.next_offset()) return std::nullopt;
   return first;
+}
+
+// Throttles, cold reads and the limits of a fetch leave a response without a whole batch.
+bool is_cut_short(const wire::Bytes& records) {
+  const auto first = wire::read_entry_extent(records.span());
+  return first && (!*first || (*first)->size > records.size());
 }
 
 }  // namespace
@@ -182,6 +190,7 @@ void Follower::find_gap(Offset from) {
 }
 
 Result<Follower::Progress> Follower::receive_gap(const SourceResponse& response, bool is_crowded) {
+  if (comparison_->is_checking_leader) return check_leader(response);
   const storage::LogChecks::Gap gap = comparison_->gap;
   if (response.diverging) {
     // That cuts the log below the gap.
@@ -204,7 +213,26 @@ Result<Follower::Progress> Follower::receive_gap(const SourceResponse& response,
     find_gap(gap.end_offset);
     return Progress{};
   }
-  return copy_gap_again();
+  wire::log::info("{} needs a new copy. It is kept until the leader has served offsets {} to {}",
+                  log_.log().path(), fetch_offset(), log_.log().log_end_offset());
+  comparison_->is_checking_leader = true;
+  return check_leader(response);
+}
+
+// Fetches what the new copy will replace, and stores none of it.  If the leader has damage there, this
+// log may be the only one to repair it from.
+Result<Follower::Progress> Follower::check_leader(const SourceResponse& response) {
+  if (response.diverging) return copy_gap_again();
+  const auto valid = storage::list_copies(response.records, 0);
+  const Offset next = valid.empty() ? fetch_offset() : valid.back().last_offset + 1;
+  // A fetch at the high watermark would bring this replica back in sync.
+  if (next >= std::min(log_.log().log_end_offset(), response.high_watermark))
+    return copy_gap_again();
+  if (is_cut_short(response.records)) return Progress{};
+  if (next <= fetch_offset())
+    return wire::Error{wire::ErrorCode::kCorruptMessage, "the leader has sent a damaged batch"};
+  comparison_->fetch_offset = next;
+  return Progress{};
 }
 
 Result<Follower::Progress> Follower::receive_last_batch(const SourceResponse& response) {

@@ -33,7 +33,8 @@ class Follower {
       : partition_(partition), services_(services), log_(log) {}
 
   // If the log has a gap (LogChecks::Gap), the first fetch asks for its records.  If the leader has any,
-  // the log is copied again from there.  Likewise for a LogChecks::UnconfirmedBatch, if the leader has another.
+  // and can serve what follows, the log is copied again from there.  Likewise for a
+  // LogChecks::UnconfirmedBatch, if the leader has another.
   // Before that, a log without epochs is truncated to where those of the leader begin.
   // REQUIRES: the replica is neither in sync nor eligible, and no fetch that was sent can change that.
   void compare_gaps();
@@ -77,6 +78,7 @@ class Follower {
     storage::LogChecks::Gap gap = {};
     std::optional<storage::LogChecks::UnconfirmedBatch> last_batch = {};
     bool is_eligible = false;
+    bool is_checking_leader = false;  // the leader has records of the gap
   };
 
   bool needs_first_epoch() const;
@@ -87,6 +89,7 @@ class Follower {
   // Whether the leader's header of the same records differs, and could be right.
   bool corrects(const wire::RecordBatchView& other,
                 const storage::LogChecks::UnconfirmedBatch& own) const;
+  wire::Result<Progress> check_leader(const SourceResponse& response);
   wire::Result<Progress> copy_gap_again();
   wire::Offset fetch_offset() const;
   // Begins a search if the response needs one.  Its records are then fetched again.

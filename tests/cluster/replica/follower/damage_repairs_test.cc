@@ -124,6 +124,22 @@ TEST_F(DamageRepairsTest, AFollowerCopiesSuchALogAlsoIfTheLeaderHasDeletedTheDam
   EXPECT_EQ(log.log_end_offset(), 3);
 }
 
+TEST_F(DamageRepairsTest, AFollowerKeepsSuchALogUntilItsLeaderIsRepairedFromIt) {
+  storage::Log& log = *broker(2).partition->log();
+  ASSERT_TRUE(log.checks().distrust(0).ok());
+  const auto in_last_batch = static_cast<int64_t>(size(1)) - 2;
+  ASSERT_TRUE(segment(1)->write(in_last_batch, wire::Bytes::copy("?")).ok());
+  is_other_fenced_ = true;
+  elect(1, {1});
+  settle(2'000);
+  EXPECT_EQ(log.log_end_offset(), 3);
+  is_other_fenced_ = false;
+  settle(5'000);
+  EXPECT_FALSE(log.checks().is_distrusted());
+  EXPECT_EQ(log.log_end_offset(), 3);
+  EXPECT_EQ(*broker(1).partition->log()->checks().locate_damage(0), std::nullopt);
+}
+
 TEST_F(DamageRepairsTest, AFollowerGoesOnAskingForSuchALogWhileItIsThrottled) {
   ASSERT_TRUE(broker(2).partition->log()->checks().distrust(1).ok());
   Follower& follower = *broker(2).partition->as_follower();
