@@ -4,6 +4,7 @@
 #include <map>
 #include <string_view>
 
+#include "cmd/client/admin/topic_partition.h"
 #include "cmd/client/client.h"
 #include "cmd/client/wait.h"
 
