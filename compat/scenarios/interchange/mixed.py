@@ -199,6 +199,8 @@ def three_voters() -> None:
     for givers, takers in (((1, 2, 3), (4, 5, 6)), ((4, 5, 6), (1, 2, 3))):
         for giver, taker in zip(givers, takers):
             mixed.hand_over(giver, taker)
+        # An Apache broker that has forwarded nothing meanwhile would send voter commands to the returning controller.
+        mixed.administrate()
     mixed.finish()
 
 
