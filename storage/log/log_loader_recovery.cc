@@ -51,6 +51,8 @@ wire::Result<bool> LogLoader::recover(size_t index, wire::Offset trusted, wire::
   if (is_cut || *end > recovery_point_ || !indexes->empty()) {
     auto file = segment.file();
     if (!file) return file.error();
+    // All its records are synced, so a write that has failed was of none of them.
+    if (doubts_page_cache_ && *end <= recovery_point_) (*file)->forget_failed_writes();
     unsynced().files.push_back(std::move(*file));
     for (auto& each : *indexes) unsynced().files.push_back(std::move(each));
     unsynced().names = true;
@@ -149,7 +151,7 @@ wire::Status LogLoader::recover_segments() {
       if (!behind_gap) behind_gap = i;
       if (*lost && refuses_damage_ && expected < synced_offset_ && truncation() == nullptr) {
         return wire::Error{
-            wire::ErrorCode::kKafkaStorageError,
+            wire::ErrorCode::kOffsetOutOfRange,
             fmt::format("{} has lost the offsets {} to {}: their segment is missing or too short. "
                         "Restore it from a backup, or copy the metadata log of another node",
                         log_.path(), expected, base - 1)};

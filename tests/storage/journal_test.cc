@@ -404,6 +404,30 @@ TEST_F(JournalTest, AStartDoesNotBelievePagesThatCouldNotBeWritten) {
     EXPECT_THAT(read_values(log(i), 0), ElementsAre("first-0", "second-0", "third-0"));
 }
 
+TEST_F(JournalTest, AStartIgnoresAFailedWriteOfBytesThatItCutsOff) {
+  ASSERT_TRUE(log(0).roll().ok());
+  commit("second");
+  for (int i = 0; i < 3; ++i) {
+    node_->queue().checkpoint(log(0));
+    node_->directories->checkpoint();
+    node_->disk.run_all();
+  }
+  const int64_t size = files_.info(kJournaledSegment)->size;
+  ASSERT_TRUE((*files_.open(kJournaledSegment, OpenMode::kUpdate))
+                  ->write(size, wire::Bytes::copy("no batch"))
+                  .ok());
+  files_.fail_write_back();
+  files_.stop();
+  node_.reset();
+  files_.resume();
+  start();
+  ASSERT_TRUE(node_->ok());
+  commit("third");
+  ASSERT_TRUE(node_->ok());
+  EXPECT_EQ(files_.info(kJournaledSegment)->size, size);
+  EXPECT_THAT(read_values(log(0), 0), ElementsAre("first-0", "second-0", "third-0"));
+}
+
 TEST_F(JournalTest, AFlippedBitCostsOnlyTheLogsThatNeedItsFrame) {
   commit("second");
   commit("third");
