@@ -166,8 +166,8 @@ void SimNode::start() {
   store_.resume();
   is_starting_ = true;
   const wire::Status started = start_process();
-  is_starting_ = false;
   if (!started.ok()) exit(started.error());
+  is_starting_ = false;
 }
 
 wire::Status SimNode::start_process() {
@@ -207,6 +207,8 @@ void SimNode::on_stopped() {
 
 void SimNode::exit(std::optional<wire::Error> why) {
   if (std::exchange(is_ending_, true)) return;
+  has_exited_in_recovery_ =
+      is_starting_ || (process_ != nullptr && node().state() == State::kLoadingLogs);
   world_.trace("node {} {}{}", address_, why ? "fails: " : "has shut down",
                why ? std::string_view(why->detail) : std::string_view());
   loop_.pause();

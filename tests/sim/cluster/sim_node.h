@@ -95,6 +95,8 @@ class SimNode {
   bool is_paused() const { return loop_.paused(); }
   // Its listener for clients serves.
   bool is_running() const;
+  // The last process ended while it opened its metadata log or loaded its partitions.
+  bool has_exited_in_recovery() const { return has_exited_in_recovery_; }
   // Its disk is a new one, and the controller may still count on the last one.
   bool hides_new_disk() const { return hides_new_disk_; }
   uint64_t incarnation() const { return incarnation_; }
@@ -153,6 +155,7 @@ class SimNode {
   uint64_t incarnation_ = 0;
   bool is_starting_ = false;  // inside Node::start()
   bool is_ending_ = false;
+  bool has_exited_in_recovery_ = false;
   bool is_inspected_ = false;
   std::unique_ptr<Process> process_;
 };

@@ -67,6 +67,7 @@ bool Supervisor::hides_data_loss() {
 void Supervisor::on_exit(SimNode& node, const wire::Error* why) {
   const Process& process = processes_[node.address()];
   const bool is_told_of_write_back = why != nullptr && process.has_failed_write_back &&
+                                     !node.has_exited_in_recovery() &&
                                      why->detail.find(": fdatasync ") != std::string::npos;
   if (why != nullptr && !process.may_always_exit && process.may_exit != node.incarnation() &&
       !is_told_of_write_back)

@@ -35,6 +35,7 @@ class Supervisor {
   // The present process may exit with an error.
   void allow_exit(const SimNode& node);
   // Later ones may exit at a failed sync: the kernel tells whoever syncs each file next.
+  // Not so in their recovery, which must get past the errors of an earlier process.
   void note_failed_write_back(const SimNode& node);
   bool has_failed_write_back(const SimNode& node);
   // So may all processes of the node.
