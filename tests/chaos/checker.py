@@ -115,7 +115,7 @@ def readers_see_the_log(index):
     for event in index.of('read'):
         place, offset = (event['topic'], event['partition']), event['offset']
         if final.get((place, offset)) != event['value']:
-            yield 'not in the log: %s read %s at %s offset %d, where there is %s' % (
+            yield 'not in the log: %s read %s at %s offset %s, where there is %s' % (
                 event['reader'], event['value'], place, offset, final.get((place, offset)))
             continue
         before = last.get((event['reader'], place))

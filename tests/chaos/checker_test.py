@@ -118,6 +118,10 @@ class CheckerTest(unittest.TestCase):
         self.history.append(dict(type='read', t=2000, reader='r', topic='ledger', partition=0, offset=3, value='t-2'))
         self.assert_found('readers_see_the_log', 'not in the log')
 
+    def test_finds_a_reader_whose_offset_is_out_of_range(self):
+        self.history.append(dict(type='read', t=2000, reader='r', topic='ledger', partition=0, offset=None, value='an offset out of range'))
+        self.assert_found('readers_see_the_log', 'not in the log: r read an offset out of range')
+
     def test_finds_a_reader_that_went_back(self):
         self.history.append(copy.deepcopy(find(self.history, 'read', offset=0)))
         self.assert_found('readers_see_the_log', 'read twice')
