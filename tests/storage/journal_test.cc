@@ -42,6 +42,12 @@ class JournalTest : public ::testing::Test {
   }
 
   void start() { node_ = std::make_unique<JournaledDirectory>(files_, ++starts_, options_); }
+  void kill_and_restart() {
+    files_.stop();
+    node_.reset();
+    files_.resume();
+    start();
+  }
   void cut_power() {
     files_.stop();
     node_.reset();
@@ -354,10 +360,7 @@ TEST_F(JournalTest, AJournalOfALaterReleaseTakesItsDirectoryOffline) {
 TEST_F(JournalTest, AStartDoesNotBelievePagesThatCouldNotBeWritten) {
   commit("second");
   files_.fail_write_back();
-  files_.stop();
-  node_.reset();
-  files_.resume();
-  start();
+  kill_and_restart();
   ASSERT_TRUE(node_->ok());
   commit("third");
   cut_power();
@@ -378,10 +381,7 @@ TEST_F(JournalTest, AStartIgnoresAFailedWriteOfBytesThatItCutsOff) {
                   ->write(size, wire::Bytes::copy("no batch"))
                   .ok());
   files_.fail_write_back();
-  files_.stop();
-  node_.reset();
-  files_.resume();
-  start();
+  kill_and_restart();
   ASSERT_TRUE(node_->ok());
   commit("third");
   ASSERT_TRUE(node_->ok());

@@ -38,6 +38,14 @@ wire::ErrorCode produce(client::BrokerConnection& broker, const std::string& top
   return response->responses.at(0).partition_responses.at(0).error_code;
 }
 
+void produce_first_record(BrokerThread& broker) {
+  ASSERT_EQ(broker.failure(), "");
+  auto client = client::connect_for_test(broker.bootstrap());
+  ASSERT_TRUE(client.ok());
+  ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
+  ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
+}
+
 std::vector<std::string> consume(client::BrokerConnection& broker, const std::string& topic) {
   wire::FetchRequest request;
   request.max_wait_ms = 10'000;  // right after a start the records are still being synced
@@ -206,11 +214,7 @@ class NodeOnDisk : public testing::Test {
 TEST_F(NodeOnDisk, KeepsAcknowledgedRecordsOverARestart) {
   {
     BrokerThread broker(properties());
-    ASSERT_EQ(broker.failure(), "");
-    auto client = client::connect_for_test(broker.bootstrap());
-    ASSERT_TRUE(client.ok());
-    ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
-    ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
+    ASSERT_NO_FATAL_FAILURE(produce_first_record(broker));
   }
   EXPECT_TRUE(std::filesystem::exists(directory_ + "/logs/.kafka_cleanshutdown"));
   BrokerThread broker(properties());
@@ -230,11 +234,7 @@ TEST_F(NodeOnDisk, AStartOnAFailedDiskNamesTheDirectoryAndTheWayOut) {
     std::filesystem::remove_all(logs);
     {
       BrokerThread broker(properties());
-      ASSERT_EQ(broker.failure(), "");
-      auto client = client::connect_for_test(broker.bootstrap());
-      ASSERT_TRUE(client.ok());
-      ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
-      ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
+      ASSERT_NO_FATAL_FAILURE(produce_first_record(broker));
     }
     // Unlike a file mode, a directory in the place of a file also stops root.
     std::filesystem::remove(logs + "/" + file);
