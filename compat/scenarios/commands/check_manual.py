@@ -332,19 +332,33 @@ def security(network: Network) -> None:
         terminal.wait_for('export ODRADEK_USER')
         machine.run(re.findall('export ODRADEK_USER.*', terminal.output())[0] + '\necho hello | odradek produce greetings')
 
-    machine = network.add(1)
-    machine.run('''echo 10.0.0.1 broker1.example.com >>/etc/hosts; mkdir -p /etc/kafka/secrets
-                   openssl req -x509 -config /dev/null -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=broker -keyout key.pem -out ca.pem \\
-                     -addext subjectAltName=DNS:broker1.example.com,DNS:localhost
-                   openssl pkcs12 -export -inkey key.pem -in ca.pem -passout pass:changeit | tee /etc/kafka/secrets/kafka.{key,trust}store.jks >/dev/null''')
-    machine.write('server.properties', MANUAL.properties('Listeners') + MANUAL.properties('ACLs') + 'delegation.token.secret.key=secret\n')
-    machine.start('odradek serve -c server.properties').wait_for(STARTED)
-    login = 'export ODRADEK_CA=ca.pem ODRADEK_USER={0} ODRADEK_PASSWORD={0}-secret\n'.format
-    expect(machine, login('broker') + MANUAL.sh('ACLs'), 'readers')
-    expect(machine, login('broker') + 'odradek topic create tweets\n' + MANUAL.sh('Commands of odradek'), '^tweets$')
-    expect(machine, login('anna') + 'echo hello | odradek produce tweets; odradek consume tweets -g readers -o start -e', '^hello$')
-    machine.write('anna.properties', 'security.protocol=SASL_SSL\nssl.ca.location=ca.pem\nsasl.mechanism=PLAIN\nsasl.username=anna\nsasl.password=anna-secret\n')
-    expect(machine, MANUAL.sh('Delegation tokens'), 'User:spark')
+
+def secured_cluster(network: Network) -> None:
+    heading = 'Set up three nodes'
+    nodes = [network.add(number) for number in (1, 2, 3)]
+    first = nodes[0]
+    first.run(MANUAL.sh(heading))
+    expect(first, 'openssl verify -x509_strict -CAfile ca.pem broker1.pem; stat -c %a broker1.pem', '^600$')
+    properties = MANUAL.properties(heading) + 'delegation.token.secret.key=secret\n'
+    if MANUAL.properties('ACLs') not in properties:
+        raise Failed(f'"ACLs" and "{heading}" differ in their properties')
+    for node in nodes:
+        node.run('for n in 1 2 3; do echo 10.0.0.$n broker$n.example.com; done >>/etc/hosts')
+        for name in ('ca.pem', f'broker{node.number}.pem'):
+            node.write('/etc/odradek/' + name, first.read(name))
+        node.write('server.properties', of_node(properties, node.number).replace('/broker1', f'/broker{node.number}'))
+    for terminal in [node.start(MANUAL.sh(heading, 1)) for node in nodes]:
+        terminal.wait_for(STARTED)
+    first.run(MANUAL.sh(heading, 2))
+
+    first.write('anna.properties', MANUAL.properties(heading, 1))
+    as_anna = '-b broker1.example.com:9092 --command-config anna.properties'
+    soon(first, f'echo hello | odradek produce tweets {as_anna}; odradek consume tweets -g readers -o start -e {as_anna}', '^hello$')
+    expect(first, pasted(f'odradek topic delete tweets {as_anna}'), '(?is)authoriz.*^exit code 1')
+    expect(first, MANUAL.sh('Delegation tokens'), 'User:spark')
+    login = ''.join(re.findall('export .*\n', MANUAL.sh(heading, 2)))
+    expect(first, login + MANUAL.sh('ACLs'), 'readers')
+    expect(first, login + MANUAL.sh('Commands of odradek'), '^tweets$')
 
 
 def on_network(story: Callable[[Network], None]) -> Callable[[], None]:
@@ -364,7 +378,8 @@ def main() -> int:
     if not machines.are_possible():
         return 0
     stories = {story.__name__: on_network(story)
-               for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, monitor, local_broker, security)}
+               for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, monitor, local_broker, security,
+                             secured_cluster)}
     results = machines.run_all({name: stories[name] for name in sys.argv[1:] or stories})
     if all(results) and not sys.argv[1:]:
         results += machines.run_all({'all blocks': all_blocks_were_run})
