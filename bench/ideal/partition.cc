@@ -96,12 +96,12 @@ std::optional<Extent> Partition::read(wire::Offset offset, size_t bytes_max) con
   const auto behind = std::upper_bound(
       segments_.begin(), segments_.end(), offset,
       [](wire::Offset wanted, const Segment& segment) { return wanted < segment.base_offset; });
-  if (behind == segments_.begin()) return std::nullopt;
+  if (behind == segments_.begin() || offset >= end_offset_) return std::nullopt;
   const Segment& segment = *(behind - 1);
-  const auto first = std::lower_bound(
+  const auto next = std::upper_bound(
       segment.batches.begin(), segment.batches.end(), offset,
-      [](const Batch& batch, wire::Offset wanted) { return batch.base_offset < wanted; });
-  if (first == segment.batches.end() || first->base_offset != offset) return std::nullopt;
+      [](wire::Offset wanted, const Batch& batch) { return wanted < batch.base_offset; });
+  const auto first = next - 1;
   const int64_t position = first == segment.batches.begin() ? 0 : (first - 1)->end;
   const int64_t limit = position + static_cast<int64_t>(bytes_max);
   auto end =

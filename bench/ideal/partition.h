@@ -49,8 +49,8 @@ class Partition {
     return segments_.empty() ? end_offset_ : segments_.front().base_offset;
   }
   wire::Offset end_offset() const { return end_offset_; }
-  // The batch at `offset` and those behind it that `bytes_max` has room for; nothing at the end of
-  // the log, and for an offset at which no batch begins.
+  // The batch that has `offset`, and those behind it that `bytes_max` has room for; nothing for an
+  // offset outside the log.
   std::optional<Extent> read(wire::Offset offset, size_t bytes_max) const;
 
  private:
