@@ -14,6 +14,11 @@ bool loses_tombstones_of_groups(const SimSettings& settings) {
   return loses_tombstones(settings) && settings.favourite_topic == cluster::groups::kOffsetsTopic;
 }
 
+// The favourite topic can be deleted while one of its replicas moves.
+bool moves_deleted_topics(const SimSettings& settings) {
+  return settings.favourite_topic.starts_with(kPassingPrefix) && settings.log_directories > 1;
+}
+
 }  // namespace
 
 std::span<const OperationKind> operation_kinds() {
@@ -44,11 +49,11 @@ std::span<const OperationKind> operation_kinds() {
       {"disk-replacement", make_disk_replacement, Use::kFault, 3},
       {"state-damage", make_state_damage, Use::kFault, 10},
       {"broker-outage", make_broker_outage, Use::kFault, 1},
-      {"topic-churn", make_topic_churn, Use::kStormyWork, 15},
+      {"topic-churn", make_topic_churn, Use::kStormyWork, 15, moves_deleted_topics},
       {"reassignment", make_reassignment, Use::kStormyWork, 15},
       {"replica-return", make_replica_return, Use::kRareWork, 40, loses_tombstones},
       {"preferred-election", make_preferred_election, Use::kStormyWork, 10},
-      {"log-dir-move", make_log_dir_move, Use::kWork, 25},
+      {"log-dir-move", make_log_dir_move, Use::kWork, 25, moves_deleted_topics},
       {"delete-records", make_delete_records, Use::kWork, 15},
       {"group-deletion", make_group_deletion, Use::kWork, 40, loses_tombstones_of_groups},
       {"config-change", make_config_change, Use::kStormyWork, 10},

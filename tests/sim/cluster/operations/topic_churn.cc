@@ -1,7 +1,9 @@
 // Topics are created, deleted, created again at once, and given more partitions.
+// A broker that moves a replica to another log directory may be down meanwhile.
 #include <utility>
 
 #include "sim/cluster/operations/kinds.h"
+#include "storage/manager/log_directories.h"
 #include "wire/api/create_partitions.h"
 #include "wire/api/delete_topics.h"
 
@@ -18,6 +20,8 @@ class TopicChurn final : public Operation {
     if (image == nullptr) return;
     const auto topic = image->topic(name);
     if (topic == nullptr) return create(name, creations_);
+    if (SimNode* const broker = moving_broker(name); broker != nullptr && world_.chance(70))
+      return remove_during_outage(*topic, *broker);
     if (world_.chance(15) && topic->partitions.size() < 3) return add_partition(*topic);
     // Half of them live long enough for other operations.
     if (world_.chance(50)) remove(*topic);
@@ -43,6 +47,24 @@ class TopicChurn final : public Operation {
         });
   }
 
+  // One that has a future log of the topic's first partition, or null.
+  SimNode* moving_broker(const std::string& topic) const {
+    for (SimNode* node : world_.members) {
+      if (!node->is_broker() || !node->is_running()) continue;
+      if (node->services().records.log_directories->future({topic, 0}) != nullptr) return node;
+    }
+    return nullptr;
+  }
+
+  // The broker starts with a future log of the deleted topic.
+  void remove_during_outage(const cluster::metadata::TopicImage& topic, SimNode& broker) {
+    if (supervisor_.hides_data_loss()) return;
+    ++interrupted_moves_;
+    supervisor_.stop(broker, crash());
+    supervisor_.start_within(broker, 1'500);
+    remove(topic);
+  }
+
   void add_partition(const cluster::metadata::TopicImage& topic) {
     world_.trace("topic {} gets another partition", topic.name);
     wire::CreatePartitionsRequest request;
@@ -57,6 +79,7 @@ class TopicChurn final : public Operation {
   uint64_t& creations_ = counter("create a topic");
   uint64_t& deletions_ = counter("delete a topic");
   uint64_t& recreations_ = counter("create a deleted topic again at once");
+  uint64_t& interrupted_moves_ = counter("delete a topic while a broker that moves it is down");
   uint64_t& additions_ = counter("add a partition");
 };
 
