@@ -20,7 +20,8 @@ cd packaging
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-"$python" -m pip wheel -q --no-build-isolation --no-deps -C "cmake.define.ODRADEK_PROGRAM=$program" -w "$work" ./python
+# The pip of Debian 12 has no -C.
+"$python" -m pip wheel -q --no-build-isolation --no-deps --config-settings "cmake.define.ODRADEK_PROGRAM=$program" -w "$work" ./python
 # The program is linked statically: any Linux of its architecture will do.
 rm -f "$out"/odradek-*_"$wheel_arch".whl
 "$python" -m wheel tags --remove --platform-tag "manylinux2014_$wheel_arch" "$work"/odradek-*.whl >/dev/null
