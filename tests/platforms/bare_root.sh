@@ -34,6 +34,10 @@ new_root() {
   printf '127.0.0.1 localhost %s\n' "$HOSTNAME" >"$root/etc/hosts"
   cp /etc/ssl/certs/ca-certificates.crt "$root/authorities.crt"
   variables=({SSL_CERT_FILE,PIP_CERT,CONDA_SSL_VERIFY,MAMBA_SSL_VERIFY}'=/authorities.crt')
+  if [[ -e /etc/ssl/certs/java/cacerts ]]; then  # Java has a store of its own
+    cp /etc/ssl/certs/java/cacerts "$root/authorities.jks"
+    variables+=('MAVEN_OPTS=-Djavax.net.ssl.trustStore=/authorities.jks')
+  fi
 
   mkdir "$root/ccache"
   ccache_dir=$root/ccache
