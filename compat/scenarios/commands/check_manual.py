@@ -354,6 +354,7 @@ def secured_cluster(network: Network) -> None:
     first.write('anna.properties', MANUAL.properties(heading, 1))
     as_anna = '-b broker1.example.com:9092 --command-config anna.properties'
     soon(first, f'echo hello | odradek produce tweets {as_anna}; odradek consume tweets -g readers -o start -e {as_anna}', '^hello$')
+    expect(first, 'kcat -F anna.properties -C -t tweets -e', '^hello$')
     expect(first, pasted(f'odradek topic delete tweets {as_anna}'), '(?is)authoriz.*^exit code 1')
     expect(first, MANUAL.sh('Delegation tokens'), 'User:spark')
     login = ''.join(re.findall('export .*\n', MANUAL.sh(heading, 2)))
