@@ -29,9 +29,9 @@ Examples:
   odradek consume tweets -o start -e     # everything there is, then exit
   odradek group describe analytics       # how far a group is behind
 
-Exit codes: 0 done; 1 the cluster refused, or something else went wrong; 2 wrong usage; 3 no broker
-answers; 4 there is no such topic, partition, group or transactional id; 128 and more: a signal or
-a closed pipe ended the command before it was done.
+Exit codes: 0 done; 1 the cluster refused, or something else went wrong; 2 wrong usage, or
+INVALID_REQUEST; 3 no broker answers; 4 there is no such topic, partition, group or transactional
+id; 128 and more: a signal or a closed pipe ended the command before it was done.
 
 -b HOST:PORT names the cluster (default: $ODRADEK_BOOTSTRAP, else localhost:9092); --wait 30s waits
 for what is not there yet; -o json prints JSON. Every command has its own --help.

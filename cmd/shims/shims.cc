@@ -5,7 +5,7 @@ namespace {
 
 constexpr Tool kTools[] = {
     {"cub", "Confluent's checks: kafka-ready, sr-ready, ...", cub},
-    {"kafka-acls", "Who may do what", kafka_acls},
+    {"kafka-acls", "Add, list and remove ACLs", kafka_acls},
     {"kafka-broker-api-versions", "What each broker serves", kafka_broker_api_versions},
     {"kafka-cluster", "The cluster's id and endpoints", kafka_cluster},
     {"kafka-configs", "Configs, quotas and SCRAM credentials", kafka_configs},

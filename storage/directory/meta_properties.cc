@@ -38,6 +38,14 @@ std::map<std::string, std::string> parse_properties(std::string_view text) {
   return properties;
 }
 
+wire::Error unusable(const std::string& path, std::string_view what) {
+  wire::Error error = malformed(path, what);
+  error.detail +=
+      ". Restore the file from a backup, or see docs/operate/recover.md, \"Replace a disk or a "
+      "machine\"";
+  return error;
+}
+
 }  // namespace
 
 std::string MetaProperties::to_text() const {
@@ -64,20 +72,20 @@ wire::Result<MetaProperties> MetaProperties::parse(std::string_view text, const 
             "KRaft with Apache Kafka 3.9 first, or set log.dirs to an empty directory",
             path)};
   }
-  if (version != "1") return malformed(path, fmt::format("its version '{}' is unknown", version));
+  if (version != "1") return unusable(path, fmt::format("its version '{}' is unknown", version));
   MetaProperties result;
   result.cluster_id = get("cluster.id");
-  if (result.cluster_id.empty()) return malformed(path, "cluster.id is missing");
+  if (result.cluster_id.empty()) return unusable(path, "cluster.id is missing");
   const auto node_id = parse_number(get("node.id"));
   if (!node_id || *node_id < 0 || *node_id > INT32_MAX) {
-    return malformed(path, fmt::format("node.id '{}' is no node id", get("node.id")));
+    return unusable(path, fmt::format("node.id '{}' is no node id", get("node.id")));
   }
   result.node_id = static_cast<wire::NodeId>(*node_id);
   if (properties.contains("directory.id")) {
     result.directory_id = wire::Uuid::parse(get("directory.id"));
     if (!result.directory_id || result.directory_id->is_reserved()) {
-      return malformed(path,
-                       fmt::format("directory.id '{}' is no directory id", get("directory.id")));
+      return unusable(path,
+                      fmt::format("directory.id '{}' is no directory id", get("directory.id")));
     }
   }
   return result;

@@ -168,7 +168,7 @@ void add_acl_options(CLI::App& command, AclOptions& options) {
 }  // namespace
 
 void add_acl(CLI::App& app, int& exit_code) {
-  auto* acl = app.add_subcommand("acl", "Who may do what, where the cluster has an authorizer");
+  auto* acl = app.add_subcommand("acl", "Add, list and remove ACLs");
   acl->require_subcommand(1);
   acl->footer(R"(
 A cluster has ACLs if its brokers are given

@@ -173,7 +173,7 @@ wire::Result<std::vector<ControlPort>> find_control_ports(const ControlOptions& 
   auto connect = connect_options(options.surface);
   if (!connect.ok()) return connect.error();
   if (connect->client_id != client::ConnectOptions().client_id)
-    warn_once("client.id has no effect: this command has an id of its own, which no fault strikes");
+    warn_once("client.id has no effect: this command has an id of its own, which faults spare");
   connect->client_id = api::kControlClientId;
   connect->request_timeout_ms = std::min(connect->request_timeout_ms, kControlRequestMs);
   const auto security = connect->security ? *connect->security : security::ClientSecurity();

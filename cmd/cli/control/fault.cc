@@ -23,10 +23,10 @@ constexpr const char* kFaultsRoute = "/api/v1/faults";
 
 constexpr const char* kFaultAddHelp = R"(
 With --topic or --partition only those partitions of a request fail; the others are served. Of the
-faults that match a request, the oldest strikes. Each broker counts --times and --skip for itself.
+faults that match a request, the oldest applies. Each broker counts --times and --skip for itself.
 
 Requests between nodes and of these commands are spared unless --client names them. Faults of
-produce and fetch also strike `odradek produce` and `odradek consume`.
+produce and fetch also apply to `odradek produce` and `odradek consume`.
 
 Examples:
   odradek fault add produce --topic tweets --error NOT_LEADER_OR_FOLLOWER --times 3
@@ -175,7 +175,7 @@ void add_fault_options(CLI::App& command, FaultOptions& options) {
   command.add_flag_callback(
       "--after-append", [&fault] { fault["after_append"] = true; },
       "The request is served before it fails (default error: REQUEST_TIMED_OUT)");
-  add("--times", "times", "Strike so often (default: until it is cleared)", true);
+  add("--times", "times", "Apply to so many requests (default: all, until it is cleared)", true);
   add("--skip", "skip", "Let so many matching requests pass first", true);
   command.add_option("--id", options.id, "A name for the fault (default: the next number)");
 }
@@ -203,7 +203,7 @@ Examples:
     return command;
   };
   add_fault_options(*add_verb("add", "Add a fault", kFaultAddHelp, add_fault_everywhere), *options);
-  add_verb("list", "List the faults, with how often each has struck",
+  add_verb("list", "List the faults; STRUCK counts the requests that each has applied to",
            "\nExamples:\n  odradek fault list -o json\n", list_faults);
   add_verb("clear", "Remove one fault, or all; delayed responses leave at once",
            "\nExamples:\n  odradek fault clear\n  odradek fault clear 2\n", clear_faults)
