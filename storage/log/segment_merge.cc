@@ -27,6 +27,13 @@ bool has_missed_epoch(const Log& log, const LogEntry& copy) {
   return gap && gap->end == next->start_offset;
 }
 
+bool has_unlisted_epoch(const LogEntry& batch, const LeaderEpochs& epochs) {
+  const auto first = epochs.earliest();
+  if (first && batch.last_offset < first->start_offset)
+    return batch.magic == 2 && batch.leader_epoch <= first->epoch;
+  return !has_expected_epoch(batch, epochs);
+}
+
 // The valid batches at the front of a fetch from `offset`, as far as the other log has not diverged.
 std::vector<LogEntry> usable_copies(const Log& log, wire::Offset offset,
                                     const wire::Bytes& records) {
@@ -78,6 +85,17 @@ std::optional<SegmentMerge::Range> SegmentMerge::find_starts(const Log& log, wir
   while (last + 1 < segments.size() && continues_gap(last + 1)) ++last;
   return Range{std::max(segments[first].loss()->first_offset, segments.start_offset),
                segments.end_of(last)};
+}
+
+std::optional<wire::Epoch> SegmentMerge::epoch_behind_gap(const Log& log, wire::Offset offset,
+                                                          wire::Epoch leader_epoch) {
+  const auto& known = log.leader_epochs().entries();
+  const auto next = std::ranges::upper_bound(known, offset, {}, &EpochEntry::start_offset);
+  if (next == known.end() || next->epoch >= leader_epoch || offset < log.log_start_offset() ||
+      !log.segments()[log.segments().index_of(offset)].loss())
+    return std::nullopt;
+  const auto gap = find_starts(log, offset);
+  return gap && gap->end == next->start_offset ? std::optional(next->epoch) : std::nullopt;
 }
 
 wire::Result<wire::Offset> SegmentMerge::end_of_damage(const Log& log, wire::Offset offset) {
@@ -297,7 +315,8 @@ wire::Status SegmentMerge::append(const wire::Bytes& bytes, std::span<const LogE
                          .follows_gap = batch.magic == 2 && batch.base_offset > next_offset_},
                         log_.options().index_interval_bytes);
     next_offset_ = batch.last_offset + 1;
-    has_unknown_epoch_ |= !has_expected_epoch(batch, log_.leader_epochs());
+    if (next_offset_ > log_.log_start_offset() && has_unlisted_epoch(batch, log_.leader_epochs()))
+      missed_epochs_.assign(batch.leader_epoch, batch.base_offset);
   }
   auto file = merged_->file();
   if (!file) return log_.folder_.fail(file.error());
@@ -355,9 +374,20 @@ bool SegmentMerge::may_mislead_readers() {
   return snapshots.empty() || snapshots.back() != end_offset_;
 }
 
+// From now on a deposed leader is told where its log has diverged.
+void SegmentMerge::add_missed_epochs() {
+  const auto first = missed_epochs_.earliest();
+  if (!first) return;
+  missed_epochs_.extend(log_.leader_epochs(), next_offset_, INT64_MAX);
+  missed_epochs_.truncate_from_start(log_.log_start_offset());
+  log_.epochs().truncate_from_end(first->start_offset);
+  for (const EpochEntry& each : missed_epochs_.entries())
+    log_.epochs().assign(each.epoch, each.start_offset);
+}
+
 wire::Status SegmentMerge::replace() {
   const wire::Offset base = merged_->base_offset();
-  if (has_unknown_epoch_ || may_mislead_readers()) {
+  if (!missed_epochs_.empty() || may_mislead_readers()) {
     if (auto status = log_.checks_.distrust(base); !status) return status;
   }
   // A follower drops its copy once it is served this one.  Reads wait for the queue, and so for this sync.
@@ -381,6 +411,7 @@ wire::Status SegmentMerge::replace() {
   }
   segment->expect_aborted(aborted);
   log_.segments_.replace(index(), std::move(segment));
+  add_missed_epochs();
   log_.reader_.forget_cached();
   log_.syncs().update_manifest();
   return {};

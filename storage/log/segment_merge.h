@@ -33,6 +33,11 @@ class SegmentMerge {
   // Where a merge for the damage at `offset` may begin: anywhere in a gap, else at the damage.  Nothing
   // if the log needs none there.
   static std::optional<Range> find_starts(const Log& log, wire::Offset offset);
+  // The epoch that begins at the end of the gap around `offset`, if it precedes `leader_epoch`.  A start
+  // may have taken it from the batches.  Then it may have begun anywhere in the gap, and the epochs do
+  // not show whether a replica without it has diverged there.
+  static std::optional<wire::Epoch> epoch_behind_gap(const Log& log, wire::Offset offset,
+                                                     wire::Epoch leader_epoch);
   // For the other replica, whose read has met damage at `offset`: where the next one may succeed.
   // Fails only with being_read().
   static wire::Result<wire::Offset> end_of_damage(const Log& log, wire::Offset offset);
@@ -76,6 +81,7 @@ class SegmentMerge {
   void begin_replay();
   wire::Status seal();
   bool may_mislead_readers();
+  void add_missed_epochs();
   wire::Status replace();
 
   Log& log_;
@@ -91,7 +97,7 @@ class SegmentMerge {
   wire::Offset next_offset_;
   std::optional<int64_t> own_position_ = 0;  // of next_offset_, unless copies came last
   std::optional<wire::Bytes> copies_;
-  bool has_unknown_epoch_ = false;
+  LeaderEpochs missed_epochs_;  // of copies for which the log expects an earlier one
   std::vector<std::shared_ptr<File>> to_sync_;
   wire::Status synced_;
   ProducerSources sources_;

@@ -124,7 +124,8 @@ void DamageRepairs::merge_or_give_up(const Handle& handle) {
     return give_up(handle);
   const auto starts = storage::SegmentMerge::find_starts(*partition->log(), repair->offset);
   if (!starts) return give_up(handle);
-  repair->merge = std::make_shared<MergeFetcher>(ports_, options_, partition, repair->sources);
+  repair->merge = std::make_shared<MergeFetcher>(ports_, options_, partition, repair->sources,
+                                                 repair->are_all_asked);
   repair->merge->start(*starts, [this, handle, last = starts->end - 1](auto outcome) {
     switch (outcome) {
       case MergeFetcher::Outcome::kMerged: {

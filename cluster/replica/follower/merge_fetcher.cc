@@ -47,7 +47,20 @@ void MergeFetcher::fetch(const Partition& partition, wire::Offset offset, Handle
 void MergeFetcher::start(SegmentMerge::Range starts, Done done) {
   starts_ = starts;
   done_ = std::move(done);
-  fetch(*partition_.lock(), starts_.first, &MergeFetcher::search);
+  const auto partition = partition_.lock();
+  if (const auto epoch = SegmentMerge::epoch_behind_gap(*partition->log(), starts_.end - 1,
+                                                        partition->leader_epoch()))
+    prefer_sources_with(*epoch);
+  fetch(*partition, starts_.first, &MergeFetcher::search);
+}
+
+void MergeFetcher::prefer_sources_with(wire::Epoch epoch) {
+  // A consumer gets only committed records.
+  std::erase_if(fallbacks_.emplace_back(sources_),
+                [](const RepairSource& source) { return !source.is_asked_as_consumer; });
+  // A high watermark may be stale, and no replica has other records for those offsets.
+  if (are_all_) fallbacks_.push_back(sources_);
+  for (RepairSource& source : sources_) source.required_epoch = epoch;
 }
 
 void MergeFetcher::search(Partition& partition, const RepairResponse& response) {
@@ -57,7 +70,12 @@ void MergeFetcher::search(Partition& partition, const RepairResponse& response) 
       response.damage_end < starts_.end)
     return fetch(partition, response.damage_end, &MergeFetcher::search);
   if (++source_ < sources_.size()) return fetch(partition, starts_.first, &MergeFetcher::search);
-  end(have_all_answered_ ? Outcome::kNothingFound : Outcome::kPostponed);
+  if (!have_all_answered_) return end(Outcome::kPostponed);
+  if (fallbacks_.empty()) return end(Outcome::kNothingFound);
+  sources_ = std::move(fallbacks_.front());
+  fallbacks_.pop_front();
+  source_ = 0;
+  fetch(partition, starts_.first, &MergeFetcher::search);
 }
 
 void MergeFetcher::begin(Partition& partition, const RepairResponse& response) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -23,10 +24,16 @@ class MergeFetcher : public std::enable_shared_from_this<MergeFetcher> {
   };
   using Done = wire::Callback<void(Outcome)>;
 
-  // REQUIRES: ports and options outlive this; there is a source.
+  // `are_all`: no replica is missing from the sources.
+  // REQUIRES: ports and options outlive this; a source is asked as a consumer.
   MergeFetcher(const ReplicaFetcher::Ports& ports, const ReplicaFetchOptions& options,
-               const std::shared_ptr<Partition>& partition, std::vector<RepairSource> sources)
-      : ports_(ports), options_(options), partition_(partition), sources_(std::move(sources)) {}
+               const std::shared_ptr<Partition>& partition, std::vector<RepairSource> sources,
+               bool are_all)
+      : ports_(ports),
+        options_(options),
+        partition_(partition),
+        are_all_(are_all),
+        sources_(std::move(sources)) {}
 
   // `done` is called on a later turn, unless this is destroyed first.
   // REQUIRES: the partition leads.
@@ -41,6 +48,8 @@ class MergeFetcher : public std::enable_shared_from_this<MergeFetcher> {
   // Asks the current source.
   void fetch(const Partition& partition, wire::Offset offset, Handler handler);
 
+  // A replica without that epoch may have records in the gap that were never committed.
+  void prefer_sources_with(wire::Epoch epoch);
   void search(Partition& partition, const RepairResponse& response);
   void begin(Partition& partition, const RepairResponse& response);
 
@@ -52,7 +61,10 @@ class MergeFetcher : public std::enable_shared_from_this<MergeFetcher> {
   const ReplicaFetcher::Ports& ports_;
   const ReplicaFetchOptions& options_;
   const std::weak_ptr<Partition> partition_;  // which must not outlive its ReplicaSet
-  const std::vector<RepairSource> sources_;
+  const bool are_all_;
+  std::vector<RepairSource> sources_;
+  std::deque<std::vector<RepairSource>>
+      fallbacks_;  // each is searched if those before have nothing
   Done done_;
   storage::SegmentMerge::Range starts_;
   size_t source_ = 0;

@@ -37,6 +37,7 @@ void fetch_for_repair(const ReplicaFetcher::Ports& ports, const ReplicaFetchOpti
   asked.fetch_offset = std::max(offset, partition.log()->log_start_offset());
   asked.current_leader_epoch =
       source.is_asked_as_consumer ? wire::kNoEpoch : partition.leader_epoch();
+  asked.last_fetched_epoch = source.required_epoch;
   asked.max_bytes = options.partition_max_bytes;
   FetchSessionHandler session(FetchSessionHandler::Kind::kSessionless);
   session.put(std::move(asked));

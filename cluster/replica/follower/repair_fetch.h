@@ -8,6 +8,7 @@ namespace cluster::replica {
 struct RepairSource {
   wire::NodeId broker = wire::kNoNode;
   bool is_asked_as_consumer = false;
+  wire::Epoch required_epoch = wire::kNoEpoch;  // a log without it gives no records
 };
 
 struct RepairResponse {

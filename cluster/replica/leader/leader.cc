@@ -11,6 +11,7 @@
 #include "cluster/replica/follower/repair_fetch.h"
 #include "cluster/replica/produce/gathered_appends.h"
 #include "cluster/replica/produce/pending_produces.h"
+#include "storage/log/segment_merge.h"
 #include "wire/base/log.h"
 #include "wire/records/message_set_validation.h"
 #include "wire/records/record_batch.h"
@@ -36,6 +37,16 @@ bool is_compressed(const wire::Bytes& batch) {
 wire::TimestampType timestamp_type(const PartitionOptions& options) {
   return options.log.log_append_time ? wire::TimestampType::kLogAppendTime
                                      : wire::TimestampType::kCreateTime;
+}
+
+// Whether the follower's log ends where a gap of the leader does, without the epoch that follows.
+bool may_have_diverged_in_gap(const storage::Log& log, const FetchPartition& request,
+                              wire::Epoch leader_epoch) {
+  const wire::Epoch last = request.last_fetched_epoch;
+  if (last < 0 || last >= leader_epoch || request.fetch_offset <= 0) return false;
+  const auto next =
+      storage::SegmentMerge::epoch_behind_gap(log, request.fetch_offset - 1, leader_epoch);
+  return next > last && next == log.leader_epochs().epoch_of(request.fetch_offset);
 }
 
 }  // namespace
@@ -377,6 +388,13 @@ void Leader::read_for_follower(const FetchPartition& request, ReadLimits& limits
     response.error_code = request.current_leader_epoch < 0 ? ErrorCode::kNotLeaderOrFollower
                                                            : ErrorCode::kUnknownLeaderEpoch;
     return;
+  }
+  if (may_have_diverged_in_gap(log(), request, partition_.leader_epoch()) &&
+      !in_sync_->contains(follower)) {
+    // It waits like a follower that ends within the gap.
+    FetchPartition within = request;
+    --within.fetch_offset;
+    return read_for_follower(within, limits, response);
   }
   const Offset end = log().log_end_offset();
   const bool is_read =

@@ -1,6 +1,11 @@
 // Both replicas have damage, and neither can be replaced by a copy of the other.
+#include <map>
+#include <memory>
 #include <set>
 #include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
 
 #include "tests/cluster/replica/follower/damage_fixture.h"
 #include "tests/storage/log_fixture.h"
@@ -32,7 +37,7 @@ class MergeFetcherTest : public DamageRepairsTest {
     for (int i = 0; i < 3; ++i) checkpoint();
   }
   void checkpoint() {
-    for (const wire::NodeId id : {1, 2}) broker(id).directories->checkpoint();
+    for (const auto& [id, each] : brokers_) each->directories->checkpoint();
     settle();
   }
   void start_without(wire::NodeId id, const OffsetSet& segments) {
@@ -46,8 +51,10 @@ class MergeFetcherTest : public DamageRepairsTest {
       checkpoint();
       served(image_.leader);
       settle(1'000);
-      if (broker(image_.leader).partition->state() == ReplicaState::kHandedOver)
-        elect(3 - image_.leader, {3 - image_.leader});
+      if (broker(image_.leader).partition->state() == ReplicaState::kHandedOver) {
+        std::erase(image_.isr, image_.leader);
+        elect(image_.isr.at(0), image_.isr);
+      }
     }
   }
   // Up to the first error.
@@ -200,6 +207,113 @@ TEST_P(AnyLostSegmentsTest, BothEndWithAllThatOneHad) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, AnyLostSegmentsTest, ::testing::Range(0, 60));
+
+// Broker 2 led up to offset 8, and has so many uncommitted records behind it.  Broker 1 loses offsets
+// 6 to 11, and the file that says where its epoch began.
+class DeposedLeaderTest : public MergeFetcherTest, public ::testing::WithParamInterface<int> {
+ protected:
+  static constexpr wire::Offset kDivergence = 8;
+
+  void on_damage(Partition& partition, wire::Offset offset) override {
+    for (const auto& [id, each] : brokers_) {
+      if (&partition != each->partition.get()) continue;
+      std::vector<wire::NodeId> living = image_.replicas;
+      std::erase(living, id);
+      std::erase_if(living, [this](wire::NodeId other) { return cut_.contains(other); });
+      each->fetchers.repairs().add(each->partition, offset, living, cut_.empty());
+    }
+  }
+
+  void diverge(const OffsetSet& lost_by_3, const OffsetSet& lost_by_1 = {6}) {
+    brokers_[3] = std::make_unique<Broker>(3, clock_, timers_, *this);
+    image_.replicas = {1, 2, 3};
+    elect(2, {1, 2, 3});
+    append_up_to(kDivergence);
+    cut_ = {2};
+    for (int i = 0; i < GetParam(); ++i) append(2);
+    elect(1, {1, 3});
+    append_up_to(kEnd);
+    committed_ = batches(1);
+    for (int i = 0; i < 3; ++i) checkpoint();
+    ASSERT_TRUE(broker(1).files.remove("/data/tweets-0/leader-epoch-checkpoint").ok());
+    start_without(1, lost_by_1);
+    start_without(3, lost_by_3);
+    cut_.clear();
+  }
+  void append_up_to(wire::Offset end) {
+    for (wire::Offset offset = broker(1).end(); offset < end; ++offset) {
+      if (offset % 6 == 0) CHECK(log(1).roll().ok());
+      if (offset % 2 == 0) CHECK(log(3).roll().ok());
+      append(image_.leader);
+    }
+  }
+  // By offset, of those that can be read.
+  std::map<wire::Offset, uint32_t> batches(wire::NodeId id) {
+    std::map<wire::Offset, uint32_t> checksums;
+    for (wire::Offset offset = 0; offset < broker(id).end(); ++offset) {
+      const auto read = log(id).read({.offset = offset, .max_bytes = 1, .min_one_message = true});
+      if (!read) continue;
+      for (wire::BatchIterator each(read->records); each.next();)
+        checksums[each.batch().base_offset()] = each.batch().crc();
+    }
+    return checksums;
+  }
+  void expect_all_to_have_committed() {
+    run(20);
+    for (const wire::NodeId id : image_.replicas)
+      EXPECT_THAT(batches(id), ::testing::IsSupersetOf(committed_)) << "broker " << id;
+    EXPECT_EQ(image_.isr.size(), 3U);
+  }
+
+  std::map<wire::Offset, uint32_t> committed_;
+};
+
+TEST_P(DeposedLeaderTest, ItsUncommittedRecordsDoNotFillTheGap) {
+  diverge({0});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, NorAGapAtTheStartOfTheLog) {
+  diverge({0}, {0, 3, 6});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, ItDoesNotGetInSyncWithThem) {
+  diverge({});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, TheLeaderWaitsForAnAbsentReplica) {
+  diverge({0});
+  cut_ = {3};
+  elect(1, {1});
+  run(15);
+  EXPECT_EQ(served(1), static_cast<size_t>(kDivergence));
+  cut_.clear();
+  broker(3).become(image_);
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, ItGivesWhatOnlyItHasEvenWithoutAHighWatermark) {
+  diverge({6});
+  start_without(2, {});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, OnlyOffsetsThatNoOtherReplicaHasAreLost) {
+  diverge({6, 8});
+  committed_.erase(8);
+  committed_.erase(9);
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+// It ends in the gap, at its end, and behind it.
+INSTANTIATE_TEST_SUITE_P(Uncommitted, DeposedLeaderTest, ::testing::Values(3, 4, 6));
 
 }  // namespace
 }  // namespace cluster::replica
