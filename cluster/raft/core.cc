@@ -102,8 +102,8 @@ void log_refusal(const Config& config, wire::NodeId from, const Response& respon
     return wire::log::error(
         "raft: {} belongs to another cluster than the log directories of this node, whose "
         "cluster.id is {} (meta.properties). Correct controller.quorum.voters or "
-        "controller.quorum.bootstrap.servers; or, if the directories hold nothing that is needed, "
-        "format them again with the id of that cluster",
+        "controller.quorum.bootstrap.servers; or compare the ids of all nodes, and format the one "
+        "with the wrong id again if its directories hold nothing that is needed",
         who, config.cluster_id);
   }
   if (code == wire::ErrorCode::kInconsistentVoterSet) {
