@@ -47,6 +47,14 @@ wire::Status LogLoader::verify_epochs() {
     if (!has_moved) return has_moved.error();
     if (!*has_moved) return {};
   }
+  // The recovery has found these in the batches.  One that follows a lost segment may have begun there.
+  for (const EpochEntry& entry : epochs().entries()) {
+    if (entry.epoch == 0 || entry.start_offset <= log_.log_start_offset() ||
+        stored_epochs_.epoch_of(entry.start_offset) == entry.epoch)
+      continue;
+    if (const auto& loss = segments()[log_.segments().index_of(entry.start_offset - 1)]->loss())
+      note_misleading(loss->first_offset);
+  }
   wire::Offset first = log_.log_start_offset();
   // A kill can take back a new log start offset, but not the removal of the epochs below it.
   if (is_stored && !clean_ && stored_epochs_.earliest()->start_offset > first) {

@@ -87,15 +87,10 @@ std::optional<SegmentMerge::Range> SegmentMerge::find_starts(const Log& log, wir
                segments.end_of(last)};
 }
 
-std::optional<wire::Epoch> SegmentMerge::epoch_behind_gap(const Log& log, wire::Offset offset,
-                                                          wire::Epoch leader_epoch) {
+std::optional<EpochEntry> SegmentMerge::doubtful_epoch(const Log& log, wire::Offset offset) {
   const auto& known = log.leader_epochs().entries();
   const auto next = std::ranges::upper_bound(known, offset, {}, &EpochEntry::start_offset);
-  if (next == known.end() || next->epoch >= leader_epoch || offset < log.log_start_offset() ||
-      !log.segments()[log.segments().index_of(offset)].loss())
-    return std::nullopt;
-  const auto gap = find_starts(log, offset);
-  return gap && gap->end == next->start_offset ? std::optional(next->epoch) : std::nullopt;
+  return log.checks_.is_distrusted() && next != known.end() ? std::optional(*next) : std::nullopt;
 }
 
 wire::Result<wire::Offset> SegmentMerge::end_of_damage(const Log& log, wire::Offset offset) {

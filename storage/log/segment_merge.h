@@ -33,11 +33,9 @@ class SegmentMerge {
   // Where a merge for the damage at `offset` may begin: anywhere in a gap, else at the damage.  Nothing
   // if the log needs none there.
   static std::optional<Range> find_starts(const Log& log, wire::Offset offset);
-  // The epoch that begins at the end of the gap around `offset`, if it precedes `leader_epoch`.  A start
-  // may have taken it from the batches.  Then it may have begun anywhere in the gap, and the epochs do
-  // not show whether a replica without it has diverged there.
-  static std::optional<wire::Epoch> epoch_behind_gap(const Log& log, wire::Offset offset,
-                                                     wire::Epoch leader_epoch);
+  // The next epoch behind `offset`, if a start may have taken it from the batches.  It may then have begun
+  // within damage, and the epochs do not show whether a replica without it has diverged there.
+  static std::optional<EpochEntry> doubtful_epoch(const Log& log, wire::Offset offset);
   // For the other replica, whose read has met damage at `offset`: where the next one may succeed.
   // Fails only with being_read().
   static wire::Result<wire::Offset> end_of_damage(const Log& log, wire::Offset offset);

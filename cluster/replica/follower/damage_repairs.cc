@@ -15,6 +15,13 @@ constexpr wire::DurationMs kPauseAfterFailureMs = 1'000;
 // It may have copied most of a segment.
 constexpr wire::DurationMs kPauseAfterFailedMergeMs = 30'000;
 
+// Replicas that have the epoch agree with the leader below it.
+void ask_first_for(wire::Epoch epoch, std::vector<RepairSource>& sources) {
+  std::vector<RepairSource> first = sources;
+  for (RepairSource& source : first) source.required_epoch = epoch;
+  sources.insert(sources.begin(), first.begin(), first.end());
+}
+
 }  // namespace
 
 DamageRepairs::~DamageRepairs() {
@@ -64,6 +71,8 @@ void DamageRepairs::locate(const Handle& handle) {
   }
   if (!*offset) return finish(handle);
   repair->offset = **offset;
+  const auto next = storage::SegmentMerge::doubtful_epoch(*log, repair->offset);
+  if (next && partition->is_leader()) ask_first_for(next->epoch, repair->sources);
   ask_next(handle);
 }
 
@@ -77,7 +86,12 @@ void DamageRepairs::ask_next(const Handle& handle) {
     ++repair->asked;
   }
   if (repair->asked == repair->sources.size()) return merge_or_give_up(handle);
-  const RepairSource source = repair->sources[repair->asked++];
+  const RepairSource source = repair->sources[repair->asked];
+  // The batches of a replica that may have diverged could fit where the right ones do not.
+  if (!repair->holders.empty() && !requires_epoch(source) &&
+      requires_epoch(repair->sources[repair->asked - 1]))
+    return merge_or_give_up(handle);
+  ++repair->asked;
   const bool is_leader = source.broker == partition->leader();
   const auto receive = [this, handle, is_leader](const RepairResponse& response) {
     const auto asking = handle.lock();

@@ -48,13 +48,17 @@ void MergeFetcher::start(SegmentMerge::Range starts, Done done) {
   starts_ = starts;
   done_ = std::move(done);
   const auto partition = partition_.lock();
-  if (const auto epoch = SegmentMerge::epoch_behind_gap(*partition->log(), starts_.end - 1,
-                                                        partition->leader_epoch()))
-    prefer_sources_with(*epoch);
+  const storage::Log& log = *partition->log();
+  const auto next = SegmentMerge::doubtful_epoch(log, starts_.end - 1);
+  // Only a gap can be filled in parts, each from other sources.
+  if (next && next->start_offset == starts_.end &&
+      log.segments()[log.segments().index_of(starts_.first)].loss())
+    prefer_sources_with(next->epoch);
   fetch(*partition, starts_.first, &MergeFetcher::search);
 }
 
 void MergeFetcher::prefer_sources_with(wire::Epoch epoch) {
+  std::erase_if(sources_, requires_epoch);
   // A consumer gets only committed records.
   std::erase_if(fallbacks_.emplace_back(sources_),
                 [](const RepairSource& source) { return !source.is_asked_as_consumer; });
@@ -111,6 +115,7 @@ void MergeFetcher::advance(Partition& partition) {
       return directory.jobs(storage::LogDirectory::Job::kBackground)
           .run([merge = merge_] { merge->work(); }, again);
     case SegmentMerge::Need::kCopies:
+      if (requires_epoch(sources_.front())) source_ = 0;
       refusals_ = 0;
       have_all_answered_ = true;
       return fetch(partition, merge_->next_offset(), &MergeFetcher::on_copies);

@@ -11,6 +11,10 @@ struct RepairSource {
   wire::Epoch required_epoch = wire::kNoEpoch;  // a log without it gives no records
 };
 
+inline bool requires_epoch(const RepairSource& source) {
+  return source.required_epoch != wire::kNoEpoch;
+}
+
 struct RepairResponse {
   bool has_come = false;
   wire::ErrorCode error = wire::ErrorCode::kNone;

@@ -8,10 +8,10 @@
 
 #include "cluster/metadata/topics.h"
 #include "cluster/replica/fetch/parked_fetch.h"
+#include "cluster/replica/follower/epoch_search.h"
 #include "cluster/replica/follower/repair_fetch.h"
 #include "cluster/replica/produce/gathered_appends.h"
 #include "cluster/replica/produce/pending_produces.h"
-#include "storage/log/segment_merge.h"
 #include "wire/base/log.h"
 #include "wire/records/message_set_validation.h"
 #include "wire/records/record_batch.h"
@@ -39,14 +39,20 @@ wire::TimestampType timestamp_type(const PartitionOptions& options) {
                                      : wire::TimestampType::kCreateTime;
 }
 
-// Whether the follower's log ends where a gap of the leader does, without the epoch that follows.
-bool may_have_diverged_in_gap(const storage::Log& log, const FetchPartition& request,
-                              wire::Epoch leader_epoch) {
+// For epochs that were taken from the batches: the damaged offset whose repair will show whether the
+// follower has diverged.  Until then it must neither go on behind the damage, nor truncate into it.
+std::optional<Offset> find_undecided_offset(storage::Log& log, const FetchPartition& request) {
   const wire::Epoch last = request.last_fetched_epoch;
-  if (last < 0 || last >= leader_epoch || request.fetch_offset <= 0) return false;
-  const auto next =
-      storage::SegmentMerge::epoch_behind_gap(log, request.fetch_offset - 1, leader_epoch);
-  return next > last && next == log.leader_epochs().epoch_of(request.fetch_offset);
+  if (last < 0 || last >= log.leader_epochs().latest_epoch() ||
+      request.fetch_offset == EpochSearch::kFetchOffset)
+    return std::nullopt;
+  const auto end = log.leader_epochs().end_offset_for(last, log.log_end_offset());
+  const bool depends_on_end = end.epoch < last || request.fetch_offset == end.end_offset;
+  const Offset offset = end.end_offset - 1;
+  if (!depends_on_end || offset < log.log_start_offset() ||
+      log.checks().find_valid(offset, 1, /*is_for_replica=*/true).ok())
+    return std::nullopt;
+  return offset;
 }
 
 }  // namespace
@@ -389,14 +395,17 @@ void Leader::read_for_follower(const FetchPartition& request, ReadLimits& limits
                                                            : ErrorCode::kUnknownLeaderEpoch;
     return;
   }
-  if (may_have_diverged_in_gap(log(), request, partition_.leader_epoch()) &&
-      !in_sync_->contains(follower)) {
-    // It waits like a follower that ends within the gap.
-    FetchPartition within = request;
-    --within.fetch_offset;
-    return read_for_follower(within, limits, response);
-  }
   const Offset end = log().log_end_offset();
+  const storage::LogChecks& checks = log_.log().checks();
+  if (checks.is_distrusted() && checks.is_on() && !in_sync_->contains(follower)) {
+    if (const auto offset = find_undecided_offset(log_.log(), request)) {
+      response.error_code = ErrorCode::kKafkaStorageError;
+      followers.on_fetch(follower, std::min(request.fetch_offset, *offset),
+                         request.log_start_offset, end, limits.replica_epoch,
+                         services_.clock.monotonic_ms());
+      return followers.note_at_damage(follower);
+    }
+  }
   const bool is_read =
       log_.read(request, is_throttled(follower) ? request.fetch_offset : end, limits, response);
   if (!is_read && !is_damage(response.error_code)) return;

@@ -232,18 +232,29 @@ class DeposedLeaderTest : public MergeFetcherTest, public ::testing::WithParamIn
     cut_ = {2};
     for (int i = 0; i < GetParam(); ++i) append(2);
     elect(1, {1, 3});
+    if (end_of_3_ < kEnd) {
+      append_up_to(end_of_3_);
+      cut_.insert(3);
+      elect(1, {1});
+    }
     append_up_to(kEnd);
     committed_ = batches(1);
     for (int i = 0; i < 3; ++i) checkpoint();
     ASSERT_TRUE(broker(1).files.remove("/data/tweets-0/leader-epoch-checkpoint").ok());
+    if (is_zeroed_) {
+      const auto size =
+          static_cast<size_t>(log(1).segments()[log(1).segments().index_of(6)].size());
+      const auto file = *broker(1).files.open(path(6), storage::OpenMode::kUpdate);
+      ASSERT_TRUE(file->write(0, wire::Bytes::copy(std::string(size, '\0'))).ok());
+    }
     start_without(1, lost_by_1);
-    start_without(3, lost_by_3);
+    if (!lost_by_3.empty()) start_without(3, lost_by_3);
     cut_.clear();
   }
   void append_up_to(wire::Offset end) {
     for (wire::Offset offset = broker(1).end(); offset < end; ++offset) {
       if (offset % 6 == 0) CHECK(log(1).roll().ok());
-      if (offset % 2 == 0) CHECK(log(3).roll().ok());
+      if (offset % 2 == 0 && offset < end_of_3_) CHECK(log(3).roll().ok());
       append(image_.leader);
     }
   }
@@ -265,6 +276,8 @@ class DeposedLeaderTest : public MergeFetcherTest, public ::testing::WithParamIn
     EXPECT_EQ(image_.isr.size(), 3U);
   }
 
+  wire::Offset end_of_3_ = kEnd;  // broker 1 writes the rest alone, in another epoch
+  bool is_zeroed_ = false;        // its segment at offset 6
   std::map<wire::Offset, uint32_t> committed_;
 };
 
@@ -276,6 +289,20 @@ TEST_P(DeposedLeaderTest, ItsUncommittedRecordsDoNotFillTheGap) {
 
 TEST_P(DeposedLeaderTest, NorAGapAtTheStartOfTheLog) {
   diverge({0}, {0, 3, 6});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, NorAZeroedSegment) {
+  is_zeroed_ = true;
+  diverge({0}, {});
+  elect(1, {1});
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, AFollowerKeepsAnEpochThatLiesWhollyInTheGap) {
+  end_of_3_ = 12;
+  diverge({});
   elect(1, {1});
   expect_all_to_have_committed();
 }
