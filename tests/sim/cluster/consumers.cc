@@ -151,26 +151,36 @@ void Consumer::ask_for_latest(const ChosenPartition& chosen, wire::NodeId leader
 
 // --- Offsets -------------------------------------------------------------------------------------
 
+std::string OffsetCommitter::group_of(wire::Offset offset) const {
+  return fmt::format("group-{}-{}", number_, std::clamp<wire::Offset>(offset, 0, kQuietGroups));
+}
+
 void OffsetCommitter::next() {
+  std::optional<wire::Offset> to_check;
+  if (acknowledged_ == tried_) {
+    if (!is_checked_ && (is_winding_down() || world_.chance(30))) {
+      to_check = acknowledged_;
+    } else if (!is_winding_down()) {
+      ++tried_;
+    } else if (quiet_checked_ < std::min(kQuietGroups, acknowledged_)) {
+      to_check = quiet_checked_;
+    } else {
+      return later(1);
+    }
+  }
   const auto image = metadata();
-  const wire::NodeId coordinator =
-      image && image->topic(kLastingTopic) != nullptr
-          ? coordinator_of(*image, cluster::groups::kOffsetsTopic, group_)
-          : wire::kNoNode;
+  const wire::NodeId coordinator = image && image->topic(kLastingTopic) != nullptr
+                                       ? coordinator_of(*image, cluster::groups::kOffsetsTopic,
+                                                        group_of(to_check.value_or(tried_)))
+                                       : wire::kNoNode;
   if (coordinator == wire::kNoNode) return again();
-  if (acknowledged_ == tried_ && !is_checked_ && (is_winding_down() || world_.chance(30)))
-    return fetch(coordinator);
-  commit(coordinator);
+  to_check ? fetch(coordinator, *to_check) : commit(coordinator);
 }
 
 void OffsetCommitter::commit(wire::NodeId coordinator) {
-  if (acknowledged_ == tried_) {
-    if (is_winding_down()) return later(1);
-    ++tried_;
-  }
   is_checked_ = false;
   wire::OffsetCommitRequest request;
-  request.group_id = group_;
+  request.group_id = group_of(tried_);
   auto& topic = request.topics.emplace_back();
   topic.name = kLastingTopic;
   topic.partitions.emplace_back().committed_offset = tried_;
@@ -186,29 +196,31 @@ void OffsetCommitter::commit(wire::NodeId coordinator) {
       {.version = 9});
 }
 
-void OffsetCommitter::fetch(wire::NodeId coordinator) {
+void OffsetCommitter::fetch(wire::NodeId coordinator, wire::Offset expected) {
   wire::OffsetFetchRequest request;
   auto& group = request.groups.emplace_back();
-  group.group_id = group_;
+  group.group_id = group_of(expected);
   auto& topic = group.topics.emplace().emplace_back();
   topic.name = kLastingTopic;
   topic.partition_indexes = {0};
   call<wire::OffsetFetchResponse>(
       coordinator, std::move(request),
-      [this](std::optional<wire::OffsetFetchResponse> response) {
+      [this, expected](std::optional<wire::OffsetFetchResponse> response) {
         if (response && response->groups.at(0).error_code == ErrorCode::kNone)
-          on_fetched(response->groups.at(0));
+          on_fetched(response->groups.at(0), expected);
         again();
       },
       {.version = 9});
 }
 
-void OffsetCommitter::on_fetched(const wire::OffsetFetchResponse::OffsetFetchResponseGroup& group) {
+void OffsetCommitter::on_fetched(const wire::OffsetFetchResponse::OffsetFetchResponseGroup& group,
+                                 wire::Offset expected) {
   const auto& partition = group.topics.at(0).partitions.at(0);
   if (partition.error_code != ErrorCode::kNone) return;
   is_checked_ = true;
-  if (partition.committed_offset != acknowledged_)
-    world_.history.fail("{} has committed {}, and is told {}", group_, acknowledged_,
+  if (expected != acknowledged_) ++quiet_checked_;
+  if (partition.committed_offset != expected)
+    world_.history.fail("{} has committed {}, and is told {}", group_of(expected), expected,
                         partition.committed_offset);
 }
 

@@ -38,22 +38,27 @@ class Consumer final : public SimClient {
   std::map<PartitionKey, Position> positions_;
 };
 
+// A later commit would hide the loss of an offset.  So the first offsets go to a group each, and are
+// fetched again at the end.
 class OffsetCommitter final : public SimClient {
  public:
-  OffsetCommitter(SimWorld& world, int number)
-      : SimClient(world, number), group_(fmt::format("group-{}", number)) {}
+  using SimClient::SimClient;
 
   void next() override;
 
  private:
+  std::string group_of(wire::Offset offset) const;
   void commit(wire::NodeId coordinator);
-  void fetch(wire::NodeId coordinator);
-  void on_fetched(const wire::OffsetFetchResponse::OffsetFetchResponseGroup& group);
+  void fetch(wire::NodeId coordinator, wire::Offset expected);
+  void on_fetched(const wire::OffsetFetchResponse::OffsetFetchResponseGroup& group,
+                  wire::Offset expected);
   void again() {
     after(pause(), [this] { next(); });
   }
 
-  const std::string group_;
+  static constexpr wire::Offset kQuietGroups = 3;
+
+  wire::Offset quiet_checked_ = 0;
   wire::Offset acknowledged_ = -1;
   wire::Offset tried_ = -1;
   bool is_checked_ = false;  // the last commit

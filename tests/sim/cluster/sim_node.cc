@@ -251,7 +251,12 @@ void SimNode::stop(Stop how) {
   has_power_ = how != Stop::kPowerCut;
   files_->stop();
   store_.stop();
-  store_.lose_process();
+  // Without its buffered rows the store is mostly empty, and the fault would take nothing.
+  if (how == Stop::kPowerCut && world_.settings.fault == PlantedFault::kForgetsOffsets) {
+    store_.lose_row(world_.random);
+  } else {
+    store_.lose_process();
+  }
   end_process();
   if (how == Stop::kNewDisk) {
     insert_disk();
@@ -263,7 +268,6 @@ void SimNode::stop(Stop how) {
   }
   files_->tear_unsynced(world_.random.next());
   store_.lose_power(world_.random);
-  if (world_.settings.fault == PlantedFault::kForgetsOffsets) store_.lose_row(world_.random);
 }
 
 }  // namespace sim
