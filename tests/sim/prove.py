@@ -18,6 +18,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PATCHES = ROOT / 'tests/sim/faults'
+SEEDS = PATCHES / 'seeds.tsv'
 BUILD = ROOT / 'build/release'
 SIMULATION = BUILD / 'cluster_sim'
 SCRATCH = ROOT / 'build/sim-faults'
@@ -95,9 +96,9 @@ def holds_without_fault(seed: str) -> bool:
     return subprocess.run([str(SIMULATION), f'--seed={seed}', '--keep-going'], stdout=subprocess.DEVNULL).returncode == 0
 
 
-def is_found(fault: str, command: list[str], expected: str) -> bool:
-    """Runs seeds up to the first that fails with the expected message, and holds without the fault."""
-    others = []
+def search(command: list[str], expected: str) -> tuple[str | None, list[str]]:
+    """Runs seeds up to the first that fails with the expected message, and holds without the fault. Returns that failure, and the others."""
+    others: list[str] = []
     with subprocess.Popen([*command, '--keep-going'], stdout=subprocess.PIPE, text=True, errors='replace') as run:
         assert run.stdout is not None
         for line in run.stdout:
@@ -106,20 +107,38 @@ def is_found(fault: str, command: list[str], expected: str) -> bool:
                 continue
             if re.search(expected, failure[2]) and holds_without_fault(failure[1]):
                 run.terminate()
-                print(f'{fault}: {failure[0]}', flush=True)
-                return True
+                return failure[0], others
             others.append(failure[0])
-    print(f'{fault}: NOT FOUND; {len(others)} seeds failed for other reasons', *others[:10], sep='\n  ', flush=True)
-    return False
+    return None, others
 
 
-def prove(fault: str, options: list[str]) -> bool:
+def prepare(fault: str) -> tuple[list[str], str]:
+    """The command that simulates with the fault, and the failure that counts."""
     patch = PATCHES / f'{fault}.patch'
     if not patch.exists():
-        return is_found(fault, [str(SIMULATION), f'--fault={fault}', *options], PLANTED[fault])
+        return [str(SIMULATION), f'--fault={fault}'], PLANTED[fault]
     folder = SCRATCH / fault
     shutil.rmtree(folder, ignore_errors=True)
-    return is_found(fault, [str(build_patched(patch, folder)), *options], header(patch, 'Found by: ')[0])
+    return [str(build_patched(patch, folder))], header(patch, 'Found by: ')[0]
+
+
+def known_seeds() -> dict[str, int]:
+    rows = (line.split('\t') for line in SEEDS.read_text().splitlines() if not line.startswith('#'))
+    return {fault: int(seed) for fault, seed in rows}
+
+
+def prove(fault: str, seeds: int, jobs: int) -> bool:
+    command, expected = prepare(fault)
+    attempts = [[f'--seeds={seeds}', f'--jobs={jobs}']]
+    if (seed := known_seeds().get(fault)) and seed <= seeds:
+        attempts.insert(0, [f'--seed={seed}'])
+    for options in attempts:
+        failure, others = search([*command, *options], expected)
+        if failure:
+            print(f'{fault}: {failure}', flush=True)
+            return True
+    print(f'{fault}: NOT FOUND; {len(others)} seeds failed for other reasons', *others[:10], sep='\n  ', flush=True)
+    return False
 
 
 def main() -> int:
@@ -134,7 +153,7 @@ def main() -> int:
     for fault in faults:
         if fault not in known:
             parser.error(f'unknown fault {fault}; choose from {", ".join(known)}')
-    found = sum(prove(fault, [f'--seeds={arguments.seeds}', f'--jobs={arguments.jobs}']) for fault in faults)
+    found = sum(prove(fault, arguments.seeds, arguments.jobs) for fault in faults)
     print(f'{found} of {len(faults)} faults found')
     return 0 if found == len(faults) else 1
 
