@@ -68,6 +68,7 @@ def foreign_record(subject: str, schema_id: int) -> str:
 
 def test_it_takes_over_the_topic_of_another_registry_and_only_reads_beside_one() -> None:
     with Broker(topics='_schemas:1:1:compact', schema_registry=True) as broker:
+        assert call(broker, 'GET', '/subjects') == []  # a record that its first read finds would count as taken over
         command(broker, 'produce', '_schemas', '-K', '\t', lines=foreign_record('theirs', 7))
         assert call(broker, 'GET', '/subjects') == ['theirs']
         assert register(broker, 'ours', numbered(1)) == -42205
