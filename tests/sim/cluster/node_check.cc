@@ -5,8 +5,10 @@
 #include "cluster/raft/driver.h"
 #include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
+#include "cmd/server/node/node.h"
 #include "sim/cluster/health.h"
 #include "sim/cluster/sim_node.h"
+#include "storage/manager/log_directories.h"
 
 namespace sim {
 namespace {
@@ -29,6 +31,7 @@ void NodeCheck::look_at(SimNode& node) {
   Node& known = nodes_[node.address()];
   if (std::exchange(known.incarnation, node.incarnation()) != node.incarnation()) {
     known.metadata.reset();
+    known.first_image.reset();
     known.listed_image = nullptr;
     known.counted_states.assign(states_.size(), 0);
   }
@@ -93,6 +96,7 @@ void NodeCheck::list_replicas(SimNode& node, Node& known) {
   known.listed_ms = world_.scheduler.now();
   cluster::replica::ReplicaSet& replicas = *node.services().records.replicas;
   count_states(replicas, known);
+  look_at_new_topics(node, known);
   // A replica that leaves and comes back is another.
   std::erase_if(known.replicas, [&](const auto& entry) {
     const auto& [key, replica] = entry;
@@ -115,6 +119,30 @@ void NodeCheck::list_replicas(SimNode& node, Node& known) {
     // Checkpoints lag.
     replica.high_watermark = replica.log_start = 0;
     replica.led_epoch = wire::kNoEpoch;
+  }
+}
+
+// A failed directory must not keep a new replica from the others.  The next start would hide that.
+void NodeCheck::look_at_new_topics(SimNode& node, Node& known) {
+  const auto& records = node.services().records;
+  if (node.node().state() != server::Node::State::kServing || records.replicas->is_behind()) return;
+  if (known.first_image == nullptr) known.first_image = node.services().image;
+  const auto is_online = [](const auto& directory) { return directory->online(); };
+  if (!has_offline_directory(node) ||
+      std::ranges::none_of(records.log_directories->all(), is_online))
+    return;
+  for (const auto& [id, topic] : node.services().image->topics().by_id()) {
+    if (known.first_image->topic(id) != nullptr) continue;
+    for (wire::PartitionIndex index = 0; index < std::ssize(topic->partitions); ++index) {
+      const auto& partition = *topic->partition(index);
+      if (!partition.has_replica(node.id()) || records.replicas->find(id, index) != nullptr)
+        continue;
+      const wire::Uuid assigned = partition.directory(node.id());
+      const auto* const directory = records.log_directories->find(assigned);
+      if (assigned == wire::kUnassignedDirectory || (directory != nullptr && directory->online()))
+        world_.history.fail("{}-{}: node {} has a directory that works, and no new log",
+                            topic->name, index, node.id());
+    }
   }
 }
 

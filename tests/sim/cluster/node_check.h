@@ -59,10 +59,12 @@ class NodeCheck {
     const cluster::metadata::MetadataImage* listed_image = nullptr;
     wire::DurationMs listed_ms = 0;
     std::vector<uint64_t> counted_states;
+    cluster::metadata::ImagePtr first_image;  // with which this process ran
   };
 
   void look_at_metadata(SimNode& node, Node& known);
   void list_replicas(SimNode& node, Node& known);
+  void look_at_new_topics(SimNode& node, Node& known);
   void count_states(cluster::replica::ReplicaSet& replicas, Node& known);
   void look_at_replica(wire::NodeId node, cluster::replica::Partition& partition, Replica& known);
   void check_log_start(wire::NodeId node, const storage::Log& log, Replica& known);
