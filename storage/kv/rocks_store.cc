@@ -71,6 +71,8 @@ class NoInfoLog final : public rocksdb::Logger {
 // them out.  Those of 10 million offsets take about 20 MiB.  The cache grows only with its use.
 rocksdb::BlockBasedTableOptions table_options() {
   rocksdb::BlockBasedTableOptions table;
+  // RocksDB 9 defaults to 6, which a build with RocksDB 7.8 takes for damage.
+  table.format_version = 5;
   // One thread reads, so one shard.
   table.block_cache = rocksdb::NewLRUCache(32 * kMiB, /*num_shard_bits=*/0,
                                            /*strict_capacity_limit=*/false,

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <functional>
 #include <memory>
+#include <set>
 
 #include "gtest/gtest.h"
 #include "storage/kv/memory_store.h"
@@ -130,6 +131,20 @@ TEST(RocksStore, KeepsItsRows) {
   auto store = RocksStore::open(folder.path("db"));
   ASSERT_TRUE(store.ok());
   EXPECT_EQ(*(*store)->get("key"), "value");
+}
+
+TEST(RocksStore, WritesTheSameFormatWithEveryRelease) {
+  const TemporaryFolder folder;
+  ASSERT_TRUE(RocksStore::open(folder.path("db")).ok());
+  std::set<std::string> formats;
+  for (const auto& file : std::filesystem::directory_iterator(folder.path("db"))) {
+    if (!file.path().filename().string().starts_with("OPTIONS")) continue;
+    std::ifstream options(file.path());
+    for (std::string option; options >> option;) {
+      if (option.starts_with("format_version=")) formats.insert(option);
+    }
+  }
+  EXPECT_EQ(formats, std::set<std::string>{"format_version=5"});
 }
 
 TEST(RocksStore, DatabaseThatDoesNotOpenIsMadeAnew) {
