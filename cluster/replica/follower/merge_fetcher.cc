@@ -1,5 +1,7 @@
 #include "cluster/replica/follower/merge_fetcher.h"
 
+#include <algorithm>
+
 #include "wire/base/log.h"
 
 namespace cluster::replica {
@@ -36,7 +38,11 @@ void MergeFetcher::fetch(const Partition& partition, wire::Offset offset, Handle
       return;
     }
     cold_responses_ = 0;
-    have_all_answered_ &= response.has_come && !is_cold;
+    // A replica that denies the read may have the records, and is not asked for them in another way.
+    const bool is_withheld = response.error == wire::ErrorCode::kTopicAuthorizationFailed &&
+                             fallbacks_.empty() &&
+                             std::ranges::all_of(sources_, &RepairSource::is_asked_as_consumer);
+    have_all_answered_ &= response.has_come && !is_cold && !is_withheld;
     (this->*handler)(leading, response);
   };
   fetch_for_repair(ports_, options_, partition, offset, sources_[source_], then(receive));

@@ -224,6 +224,19 @@ class DeposedLeaderTest : public MergeFetcherTest, public ::testing::WithParamIn
     }
   }
 
+  void send(Peer peer, PeerRequest request,
+            wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+    const auto* const fetch = std::get_if<wire::FetchRequest>(&request);
+    if (may_read_topic_ || fetch == nullptr || fetch->replica_id >= 0)
+      return MergeFetcherTest::send(peer, std::move(request), std::move(done));
+    timers_.schedule(1, [done = std::move(done)]() mutable {
+      wire::FetchResponse denial;
+      denial.responses.emplace_back().partitions.emplace_back().error_code =
+          wire::ErrorCode::kTopicAuthorizationFailed;
+      done(PeerResponse(std::move(denial)));
+    });
+  }
+
   void diverge(const OffsetSet& lost_by_3, const OffsetSet& lost_by_1 = {6}) {
     brokers_[3] = std::make_unique<Broker>(3, clock_, timers_, *this);
     image_.replicas = {1, 2, 3};
@@ -278,6 +291,7 @@ class DeposedLeaderTest : public MergeFetcherTest, public ::testing::WithParamIn
 
   wire::Offset end_of_3_ = kEnd;  // broker 1 writes the rest alone, in another epoch
   bool is_zeroed_ = false;        // its segment at offset 6
+  bool may_read_topic_ = true;    // the brokers, by their ACLs
   std::map<wire::Offset, uint32_t> committed_;
 };
 
@@ -321,6 +335,28 @@ TEST_P(DeposedLeaderTest, TheLeaderWaitsForAnAbsentReplica) {
   EXPECT_EQ(served(1), static_cast<size_t>(kDivergence));
   cut_.clear();
   broker(3).become(image_);
+  expect_all_to_have_committed();
+}
+
+TEST_P(DeposedLeaderTest, AnUncleanLeaderDoesNotTakeADenialForMissingRecords) {
+  diverge({0});
+  may_read_topic_ = false;
+  cut_ = {3};
+  PartitionOptions options;
+  options.unclean_leader_election = true;
+  broker(1).partition->set_options(options);
+  elect(1, {1});
+  run(70);
+  EXPECT_EQ(served(1), 6U);
+  may_read_topic_ = true;
+  run(5);
+  EXPECT_EQ(served(1), static_cast<size_t>(kDivergence));
+}
+
+TEST_P(DeposedLeaderTest, WithAllReplicasTheLeaderNeedsNoRightToRead) {
+  diverge({6});
+  may_read_topic_ = false;
+  elect(1, {1});
   expect_all_to_have_committed();
 }
 
