@@ -130,6 +130,7 @@ bool check_cluster(const ZookeeperCluster& cluster, const Services& services,
   bool is_secured = false;
   for (const std::string& name : cluster.brokers) {
     const Variables& environment = services.at(name).environment;
+    is_secured = is_secured || !kafka_variable(environment, "AUTHORIZER_CLASS_NAME").empty();
     for (const char* variable :
          {"LISTENERS", "ADVERTISED_LISTENERS", "LISTENER_SECURITY_PROTOCOL_MAP"})
       is_secured =
@@ -137,9 +138,8 @@ bool check_cluster(const ZookeeperCluster& cluster, const Services& services,
   }
   if (!is_secured) return false;
   converted.warnings.push_back(
-      fmt::format("the controller at {} has no TLS and no logins, though the brokers have: whoever "
-                  "reaches that port can change "
-                  "topics, users and ACLs. Do not publish it",
+      fmt::format("the controller at {} has no TLS and no logins, and checks no ACLs: whoever "
+                  "reaches that port can change topics, users and ACLs. Do not publish it",
                   controller));
   return true;
 }

@@ -105,7 +105,7 @@ void give_broker_id(const Container& container, const Findings& findings,
 
 void join(const std::string& controllers, const std::string& cluster_id, Plan& plan) {
   ConfigSources& config = plan.config;
-  if (has_secured_listener(config)) {
+  if (has_secured_listener(config) || !config.value("authorizer.class.name").empty()) {
     plan.warnings.push_back(fmt::format(
         "the controller at {} has no TLS and no logins, whatever ZooKeeper had: whoever reaches "
         "that port can change topics, users and ACLs. Do not publish it, or use KRaft's variables "

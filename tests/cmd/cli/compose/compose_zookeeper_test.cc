@@ -143,6 +143,14 @@ TEST(ConvertZooKeeper, NamesThePublishedPortOfAnUnsecuredController) {
   EXPECT_THAT(warnings("ports: [2181]", "PLAINTEXT"), Not(tells));
 }
 
+TEST(ConvertZooKeeper, BrokersWithOnlyAclsCountAsSecured) {
+  const std::string acls =
+      "      KAFKA_AUTHORIZER_CLASS_NAME: kafka.security.authorizer.AclAuthorizer\n";
+  const Converted result = convert_beside_zookeeper(
+      "    ports: [2181]\n" + broker_service("k1", acls) + broker_service("k2", acls));
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("zoo: it publishes port 2181")));
+}
+
 TEST(ConvertZooKeeper, ScramUsersAreCreatedAtTheController) {
   const Converted result = convert_beside_zookeeper(broker_service("k") + R"(  users:
     image: confluentinc/cp-kafka

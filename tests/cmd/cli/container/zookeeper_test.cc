@@ -95,6 +95,15 @@ TEST_F(ZookeeperBroker, JoinsTheControllerThatTheScriptsFind) {
               HasSubstr("ZOOKEEPER:PLAINTEXT"));
 }
 
+TEST_F(ZookeeperBroker, WithAclsWarnsOfItsOpenController) {
+  findings_.controller = "zk2:2181";
+  findings_.cluster_id = "found";
+  const auto warns = Contains(HasSubstr("the controller at zk2:2181 has no TLS and no logins"));
+  EXPECT_THAT(container_.plan()->warnings, testing::Not(warns));
+  container_.environment["KAFKA_AUTHORIZER_CLASS_NAME"] = "kafka.security.authorizer.AclAuthorizer";
+  EXPECT_THAT(container_.plan()->warnings, warns);
+}
+
 TEST_F(ZookeeperBroker, SearchesOnlyWithoutData) {
   container_.add_data(kOwnDataDirectory, "any", 7);
   EXPECT_EQ(container_.planned("process.roles"), "broker,controller");
