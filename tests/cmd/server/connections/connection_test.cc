@@ -444,10 +444,12 @@ TEST_P(ConnectionTest, LimitsTheConnectionsOfOneAddress) {
 }
 
 TEST_P(ConnectionTest, ClosesTheIdle) {
-  start({.idle_ms_max = 1, .sweep_interval_ms = 1});
+  start({.sweep_interval_ms = 1});
   Client client = connect();
-  while (connections_->count() == 0) shard_.run_once(false);
-  while (connections_->count() > 0) shard_.run_once(true);
+  ASSERT_TRUE(eventually([&] { return count() == 1; }));
+  // Only now, or the connection could come and go within one turn.
+  connections_->set_limits({.idle_ms_max = 1, .sweep_interval_ms = 1});
+  ASSERT_TRUE(eventually([&] { return count() == 0; }));
   EXPECT_TRUE(client.closed_by_broker());
   EXPECT_EQ(connections_->refused(), 0u);
 }
@@ -458,7 +460,7 @@ TEST_P(ConnectionTest, ClosesAClientThatStopsInTheMiddleOfARequest) {
   client.send(big_endian(50) + std::string("\x00\x12\x00\x03", 4));
   ASSERT_TRUE(eventually([&] { return connections_->bytes_in() == 8; }));
   connections_->set_limits({.idle_ms_max = 5, .sweep_interval_ms = 1});
-  while (connections_->count() > 0) shard_.run_once(true);
+  ASSERT_TRUE(eventually([&] { return count() == 0; }));
   EXPECT_TRUE(client.closed_by_broker());
   EXPECT_EQ(connections_->refused(), 1u);
 }
