@@ -11,7 +11,7 @@ PAGES = ('README.md', 'docs/reference/performance.md')
 def stale(root: Path) -> Iterator[str]:
     version = re.findall(r'project\(odradek VERSION (\S+)', (root / 'CMakeLists.txt').read_text())[0]
     for page in PAGES:
-        for command, figures in re.findall(r'(?s)<!-- figures: written by (.*?) -->(.*?)<!-- end', (root / page).read_text(encoding='utf-8')):
+        for command, figures in re.findall(r'(?s)<!-- figures: (?:written by|copied from) (.*?) -->(.*?)<!-- end', (root / page).read_text(encoding='utf-8')):
             if (found := set(re.findall(r'Odradek (\d+\.\d+\.\d+)', figures))) != {version}:
                 yield f'{page} has figures of {", ".join(sorted(found)) or "no version"}, not of {version}. Run {command}'
     for row in (line.split('\t') for line in (root / 'compat/results.tsv').read_text().splitlines() if not line.startswith('#')):

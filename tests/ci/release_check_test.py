@@ -22,6 +22,11 @@ class ReleaseCheck(unittest.TestCase):
     def results_with_logs_in(self, folder):
         return Results(self.home / 'results.tsv', self.home / folder, lambda step: self.code.get(step.name, 'first'))
 
+    def write(self, files):
+        for name, text in files.items():
+            (self.home / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.home / name).write_text(text)
+
     def step(self, name, script='true'):
         return Step(name, ['sh', '-c', f'echo {name} >>{self.home}/ran; {script}'])
 
@@ -71,7 +76,10 @@ class ReleaseCheck(unittest.TestCase):
         files = {page: '<!-- figures: written by bench -->\nOdradek 1.2.0 and Apache Kafka 4.4.0\n<!-- end of figures -->' for page in PAGES}
         files['compat/results.tsv'] = '# header\na\todradek\t1\t0\t5\t1.2.0\na\tapache\t1\t0\t5\t4.4.0\n'
         for version, count in (('1.2.0', 0), ('1.3.0', 3)):
-            for name, text in {**files, 'CMakeLists.txt': f'project(odradek VERSION {version} LANGUAGES CXX)'}.items():
-                (self.home / name).parent.mkdir(parents=True, exist_ok=True)
-                (self.home / name).write_text(text)
+            self.write({**files, 'CMakeLists.txt': f'project(odradek VERSION {version} LANGUAGES CXX)'})
             self.assertEqual(len(list(stale(self.home))), count)
+
+    def test_figures_that_were_copied_by_hand_are_checked_too(self):
+        files = {page: '<!-- figures: copied from scale -->\nOdradek 1.2.0\n<!-- end of scale figures -->' for page in PAGES}
+        self.write({**files, 'compat/results.tsv': '', 'CMakeLists.txt': 'project(odradek VERSION 1.3.0 LANGUAGES CXX)'})
+        self.assertEqual(list(stale(self.home)), [f'{page} has figures of 1.2.0, not of 1.3.0. Run scale' for page in PAGES])
