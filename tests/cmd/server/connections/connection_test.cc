@@ -444,11 +444,11 @@ TEST_P(ConnectionTest, LimitsTheConnectionsOfOneAddress) {
 }
 
 TEST_P(ConnectionTest, ClosesTheIdle) {
-  start({.sweep_interval_ms = 1});
+  // From the start: the config is read-only, and a sweep that is already planned keeps its time.
+  start({.idle_ms_max = 1, .sweep_interval_ms = 1});
   Client client = connect();
-  ASSERT_TRUE(eventually([&] { return count() == 1; }));
-  // Only now, or the connection could come and go within one turn.
-  connections_->set_limits({.idle_ms_max = 1, .sweep_interval_ms = 1});
+  // Not count(): the connection may come and go within one turn.
+  ASSERT_TRUE(eventually([&] { return connections_->accepted() == 1; }));
   ASSERT_TRUE(eventually([&] { return count() == 0; }));
   EXPECT_TRUE(client.closed_by_broker());
   EXPECT_EQ(connections_->refused(), 0u);
