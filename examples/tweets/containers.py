@@ -57,6 +57,8 @@ class Containers:
 
     def exit_code(self, name):
         """None while it runs."""
+        if name == 'outside':
+            return self.outside.poll()
         state = run('podman', 'inspect', '--format', '{{.State.Status}} {{.State.ExitCode}}', self.container(name)).split()
         return int(state[1]) if state[0] == 'exited' else None
 

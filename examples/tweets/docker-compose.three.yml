@@ -48,14 +48,6 @@ services:
       KAFKA_NODE_ID: 3
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://broker-3:19092,HOST://localhost:9094
 
-  producer-2.11:
-    <<: *client
-    command: producer-2.11 broker-1:19092,broker-2:19092,broker-3:19092 0 3000 150 /data/acked-2.11
-
-  producer-3:
-    <<: *client
-    command: producer-3 broker-1:19092,broker-2:19092,broker-3:19092 3000 3000 150 /data/acked-3
-
   store-1.4.7:
     <<: *client
     command: store-1.4.7 one broker-1:19092,broker-2:19092,broker-3:19092 /data/tweets.sqlite
@@ -67,3 +59,12 @@ services:
   shout:
     <<: *client
     command: shout shouter broker-1:19092,broker-2:19092,broker-3:19092
+
+  # Last, because they send for only 20 s, and a slow machine takes seconds to start each container.
+  producer-2.11:
+    <<: *client
+    command: producer-2.11 broker-1:19092,broker-2:19092,broker-3:19092 0 3000 150 /data/acked-2.11
+
+  producer-3:
+    <<: *client
+    command: producer-3 broker-1:19092,broker-2:19092,broker-3:19092 3000 3000 150 /data/acked-3

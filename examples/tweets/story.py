@@ -21,6 +21,7 @@ import hosts
 TWEETS = 6000  # of both producers
 PATIENCE_SECONDS = 180
 CONSUMERS = ('one', 'two', 'outside')
+CONSUMER_PROGRAMS = ('store-1.4.7', 'store-3.0.12', 'outside', 'shout')
 PRODUCERS = ('producer-2.11', 'producer-3')
 
 
@@ -28,11 +29,11 @@ class Failure(Exception):
     pass
 
 
-def wait_until(what, condition, world):
+def wait_until(what, condition):
     give_up = time.monotonic() + PATIENCE_SECONDS
     while not condition():
         if time.monotonic() > give_up:
-            raise Failure('after %d s still not: %s\n%s' % (PATIENCE_SECONDS, what, world.logs()))
+            raise Failure('after %d s still not: %s' % (PATIENCE_SECONDS, what))
         time.sleep(0.2)
 
 
@@ -91,7 +92,15 @@ def shouted(bootstrap):
     return len(wanted), sum(got.values()), sum(count - 1 for count in got.values()), len(wanted - set(got))
 
 
+def check_consumers_run(world):
+    """The balance does not show a consumer that has crashed, because the others take over its partitions."""
+    for name in CONSUMER_PROGRAMS:
+        if (code := world.exit_code(name)) is not None:
+            raise Failure('%s has ended with exit code %d' % (name, code))
+
+
 def kill_and_start_again(world, names, pause_seconds):
+    check_consumers_run(world)
     for name in names:
         world.kill(name)
     print('killed: %s' % ', '.join(names), flush=True)
@@ -102,19 +111,21 @@ def kill_and_start_again(world, names, pause_seconds):
 
 def tell(world, balance):
     world.up()
-    wait_until('a third is stored', lambda: len(balance.stored()) > TWEETS / 3, world)
+    wait_until('each consumer has stored a tweet', lambda: set(balance.stored_by()) == set(CONSUMERS))
+    wait_until('a third is stored', lambda: len(balance.stored()) > TWEETS / 3)
     kill_and_start_again(world, [random.choice(world.brokers)], 1)
-    wait_until('a half is stored', lambda: len(balance.stored()) > TWEETS / 2, world)
+    wait_until('a half is stored', lambda: len(balance.stored()) > TWEETS / 2)
     kill_and_start_again(world, ['store-1.4.7', 'shout'], 2)
     for name in PRODUCERS:
-        wait_until('%s has ended' % name, lambda name=name: world.exit_code(name) is not None, world)
+        wait_until('%s has ended' % name, lambda name=name: world.exit_code(name) is not None)
         if world.exit_code(name) != 0:
-            raise Failure('%s: %s\n%s' % (name, world.exit_code(name), world.logs()))
-    wait_until('all is stored', lambda: set(balance.acknowledged()) <= set(balance.stored()), world)
+            raise Failure('%s has ended with exit code %d' % (name, world.exit_code(name)))
+    wait_until('all is stored', lambda: set(balance.acknowledged()) <= set(balance.stored()))
     in_topic, out, repeated, missing = 0, -1, 0, 0
     give_up = time.monotonic() + PATIENCE_SECONDS
     while (missing or out < in_topic) and time.monotonic() < give_up:
         in_topic, out, repeated, missing = shouted(world.bootstrap_here)
+    check_consumers_run(world)
     return in_topic, out, repeated, missing
 
 
@@ -127,7 +138,8 @@ def close_the_books(balance, in_topic, out, repeated, missing):
     print('sent again by the producers and left out: %d' % len(balance.query('SELECT number FROM repeated')))
     print('produced %d, stored %d, duplicates %d, lost %d' % (len(acknowledged), len(stored), duplicates, lost))
     print('shouted exactly once: of %d records %d, duplicates %d, lost %d' % (in_topic, out, repeated, missing))
-    return len(acknowledged) == TWEETS and set(shares) == set(CONSUMERS) and not (duplicates or lost or repeated or missing)
+    if len(acknowledged) != TWEETS or duplicates or lost or repeated or missing:
+        raise Failure('expected %d tweets, none of them lost or duplicated' % TWEETS)
 
 
 def main():
@@ -139,8 +151,10 @@ def main():
     balance = Balance(data)
     started = time.monotonic()
     try:
-        kept = close_the_books(balance, *tell(world, balance))
+        close_the_books(balance, *tell(world, balance))
+        kept = True
     except Failure as failure:
+        print(world.logs())
         print(failure)
         kept = False
     finally:

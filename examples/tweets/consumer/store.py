@@ -10,11 +10,14 @@ import signal
 import sqlite3
 import sys
 import threading
+import time
 
 from kafka import ConsumerRebalanceListener, KafkaConsumer
 from kafka.coordinator.assignors.range import RangePartitionAssignor
+from kafka.errors import KafkaError
 
 TOPIC, GROUP = 'tweets', 'storers'
+RETRY_SECONDS = 120
 SCHEMA = '''
 CREATE TABLE IF NOT EXISTS tweets (number INTEGER PRIMARY KEY, user TEXT, text TEXT, stored_by TEXT, stored_at TEXT);
 CREATE TABLE IF NOT EXISTS offsets (topic TEXT, partition INTEGER, next INTEGER, PRIMARY KEY (topic, partition));
@@ -85,17 +88,30 @@ class GoOnFromDatabase(ConsumerRebalanceListener):
         print('%s has %s' % (self.store.name, sorted(partition.partition for partition in assigned)), flush=True)
 
 
+def with_retries(call, **arguments):
+    """While no broker runs, kafka-python raises retriable errors: 1.4.7 from the constructor, and 3.0.12 also from poll()."""
+    deadline = time.monotonic() + RETRY_SECONDS
+    while True:
+        try:
+            return call(**arguments)
+        except KafkaError as error:
+            if not error.retriable or time.monotonic() > deadline:
+                raise
+            print('%s: trying again' % error, flush=True)
+            time.sleep(0.5)
+
+
 def main():
     name, bootstrap, path = sys.argv[1:]
     signal.signal(signal.SIGTERM, stop)
     store = Store(path, name)
-    consumer = KafkaConsumer(bootstrap_servers=bootstrap, group_id=GROUP, client_id=name, enable_auto_commit=False,
-                             auto_offset_reset='earliest', session_timeout_ms=6000, heartbeat_interval_ms=1000,
-                             max_poll_records=100, partition_assignment_strategy=[RangePartitionAssignor])
+    consumer = with_retries(KafkaConsumer, bootstrap_servers=bootstrap, group_id=GROUP, client_id=name, enable_auto_commit=False,
+                            auto_offset_reset='earliest', session_timeout_ms=6000, heartbeat_interval_ms=1000,
+                            max_poll_records=100, partition_assignment_strategy=[RangePartitionAssignor])
     consumer.subscribe([TOPIC], listener=GoOnFromDatabase(consumer, store))
     try:
         while True:
-            for partition, messages in consumer.poll(timeout_ms=500).items():
+            for partition, messages in with_retries(consumer.poll, timeout_ms=500).items():
                 store.add(partition.partition, messages)
                 consumer.commit_async()
     except Stopped:
