@@ -10,7 +10,7 @@ RUN = Path(__file__).resolve().parents[2] / '.ci/run'
 STAGES = '''
 FIRST="flaky" SIDE_BY_SIDE="partial" LAST="plain last" PLACES=1 TRIED_TWICE="flaky"
 limit() { echo 60; }
-stage_flaky() { [[ -e tried ]] || { touch tried; false; }; }
+stage_flaky() { [[ -e tried ]] || { touch tried; echo "no broker"; false; }; }
 stage_partial() { echo "NOT RUN: no namespaces"; }
 stage_plain() { [[ -z ${BROKEN:-} ]]; }
 stage_last() { true; }
@@ -18,13 +18,16 @@ stage_last() { true; }
 
 
 class LastLines(unittest.TestCase):
-    def run_ci(self, **variables):
-        """The exit code, and the lines below the table."""
+    def run_script(self, **variables):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory())) / '.ci'
         folder.mkdir()
         shutil.copy(RUN, folder)
         (folder / 'stages').write_text(STAGES)
-        run = subprocess.run(['bash', folder / 'run'], env={'PATH': os.environ['PATH'], **variables}, capture_output=True, text=True, check=False)
+        return subprocess.run(['bash', folder / 'run'], env={'PATH': os.environ['PATH'], **variables}, capture_output=True, text=True, check=False)
+
+    def run_ci(self, **variables):
+        """The exit code, and the lines below the table."""
+        run = self.run_script(**variables)
         return run.returncode, run.stdout.rpartition('\nall ')[2].splitlines()[1:] or run.stderr
 
     def test_a_green_run_names_its_gaps(self):
@@ -33,6 +36,9 @@ class LastLines(unittest.TestCase):
     def test_a_failure_names_what_it_kept_from_running(self):
         self.assertEqual(self.run_ci(BROKEN='yes'), (1, [
             'not run in partial: no namespaces', 'not run: last', 'failed, and not tried again: flaky', '1 passed, 1 failed']))
+
+    def test_the_end_of_a_failed_try_stands_above_the_table(self):
+        self.assertIn('--- flaky has failed with these last lines:\nno broker\n\nstage ', self.run_script().stdout)
 
     def test_stages_that_were_not_chosen_are_named(self):
         self.assertEqual(self.run_ci(CI_STAGES='plain'), (0, ['not run: flaky partial last', '1 passed, 0 failed']))
