@@ -69,6 +69,14 @@ class ConnectionTest : public testing::TestWithParam<size_t> {
   void turn(int times = 20) {
     for (int i = 0; i < times; ++i) shard_.run_once(false);
   }
+  // Two round trips through each shard, which take new connections in turn.
+  void let_all_shards_read() {
+    for (size_t i = 0; i < 2 * GetParam(); ++i) {
+      Client client = connect();
+      client.send(api_versions_request(0, 1));
+      EXPECT_EQ(client.receive_correlation_id(), 1);
+    }
+  }
   // Turns until it holds; false if it does not for seconds.
   template <typename Condition>
   bool eventually(Condition holds) {
@@ -315,17 +323,22 @@ TEST_P(ConnectionTest, LargeRequestsThatComeTogetherAllArrive) {
 }
 
 TEST_P(ConnectionTest, WhoSendsNothingOfWhatItAnnouncedLosesItsPlaceToOthers) {
-  start(
-      {.request_memory_max = 256 * 1024, .stalled_when_short_ms_max = 50, .sweep_interval_ms = 1});
+  ConnectionLimits limits{.request_memory_max = 256 * 1024, .sweep_interval_ms = 1};
+  start(limits);
   std::vector<std::unique_ptr<Client>> silent;
   for (int i = 0; i < 5; ++i) {
     silent.push_back(std::make_unique<Client>(shard_, listener_->port()));
     silent.back()->send(large_request(1, 1024 * 1024).substr(0, 60'000));
     turn(5);
   }
+  let_all_shards_read();
   Client client = connect();
   const std::string request = large_request(7, 500 * 1024);
-  size_t sent = 0;
+  size_t sent = client.try_to_send(request);
+  let_all_shards_read();
+  // Only now that the client is last in the queue: on a busy machine it stalls that long, too.
+  limits.stalled_when_short_ms_max = 50;
+  connections_->set_limits(limits);
   EXPECT_TRUE(eventually([&] {
     sent += client.try_to_send(std::string_view(request).substr(sent));
     return sent == request.size();

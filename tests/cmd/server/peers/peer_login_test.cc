@@ -96,6 +96,8 @@ TEST_F(PeerLoginTest, ALoginThatWaitsDoesNotBlockTheShard) {
 
 TEST_F(PeerLoginTest, TheSetupTimeoutDoublesUpToItsLimit) {
   FakeNode silent([](const auto&, auto&) { return std::optional(std::vector<wire::Bytes>()); });
+  // Both, as the config sets them: on a busy machine the time may be up before the handshake.
+  options_.channel.connection.connect_timeout_ms = 10;
   options_.channel.connection.handshake_timeout_ms = 10;
   options_.channel.connection.setup_timeout_max_ms = 30;
   for (const char* const time : {" within 10 ms", " within 20 ms", " within 30 ms"})
