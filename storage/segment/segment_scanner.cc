@@ -52,6 +52,8 @@ wire::Result<std::optional<LogEntry>> read_log_entry(std::span<const uint8_t> by
     return std::optional(entry);
   }
   if (bytes.size() < wire::kBatchHeaderSize) return std::optional<LogEntry>();
+  if (entry.size < static_cast<int64_t>(wire::kBatchHeaderSize))
+    return wire::Error{wire::ErrorCode::kCorruptMessage, "a batch is smaller than its header"};
   const auto header =
       wire::RecordBatchView::trusted(wire::Bytes::unowned(bytes.first(wire::kBatchHeaderSize)));
   if (header.last_offset_delta() < 0) {

@@ -82,6 +82,31 @@ TEST_F(RecoveryTest, WhereOnlyTheProcessDiedTheLastBatchIsCheckedAndTheOthersHea
   EXPECT_EQ(open_again()->log_end_offset(), second_);
 }
 
+// No checksum covers the length, and it may be less than that of a header.
+TEST_F(RecoveryTest, ALogOpensWithAnyWrongLengthOfABatch) {
+  auto log = open();
+  for (int i = 0; i < 3; ++i) append(*log, {.value_size = 20});
+  const auto batch_size = static_cast<size_t>(log->size_bytes() / 3);
+  ASSERT_TRUE(log->close().ok());
+  log.reset();
+  const std::string whole(read_file(files_, path(0, kLogSuffix))->view());
+  LogOpen after_kill = how();
+  after_kill.nothing_lost = true;
+  for (const LogOpen& start : {after_kill, how(), how(/*clean=*/true, 3)}) {
+    for (size_t batch = 0; batch < 3; ++batch) {
+      for (int length = 0; length <= UINT8_MAX; ++length) {
+        std::string damaged = whole;
+        damaged[batch * batch_size + wire::kLogOverhead - 1] = static_cast<char>(length);
+        for (const auto& name : names()) ASSERT_TRUE(files_.remove(start.path + "/" + name).ok());
+        put(path(0, kLogSuffix), damaged);
+        const auto opened = Log::open(*directory_, start);
+        ASSERT_TRUE(opened.ok()) << "length " << length << ": " << opened.error().detail;
+        ASSERT_GE((*opened)->log_end_offset(), batch) << "length " << length;
+      }
+    }
+  }
+}
+
 // Entries of what was cut off are not left in the file for a recovery to believe.
 TEST_F(RecoveryTest, AnIndexThatATruncationMadeTooLongIsWrittenWithTheNextCheckpoint) {
   options_.segment_bytes = 100'000;
