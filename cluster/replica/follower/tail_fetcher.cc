@@ -35,6 +35,14 @@ bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReas
          (data.error_code == ErrorCode::kFencedLeaderEpoch && reason == TailReason::kHandOver);
 }
 
+// The next read may succeed, or the source may restart, so it gets as much time as a silent one.  For an
+// incomplete log ReplicaSet asks again by itself, and refuses produce requests meanwhile.
+bool waits_for_disk(const storage::Log& log, const wire::FetchResponse::PartitionData& source,
+                    TailReason reason) {
+  return source.error_code == ErrorCode::kKafkaStorageError && reason == TailReason::kCrash &&
+         !log.markers().is_incomplete();
+}
+
 // For an empty log that has named no epoch by which the source could find a divergence.  Without an
 // unclean election, a log does not diverge below its high watermark.
 bool may_have_diverged(const storage::Log& log, const wire::FetchResponse::PartitionData& source) {
@@ -247,6 +255,7 @@ TailFetcher::Next TailFetcher::take(const Key& key, Tail& tail,
   if (follower == nullptr) return Next::kGiveUp;
   if (has_other_metadata(data, tail.reason) || data.error_code == ErrorCode::kOffsetNotAvailable)
     return Next::kFetchLater;
+  if (waits_for_disk(*tail.partition->log(), data, tail.reason)) return Next::kFetchLater;
   tail.has_answered = true;
   tail.is_source_whole &= data.last_stable_offset != kOfIncompleteLog;
   // Otherwise another source was quicker.

@@ -69,6 +69,35 @@ TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   EXPECT_EQ(broker(2).end(), 3);
 }
 
+TEST_F(HandoverTest, AfterACrashAFailedReadOfTheOtherReplicaIsRetried) {
+  broker(1).become(image_);
+  for (int i = 0; i < 5; ++i) broker(1).partition->log()->sweep();
+  broker(1).files.intercept([](std::string_view operation, const std::string&) -> wire::Status {
+    if (operation != "read") return {};
+    return wire::Error{ErrorCode::kKafkaStorageError, "Input/output error"};
+  });
+  broker(2).partition->prepare_to_lead(image_);
+  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
+                               [this](const auto&) { broker(2).become(image_); });
+  settle(1'000);
+  EXPECT_FALSE(broker(2).partition->is_leader());
+  broker(1).files.intercept(nullptr);
+  settle(1'000);
+  EXPECT_TRUE(broker(2).partition->is_leader());
+  EXPECT_EQ(broker(2).end(), 3);
+}
+
+TEST_F(HandoverTest, AfterACrashAnOfflineReplicaIsAwaitedAsLongAsASilentOne) {
+  broker(1).partition->take_offline();
+  broker(2).partition->prepare_to_lead(image_);
+  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
+                               [this](const auto&) { broker(2).become(image_); });
+  settle(4'900);
+  EXPECT_FALSE(broker(2).partition->is_leader());
+  settle(200);
+  EXPECT_TRUE(broker(2).partition->is_leader());
+}
+
 TEST_F(HandoverTest, ABatchWithADamagedEpochEndsTheCopy) {
   broker(1).become(image_);
   const wire::Bytes raised =
