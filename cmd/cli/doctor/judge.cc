@@ -325,7 +325,7 @@ std::vector<Verdict> judge(const Findings& findings) {
   if (!findings.login_error.empty()) {
     verdicts.push_back({Trouble::kWrongProtocol, findings.login_error,
                         "compare the client's sasl.* and ssl.* with what the listener wants; the "
-                        "broker's log names who was refused"});
+                        "broker's log says why the login failed"});
     return verdicts;
   }
   if (findings.closed_on_metadata) {
