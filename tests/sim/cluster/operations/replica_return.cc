@@ -40,6 +40,10 @@ class ReplicaReturn final : public Operation {
   void bring_back(const ChosenPartition& partition, const std::vector<wire::NodeId>& home) {
     // A topic of the same name may have another number of replicas.
     if (world_.is_healed || world_.history.deleted_topics.contains(partition.key.topic)) return;
+    // A broker stays in sync for some time after it has lost its disk.  As the only replica it would
+    // lose the partition, as in Apache Kafka.
+    if (home.size() == 1 && supervisor_.hides_data_loss())
+      return after(100, [this, partition, home] { bring_back(partition, home); });
     reassign(partition, home, [this, partition](bool succeeded) {
       returns_ += succeeded ? 1 : 0;
       elect(partition, kElections);
