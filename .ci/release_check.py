@@ -50,6 +50,7 @@ def all_steps() -> list[Step]:
     return [
         Step('tsan', ['./dev', 'test', '--tsan'], UNIT_TESTS),
         Step('debug', ['./dev', 'test', '--debug'], UNIT_TESTS),
+        Step('sim', ['./dev', 'sim', '--clusters', '10000', '1', '--keep-going'], ('tests/sim',)),
         Step('prove', ['./dev', 'sim', '--prove'], ('tests/sim',)),
         Step('disks', ['./dev', 'cluster', 'disks'], ('tests/cluster_of_three',)),
         *(Step(f'platforms:{name}', ['./dev', 'platforms', name], ('tests/platforms', '.ci/packages')) for name in platforms),
