@@ -39,8 +39,10 @@ bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReas
 // incomplete log ReplicaSet asks again by itself, and refuses produce requests meanwhile.
 bool waits_for_disk(const storage::Log& log, const wire::FetchResponse::PartitionData& source,
                     TailReason reason) {
-  return source.error_code == ErrorCode::kKafkaStorageError && reason == TailReason::kCrash &&
-         !log.markers().is_incomplete();
+  if (reason != TailReason::kCrash || log.markers().is_incomplete()) return false;
+  // A broker whose log directory was offline at its start has not opened the partition.
+  return source.error_code == ErrorCode::kKafkaStorageError ||
+         source.error_code == ErrorCode::kNotLeaderOrFollower;
 }
 
 // For an empty log that has named no epoch by which the source could find a divergence.  Without an

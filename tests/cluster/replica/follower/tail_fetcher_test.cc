@@ -87,8 +87,16 @@ TEST_F(HandoverTest, AfterACrashAFailedReadOfTheOtherReplicaIsRetried) {
   EXPECT_EQ(broker(2).end(), 3);
 }
 
-TEST_F(HandoverTest, AfterACrashAnOfflineReplicaIsAwaitedAsLongAsASilentOne) {
-  broker(1).partition->take_offline();
+class UnavailableSourceTest : public HandoverTest,
+                              public ::testing::WithParamInterface<ErrorCode> {};
+
+INSTANTIATE_TEST_SUITE_P(Errors, UnavailableSourceTest,
+                         ::testing::Values(ErrorCode::kKafkaStorageError,
+                                           ErrorCode::kNotLeaderOrFollower));
+
+TEST_P(UnavailableSourceTest, AfterACrashItIsAwaitedAsLongAsASilentOne) {
+  broker(1).fetchers.unfollow(*broker(1).partition);
+  broker(1).partition->close(GetParam());
   broker(2).partition->prepare_to_lead(image_);
   broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
                                [this](const auto&) { broker(2).become(image_); });
