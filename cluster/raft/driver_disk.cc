@@ -117,7 +117,8 @@ wire::Error with_advice_on_damage(wire::Error error) {
   error.detail +=
       ". The file is unchanged. Restore it from a backup, or copy the metadata log of another "
       "node. To start without the later metadata, truncate the file at that byte and remove the "
-      "file *.synced: the logs of later topics are then set aside";
+      "file *.synced: the logs of later topics are then set aside, and new records can be lost. "
+      "First read docs/operate/recover.md#restore-controllers-from-a-backup";
   return error;
 }
 
