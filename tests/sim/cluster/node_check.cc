@@ -15,6 +15,23 @@ namespace {
 
 constexpr wire::DurationMs kListIntervalMs = 20;
 
+// On a busy partition such a follower soon lags and is removed, so a look at the end would miss it.
+void check_no_offline_follower_in_sync(History& history,
+                                       const cluster::metadata::MetadataImage& image,
+                                       wire::NodeId node) {
+  const auto* const broker = image.broker(node);
+  if (broker == nullptr) return;
+  for (const auto& [id, topic] : image.topics().by_id()) {
+    for (wire::PartitionIndex index = 0; index < std::ssize(topic->partitions); ++index) {
+      const auto& partition = *topic->partition(index);
+      if (partition.has_leader() && partition.leader != node && partition.is_in_sync(node) &&
+          !broker->has_online_dir(partition.directory(node)))
+        history.fail("{}-{}: node {} is in sync, and has no log that works", topic->name, index,
+                     node);
+    }
+  }
+}
+
 }  // namespace
 
 NodeCheck::NodeCheck(SimWorld& world, SimDisks& disks) : world_(world), disks_(disks) {
@@ -97,6 +114,7 @@ void NodeCheck::list_replicas(SimNode& node, Node& known) {
   cluster::replica::ReplicaSet& replicas = *node.services().records.replicas;
   count_states(replicas, known);
   look_at_new_topics(node, known);
+  check_no_offline_follower_in_sync(world_.history, image, node.id());
   // A replica that leaves and comes back is another.
   std::erase_if(known.replicas, [&](const auto& entry) {
     const auto& [key, replica] = entry;
