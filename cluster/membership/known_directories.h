@@ -33,7 +33,7 @@ wire::Result<KnownDirectories> parse_known_directories(std::string_view text,
                                                        const std::string& path);
 
 // For directories without that file: the ids in the broker's last registration, as far as the metadata log
-// in `metadata_directory` has it.  Reads the whole log, and changes nothing.
+// in `metadata_directory` has it.  Changes nothing.
 wire::Result<std::vector<wire::Uuid>> registered_directories(storage::FileSystem& files,
                                                              const std::string& metadata_directory,
                                                              wire::NodeId broker);

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_layers.h"
+#include "cluster/membership/stored_features.h"
 #include "cluster/options/replica_options.h"
 #include "cmd/server/node/config_timer.h"
 #include "cmd/server/node/state_directory.h"
@@ -55,6 +56,8 @@ cluster::config::Layers NodeStorage::layers() const {
 // --- Start and stop ------------------------------------------------------------------------------
 
 wire::Status NodeStorage::open() {
+  if (auto checked = cluster::check_stored_features(storage_.files, config_); !checked.ok())
+    return metadata_open_failure(config_, checked.error());
   auto identity = read_or_format(storage_.files, config_, storage_.random);
   if (!identity.ok()) return identity.error();
   identity_ = *std::move(identity);
