@@ -10,6 +10,7 @@
 #include "cluster/config/config_text.h"
 #include "cluster/config/releases.h"
 #include "cluster/config/validation/value_rules.h"
+#include "cluster/metadata/tiered_topics.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/text.h"
 
@@ -148,11 +149,20 @@ Status check_streams_configs(const ConfigMap& configs) {
                   assignor->first, wire::java_trim(assignor->second)));
 }
 
+// In a mixed cluster, Apache Kafka's brokers rely on the controller for this rule (KIP-950).
+Status check_remote_records_stay(const ConfigMap& configs, const ConfigMap& existing) {
+  if (!metadata::is_tiered(existing) || metadata::is_tiered(configs) ||
+      metadata::is_set_to_true(configs, "remote.log.delete.on.disable"))
+    return {};
+  return invalid_config(
+      "Without remote.storage.enable=true the topic loses its records in tiered storage. To delete "
+      "them, also set remote.log.delete.on.disable=true.");
+}
+
 }  // namespace
 
 Status TableConfigValidator::validate(const ConfigResource& resource, const ConfigMap& configs,
                                       const ConfigMap& existing) const {
-  (void)existing;  // only tiered storage asks what was, and that is refused as a whole
   switch (resource.type) {
     case ConfigResourceType::kTopic:
       if (resource.name.empty()) {
@@ -161,6 +171,7 @@ Status TableConfigValidator::validate(const ConfigResource& resource, const Conf
       if (auto problem = metadata::invalid_topic_name(resource.name)) {
         return Error{ErrorCode::kInvalidTopicException, *std::move(problem)};
       }
+      if (Status kept = check_remote_records_stay(configs, existing); !kept.ok()) return kept;
       return validate_topic(configs);
     case ConfigResourceType::kBroker:
       return check_broker_name(resource.name);
@@ -206,9 +217,7 @@ Status TableConfigValidator::validate_topic(const ConfigMap& configs) const {
                     "max.compaction.lag.ms ({})",
                     least, most));
   }
-  const auto remote = configs.find("remote.storage.enable");
-  if (remote != configs.end() &&
-      config::to_bool(*parse_value(*find_config(Scope::kTopic, remote->first), remote->second))) {
+  if (metadata::is_tiered(configs)) {
     return invalid_config(
         "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with "
         "remote log storage.");

@@ -113,5 +113,20 @@ TEST(TableConfigValidator, ClientMetricsMatchWhatClientsTell) {
   EXPECT_FALSE(validator.is_list(metadata::ConfigResourceType::kClientMetrics, "metrics"));
 }
 
+TEST(TableConfigValidator, EndsTieringOnlyWithConsentToDeleteTheRemoteRecords) {
+  const config::BrokerConfig config = single_node_config();
+  const TableConfigValidator validator(config);
+  const auto accepts = [&](const metadata::ConfigMap& configs) {
+    return validator
+        .validate({metadata::ConfigResourceType::kTopic, "ledger"}, configs,
+                  {{"remote.storage.enable", "true"}})
+        .ok();
+  };
+  EXPECT_FALSE(accepts({}));
+  EXPECT_FALSE(accepts({{"remote.storage.enable", "false"}}));
+  EXPECT_TRUE(
+      accepts({{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}}));
+}
+
 }  // namespace
 }  // namespace cluster::options
