@@ -12,6 +12,7 @@
 #include "storage/directory/synced_mark.h"
 #include "storage/manager/log_directories_state.h"
 #include "wire/base/log.h"
+#include "wire/base/text.h"
 
 namespace storage {
 
@@ -81,6 +82,9 @@ wire::Result<std::unique_ptr<LogDirectories>> LogDirectories::open(StorageServic
     }
   }
   if (online == nullptr) return last_directory_failure(*result->directories_.front());
+  result->ignores_case_ = std::ranges::all_of(result->states_, [](const auto& each) {
+    return each->ignores_case || !each->directory->online();
+  });
   result->previous_broker_epoch_ = epochs.size() == 1 ? *epochs.begin() : -1;
   return result;
 }
@@ -110,6 +114,8 @@ wire::Status LogDirectories::open_directory(const std::string& path) {
     raw->checkpoints.write(std::move(done));
   });
   if (usable) {
+    state->ignores_case =
+        services_.files.exists(join_path(path, wire::to_upper(kMetaPropertiesFile)));
     // The flag stays until load(): a start that ends before it has changed no log.
     if (const auto epoch = read_clean_shutdown_flag(services_.files, path)) {
       state->clean = epoch->has_value();
@@ -239,7 +245,29 @@ void LogDirectories::on_directory_failed(wire::Callback<void(LogDirectory&)> lis
   failure_listener_ = std::move(listener);
 }
 
-LogDirectory* LogDirectories::emptiest() const {
+wire::Status LogDirectories::check_name_is_free(const LogDirectory& directory,
+                                                const TopicPartition& name) const {
+  if (!state_of(directory).ignores_case) return {};
+  const auto taken_by = [&](std::string_view other) {
+    return wire::Error{
+        ErrorCode::kInvalidTopicException,
+        fmt::format("the disk of {} ignores case, so {} would share the folder of {}. Use another "
+                    "topic name, or move one of the replicas to another disk or broker",
+                    directory.path(), name.to_string(), other)};
+  };
+  if (wire::equals_ignore_case(name.to_string(), kMetadataLogDirectory))
+    return taken_by(kMetadataLogDirectory);
+  // A future log counts, because its promotion takes the name.
+  for (const Log* const log : open_logs(&directory)) {
+    const TopicPartition& other = log->name();
+    if (other.partition == name.partition && other.topic != name.topic &&
+        wire::equals_ignore_case(other.topic, name.topic))
+      return taken_by(other.to_string());
+  }
+  return {};
+}
+
+LogDirectory* LogDirectories::emptiest(const TopicPartition& name) const {
   absl::flat_hash_map<const LogDirectory*, size_t> counts;
   for (const auto& [each, log] : logs_) ++counts[&log->directory()];
   const auto rank = [&counts](const LogDirectory* each) {
@@ -248,7 +276,7 @@ LogDirectory* LogDirectories::emptiest() const {
   LogDirectory* best = nullptr;
   LogDirectory* first = nullptr;
   for (const auto& each : directories_) {
-    if (!each->online()) continue;
+    if (!each->online() || !check_name_is_free(*each, name)) continue;
     if (first == nullptr) first = each.get();
     if (each->cordoned()) continue;
     if (best == nullptr || rank(each.get()) < rank(best)) best = each.get();
@@ -264,15 +292,20 @@ wire::Result<Log*> LogDirectories::create(const TopicPartition& name, wire::Uuid
     return wire::Error{ErrorCode::kKafkaStorageError, name.to_string() + " is there already"};
   }
   wire::Error error{ErrorCode::kKafkaStorageError, "no log directory is online"};
-  if (directory == nullptr || !directory->online()) directory = emptiest();
+  if (directory == nullptr || !directory->online() || !check_name_is_free(*directory, name))
+    directory = emptiest(name);
   // Each failure takes one directory offline.
-  for (; directory != nullptr; directory = emptiest()) {
+  for (; directory != nullptr; directory = emptiest(name)) {
     auto log = create_in(*directory, {.name = name,
                                       .path = join_path(directory->path(), name.to_string()),
                                       .options = options,
                                       .topic_id = topic_id});
     if (log) return (logs_[name] = std::move(*log)).get();
     error = log.error();
+  }
+  for (const auto& each : directories_) {
+    if (!each->online()) continue;
+    if (auto status = check_name_is_free(*each, name); !status) return status.error();
   }
   return error;
 }

@@ -71,6 +71,8 @@ class LogDirectories {
   const std::vector<std::unique_ptr<LogDirectory>>& all() const { return directories_; }
   LogDirectory* find(wire::Uuid directory_id) const;
   LogDirectory* find_path(std::string_view path) const;
+  // Whether the disks of all directories take `Orders-0` for `orders-0`, as a Mac's does.
+  bool ignores_case() const { return ignores_case_; }
   // Told once for each directory that fails, after its logs have been told.
   void on_directory_failed(wire::Callback<void(LogDirectory&)> listener);
   // For the registration: the epoch of the last process, if every directory has all records that it has
@@ -99,8 +101,8 @@ class LogDirectories {
   };
   // Finds the replica's log, or adopts a future log that has lost its source, or creates a log.
   // Other logs of that name become strays.  KAFKA_STORAGE_ERROR: the log may be in an offline
-  // directory, or no directory is online, or see missing_source().  REQUIRES: no log of that name
-  // is in use.
+  // directory, or no directory is online, or see missing_source().  INVALID_TOPIC_EXCEPTION: see
+  // create().  REQUIRES: no log of that name is in use.
   wire::Result<Log*> open_log(const Assignment& assignment,
                               std::shared_ptr<const LogOptions> options);
   // If open_log() has just refused the future log of an unfinished move: the directory that the
@@ -112,7 +114,8 @@ class LogDirectories {
   std::vector<TopicPartition> set_strays_aside(const IsAssigned& is_assigned);
 
   // Creates the log in `directory`.  If that is null, offline or fails, it takes the online directory
-  // with the fewest logs that is not cordoned, and so on.
+  // with the fewest logs that is not cordoned, and so on.  It passes over directories whose disk takes
+  // the name for another log's: INVALID_TOPIC_EXCEPTION if no other is left.
   wire::Result<Log*> create(const TopicPartition& name, wire::Uuid topic_id,
                             std::shared_ptr<const LogOptions> options,
                             LogDirectory* directory = nullptr);
@@ -219,8 +222,10 @@ class LogDirectories {
 
   // Null if it is gone from there, or the cleaner has it.
   Log* find_for_retention(const TopicPartition& name, const LogDirectory& directory) const;
-  // For a new log; null if none is online.
-  LogDirectory* emptiest() const;
+  // INVALID_TOPIC_EXCEPTION if the disk ignores case, and another log there has the name in another case.
+  wire::Status check_name_is_free(const LogDirectory& directory, const TopicPartition& name) const;
+  // For a new log; null if none is online and has its name free.
+  LogDirectory* emptiest(const TopicPartition& name) const;
   // An error takes the directory offline.
   wire::Result<std::unique_ptr<Log>> create_in(LogDirectory& directory, LogOpen how);
   // The log is about to be destroyed.
@@ -274,6 +279,7 @@ class LogDirectories {
   size_t dirty_ = 0;  // logs that the round under way has found to need a checkpoint
   size_t dirty_before_ = 0;
   int64_t previous_broker_epoch_ = -1;
+  bool ignores_case_ = false;
   bool is_damaged_ = false;
   std::set<TopicPartition> lost_;
   bool has_skipped_time_ = false;  // and not every log knows

@@ -68,13 +68,14 @@ wire::Result<Log*> LogDirectories::open_log(const Assignment& assignment,
     return log;
   }
   LogDirectory* const assigned = find(assignment.directory_id);
+  auto created = create(name, assignment.topic_id, std::move(options), assigned);
+  if (!created) return created;
   if (assignment.is_only_replica && assigned == nullptr && !assignment.directory_id.is_reserved()) {
     wire::log::warn(
         "the log directory of {} is gone, and no other replica can lead: it begins empty",
         name.to_string());
   }
-  auto created = create(name, assignment.topic_id, std::move(options), assigned);
-  if (created) (*created)->set_incomplete(may_have_had_records);
+  (*created)->set_incomplete(may_have_had_records);
   return created;
 }
 
@@ -144,6 +145,8 @@ wire::Result<Log*> LogDirectories::adopt_future(const Assignment& assignment,
   }
   if (future == futures.end() || !future->log->directory().online()) return nullptr;
   if (auto status = check_is_complete(assignment, *future); !status) return status.error();
+  if (auto status = check_name_is_free(future->log->directory(), assignment.name); !status)
+    return status.error();
   Log& log = *(logs_[assignment.name] = std::move(future->log));
   futures.erase(future);
   wire::log::warn("{} was being moved to {}, and its old log is gone: the move ends at offset {}",

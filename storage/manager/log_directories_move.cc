@@ -43,6 +43,10 @@ wire::Result<Log*> LogDirectories::create_future(const TopicPartition& name,
   CHECK(log != nullptr);
   CHECK(&log->directory() != &directory);
   CHECK(!futures_.contains(name));
+  if (auto status = check_name_is_free(directory, name); !status) {
+    wire::log::warn("{} does not move: {}", name.to_string(), status.error().detail);
+    return status.error();
+  }
   discard_future(name);
   const std::string entry =
       renamed_partition_directory(name, kFutureDirectorySuffix, services_.random);
@@ -80,7 +84,8 @@ Log* LogDirectories::resume_future(const TopicPartition& name) {
   // The cleaner may have removed tombstones from the log while the future log was offline.  A future
   // log without checkpoints may be from a release that did not truncate it.
   const bool may_be_compacted = log->options().compact || log->swaps().compacted_offset.has_value();
-  if (directory.online() && future.is_checkpointed && !may_be_compacted) {
+  if (directory.online() && future.is_checkpointed && !may_be_compacted &&
+      check_name_is_free(directory, name)) {
     future.log->set_options(future_options(*log));
     return add_future(std::move(future.log));
   }

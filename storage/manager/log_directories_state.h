@@ -20,6 +20,7 @@ struct LogDirectories::State {
   CheckpointWriter checkpoints;
   RetentionPass retention;
   bool clean = false;  // the last stop was orderly
+  bool ignores_case = false;
   bool has_crash_mark = false;
   std::vector<TopicPartition> resting = {};  // whose look of this minute is still to come
   std::optional<size_t> unswept = {};        // of the active logs, while a checkpoint goes on

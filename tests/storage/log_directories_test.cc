@@ -5,6 +5,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/storage/ignored_case.h"
 #include "tests/storage/log_fixture.h"
 
 namespace storage::testing {
@@ -65,6 +66,25 @@ TEST_F(LogDirectoriesTest, ACordonedDirectoryTakesNoNewLogWhileThereIsAnother) {
   EXPECT_EQ(&create(*directories, {"tweets", 3}).directory(), &a);
   a.set_cordoned(false);
   EXPECT_EQ(&create(*directories, {"tweets", 4}).directory(), &a);
+}
+
+TEST_F(LogDirectoriesTest, NamesInTwoCasesGetTwoDirectoriesWhereDisksIgnoreCase) {
+  for (const char* path : {"/a", "/b"}) pretend_to_ignore_case(files_, path);
+  auto directories = start();
+  LogDirectory& first = create(*directories, {"orders", 0}).directory();
+  const auto in_first = [&](const char* topic) {
+    return directories->create({topic, 0}, {2, 2000}, std::make_shared<LogOptions>(), &first);
+  };
+  EXPECT_NE(&(*in_first("Orders"))->directory(), &first);
+  EXPECT_EQ(in_first("ORDERS").error().code, ErrorCode::kInvalidTopicException);
+  EXPECT_EQ(in_first("__Cluster_metadata").error().code, ErrorCode::kInvalidTopicException);
+  EXPECT_THAT(directories->create_future({"Orders", 0}, first).error().detail,
+              HasSubstr("folder of orders-0"));
+  EXPECT_TRUE(first.online());
+
+  ASSERT_TRUE(directories->remove({"orders", 0}).ok());
+  ASSERT_TRUE(directories->create_future({"Orders", 0}, first).ok());
+  EXPECT_FALSE(in_first("orders").ok());
 }
 
 TEST_F(LogDirectoriesTest, ProducersOfAnIdleLogExpireWithinTheIntervalThatIsSet) {
