@@ -32,6 +32,8 @@ struct ControllerOptions {
   bool auto_leader_rebalance = true;  // auto.leader.rebalance.enable
   bool fast_fencing = true;           // odradek.fast.fencing.enable
   bool raise_group_features = false;  // odradek.raise.group.features
+  // The broker of this process cannot keep two topics whose names differ only in case.
+  bool disks_ignore_case = false;
   // odradek.internal.topics.grow: what each of these topics is to reach.
   struct GrowthGoal {
     size_t replicas = 1;

@@ -1,8 +1,11 @@
 #include "cluster/controller/topics.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
+#include <optional>
 #include <set>
+#include <variant>
 
 #include "cluster/controller/api_error.h"
 #include "cluster/controller/configs.h"
@@ -10,6 +13,7 @@
 #include "cluster/controller/placement.h"
 #include "cluster/metadata/snapshot.h"
 #include "cluster/metadata/topic_name.h"
+#include "wire/base/text.h"
 
 namespace cluster::controller {
 
@@ -38,7 +42,28 @@ int64_t total_partitions(const ControllerState& state, const wire::CreateTopicsR
   return total;
 }
 
-ApiError check_name(const ControllerState& state, const Topic& topic) {
+// The topic that has `name` in another case: an internal one, even before it exists, one in the image, or
+// one that the same request creates with `records`.
+std::optional<std::string> name_in_other_case(const ControllerState& state, std::string_view name,
+                                              const std::vector<MetadataRecord>& records) {
+  constexpr std::array<std::string_view, 4> kInternalNames = {
+      metadata::kMetadataTopicName, "__consumer_offsets", "__transaction_state",
+      "__share_group_state"};
+  for (const std::string_view internal : kInternalNames) {
+    if (internal != name && wire::equals_ignore_case(internal, name)) return std::string(internal);
+  }
+  for (const auto& [existing, id] : state.topics().by_name()) {
+    if (wire::equals_ignore_case(existing, name)) return existing;
+  }
+  for (const MetadataRecord& record : records) {
+    const auto* const created = std::get_if<wire::TopicRecord>(&record.message);
+    if (created != nullptr && wire::equals_ignore_case(created->name, name)) return created->name;
+  }
+  return std::nullopt;
+}
+
+ApiError check_name(const ControllerState& state, const Topic& topic,
+                    const std::vector<MetadataRecord>& records) {
   if (state.topics().find(topic.name) != nullptr) {
     return {ErrorCode::kTopicAlreadyExists, "Topic '" + topic.name + "' already exists."};
   }
@@ -48,6 +73,12 @@ ApiError check_name(const ControllerState& state, const Topic& topic) {
   }
   if (auto reason = metadata::invalid_topic_name(topic.name)) {
     return {ErrorCode::kInvalidTopicException, std::move(*reason)};
+  }
+  if (!state.options.disks_ignore_case) return {};
+  if (const auto other = name_in_other_case(state, topic.name, records)) {
+    return {ErrorCode::kInvalidTopicException,
+            "Topic '" + topic.name + "' collides with the topic '" + *other +
+                "', because the disk of log.dirs ignores case. Choose another name."};
   }
   return {};
 }
@@ -174,7 +205,7 @@ TopicResult create_topic(const ControllerState& state, const OperationContext& c
     result.error_message = error.message;
     return result;
   };
-  if (const ApiError error = check_name(state, topic); !error.ok()) return refuse(error);
+  if (const ApiError error = check_name(state, topic, records); !error.ok()) return refuse(error);
   std::vector<MetadataRecord> config_records;
   if (const ApiError error = topic_configs(state, topic, config_records); !error.ok()) {
     return refuse(error);

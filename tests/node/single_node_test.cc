@@ -6,6 +6,7 @@
 #include "storage/directory/meta_properties.h"
 #include "storage/fs/memory_file_system.h"
 #include "storage/manager/log_directories.h"
+#include "tests/storage/ignored_case.h"
 
 namespace server {
 namespace {
@@ -179,6 +180,38 @@ TEST(SingleNode, StaysRegisteredAsTimePasses) {
   for (int i = 0; i < 30; ++i) node.advance(1'000);
   EXPECT_FALSE(node.image().broker(SingleNode::kId)->fenced);
   EXPECT_EQ(node.lifecycle().state(), BrokerLifecycle::State::kRunning);
+}
+
+TEST(SingleNode, KeepsNamesInTwoCasesApartOnAnOrdinaryDisk) {
+  wire::ManualClock clock;
+  storage::MemoryFileSystem files(clock);
+  SingleNode node(files, clock, 1);
+  node.start();
+  for (const char* name : {"orders", "Orders"}) {
+    EXPECT_EQ(node.create(name, 1).topics.at(0).error_code, wire::ErrorCode::kNone);
+  }
+  node.shut_down();
+  EXPECT_TRUE(files.exists("/logs/orders-0"));
+  EXPECT_TRUE(files.exists("/logs/Orders-0"));
+}
+
+TEST(SingleNode, RefusesANameInAnotherCaseOnADiskThatIgnoresCase) {
+  wire::ManualClock clock;
+  storage::MemoryFileSystem files(clock);
+  storage::pretend_to_ignore_case(files, "/logs");
+  SingleNode node(files, clock, 1);
+  node.start();
+  wire::CreateTopicsRequest request;
+  for (const char* name : {"orders", "Orders"}) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = name;
+    topic.num_partitions = topic.replication_factor = 1;
+  }
+  ASSERT_TRUE(node.call<wire::CreateTopicsResponse>(request).has_value());
+  EXPECT_EQ(node.image().topics().size(), 1U);
+  for (const char* name : {"ORDERS", "__Cluster_Metadata", "__CONSUMER_OFFSETS"})
+    EXPECT_EQ(node.create(name, 1).topics.at(0).error_code,
+              wire::ErrorCode::kInvalidTopicException);
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "cmd/server/peers/peer_addresses.h"
 #include "cmd/server/peers/peer_transport.h"
 #include "cmd/server/peers/peer_watch.h"
+#include "storage/manager/log_directories.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
@@ -194,6 +195,7 @@ void NodeQuorum::make_controller() {
   options.cluster_id = ports_.storage.identity().cluster_id;
   options.local_incarnation_id = ports_.incarnation_id;
   options.controller_listeners = ports_.network.endpoints(ListenerKind::kController);
+  options.disks_ignore_case = config_.is_broker() && ports_.storage.directories().ignores_case();
   options.bootstrap_records = bootstrap_records_;
   // Producers outlive a restart that forgets their ids.  No cluster gives out a block a millisecond.
   if (config_.durability() == cluster::config::Durability::kMemory)
