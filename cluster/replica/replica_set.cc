@@ -174,12 +174,16 @@ void ReplicaSet::on_image(const metadata::ImageChanges& changes, const metadata:
       add_topic_change(*topic, change.partitions);
   }
   add_config_changes(changes);
+  for (const auto& [type, name] : changes.configs) {
+    if (type == metadata::ConfigResourceType::kTopic) retry_refused(name);
+  }
   for (Backlog* const backlog : {&changes_, &log_changes_})
     on_behind_ ? backlog->start() : backlog->finish();
   report_backlog();
+  report_tiered_topics(changes);
   if (!strays_checked_) {
     strays_checked_ = true;
-    set_strays_aside(*image);
+    set_strays_aside();
   }
 }
 
@@ -332,6 +336,11 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
       .is_only_replica = is_only_candidate,
       .may_be_elsewhere =
           (is_candidate || is_only_candidate) && replicas.unlocated.contains(index)};
+  if (stays_refused(assignment)) return nullptr;
+  if (const wire::Status status = check_tiering(assignment); !status.ok()) {
+    refuse_replica(assignment, status.error());
+    return nullptr;
+  }
   if (is_candidate && wanted.replicas.size() > 1 && is_given_up(directories_, assignment)) {
     wire::log::warn(
         "the log of {} is gone. The replica begins empty once the controller "
@@ -341,8 +350,11 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
     return nullptr;
   }
   PartitionOptions options = options_of_(replicas.name, image);
-  const auto log =
-      directories_.open_log(assignment, std::make_shared<const storage::LogOptions>(options.log));
+  const auto log = open_log(assignment, options.log);
+  if (!log.ok() && log.error().code == ErrorCode::kInvalidTopicException) {
+    refuse_replica(assignment, log.error());
+    return nullptr;
+  }
   if (!log.ok()) {
     wire::log::error("{} is not served: {}", name.to_string(), log.error().detail);
     // The metadata then changes, and the partition is opened again.
@@ -370,6 +382,7 @@ void ReplicaSet::delete_topic(const wire::Uuid& id) {
       remove_log(name);
     });
   }
+  retry_refused(replicas.name);
   const auto by_name = by_name_.find(replicas.name);
   if (by_name != by_name_.end() && by_name->second == &replicas) by_name_.erase(by_name);
   by_id_.erase(found);
@@ -405,6 +418,7 @@ void ReplicaSet::remove_log(const storage::TopicPartition& name) {
   if (const auto status = directories_.remove(name); !status.ok())
     wire::log::error("{} cannot be deleted: {}", name.to_string(), status.error().detail);
   if (LeadershipListener* listener = listener_of(name.topic)) listener->on_removed(name.partition);
+  retry_refused(name.topic);
 }
 
 void ReplicaSet::add_config_changes(const metadata::ImageChanges& changes) {
@@ -427,14 +441,16 @@ void ReplicaSet::refresh_options(const TopicReplicas& replicas) {
   for (const auto& [index, partition] : replicas.partitions) partition->set_options(options);
 }
 
-void ReplicaSet::set_strays_aside(const metadata::MetadataImage& image) {
-  const auto is_assigned = [&](const storage::TopicPartition& name, wire::Uuid topic_id) {
-    const metadata::TopicPtr topic = image.topic(topic_id);
-    if (!topic || topic->name != name.topic) return false;
-    const metadata::PartitionImage* const partition = topic->partition(name.partition);
-    return partition != nullptr && partition->has_replica(services_.node_id);
-  };
-  for (const storage::TopicPartition& name : directories_.set_strays_aside(is_assigned)) {
+bool ReplicaSet::is_assigned(const storage::TopicPartition& name, wire::Uuid topic_id) const {
+  const metadata::TopicPtr topic = services_.image->topic(topic_id);
+  if (!topic || topic->name != name.topic) return false;
+  const metadata::PartitionImage* const partition = topic->partition(name.partition);
+  return partition != nullptr && partition->has_replica(services_.node_id);
+}
+
+void ReplicaSet::set_strays_aside() {
+  for (const storage::TopicPartition& name :
+       directories_.set_strays_aside(std::bind_front(&ReplicaSet::is_assigned, this))) {
     if (LeadershipListener* listener = listener_of(name.topic))
       listener->on_removed(name.partition);
   }

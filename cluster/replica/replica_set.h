@@ -172,6 +172,19 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
                                             wire::PartitionIndex index,
                                             const metadata::PartitionImage& wanted,
                                             const metadata::MetadataImage& image);
+  // As LogDirectories::open_log().
+  wire::Result<storage::Log*> open_log(const storage::LogDirectories::Assignment& assignment,
+                                       const storage::LogOptions& options);
+  // INVALID_TOPIC_EXCEPTION for a new replica of a tiered topic.
+  wire::Status check_tiering(const storage::LogDirectories::Assignment& assignment) const;
+  void report_tiered_topics(const metadata::ImageChanges& changes) const;
+  // Has the controller take the replica for offline, so that it neither leads nor counts as in sync.
+  void refuse_replica(const storage::LogDirectories::Assignment& assignment,
+                      const wire::Error& why);
+  // Whether the replica was refused, and the controller knows that.
+  bool stays_refused(const storage::LogDirectories::Assignment& assignment) const;
+  // Tries the refused replicas of the topics with this name, in any case, again.
+  void retry_refused(std::string_view topic);
   void delete_topic(const wire::Uuid& id);
   void remove_partition(TopicReplicas& replicas, wire::PartitionIndex index, wire::ErrorCode why);
   // The two halves of that.
@@ -185,8 +198,9 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   void remove_lagging_followers(const TopicReplicas& replicas);
   void take_failed_partitions_offline();
   void check_in_sync_later();
+  bool is_assigned(const storage::TopicPartition& name, wire::Uuid topic_id) const;
   // Logs on the disk that no partition of the first image claims.
-  void set_strays_aside(const metadata::MetadataImage& image);
+  void set_strays_aside();
   LeadershipListener* listener_of(const std::string& topic) const;
 
   PartitionServices services_;
@@ -203,6 +217,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   TimerId failure_timer_ = kNoTimer;
   bool is_running_ = true;
   std::map<std::pair<wire::Uuid, wire::PartitionIndex>, TimerId> released_partitions_;
+  // By the topic's name in lower case.
+  std::map<std::string, std::set<std::pair<wire::Uuid, wire::PartitionIndex>>> refused_;
   UnprovenLogs unproven_;
   std::set<std::pair<wire::Uuid, wire::PartitionIndex>> incomplete_leaders_;
   TimerId incomplete_timer_ = kNoTimer;
