@@ -293,11 +293,12 @@ Decision<wire::BrokerRegistrationResponse> register_broker(
                        existing->epoch == request.previous_broker_epoch;
     clean_up_incarnation(state, request.broker_id, clean, request.log_dirs, decision.records);
     record.broker_epoch = state.next_offset;
+    // In the mode fsync a broker also knows its last epoch after a crash (decision 16).
     wire::log::info("broker {} registers, incarnation {}, epoch {}{}", request.broker_id,
                     request.incarnation_id.to_string(), record.broker_epoch,
                     existing == nullptr ? ""
-                    : clean             ? ", after a clean shutdown"
-                                        : ", after a crash");
+                    : clean             ? ", with the records of its last epoch"
+                                        : ", and may have lost records of its last epoch");
     warn_of_unserved_features(request);
     state.sessions.remove(request.broker_id);
     // The id is taken from now on, not from the first heartbeat.

@@ -10,12 +10,19 @@ std::optional<std::string> PeerStatus::note_failure(PeerStage stage, std::string
   // Nothing is known about a long time without an attempt.
   if (!outage_ || (outage_->logged_stages == 0 && now_ms - outage_->last_ms > kRepeatMs))
     outage_ = Outage{.stage = stage, .since_ms = now_ms};
+  // The node may have run, and stopped again, since the last attempt.
+  if (stage == PeerStage::kConnecting && outage_->logged_stages == 0 &&
+      now_ms - outage_->last_ms > kQuietMs) {
+    outage_->since_ms = now_ms;
+    ++outage_->pauses;
+  }
   outage_->last_ms = now_ms;
   outage_->stage = stage;
   const bool is_refusal = stage == PeerStage::kTlsRefused || stage == PeerStage::kLogin ||
                           stage == PeerStage::kWrongNode;
   const wire::DurationMs lasted_ms = now_ms - outage_->since_ms;
-  if (!is_refusal && lasted_ms < kQuietMs) return std::nullopt;
+  const bool is_tried_seldom = stage == PeerStage::kConnecting && outage_->pauses >= kPausesMax;
+  if (!is_refusal && !is_tried_seldom && lasted_ms < kQuietMs) return std::nullopt;
   const auto bit = static_cast<uint8_t>(1U << static_cast<unsigned>(stage));
   const bool is_new = (outage_->logged_stages & bit) == 0 ||
                       (why != outage_->logged_why && now_ms - outage_->logged_ms >= kRepeatMs);
@@ -44,8 +51,10 @@ std::string PeerStatus::describe(PeerStage stage, std::string_view why,
   switch (stage) {
     case PeerStage::kConnecting:
       return fmt::format(
-          "unreachable for {} s: {}. Check that it runs, that no firewall blocks the port, and {}",
-          lasted_ms / 1000, why, address);
+          "unreachable {}: {}. Check that it runs, that no firewall blocks the port, and {}",
+          lasted_ms < kQuietMs ? "at several attempts in a row"
+                               : fmt::format("for {} s", lasted_ms / 1000),
+          why, address);
     case PeerStage::kWrongNode:
       return fmt::format("another node answers there: {}. Check what the name resolves to, and {}",
                          why, address);

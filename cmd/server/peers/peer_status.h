@@ -29,6 +29,8 @@ class PeerStatus {
   static constexpr wire::DurationMs kQuietMs = 10'000;
   // Another reason for the same stage is logged no sooner: reasons may alternate, or contain a time.
   static constexpr wire::DurationMs kRepeatMs = 60'000;
+  // A node that is tried seldom is logged after so many pauses between failed attempts.
+  static constexpr int kPausesMax = 3;
 
   explicit PeerStatus(cluster::PeerRole role) : role_(role) {}
 
@@ -43,6 +45,7 @@ class PeerStatus {
     PeerStage stage;  // of the last failure
     wire::DurationMs since_ms = 0;
     wire::DurationMs last_ms = 0;
+    int pauses = 0;             // of more than kQuietMs between two attempts to connect
     uint8_t logged_stages = 0;  // a bit for each
     std::string logged_why = {};
     wire::DurationMs logged_ms = 0;

@@ -160,5 +160,21 @@ TEST(PeerStatus, LogsANodeThatServesNoRequest) {
   EXPECT_TRUE(status.note_progress(PeerStage::kServing));
 }
 
+TEST(PeerStatus, DoesNotCountTheTimeBetweenTwoStops) {
+  PeerStatus status(cluster::PeerRole::kController);
+  for (const wire::DurationMs now_ms : {0, 500, 23'000, 24'000})
+    EXPECT_FALSE(status.note_failure(PeerStage::kConnecting, "refused", now_ms));
+  EXPECT_THAT(status.note_failure(PeerStage::kConnecting, "refused", 33'000),
+              Optional(HasSubstr("for 10 s")));
+}
+
+TEST(PeerStatus, LogsANodeThatIsTriedSeldom) {
+  PeerStatus status(cluster::PeerRole::kBroker);
+  for (const wire::DurationMs now_ms : {0, 30'000, 60'000})
+    EXPECT_FALSE(status.note_failure(PeerStage::kConnecting, "timed out", now_ms));
+  EXPECT_THAT(status.note_failure(PeerStage::kConnecting, "timed out", 90'000),
+              Optional(HasSubstr("several attempts")));
+}
+
 }  // namespace
 }  // namespace server
