@@ -15,6 +15,7 @@
 #include "cmd/client/admin/groups.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/reset_plan.h"
+#include "cmd/client/admin/share_positions.h"
 #include "cmd/client/records/reader.h"
 #include "cmd/os/text_file.h"
 #include "wire/base/text.h"
@@ -149,6 +150,20 @@ int members(client::Client& client, const GroupOptions& options) {
   return kDone;
 }
 
+wire::Result<client::ResetTarget> target_at_group(client::Client& client, const std::string& id) {
+  const auto group = client::or_new_group(describe_group(client, id), id);
+  if (!group.ok()) return group.error();
+  const auto offsets = offsets_of(client, *group);
+  if (!offsets.ok()) return offsets.error();
+  client::ResetTarget target{.kind = client::ResetTarget::Kind::kOffsets};
+  for (const auto& [partition, committed] : *offsets) target.offsets[partition] = committed.offset;
+  if (!group->is_share()) return target;
+  const auto positions = client::share_positions(client, id, *offsets);
+  if (!positions.ok()) return positions.error();
+  for (const auto& [partition, position] : *positions) target.offsets[partition] = position.next;
+  return target;
+}
+
 wire::Result<client::ResetTarget> parse_target(client::Client& client,
                                                const GroupOptions& options) {
   using Kind = client::ResetTarget::Kind;
@@ -160,16 +175,7 @@ wire::Result<client::ResetTarget> parse_target(client::Client& client,
   }
   client::ResetTarget target;
   if (options.to == "current") return target;
-  if (options.to.starts_with("group:")) {
-    const std::string id = options.to.substr(6);
-    const auto other = client::or_new_group(describe_group(client, id), id);
-    if (!other.ok()) return other.error();
-    const auto others = offsets_of(client, *other);
-    if (!others.ok()) return others.error();
-    target.kind = Kind::kOffsets;
-    for (const auto& [partition, committed] : *others) target.offsets[partition] = committed.offset;
-    return target;
-  }
+  if (options.to.starts_with("group:")) return target_at_group(client, options.to.substr(6));
   if (options.to.starts_with("file:")) {
     const auto text = os::read_text(options.to.substr(5));
     if (!text.ok()) return text.error();

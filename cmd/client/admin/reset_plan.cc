@@ -8,6 +8,7 @@
 
 #include "cmd/client/admin/groups.h"
 #include "cmd/client/admin/offsets.h"
+#include "cmd/client/admin/share_positions.h"
 #include "cmd/client/errors.h"
 #include "wire/base/text.h"
 
@@ -33,6 +34,16 @@ wire::Result<ListedOffsets> listed(Client& client, const std::set<TopicPartition
   return offsets;
 }
 
+// A reset makes a share group forget which records it has finished.
+wire::Result<wire::Offset> unless_repeating(wire::Offset offset, const TopicPartition& partition,
+                                            const ResetFacts& facts) {
+  if (offset >= std::min(facts.done_end, facts.end)) return offset;
+  return wrong(fmt::format(
+      "the group has finished records of {0} between the offsets {1} and {2}, and would get them "
+      "again. Reset it to offset {1} to accept that, or to {2} to skip the unfinished ones",
+      partition.to_string(), offset, facts.done_end));
+}
+
 }  // namespace
 
 wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPartition& partition,
@@ -46,7 +57,7 @@ wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPa
     case ResetTarget::Kind::kLatest:
       return facts.end;
     case ResetTarget::Kind::kCurrent:
-      return facts.committed.value_or(facts.end);
+      return unless_repeating(facts.committed.value_or(facts.end), partition, facts);
     case ResetTarget::Kind::kOffset:
       return inside(target.value);
     case ResetTarget::Kind::kFromEnd:
@@ -59,7 +70,10 @@ wire::Result<wire::Offset> reset_offset(const ResetTarget& target, const TopicPa
             "Cannot shift offset for partition {} since there is no current committed offset",
             partition.to_string()));
       }
-      return inside(*facts.committed + std::min(target.value, INT64_MAX - *facts.committed));
+      if (target.value < 0) return inside(*facts.committed + target.value);
+      return unless_repeating(
+          inside(*facts.committed + std::min(target.value, INT64_MAX - *facts.committed)),
+          partition, facts);
     case ResetTarget::Kind::kOffsets: {
       const auto found = target.offsets.find(partition);
       if (found == target.offsets.end()) {
@@ -90,10 +104,21 @@ wire::Result<std::map<TopicPartition, wire::Offset>> plan_reset(
     if (!found.ok()) return found.error();
     committed = std::move(*found);
   }
+  std::erase_if(committed, [&](const auto& entry) { return !partitions.contains(entry.first); });
+  std::map<TopicPartition, SharePosition> positions;
+  if (group.is_share() && !committed.empty()) {
+    auto found = share_positions(client, group.id, committed);
+    if (!found.ok()) return found.error();
+    positions = std::move(*found);
+  }
   std::map<TopicPartition, wire::Offset> plan;
   for (const TopicPartition& partition : partitions) {
     ResetFacts facts{.begin = begins->at(partition).offset, .end = ends->at(partition).offset};
     if (committed.contains(partition)) facts.committed = committed.at(partition).offset;
+    if (const auto position = positions.find(partition); position != positions.end()) {
+      facts.committed = position->second.next;
+      facts.done_end = position->second.done_end;
+    }
     if (at_time.contains(partition) && at_time.at(partition).offset != wire::kNoOffset) {
       facts.at_time = at_time.at(partition).offset;
     }

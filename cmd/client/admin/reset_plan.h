@@ -39,6 +39,8 @@ struct ResetFacts {
   std::optional<wire::Offset> committed = std::nullopt;
   std::optional<wire::Offset> at_time =
       std::nullopt;  // of kTimestamp; nothing: no record is that late
+  // Of a share group: after the last record that it has finished, which may be beyond `committed`.
+  wire::Offset done_end = 0;
 };
 
 // INVALID_REQUEST if the target needs what there is not.

@@ -49,5 +49,14 @@ TEST(ResetOffset, TakesOffsetsOneByOne) {
   EXPECT_FALSE(reset_offset(target, {"tweets", 1}, kFacts).ok());
 }
 
+TEST(ResetOffset, RepeatsFinishedRecordsOfAShareGroupOnlyIfAskedTo) {
+  constexpr ResetFacts kWithGap{.begin = 0, .end = 100, .committed = 50, .done_end = 60};
+  EXPECT_EQ(planned(Kind::kCurrent, 0, kWithGap), -1);
+  EXPECT_EQ(planned(Kind::kShiftBy, 9, kWithGap), -1);
+  EXPECT_EQ(planned(Kind::kShiftBy, 10, kWithGap), 60);
+  EXPECT_EQ(planned(Kind::kShiftBy, -1, kWithGap), 49);
+  EXPECT_EQ(planned(Kind::kOffset, 55, kWithGap), 55);
+}
+
 }  // namespace
 }  // namespace client
