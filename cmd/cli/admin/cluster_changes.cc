@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "cmd/cli/admin/move_throttle.h"
 #include "cmd/cli/admin/move_wait.h"
 #include "cmd/cli/admin/unclean_election.h"
 #include "cmd/cli/cli.h"
@@ -32,6 +33,8 @@ struct ChangeOptions {
   std::vector<std::string> topics;
   std::vector<NodeId> brokers;
   size_t replicas = 0;
+  int64_t throttle = 0;  // bytes a second
+  bool unthrottle = false;
   bool unclean = false;
   bool cancel = false;
   bool no_wait = false;
@@ -189,7 +192,25 @@ int cancel(client::Client& client, const ChangeOptions& options) {
   return ok ? kDone : kFailed;
 }
 
+int unthrottle(client::Client& client, const ChangeOptions& options) {
+  if (const auto ready = prepare_change(client, options); !ready.ok()) return fail(ready.error());
+  if (const auto removed = remove_all_throttles(client); !removed.ok())
+    return fail(removed.error());
+  if (options.surface.json()) {
+    print_json({{"unthrottled", true}});
+  } else {
+    std::printf("the throttles are removed\n");
+  }
+  return kDone;
+}
+
+int finish_throttle(MoveThrottle& throttle, int exit_code) {
+  const wire::Status finished = throttle.finish();
+  return finished.ok() ? exit_code : fail(finished.error());
+}
+
 int move(client::Client& client, const ChangeOptions& options) {
+  if (options.unthrottle) return unthrottle(client, options);
   if (!options.cancel && options.topics.empty()) return fail("name the topics that are to move");
   if (const auto topics = prepare_change(client, options); !topics.ok())
     return fail(topics.error());
@@ -201,8 +222,11 @@ int move(client::Client& client, const ChangeOptions& options) {
   });
   if (!plan.ok()) return fail(plan.error());
   std::set<client::TopicPartition> done;
-  const int exit_code = carry_out(client, plan->moves, options, done);
-  return print_moved(options, done, exit_code);
+  MoveThrottle throttle(client, options.throttle);
+  const wire::Status throttled = throttle.apply(survey, plan->moves);
+  const int exit_code =
+      throttled.ok() ? carry_out(client, plan->moves, options, done) : fail(throttled.error());
+  return finish_throttle(throttle, print_moved(options, done, exit_code));
 }
 
 // Says which replicas ACLs keep out of a drain.  Returns kDone if there can be none.
@@ -248,8 +272,7 @@ int report_undrained(client::Client& client, const client::Survey& survey,
   return exit_code;
 }
 
-int drain_brokers(client::Client& client, const ChangeOptions& options) {
-  if (const auto ready = prepare_change(client, options); !ready.ok()) return fail(ready.error());
+int drain_in_rounds(client::Client& client, const ChangeOptions& options, MoveThrottle& throttle) {
   const std::set<NodeId> drained(options.brokers.begin(), options.brokers.end());
   std::set<client::TopicPartition> done;
   for (int round = 0; round < kDrainRoundsMax; ++round) {
@@ -263,6 +286,7 @@ int drain_brokers(client::Client& client, const ChangeOptions& options) {
       return client::plan_drain(survey, left);
     });
     if (!plan.ok()) return fail(plan.error());
+    if (const auto set = throttle.apply(survey, plan->moves); !set.ok()) return fail(set.error());
     const int moved = carry_out(client, plan->moves, options, done);
     if (moved == kDone && !plan->moves.empty() && !options.no_wait) continue;
     const int left = report_undrained(client, survey, *plan, options.brokers);
@@ -271,6 +295,19 @@ int drain_brokers(client::Client& client, const ChangeOptions& options) {
   return print_moved(options, done,
                      fail("new replicas keep arriving: stop the broker, or set its "
                           "cordoned.log.dirs to *, and drain it again"));
+}
+
+int drain_brokers(client::Client& client, const ChangeOptions& options) {
+  if (const auto ready = prepare_change(client, options); !ready.ok()) return fail(ready.error());
+  MoveThrottle throttle(client, options.throttle);
+  return finish_throttle(throttle, drain_in_rounds(client, options, throttle));
+}
+
+CLI::Option* add_throttle(CLI::App& verb, ChangeOptions& options) {
+  return verb
+      .add_option("--throttle", options.throttle,
+                  "Bytes a second that each broker sends or receives for the moves")
+      ->check(CLI::PositiveNumber);
 }
 
 }  // namespace
@@ -293,22 +330,30 @@ void add_cluster_changes(CLI::App& cluster, int& exit_code) {
                 "  odradek cluster move tweets --replicas 3\n"
                 "  odradek cluster move --cancel\n",
                 move);
-  moved->add_option("topic", options.topics, "Names");
+  auto* topics = moved->add_option("topic", options.topics, "Names");
   auto* to = moved->add_option("--to", options.brokers, "Ids of brokers (default: all that run)")
                  ->delimiter(',');
   auto* replicas = moved->add_option("--replicas", options.replicas, "How many each partition gets")
                        ->check(CLI::PositiveNumber);
-  moved->add_flag("--cancel", options.cancel, "Leave what is under way where it was")
-      ->excludes(to)
-      ->excludes(replicas);
+  auto* throttle = add_throttle(*moved, options);
+  auto* cancelled =
+      moved->add_flag("--cancel", options.cancel, "Leave what is under way where it was")
+          ->excludes(to, replicas, throttle);
+  moved
+      ->add_flag("--unthrottle", options.unthrottle,
+                 "Remove the throttles of all brokers and topics")
+      ->excludes(topics, to, replicas, throttle, cancelled);
   moved->add_flag("--no-wait", options.no_wait, "Return when the moves have begun");
 
   auto* drained = verbs.add(
       "drain", "Give all replicas of brokers to others, before they go or after they died",
-      "  odradek cluster drain 2\n", drain_brokers);
+      "  odradek cluster drain 2\n"
+      "  odradek cluster drain 2 --throttle 50000000\n",
+      drain_brokers);
   drained->add_option("broker", options.brokers, "Ids; name all that are to go")
       ->delimiter(',')
       ->required();
+  add_throttle(*drained, options);
   drained->add_flag("--no-wait", options.no_wait, "Return when the moves have begun");
 }
 

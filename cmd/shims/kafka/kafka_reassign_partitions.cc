@@ -13,6 +13,7 @@
 #include "cmd/cli/terminal/print.h"
 #include "cmd/client/admin/configs.h"
 #include "cmd/client/admin/moves.h"
+#include "cmd/client/admin/reassignment_throttles.h"
 #include "cmd/os/text_file.h"
 #include "cmd/shims/kafka/current_assignment.h"
 #include "cmd/shims/kafka/java_exception.h"
@@ -20,7 +21,6 @@
 #include "cmd/shims/kafka/reassignment_file.h"
 #include "cmd/shims/kafka/reassignment_proposal.h"
 #include "cmd/shims/kafka/reassignment_states.h"
-#include "cmd/shims/kafka/reassignment_throttles.h"
 #include "cmd/shims/tool.h"
 #include "wire/base/text.h"
 
@@ -126,6 +126,17 @@ wire::Status alter_each(client::Client& client, client::ConfigResourceType type,
   return first;
 }
 
+// A move away from a dead broker needs its throttle as much as any other.
+wire::Status alter_running_brokers(client::Client& client,
+                                   std::map<NodeId, std::vector<client::ConfigChange>> changes) {
+  std::set<NodeId> brokers;
+  for (const auto& [broker, wanted] : changes) brokers.insert(broker);
+  const auto running = client::without_dead_brokers(client, brokers);
+  if (!running.ok()) return execution_exception(running.error());
+  std::erase_if(changes, [&](const auto& entry) { return !running->contains(entry.first); });
+  return alter_each(client, client::ConfigResourceType::kBroker, changes);
+}
+
 wire::Status clear_throttles(client::Client& client, const ReassignmentFile& file) {
   const auto cluster = describe_cluster(client);
   if (!cluster.ok()) return execution_exception(cluster.error());
@@ -146,9 +157,7 @@ wire::Status clear_throttles(client::Client& client, const ReassignmentFile& fil
   }
   print_output("Clearing broker-level throttles on broker{} {}\n", plural(brokers.size()),
                wire::join(keys_as_java(brokers)));
-  if (auto cleared = alter_each(client, client::ConfigResourceType::kBroker, brokers);
-      !cleared.ok())
-    return cleared;
+  if (auto cleared = alter_running_brokers(client, brokers); !cleared.ok()) return cleared;
   print_output("Clearing topic-level throttles on topic{} {}\n", plural(topics.size()),
                wire::join(keys_as_java(topics), ","));
   return alter_each(client, client::ConfigResourceType::kTopic, topics);
@@ -250,10 +259,11 @@ wire::Status throttle_brokers(client::Client& client, const std::set<NodeId>& br
     changes.push_back({name, client::ConfigChange::Operation::kSet, std::to_string(rate)});
   std::map<NodeId, std::vector<client::ConfigChange>> by_broker;
   for (const NodeId broker : brokers) by_broker[broker] = changes;
-  return alter_each(client, client::ConfigResourceType::kBroker, by_broker);
+  return alter_running_brokers(client, by_broker);
 }
 
-wire::Status throttle_replicas(client::Client& client, const ReassignmentThrottles& throttles) {
+wire::Status throttle_replicas(client::Client& client,
+                               const client::ReassignmentThrottles& throttles) {
   constexpr auto kSet = client::ConfigChange::Operation::kSet;
   std::map<std::string, std::vector<client::ConfigChange>> by_topic;
   for (const auto& [topic, replicas] : throttles.leaders)
@@ -269,7 +279,7 @@ struct Rates {
 };
 
 wire::Status set_throttles(client::Client& client, const Rates& rates,
-                           const ReassignmentThrottles& throttles,
+                           const client::ReassignmentThrottles& throttles,
                            const client::DirectoryMoves& moves) {
   if (rates.between_brokers < 0 && rates.between_directories < 0) return {};
   print_output(
@@ -383,8 +393,9 @@ wire::Status execute(const ToolOptions& options) {
       "Current partition replica assignment\n\n{}\n\nSave this to use as the "
       "--reassignment-json-file option during rollback\n",
       reassignment_json(*current, *directories));
-  if (auto set = set_throttles(**target, {*between_brokers, *between_directories},
-                               throttles_for(*under_way, *moves, *current), file->directories);
+  if (auto set =
+          set_throttles(**target, {*between_brokers, *between_directories},
+                        client::throttles_for(*under_way, *moves, *current), file->directories);
       !set.ok()) {
     return set;
   }

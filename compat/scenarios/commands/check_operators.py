@@ -189,6 +189,38 @@ def moves() -> None:
         cluster.run('rpk', 'cluster', 'health', '--exit-when-healthy')
 
 
+def throttles() -> None:
+    """Moves away from a dead broker are throttled, by drain and by Kafka's tool."""
+    with Operated('throttles', controllers=1, brokers=3) as cluster:
+        def is_throttled(kind: str, name: str) -> bool:
+            return 'throttled' in cluster.run('kafka-configs', '--describe', '--entity-type', kind, '--entity-name', name)
+
+        def until_unthrottled(topic: str) -> None:
+            until('the throttle is gone', lambda: not any(is_throttled(*each) for each in (('topics', topic), ('brokers', '1'), ('brokers', '3'))))
+
+        for topic in ('small', 'large'):
+            cluster.create(topic, '1:2')
+        cluster.run('produce', 'large', text=('x' * 10000 + '\n') * 2000)
+        cluster.nodes[2].kill()
+        cluster.until_running(1, 3)
+
+        plan = os.path.join(HOME, 'throttles', 'plan.json')
+        with open(plan, 'w', encoding='utf-8') as file:
+            json.dump({'version': 1, 'partitions': [{'topic': 'small', 'partition': 0, 'replicas': [1, 3]}]}, file)
+        cluster.run('kafka-reassign-partitions', '--execute', '--reassignment-json-file', plan, '--throttle', '1000000')
+        until('the move ends', lambda: cluster.replicas('small') == [[1, 3]] and is_throttled('brokers', '3'))
+        cluster.run('cluster', 'move', '--unthrottle')
+        until_unthrottled('small')
+
+        begun = cluster.attempt('cluster', 'drain', '2', '--throttle', '100', '--no-wait')
+        expect(begun.returncode == 0 and '--unthrottle' in begun.stderr, begun)
+        draining = cluster.begin('cluster', 'drain', '2', '--throttle', '100')
+        read_until(draining, 'broker 3 to copy')
+        cluster.run('cluster', 'drain', '2', '--throttle', '1000000000')
+        expect_end(draining, '1 partitions have moved\n')
+        until_unthrottled('large')
+
+
 def unclean_elections() -> None:
     """Broker 2 has the longer log, and broker 3 the later epoch."""
     topics = ('ours', 'kafkas')
@@ -336,7 +368,7 @@ def topics() -> None:
 def main() -> int:
     harness.end_all_on_signals()
     harness.Odradek.prepare()
-    stories = {story.__name__: story for story in (quorum, moves, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
+    stories = {story.__name__: story for story in (quorum, moves, throttles, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
                                                    trimming_during_writes, topics)}
     failed = 0
     names = sys.argv[1:] or list(stories)

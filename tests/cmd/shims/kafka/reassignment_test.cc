@@ -2,10 +2,10 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
+#include "cmd/client/admin/reassignment_throttles.h"
 #include "cmd/shims/kafka/jackson.h"
 #include "cmd/shims/kafka/java_exception.h"
 #include "cmd/shims/kafka/reassignment_file.h"
-#include "cmd/shims/kafka/reassignment_throttles.h"
 
 namespace cli::shims {
 namespace {
@@ -72,8 +72,8 @@ TEST(ReassignmentFile, KeepsTheDirectoriesThatAreNamed) {
 TEST(ReassignmentThrottles, AreOfThoseWhoSendAndThoseWhoReceive) {
   const client::TopicPartition moving{"t", 0};
   const client::TopicPartition under_way{"t", 1};
-  const auto throttles =
-      throttles_for({{under_way, {{2, 3, 4}, {4}, {2}}}}, {{moving, {2, 5}}}, {{moving, {1, 2}}});
+  const auto throttles = client::throttles_for({{under_way, {{2, 3, 4}, {4}, {2}}}},
+                                               {{moving, {2, 5}}}, {{moving, {1, 2}}});
   EXPECT_THAT(throttles.leaders, ElementsAre(Pair("t", "0:1,0:2,1:2,1:3")));
   EXPECT_THAT(throttles.followers, ElementsAre(Pair("t", "0:5,1:4")));
   EXPECT_THAT(throttles.brokers, ElementsAre(1, 2, 3, 4, 5));
