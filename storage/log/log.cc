@@ -68,12 +68,14 @@ wire::Result<std::optional<TimestampOffset>> Log::offset_for_timestamp(
     wire::TimestampMs timestamp) {
   if (auto status = folder_.check_online(); !status) return status.error();
   if (auto status = write_gathered(); !status) return status.error();
+  folder_.activity().take();  // so that the next sweeps release the indexes and files
   return find_offset_for_timestamp(segments_, checks_, timestamp);
 }
 
 wire::Result<std::optional<TimestampOffset>> Log::offset_of_max_timestamp() {
   if (auto status = folder_.check_online(); !status) return status.error();
   if (auto status = write_gathered(); !status) return status.error();
+  folder_.activity().take();
   return find_max_timestamp(segments_, checks_);
 }
 

@@ -167,7 +167,7 @@ class Log {
     return reader_.list_batches(request, last_offset);
   }
   // The first record whose timestamp is at least `timestamp`; nothing if there is none
-  // (ListOffsets).
+  // (ListOffsets).  This and the next may fail with being_read() in any directory.
   wire::Result<std::optional<TimestampOffset>> offset_for_timestamp(wire::TimestampMs timestamp);
   // The record with the greatest timestamp (ListOffsets -3, KIP-734); nothing if the log is empty.
   wire::Result<std::optional<TimestampOffset>> offset_of_max_timestamp();

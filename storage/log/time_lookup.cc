@@ -60,14 +60,81 @@ wire::Result<std::optional<TimestampOffset>> find_misdated(Segment& segment,
   return std::optional<TimestampOffset>();
 }
 
-// Reads the records of a segment whose headers may hide that time, if they are no more than `readable`
-// bytes, which it takes off.
-wire::Status check_if_short(Segment& segment, wire::TimestampMs timestamp, int64_t& readable) {
-  if (!segment.may_hide(timestamp) || segment.unchecked_bytes() > readable) return {};
-  readable -= segment.unchecked_bytes();
-  const auto checked = segment.check_timestamps();
+wire::Status check_for_lookup(Segment& segment) {
+  const auto checked = segment.check_timestamps(TimestampCheck::Urgency::kAwaited);
   if (!checked) return checked.error();
   return *checked ? wire::Status() : being_read(segment.path(kLogSuffix));
+}
+
+// Learns the greatest timestamps of segments for one try of a lookup.  The lookup goes on past a segment that
+// is being read, so that it waits once for many reads.
+class SegmentSurvey {
+ public:
+  // Short segments are read for what their headers may hide from `hidden_from` on.
+  SegmentSurvey(const LogSegments& segments, wire::TimestampMs hidden_from)
+      : hidden_from_(hidden_from), is_long_(segments.size() > kReadsAtOnceMax) {}
+
+  // Nothing if the segment is being read.  Fails with being_read() once enough of them are.
+  wire::Result<std::optional<MaxTimestamp>> visit(Segment& segment) {
+    const auto max = read(segment);
+    if (max) return std::optional(*max);
+    // The lookup may end before this segment, so an earlier wait takes precedence over an error.
+    if (status_) status_ = max.error();
+    if (!is_being_read(max.error()) || ++reads_ == kReadsAtOnceMax) return status_.error();
+    return std::optional<MaxTimestamp>();
+  }
+  // being_read() if a visited segment is.
+  const wire::Status& status() const { return status_; }
+
+ private:
+  static constexpr size_t kReadsAtOnceMax = 32;
+  static constexpr int64_t kPageBytes = 4 << 10;
+
+  wire::Result<MaxTimestamp> read(Segment& segment) {
+    const bool is_short = take_budget(segment);
+    // Even where the shard may wait for the disk, it must not open thousands of files.
+    if (is_long_ && !segment.prefetch_max_timestamp())
+      return being_read(segment.path(kTimeIndexSuffix));
+    if (is_short) {
+      if (auto status = check_for_lookup(segment); !status) return status.error();
+    }
+    return segment.max_timestamp();
+  }
+  // A segment that is checked already counts, too.  Otherwise each try would read the next ones.
+  bool take_budget(const Segment& segment) {
+    if (!segment.may_have_hidden(hidden_from_)) return false;
+    const int64_t unchecked = segment.unchecked_bytes();
+    const int64_t bytes = std::max(unchecked > 0 ? unchecked : segment.size(), kPageBytes);
+    if (bytes > readable_bytes_) return false;
+    readable_bytes_ -= bytes;
+    return true;
+  }
+
+  const wire::TimestampMs hidden_from_;
+  const bool is_long_;
+  int64_t readable_bytes_ = TimestampCheck::kReadAtOnceMax;
+  size_t reads_ = 0;
+  wire::Status status_;
+};
+
+struct NewestSegment {
+  Segment* segment = nullptr;
+  MaxTimestamp max;
+};
+
+wire::Result<NewestSegment> find_newest_segment(const LogSegments& segments,
+                                                wire::TimestampMs hidden_from) {
+  const size_t first = segments.index_of(segments.start_offset);
+  // If no record has a time, the first is as new as any.
+  NewestSegment newest{&segments[first], {.offset = segments.start_offset}};
+  SegmentSurvey survey(segments, hidden_from);
+  for (size_t i = first; i < segments.size(); ++i) {
+    const auto max = survey.visit(segments[i]);
+    if (!max) return max.error();
+    if (*max && (*max)->timestamp > newest.max.timestamp) newest = {&segments[i], **max};
+  }
+  if (!survey.status()) return survey.status().error();
+  return newest;
 }
 
 wire::Result<std::optional<LogEntry>> find_checked(Segment& segment, LogChecks& checks,
@@ -105,12 +172,7 @@ wire::Result<std::optional<TimestampOffset>> search_segment(Segment& segment, Lo
   }
   // No header of what may be misdated tells of that time, though a part of it was written later.
   if (segment.may_hide(timestamp) && position >= segment.unchecked_bytes()) {
-    const auto checked = segment.check_timestamps();
-    if (!checked) return checked.error();
-    if (!*checked) {
-      return wire::Error{wire::ErrorCode::kOffsetNotAvailable,
-                         segment.path(kLogSuffix) + " is being read for its timestamps"};
-    }
+    if (auto status = check_for_lookup(segment); !status) return status.error();
   }
   auto misdated = find_misdated(segment, timestamp, start);
   if (!misdated) return misdated;
@@ -122,47 +184,39 @@ wire::Result<std::optional<TimestampOffset>> search_segment(Segment& segment, Lo
 
 wire::Result<std::optional<TimestampOffset>> find_offset_for_timestamp(
     const LogSegments& segments, LogChecks& checks, wire::TimestampMs timestamp) {
-  int64_t readable = TimestampCheck::kReadAtOnceMax;
+  SegmentSurvey survey(segments, timestamp);
   for (size_t i = segments.index_of(segments.start_offset); i < segments.size(); ++i) {
     Segment& segment = segments[i];
-    auto status = check_if_short(segment, timestamp, readable);
-    if (!status) return status.error();
-    const auto max = segment.max_timestamp();
+    const auto max = survey.visit(segment);
     if (!max) return max.error();
+    if (!*max) continue;
     // Of long segments only the last one is read for what its headers hide: it may be many GiB.  So is
     // one whose time index is damaged, which may hide any time.
     const bool may_hide = segment.may_hide(&segment == &segments.active() ? timestamp : INT64_MAX);
-    if (max->timestamp < timestamp && !may_hide) continue;
+    const bool seems_older = (*max)->timestamp < timestamp;
+    if (seems_older && !may_hide) continue;
+    if (!survey.status()) break;
+    // The search relies on the greatest timestamp.
+    if (auto status = seems_older ? check_for_lookup(segment) : wire::Status(); !status)
+      return status.error();
     auto found = search_segment(segment, checks, segments.start_offset, timestamp);
     if (!found || *found) return found;
   }
+  if (!survey.status()) return survey.status().error();
   return std::optional<TimestampOffset>();
 }
 
 wire::Result<std::optional<TimestampOffset>> find_max_timestamp(const LogSegments& segments,
                                                                 LogChecks& checks) {
-  Segment* newest = nullptr;
-  MaxTimestamp max;
-  int64_t readable = TimestampCheck::kReadAtOnceMax;
-  for (size_t i = segments.index_of(segments.start_offset); i < segments.size(); ++i) {
-    auto status = check_if_short(segments[i], max.timestamp, readable);
-    if (!status) return status.error();
-    const auto each = segments[i].max_timestamp();
-    if (!each) return each.error();
-    if (each->timestamp <= max.timestamp) continue;
-    max = *each;
-    newest = &segments[i];
-  }
-  if (newest == nullptr) {
-    // No record has a time: the first is as new as any.
-    newest = &segments[segments.index_of(segments.start_offset)];
-    max.offset = segments.start_offset;
-  }
-  if (auto status = checks.check_scan(max.offset, 0); !status) return status.error();
-  const auto entry = newest->find(max.offset);
+  // The indexes come first: only a segment that was written after their newest record can hide a newer one.
+  auto newest = find_newest_segment(segments, INT64_MAX);
+  if (newest) newest = find_newest_segment(segments, newest->max.timestamp);
+  if (!newest) return newest.error();
+  if (auto status = checks.check_scan(newest->max.offset, 0); !status) return status.error();
+  const auto entry = newest->segment->find(newest->max.offset);
   if (!entry) return entry.error();
   if (!*entry) return std::optional<TimestampOffset>();
-  const auto file = newest->file();
+  const auto file = newest->segment->file();
   if (!file) return file.error();
   return find_record(**file, **entry, false, [](const wire::RecordView& record, const auto& found) {
     return !found || record.timestamp > found->timestamp;

@@ -43,6 +43,22 @@ std::vector<Entry> decode_index(std::span<const uint8_t> bytes) {
   return entries;
 }
 
+std::optional<TimeIndexEntry> read_last_time_entry(FileSystem& files, const std::string& path) {
+  // The index has no checksum.  Zeros or foreign bytes do not pass for so many rising entries.
+  constexpr size_t kComparedEntries = 32;
+  const auto file = files.open(path, OpenMode::kRead);
+  if (!file) return std::nullopt;
+  const auto size = (*file)->size();
+  if (!size || *size == 0 || *size % int64_t{TimeIndexEntry::kSize} != 0) return std::nullopt;
+  std::vector<uint8_t> end(
+      std::min(kComparedEntries * TimeIndexEntry::kSize, static_cast<size_t>(*size)));
+  const auto count = (*file)->read(*size - std::ssize(end), end);
+  if (!count || *count != end.size()) return std::nullopt;
+  const auto entries = decode_index<TimeIndexEntry>(end);
+  if (entries.size() * TimeIndexEntry::kSize != end.size()) return std::nullopt;
+  return entries.back();
+}
+
 template <typename Entry>
 void IndexFile<Entry>::start_empty() {
   entries_.clear();

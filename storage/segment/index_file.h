@@ -74,6 +74,10 @@ static_assert(TimeIndexEntry::kSize == 8 + 4);
 template <typename Entry>
 std::vector<Entry> decode_index(std::span<const uint8_t> bytes);
 
+// Reads only the end of a time index.  Nothing if the file is empty, cannot be read, or does not end with
+// rising entries: IndexFile::load() then tells what is wrong.  Blocks.
+std::optional<TimeIndexEntry> read_last_time_entry(FileSystem& files, const std::string& path);
+
 template <typename Entry>
 class IndexFile {
  public:

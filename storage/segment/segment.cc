@@ -231,16 +231,6 @@ wire::Result<std::optional<LogEntry>> Segment::find(wire::Offset offset) {
   return std::optional<LogEntry>();
 }
 
-wire::Result<wire::Offset> Segment::first_candidate(wire::TimestampMs timestamp,
-                                                    wire::Offset start_offset) {
-  if (auto status = load_indexes(); !status) return status.error();
-  // Everything up to the entry below the target is older than it.  The index has no checksum, so the search
-  // begins one entry earlier: that is right if either of the two is.
-  const TimeIndexEntry* below = time_index_.lookup(timestamp);
-  if (below != nullptr) below = time_index_.lookup(below->timestamp - 1);
-  return std::max(start_offset, base_offset_ + (below == nullptr ? 0 : below->relative_offset));
-}
-
 wire::Result<std::optional<LogEntry>> Segment::find_by_timestamp(wire::TimestampMs timestamp,
                                                                  wire::Offset start_offset) {
   const auto candidate = first_candidate(timestamp, start_offset);
@@ -288,20 +278,6 @@ wire::Result<wire::Offset> Segment::read_next_offset() {
   return next;
 }
 
-wire::Result<MaxTimestamp> Segment::max_timestamp() {
-  if (!max_timestamp_) {
-    if (auto status = load_time_index(); !status) return status.error();
-    const auto& entries = time_index_.entries();
-    // The entry of the newest record may be gone.  A recovery that has dropped it finds it again.
-    const bool is_emptied = entries.empty() && time_index_.has_file() && !time_index_.dirty();
-    if (is_emptied || time_index_.is_damaged()) doubt_timestamps(INT64_MAX);
-    max_timestamp_ = entries.empty() ? MaxTimestamp{.offset = base_offset_}
-                                     : MaxTimestamp{entries.back().timestamp,
-                                                    base_offset_ + entries.back().relative_offset};
-  }
-  return *max_timestamp_;
-}
-
 wire::Result<wire::TimestampMs> Segment::first_timestamp() {
   if (!first_timestamp_) {
     const auto first = find(base_offset_);
@@ -318,13 +294,14 @@ wire::Result<wire::TimestampMs> Segment::retention_timestamp() {
   return has_damaged_timestamps_ ? std::max(max->timestamp, modified_ms()) : max->timestamp;
 }
 
-wire::Result<bool> Segment::check_timestamps() {
+wire::Result<bool> Segment::check_timestamps(TimestampCheck::Urgency urgency) {
   if (unchecked_bytes_ == 0) return true;
   if (const auto known = max_timestamp(); !known) return known.error();
-  if (!timestamp_check_) {
+  if (!timestamp_check_ || !timestamp_check_->serves(urgency)) {
     const auto open = file();
     if (!open) return open.error();
-    timestamp_check_ = std::make_unique<TimestampCheck>(directory_, *open, unchecked_bytes_);
+    timestamp_check_ =
+        std::make_unique<TimestampCheck>(directory_, *open, unchecked_bytes_, urgency);
   }
   if (!timestamp_check_->done()) return false;
   // After an error the next call reads again.

@@ -134,6 +134,8 @@ class Segment {
   wire::Result<wire::Offset> read_next_offset();
   // What the time index says, as Kafka does: of a sealed segment that is the truth.
   wire::Result<MaxTimestamp> max_timestamp();
+  // Has a job read what that needs, also if the directory is not queuing.  False until the job has ended.
+  bool prefetch_max_timestamp();
   // Of the first batch; kNoTimestamp if there is none.  The age of a segment counts from it.
   wire::Result<wire::TimestampMs> first_timestamp();
   // The greatest timestamp.  When the file was last written, if no record has one or damage may hide one.
@@ -143,10 +145,15 @@ class Segment {
   int64_t unchecked_bytes() const { return unchecked_bytes_; }
   // Among those there may be a record of that time or later though no header says so.
   bool may_hide(wire::TimestampMs timestamp) const {
-    return unchecked_bytes_ > 0 && unchecked_until_ms_ >= timestamp;
+    return unchecked_bytes_ > 0 && may_have_hidden(timestamp);
+  }
+  // The same, but check_timestamps() does not change it.
+  bool may_have_hidden(wire::TimestampMs timestamp) const {
+    return unchecked_until_ms_ >= timestamp;
   }
   // Reads their records; max_timestamp() is right then.  False: a job is still reading.  Ask again later.
-  wire::Result<bool> check_timestamps();
+  wire::Result<bool> check_timestamps(
+      TimestampCheck::Urgency urgency = TimestampCheck::Urgency::kBackground);
   // Does nothing unless such a job is reading.
   void after_timestamp_check(wire::Callback<void()> callback);
   // What the check has found.
@@ -257,6 +264,11 @@ class Segment {
     int64_t size = 0;  // 0: there is none, or it has not been read
   };
 
+  struct LastTimeEntry {
+    bool is_read = false;  // set on the shard
+    std::optional<TimeIndexEntry> entry;
+  };
+
   // A segment that another version wrote may hold offsets beyond the reach of its indexes
   // (KAFKA-5413).  Lookups scan for those.
   int32_t relative(wire::Offset offset) const {
@@ -264,6 +276,12 @@ class Segment {
   }
   wire::Status load_offset_index();
   wire::Status load_time_index();
+  // Moves `candidate` past the batches that are no newer than `older`, an entry of the time index.
+  // REQUIRES: both indexes are loaded.
+  wire::Result<wire::Offset> skip_older_batches(const TimeIndexEntry& older,
+                                                wire::Offset candidate);
+  // In the header of the batch at `offset`; nothing if there is no such batch, or damage hides it.
+  wire::Result<std::optional<wire::TimestampMs>> header_timestamp(wire::Offset offset);
   wire::Status open_file();
   wire::Status write_at(int64_t position, std::span<const wire::Bytes> chunks);
   // Gives those of its files that exist the suffix in the place of theirs.
@@ -300,6 +318,7 @@ class Segment {
   int64_t bytes_since_index_entry_ = 0;
   LastBatch last_batch_;
   std::optional<MaxTimestamp> max_timestamp_;
+  std::shared_ptr<LastTimeEntry> last_time_entry_;  // until max_timestamp_ is known
   int64_t unchecked_bytes_ = 0;
   wire::TimestampMs unchecked_until_ms_ = wire::kNoTimestamp;
   std::unique_ptr<TimestampCheck> timestamp_check_;

@@ -14,6 +14,9 @@ namespace {
 // Of a file in which every batch is misdated, so much is one range: it takes little memory, and little
 // time to search.
 constexpr int64_t kRangeBytes = 16 << 10;
+// Fetches wait for all earlier reads of their directory, so no read may be long.
+constexpr int64_t kCheckStepBytes = 4 << 20;
+constexpr int64_t kCheckWindowBytes = 256 << 10;
 
 // What the header says counts where the records cannot be read, and where all have the header's time.
 wire::TimestampMs newest_of(const wire::RecordBatchView& batch) {
@@ -40,14 +43,15 @@ void note_misdated(const LogEntry& entry, wire::TimestampMs newest,
   ranges.back().end = entry.end();
 }
 
-wire::Result<CheckedTimestamps> check(const File& file, int64_t size) {
-  CheckedTimestamps checked;
-  SegmentScanner scanner(file, 0, size, SegmentScanner::Read::kWhole);
-  for (;;) {
+// Returns where the next step begins; `size` if there is none.
+wire::Result<int64_t> check_step(const File& file, int64_t from, int64_t size,
+                                 CheckedTimestamps& checked) {
+  SegmentScanner scanner(file, from, size, kCheckWindowBytes);
+  while (scanner.position() - from < kCheckStepBytes) {
     const auto more = scanner.next();
     if (!more) return more.error();
     checked.has_damage |= scanner.invalid();
-    if (!*more) return checked;
+    if (!*more) return size;
     const LogEntry& entry = scanner.entry();
     wire::TimestampMs newest = entry.max_timestamp;
     if (entry.magic == 2) {
@@ -62,24 +66,48 @@ wire::Result<CheckedTimestamps> check(const File& file, int64_t size) {
     if (newest > entry.max_timestamp) note_misdated(entry, newest, checked.misdated);
     if (newest > checked.newest.timestamp) checked.newest = {newest, entry.last_offset};
   }
+  return scanner.position();
 }
 
 }  // namespace
 
-TimestampCheck::TimestampCheck(LogDirectory& directory, std::shared_ptr<File> file, int64_t size) {
+void TimestampCheck::State::read_step(File& file) {
+  const auto direct = file.direct();
+  const auto next = direct ? check_step(**direct, position, size, *result) : direct.error();
+  if (next) {
+    position = *next;
+  } else {
+    result = next.error();
+  }
+}
+
+TimestampCheck::TimestampCheck(LogDirectory& directory, const std::shared_ptr<File>& file,
+                               int64_t size, Urgency urgency) {
+  static_assert(kReadAtOnceMax <= kCheckStepBytes);
+  state_->size = size;
   const bool is_short = size <= kReadAtOnceMax;
   if (is_short && !directory.is_queuing()) {
-    state_->result = check(*file, size);
+    state_->read_step(*file);
     state_->done = true;
     return;
   }
-  directory.jobs(is_short ? LogDirectory::Job::kRead : LogDirectory::Job::kIdle)
+  if (!is_short && urgency == Urgency::kBackground) state_->job = LogDirectory::Job::kIdle;
+  run_job(directory, file, state_);
+}
+
+void TimestampCheck::run_job(LogDirectory& directory, const std::shared_ptr<File>& file,
+                             const std::shared_ptr<State>& state) {
+  directory.jobs(state->job)
       .run(
-          [state = state_, file = std::move(file), size] {
-            const auto direct = file->direct();
-            state->result = direct ? check(**direct, size) : direct.error();
+          [state, file] {
+            while (state->has_more()) {
+              state->read_step(*file);
+              if (state->job == LogDirectory::Job::kRead) break;
+            }
           },
-          [state = state_] {
+          [&directory, state, file] {
+            // The directory outlives the segment, whose end abandons the check.
+            if (state->has_more()) return run_job(directory, file, state);
             state->done = true;
             if (auto callback = std::exchange(state->when_done, {})) callback();
           });

@@ -6,6 +6,7 @@
 // what was written lately and claims to be old, somebody has to look.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <utility>
@@ -42,11 +43,24 @@ class TimestampCheck {
   // Up to here nobody waits longer for the reading than for another thread.
   static constexpr int64_t kReadAtOnceMax = 1 << 20;
 
+  enum class Urgency : uint8_t {
+    kBackground,  // a long file is read when disk and processor are idle
+    kAwaited,     // LogDirectory::after_reads() tells of each step
+  };
+
   // Reads the first `size` bytes of the file: at once if they are few and the shard may wait, else in
   // a job.
-  TimestampCheck(LogDirectory& directory, std::shared_ptr<File> file, int64_t size);
+  TimestampCheck(LogDirectory& directory, const std::shared_ptr<File>& file, int64_t size,
+                 Urgency urgency);
+  ~TimestampCheck() { state_->is_abandoned = true; }
+  TimestampCheck(const TimestampCheck&) = delete;
+  TimestampCheck& operator=(const TimestampCheck&) = delete;
 
   bool done() const { return state_->done; }
+  // False if a client would wait for a background job, which a busy broker may put off for minutes.
+  bool serves(Urgency urgency) const {
+    return done() || urgency == Urgency::kBackground || state_->job == LogDirectory::Job::kRead;
+  }
   // Replaces an earlier callback.  It is called even if this is gone by then.  REQUIRES: !done().
   void when_done(wire::Callback<void()> callback) { state_->when_done = std::move(callback); }
   // REQUIRES: done().
@@ -54,11 +68,23 @@ class TimestampCheck {
 
  private:
   struct State {
+    // Blocks.
+    void read_step(File& file);
+    bool has_more() const { return result.ok() && position < size && !is_abandoned; }
+
+    LogDirectory::Job job = LogDirectory::Job::kRead;
+    int64_t size = 0;
+    int64_t position = 0;
+    std::atomic<bool> is_abandoned = false;
     wire::Result<CheckedTimestamps> result = CheckedTimestamps();
     // On the shard only.
     bool done = false;
     wire::Callback<void()> when_done;
   };
+
+  static void run_job(LogDirectory& directory, const std::shared_ptr<File>& file,
+                      const std::shared_ptr<State>& state);
+
   std::shared_ptr<State> state_ = std::make_shared<State>();
 };
 
