@@ -45,6 +45,7 @@ Result<OffsetAndTimestamp> find_offset(const ReplicaLog& replica, wire::Timestam
   }
   const auto found = timestamp == kMaxTimestamp ? log.offset_of_max_timestamp()
                                                 : log.offset_for_timestamp(timestamp);
+  if (!found && storage::is_being_read(found.error())) return OffsetAndTimestamp{.is_cold = true};
   if (!found) return replica.report(found.error());
   if (!found->has_value()) return OffsetAndTimestamp{};
   const Offset offset = (*found)->offset;

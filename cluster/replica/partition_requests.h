@@ -72,6 +72,8 @@ struct OffsetAndTimestamp {
   wire::Offset offset = wire::kNoOffset;
   wire::TimestampMs timestamp = wire::kNoTimestamp;
   wire::Epoch leader_epoch = wire::kNoEpoch;
+  // A lookup by time has no result yet, because the disk is reading for it: see PendingLookups.
+  bool is_cold = false;
 };
 
 // Timestamps that name an offset in ListOffsets.

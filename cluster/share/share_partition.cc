@@ -6,6 +6,7 @@
 #include "cluster/replica/fetch/fetch_session.h"
 #include "cluster/replica/fetch/parked_fetch.h"
 #include "cluster/replica/partition.h"
+#include "cluster/replica/pending_lookups.h"
 #include "cluster/share/dead_letter_writer.h"
 #include "storage/log/log.h"
 #include "wire/base/log.h"
@@ -22,8 +23,6 @@ namespace {
 
 // An offer passes so many runs of aborted or compacted records.  The fetch goes on in the next turn.
 constexpr int kSkipsMax = 64;
-// Of the disk, for the offset of a time.
-constexpr int kLoadReadsMax = 256;
 // Longer than clients let a fetch wait by default.
 constexpr wire::DurationMs kFetchPauseMs = 10'000;
 
@@ -107,21 +106,18 @@ void SharePartition::load() {
 
 void SharePartition::on_loaded(StateResult stored) {
   if (!check_open()) return;
-  if (stored && end_of(*stored) > partition_->log()->log_end_offset()) return rewind(*stored);
-  const wire::Status restored = restore(stored);
-  if (restored) return after_change();
-  storage::LogDirectory& directory = partition_->log()->directory();
-  if (storage::is_being_read(restored.error()) && directory.is_reading() &&
-      ++load_reads_ <= kLoadReadsMax) {
-    return directory.after_reads([weak = weak_from_this(), stored = std::move(stored)]() mutable {
-      if (const auto self = weak.lock()) self->on_loaded(std::move(stored));
-    });
-  }
+  if (!stored) return fail_load(error_for_member(stored.error()));
+  if (end_of(*stored) > partition_->log()->log_end_offset()) return rewind(*stored);
+  if (stored->start_offset < 0) return reset(*stored);
+  restore(*stored, stored->start_offset);
+}
+
+void SharePartition::fail_load(const Error& error) {
   // Each fetch of the members tries again.  They are not told of an outage, which has lasted long by now.
-  load_error_ = restored.error().code;
+  load_error_ = error.code;
   log_share_failure(load_error_ == ErrorCode::kCoordinatorNotAvailable ? wire::log::Level::kWarn
                                                                        : wire::log::Level::kDebug,
-                    key_, *partition_, "load its state", restored.error());
+                    key_, *partition_, "load its state", error);
   close();
 }
 
@@ -149,26 +145,22 @@ void SharePartition::rewind(const ShareState& stored) {
                           });
 }
 
-wire::Status SharePartition::restore(const StateResult& stored) {
-  if (!stored) return error_for_member(stored.error());
-  const bool is_reset = stored->start_offset < 0;
-  const wire::Result<Offset> start = is_reset ? reset_offset() : stored->start_offset;
-  if (!start) return start.error();
-  auto records = InFlightRecords::restore(*start, stored->batches);
-  if (!records) return records.error();
+void SharePartition::restore(const ShareState& stored, Offset start) {
+  auto records = InFlightRecords::restore(start, stored.batches);
+  if (!records) return fail_load(records.error());
   records_ = std::move(*records);
-  state_epoch_ = stored->state_epoch;
-  stored_start_offset_ = stored->start_offset;
+  state_epoch_ = stored.state_epoch;
+  stored_start_offset_ = stored.start_offset;
   state_ = State::kActive;
   // The next leader would find a later offset, and skip the records in between.  Apache Kafka stores
   // the offset only with the first acknowledgement.
-  if (is_reset && config_.share_auto_offset_reset != groups::OffsetReset::kEarliest)
-    write({.start_offset = *start, .delivery_complete_count = 0}, ++last_write_, nullptr);
+  if (stored.start_offset < 0 && config_.share_auto_offset_reset != groups::OffsetReset::kEarliest)
+    write({.start_offset = start, .delivery_complete_count = 0}, ++last_write_, nullptr);
   write_dead_letters();
-  return {};
+  after_change();
 }
 
-wire::Result<Offset> SharePartition::reset_offset() const {
+void SharePartition::reset(const ShareState& stored) {
   wire::TimestampMs timestamp = replica::kLatestTimestamp;
   if (config_.share_auto_offset_reset == groups::OffsetReset::kEarliest)
     timestamp = replica::kEarliestTimestamp;
@@ -176,12 +168,31 @@ wire::Result<Offset> SharePartition::reset_offset() const {
     const wire::DurationMs duration_ms = config_.share_auto_offset_reset_duration_ms;
     timestamp = std::max<int64_t>(ports_.clock.expiry_now_ms(duration_ms) - duration_ms, 0);
   }
+  const auto lookups =
+      std::make_shared<replica::PendingLookups>(ports_.timers, partition_->log()->directory());
+  lookups->add([weak = weak_from_this(), stored, timestamp] {
+    const auto self = weak.lock();
+    return self == nullptr || !self->check_open() || self->try_reset(stored, timestamp);
+  });
+  lookups->start([weak = weak_from_this()] {
+    const auto self = weak.lock();
+    if (self != nullptr && self->state_ == State::kLoading)
+      self->fail_load({ErrorCode::kOffsetNotAvailable, "the disk has not read the log in time"});
+  });
+}
+
+bool SharePartition::try_reset(const ShareState& stored, wire::TimestampMs timestamp) {
   const auto found =
       partition_->offset_for(timestamp, wire::kNoEpoch, replica::Isolation::kReadUncommitted);
-  if (!found) return found.error();
-  if (found->offset < 0)
-    return Error{ErrorCode::kOffsetNotAvailable, "no record is within share.auto.offset.reset"};
-  return found->offset;
+  if (found && found->is_cold) return false;
+  if (!found) {
+    fail_load(found.error());
+  } else if (found->offset < 0) {
+    fail_load({ErrorCode::kOffsetNotAvailable, "no record is within share.auto.offset.reset"});
+  } else {
+    restore(stored, found->offset);
+  }
+  return true;
 }
 
 void SharePartition::close() {

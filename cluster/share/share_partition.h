@@ -96,8 +96,12 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
 
   void on_loaded(share_state::StateResult stored);
   void rewind(const share_state::ShareState& stored);
-  wire::Status restore(const share_state::StateResult& stored);
-  wire::Result<wire::Offset> reset_offset() const;
+  // For a group without a start offset: applies share.auto.offset.reset.
+  void reset(const share_state::ShareState& stored);
+  // False if the disk is reading for the lookup.
+  bool try_reset(const share_state::ShareState& stored, wire::TimestampMs timestamp);
+  void restore(const share_state::ShareState& stored, wire::Offset start);
+  void fail_load(const wire::Error& error);
   wire::Offset next_offset();
   wire::Result<Offer> read(const AcquireRequest& request,
                            std::span<const storage::BatchExtent> batches,
@@ -120,7 +124,6 @@ class SharePartition : public std::enable_shared_from_this<SharePartition> {
 
   State state_ = State::kLoading;
   wire::ErrorCode load_error_ = wire::ErrorCode::kNone;
-  int load_reads_ = 0;
   wire::Epoch leader_epoch_;
   int32_t state_epoch_ = 0;
   wire::Offset stored_start_offset_ = wire::kNoOffset;  // the coordinator's is not lower

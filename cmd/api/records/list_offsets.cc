@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cluster/metadata/image.h"
+#include "cluster/replica/pending_lookups.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/missing_partition.h"
 #include "cmd/api/records/handlers.h"
@@ -25,23 +26,12 @@ using wire::ErrorCode;
 
 constexpr wire::NodeId kConsumer = -1;
 constexpr int16_t kVersionOfLists = 0;
-// A lookup may need the index of each segment.  After so many reads of a disk the client has to ask again.
-constexpr int kDiskRoundsMax = 256;
 
 // What a pending request keeps of its context.
 struct ListContext {
   Services& services;
   int16_t api_version;
-  std::vector<storage::ColdRange> cold = {};  // directories that are reading for it
-  int rounds = 0;
 };
-
-void note_if_cold(ListContext& context, const cluster::replica::Partition& partition,
-                  const wire::Error& why) {
-  // A new leader's answer has the same code.
-  if (storage::is_being_read(why) && partition.log()->directory().is_reading())
-    context.cold.push_back({.directory = &partition.log()->directory()});
-}
 
 // Special timestamps that the version of the request does not have.
 bool timestamp_is_unsupported(wire::TimestampMs timestamp, int16_t version) {
@@ -79,7 +69,7 @@ wire::Result<std::shared_ptr<cluster::replica::Partition>> find_partition(
 }
 
 // v0: where segments begin.
-ErrorCode list_segments(ListContext& context, const wire::ListOffsetsRequest& request,
+ErrorCode list_segments(const ListContext& context, const wire::ListOffsetsRequest& request,
                         const std::string& topic,
                         const wire::ListOffsetsRequest::ListOffsetsPartition& asked,
                         wire::ListOffsetsResponse::ListOffsetsPartitionResponse& result) {
@@ -94,41 +84,13 @@ ErrorCode list_segments(ListContext& context, const wire::ListOffsetsRequest& re
       (*partition)
           ->segment_offsets_before(asked.timestamp, static_cast<size_t>(asked.max_num_offsets),
                                    request.replica_id == kConsumer, responder_of(request));
-  if (!offsets.ok()) {
-    note_if_cold(context, **partition, offsets.error());
-    return storage::is_being_read(offsets.error()) ? ErrorCode::kLeaderNotAvailable
-                                                   : offsets.error().code;
-  }
+  if (!offsets.ok()) return offsets.error().code;
   result.old_style_offsets = *std::move(offsets);
   return ErrorCode::kNone;
 }
 
-ErrorCode list_offset(ListContext& context, const wire::ListOffsetsRequest& request,
-                      const std::string& topic,
-                      const wire::ListOffsetsRequest::ListOffsetsPartition& asked,
-                      wire::ListOffsetsResponse::ListOffsetsPartitionResponse& result) {
-  if (timestamp_is_unsupported(asked.timestamp, context.api_version))
-    return ErrorCode::kUnsupportedVersion;
-  const auto partition = find_partition(context, topic, asked.partition_index);
-  if (!partition.ok()) return partition.error().code;
-  const auto found = (*partition)
-                         ->offset_for(asked.timestamp, asked.current_leader_epoch,
-                                      isolation_of(request), responder_of(request));
-  if (!found.ok()) {
-    note_if_cold(context, **partition, found.error());
-    // OFFSET_NOT_AVAILABLE is of v5; before, a consumer retried on this code (KIP-207).
-    const bool unknown_code =
-        found.error().code == ErrorCode::kOffsetNotAvailable && context.api_version < 5;
-    return unknown_code ? ErrorCode::kLeaderNotAvailable : found.error().code;
-  }
-  result.offset = found->offset;
-  result.timestamp = found->timestamp;
-  result.leader_epoch = found->leader_epoch;
-  return ErrorCode::kNone;
-}
-
 // v0: topics and partitions as they were asked for.
-wire::ListOffsetsResponse list_segments_of_all(ListContext& context,
+wire::ListOffsetsResponse list_segments_of_all(const ListContext& context,
                                                const wire::ListOffsetsRequest& request) {
   wire::ListOffsetsResponse response;
   for (const auto& topic : request.topics) {
@@ -143,35 +105,111 @@ wire::ListOffsetsResponse list_segments_of_all(ListContext& context,
   return response;
 }
 
-// v1 and later: Apache keeps the partitions in a map.  Each is in the response once, with an error
-// if it was named twice; a topic without partitions is not in the response.
-wire::ListOffsetsResponse list_offset_of_all(ListContext& context,
-                                             const wire::ListOffsetsRequest& request) {
-  struct Asked {
-    const wire::ListOffsetsRequest::ListOffsetsPartition* partition = nullptr;
-    int times = 0;
-  };
-  std::map<std::string, std::map<wire::PartitionIndex, Asked>> topics;
-  for (const auto& topic : request.topics) {
-    for (const auto& partition : topic.partitions) {
-      Asked& asked = topics[topic.name][partition.partition_index];
-      asked.partition = &partition;
-      ++asked.times;
+// A request of v1 or later, until each of its partitions has a result.
+class PendingListOffsets : public std::enable_shared_from_this<PendingListOffsets> {
+ public:
+  PendingListOffsets(ListContext context, wire::ListOffsetsRequest request,
+                     wire::Reply<wire::ListOffsetsResponse> reply)
+      : context_(context), request_(std::move(request)), reply_(std::move(reply)) {}
+
+  void start();
+
+ private:
+  using Asked = wire::ListOffsetsRequest::ListOffsetsPartition;
+  using Listed = wire::ListOffsetsResponse::ListOffsetsPartitionResponse;
+  // By the path of the log directory, so that a disk that hangs fails no lookup on another.
+  using Lookups = std::map<std::string, std::shared_ptr<cluster::replica::PendingLookups>>;
+
+  void list(const std::string& topic, const Asked& asked, Listed& result, Lookups& lookups);
+  // False if the disk is reading for it.
+  bool try_lookup(const std::string& topic, const Asked& asked, Listed& result) const;
+  // OFFSET_NOT_AVAILABLE is of v5; before, a consumer retried on LEADER_NOT_AVAILABLE (KIP-207).
+  ErrorCode for_version(ErrorCode code) const {
+    const bool is_unknown = code == ErrorCode::kOffsetNotAvailable && context_.api_version < 5;
+    return is_unknown ? ErrorCode::kLeaderNotAvailable : code;
+  }
+
+  const ListContext context_;
+  const wire::ListOffsetsRequest request_;
+  wire::Reply<wire::ListOffsetsResponse> reply_;
+  wire::ListOffsetsResponse response_;
+  size_t pending_directories_ = 0;
+};
+
+// Apache keeps the partitions in a map.  Each is in the response once, with an error if it was named twice;
+// a topic without partitions is not in the response.
+void PendingListOffsets::start() {
+  std::map<std::string, std::map<wire::PartitionIndex, const Asked*>> topics;  // null: named twice
+  for (const auto& topic : request_.topics) {
+    for (const Asked& asked : topic.partitions) {
+      const auto [entry, is_new] = topics[topic.name].emplace(asked.partition_index, &asked);
+      if (!is_new) entry->second = nullptr;
     }
   }
-  wire::ListOffsetsResponse response;
+  Lookups lookups;
+  // The lookups refer to the response, so its entries must not move.
+  response_.topics.reserve(topics.size());
   for (const auto& [topic, partitions] : topics) {
-    auto& listed = response.topics.emplace_back();
+    auto& listed = response_.topics.emplace_back();
     listed.name = topic;
+    listed.partitions.reserve(partitions.size());
     for (const auto& [index, asked] : partitions) {
-      auto& result = listed.partitions.emplace_back();
+      Listed& result = listed.partitions.emplace_back();
       result.partition_index = index;
-      result.error_code = asked.times > 1
-                              ? ErrorCode::kInvalidRequest
-                              : list_offset(context, request, topic, *asked.partition, result);
+      if (asked == nullptr) {
+        result.error_code = ErrorCode::kInvalidRequest;
+      } else if (timestamp_is_unsupported(asked->timestamp, context_.api_version)) {
+        result.error_code = ErrorCode::kUnsupportedVersion;
+      } else {
+        list(listed.name, *asked, result, lookups);
+      }
     }
   }
-  return response;
+  if (lookups.empty()) return reply_(std::move(response_));
+  pending_directories_ = lookups.size();
+  for (const auto& [path, of_directory] : lookups) {
+    of_directory->start([self = shared_from_this()] {
+      if (--self->pending_directories_ == 0) self->reply_(std::move(self->response_));
+    });
+  }
+}
+
+void PendingListOffsets::list(const std::string& topic, const Asked& asked, Listed& result,
+                              Lookups& lookups) {
+  const Services& services = context_.services;
+  const bool reads_log = asked.timestamp >= 0 || asked.timestamp == cluster::replica::kMaxTimestamp;
+  const auto partition =
+      reads_log ? services.records.replicas->find(topic, asked.partition_index) : nullptr;
+  if (partition == nullptr || partition->log() == nullptr) {
+    try_lookup(topic, asked, result);
+    return;
+  }
+  result.error_code = for_version(ErrorCode::kOffsetNotAvailable);  // stays if the disk hangs
+  storage::LogDirectory& directory = partition->log()->directory();
+  auto& of_directory = lookups[directory.path()];
+  if (of_directory == nullptr)
+    of_directory = std::make_shared<cluster::replica::PendingLookups>(*services.timers, directory);
+  of_directory->add([this, &topic, &asked, &result] { return try_lookup(topic, asked, result); });
+}
+
+bool PendingListOffsets::try_lookup(const std::string& topic, const Asked& asked,
+                                    Listed& result) const {
+  const auto partition = find_partition(context_, topic, asked.partition_index);
+  const auto found = partition.ok()
+                         ? (*partition)
+                               ->offset_for(asked.timestamp, asked.current_leader_epoch,
+                                            isolation_of(request_), responder_of(request_))
+                         : partition.error();
+  if (!found.ok()) {
+    result.error_code = for_version(found.error().code);
+    return true;
+  }
+  if (found->is_cold) return false;
+  result.error_code = ErrorCode::kNone;
+  result.offset = found->offset;
+  result.timestamp = found->timestamp;
+  result.leader_epoch = found->leader_epoch;
+  return true;
 }
 
 // Every partition gets the code, as often as it was named.
@@ -201,14 +239,8 @@ std::vector<std::shared_ptr<cluster::replica::Partition>> partitions_of(
 
 void respond(ListContext context, wire::ListOffsetsRequest request,
              wire::Reply<wire::ListOffsetsResponse> reply) {
-  auto response = context.api_version == kVersionOfLists ? list_segments_of_all(context, request)
-                                                         : list_offset_of_all(context, request);
-  if (context.cold.empty() || ++context.rounds > kDiskRoundsMax) return reply(std::move(response));
-  const std::vector<storage::ColdRange> cold = std::exchange(context.cold, {});
-  storage::wait_for(cold, storage::LogDirectory::Patience::kShort,
-                    [context, request = std::move(request), reply = std::move(reply)]() mutable {
-                      respond(context, std::move(request), std::move(reply));
-                    });
+  if (context.api_version == kVersionOfLists) return reply(list_segments_of_all(context, request));
+  std::make_shared<PendingListOffsets>(context, std::move(request), std::move(reply))->start();
 }
 
 }  // namespace

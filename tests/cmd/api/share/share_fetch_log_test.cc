@@ -3,6 +3,7 @@
 
 #include "cluster/replica/leader/leader.h"
 #include "tests/cmd/api/share/share_fetch_fixture.h"
+#include "tests/storage/log_fixture.h"
 
 namespace api {
 namespace {
@@ -53,6 +54,23 @@ TEST_F(ShareFetchOfLog, BeginsWhereTheGroupsConfigSays) {
   sessions_.on_connection_closed(1);
   set_config("share.auto.offset.reset", "by_duration:PT1M");
   EXPECT_EQ(fetch(ben_), "5-9x1");
+}
+
+TEST_F(ShareFetchOfLog, AResetByDurationWaitsForTheDisk) {
+  stored_.start_offset = -1;
+  storage::Log& log = *replicas_->find(kJobs, 0)->log();
+  ASSERT_TRUE(
+      log.append_as_leader(storage::testing::make_batch(
+                               {.timestamp = clock_.wall_ms() - 120'000, .value_size = 2 << 20}),
+                           0)
+          .ok());
+  log.segments().active().doubt_timestamps(clock_.wall_ms());
+  produce(5);
+  set_config("share.auto.offset.reset", "by_duration:PT1M");
+  EXPECT_EQ(fetch(anna_), "pending");
+  disk_.run_all();
+  timers_.advance(0);
+  EXPECT_EQ(acquired(anna_), "1-5x1");
 }
 
 TEST_F(ShareFetchOfLog, ReadCommittedLeavesOutAbortedRecords) {
