@@ -154,6 +154,8 @@ struct Services {
   cluster::Timers* timers = nullptr;
   // Long responses are made one after the other, so that one at a time takes memory.  Null: at once.
   cluster::Backlog* listings = nullptr;
+  // The same for what tools ask (cmd/api/description.h): it may take seconds, and Metadata must not wait.
+  cluster::Backlog* descriptions = nullptr;
   storage::DiskExecutor* disk = nullptr;    // for reads that may block
   storage::DiskExecutor* logins = nullptr;  // for steps of a login that may block
 

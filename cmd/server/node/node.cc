@@ -109,6 +109,7 @@ void Node::fill_services() {
   services_.test_clock = test_clock_.get();
   services_.timers = &timers_;
   services_.listings = &listings_;
+  services_.descriptions = &descriptions_;
   services_.disk = threads_.reads.get();
   services_.logins = threads_.logins.get();
   services_.image_watch = &image_watch_;
@@ -146,6 +147,7 @@ Node::~Node() {
   storage_->end_loading();
   threads_.stop();
   listings_.clear();
+  descriptions_.clear();
   machine_.drop_pending();
   broker_.reset();
   machine_.drop_pending();

@@ -146,6 +146,7 @@ class Node final : private cluster::metadata::ImageListener {
   api::StartupTopics startup_topics_{services_};
   api::ImageWatch image_watch_;
   cluster::Backlog listings_{timers_, "listing metadata"};
+  cluster::Backlog descriptions_{timers_, "describing groups, configs or transactions"};
 
   // In the order of the start; destroyed in reverse.
   std::unique_ptr<NodeStorage> storage_;
