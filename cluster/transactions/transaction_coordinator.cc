@@ -225,33 +225,41 @@ void TransactionCoordinator::end_transaction(wire::EndTxnRequest request, int16_
   found.shard->end(id, end, std::move(respond));
 }
 
-void TransactionCoordinator::list(const wire::ListTransactionsRequest& request,
-                                  wire::Reply<wire::ListTransactionsResponse> reply) {
-  wire::ListTransactionsResponse response;
-  const TransactionFilter filter(request, ports_.clock.wall_ms());
-  response.unknown_state_filters = filter.unknown_states();
-  if (!filter.is_valid()) response.error_code = ErrorCode::kInvalidRegularExpression;
-  for (const auto& [partition, shard] : shards()) {
-    const ErrorCode error = shard->read_availability();
-    if (response.error_code != ErrorCode::kNone || error == ErrorCode::kNotCoordinator) continue;
-    if (error != ErrorCode::kNone) {
-      // A list that lacks what loads would be taken for complete.
-      response.error_code = error;
-      continue;
-    }
-    shard->transactions().view_all([&](const std::string& id, const TransactionMetadata& metadata) {
-      if (!filter.matches(id, metadata)) return;
-      response.transaction_states.push_back(
+std::unique_ptr<TransactionListing> TransactionCoordinator::begin_listing(
+    const wire::ListTransactionsRequest& request) {
+  auto listing = std::make_unique<TransactionListing>(request, ports_.clock.wall_ms());
+  listing->response.unknown_state_filters = listing->filter.unknown_states();
+  for (auto each = shards().rbegin(); each != shards().rend(); ++each) {
+    if (each->second->read_availability() != ErrorCode::kNotCoordinator)
+      listing->partitions.push_back(each->first);
+  }
+  if (!listing->filter.is_valid()) listing->fail(ErrorCode::kInvalidRegularExpression);
+  return listing;
+}
+
+size_t TransactionCoordinator::continue_listing(TransactionListing& listing, size_t ids_max) {
+  TransactionShard* const shard = find_shard(listing.partitions.back());
+  ErrorCode error = shard == nullptr ? ErrorCode::kNotCoordinator : shard->read_availability();
+  size_t count = 0;
+  if (error == ErrorCode::kNone) {
+    const auto add = [&](const std::string& id, const TransactionMetadata& metadata) {
+      if (!listing.filter.matches(id, metadata)) return;
+      listing.response.transaction_states.push_back(
           {id, metadata.producer_id, std::string(state_name(metadata.state))});
-    });
-    // A read may have failed.
-    response.error_code = shard->read_availability();
+    };
+    count = shard->transactions().view_next(listing.cursor, ids_max, add);
+    error = shard->read_availability();  // a read may have failed
   }
-  if (response.error_code != ErrorCode::kNone) {
-    response.transaction_states.clear();
-    response.unknown_state_filters.clear();
+  if (error != ErrorCode::kNone) {
+    // A list that lacks a partition would be taken for complete, and its next coordinator may have responded
+    // already.  Admin clients do not retry NOT_COORDINATOR here.
+    listing.fail(error == ErrorCode::kNotCoordinator ? ErrorCode::kCoordinatorLoadInProgress
+                                                     : error);
+  } else if (count < ids_max) {
+    listing.partitions.pop_back();
+    listing.cursor = {};
   }
-  answer(outbox_, std::move(reply), std::move(response));
+  return count;
 }
 
 wire::DescribeTransactionsResponse::TransactionState TransactionCoordinator::describe(

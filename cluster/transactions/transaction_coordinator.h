@@ -37,7 +37,8 @@
 
 namespace cluster::transactions {
 class TransactionShard;
-}
+struct TransactionListing;
+}  // namespace cluster::transactions
 extern template class cluster::coordinator::Leadership<cluster::transactions::TransactionShard>;
 
 namespace cluster::transactions {
@@ -85,8 +86,10 @@ class TransactionCoordinator final : public coordinator::Leadership<TransactionS
                    wire::Reply<wire::AddOffsetsToTxnResponse> reply);
   void end_transaction(wire::EndTxnRequest request, int16_t api_version,
                        wire::Reply<wire::EndTxnResponse> reply);
-  void list(const wire::ListTransactionsRequest& request,
-            wire::Reply<wire::ListTransactionsResponse> reply);
+  // ListTransactions, in steps between which anything may happen.
+  std::unique_ptr<TransactionListing> begin_listing(const wire::ListTransactionsRequest& request);
+  // Returns how many ids it has read.  REQUIRES: the listing is not done, and `ids_max` is positive.
+  size_t continue_listing(TransactionListing& listing, size_t ids_max);
   wire::DescribeTransactionsResponse::TransactionState describe(
       const std::string& transactional_id);
 

@@ -1,4 +1,4 @@
-// The filter of ListTransactions.
+// The filter of ListTransactions, and how far a request has got.
 #pragma once
 
 #include <memory>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cluster/transactions/transaction.h"
+#include "cluster/transactions/transaction_table.h"
 #include "wire/api/list_transactions.h"
 
 namespace re2 {
@@ -35,6 +36,23 @@ class TransactionFilter {
   wire::DurationMs duration_ms_;  // negative: any
   wire::TimestampMs now_ms_;
   std::unique_ptr<re2::RE2> pattern_;  // null: any
+};
+
+struct TransactionListing {
+  TransactionListing(const wire::ListTransactionsRequest& request, wire::TimestampMs now_ms)
+      : filter(request, now_ms) {}
+
+  bool is_done() const { return partitions.empty(); }
+  void fail(wire::ErrorCode error) {
+    partitions.clear();
+    response = {};
+    response.error_code = error;
+  }
+
+  const TransactionFilter filter;
+  std::vector<wire::PartitionIndex> partitions;  // that are left, the current one last
+  TransactionTable::Cursor cursor;               // in the current one
+  wire::ListTransactionsResponse response;
 };
 
 }  // namespace cluster::transactions

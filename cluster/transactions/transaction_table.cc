@@ -9,12 +9,6 @@ namespace cluster::transactions {
 
 using coordinator::View;
 
-namespace {
-
-constexpr size_t kRowsPerWalk = 512;
-
-}  // namespace
-
 Transaction* TransactionTable::find_in_use(std::string_view id) {
   const auto found = transactions_.find(id);
   return found == transactions_.end() ? nullptr : found->second.get();
@@ -27,6 +21,7 @@ Transaction* TransactionTable::find(std::string_view id) {
   auto metadata = parse_transaction_value(*row);
   if (!metadata) return nullptr;
   Transaction& restored = create(id, *std::move(metadata));
+  without_row_.erase(restored.id());
   on_restored_(restored);
   return &restored;
 }
@@ -36,6 +31,7 @@ Transaction& TransactionTable::create(std::string_view id, TransactionMetadata m
       std::string(id), std::make_unique<Transaction>(std::string(id), std::move(metadata)));
   CHECK(is_new);
   note_state(*added->second);
+  without_row_.insert(added->first);
   return *added->second;
 }
 
@@ -43,12 +39,14 @@ void TransactionTable::erase(std::string_view id) {
   const auto found = transactions_.find(id);
   if (found == transactions_.end()) return;
   ongoing_.erase(found->first);
+  without_row_.erase(found->first);
   transactions_.erase(found);
 }
 
 void TransactionTable::clear() {
   transactions_.clear();
   ongoing_.clear();
+  without_row_.clear();
 }
 
 bool TransactionTable::view(std::string_view id,
@@ -64,19 +62,23 @@ bool TransactionTable::view(std::string_view id,
   return metadata.has_value();
 }
 
-void TransactionTable::view_all(
+size_t TransactionTable::view_next(
+    Cursor& cursor, size_t limit,
     absl::FunctionRef<void(const std::string&, const TransactionMetadata&)> show) const {
-  // Objects first: one that was just created has no row yet.
-  for (const auto& [id, transaction] : transactions_) show(id, transaction->committed());
-  std::optional<std::string> after;
-  while (true) {
-    const std::vector<Row> rows = rows_behind(after, kRowsPerWalk);
-    for (const Row& row : rows) {
-      if (!transactions_.contains(row.id)) show(row.id, row.metadata);
-    }
-    if (rows.size() < kRowsPerWalk) return;
-    after = rows.back().id;
+  if (!cursor.after) {
+    cursor.shown_without_row = without_row_;
+    for (const std::string& id : without_row_)
+      show(id, transactions_.find(id)->second->committed());
   }
+  const std::vector<Row> rows = rows_behind(cursor.after, limit);
+  for (const Row& row : rows) {
+    if (cursor.shown_without_row.contains(row.id)) continue;
+    // The object may be ahead of its row.
+    const auto in_use = transactions_.find(row.id);
+    show(row.id, in_use == transactions_.end() ? row.metadata : in_use->second->committed());
+  }
+  if (!rows.empty()) cursor.after = rows.back().id;
+  return rows.size();
 }
 
 std::vector<TransactionTable::Row> TransactionTable::rows_behind(
@@ -94,6 +96,7 @@ std::vector<TransactionTable::Row> TransactionTable::rows_behind(
 }
 
 void TransactionTable::note_state(const Transaction& transaction) {
+  if (!without_row_.empty()) without_row_.erase(transaction.id());
   if (transaction.committed().state == TransactionState::kOngoing) {
     ongoing_.insert(transaction.id());
   } else {

@@ -36,8 +36,15 @@ class TransactionTable {
 
   // What clients may see of an id; false if there is none.
   bool view(std::string_view id, absl::FunctionRef<void(const TransactionMetadata&)> show) const;
-  // Of every id.
-  void view_all(absl::FunctionRef<void(const std::string&, const TransactionMetadata&)> show) const;
+  // Shows the ids of the next `limit` rows, and returns how many rows that were: fewer only at the end.  An id
+  // that exists during the whole walk is shown once.
+  struct Cursor {
+    std::optional<std::string> after;
+    absl::flat_hash_set<std::string> shown_without_row;
+  };
+  size_t view_next(
+      Cursor& cursor, size_t limit,
+      absl::FunctionRef<void(const std::string&, const TransactionMetadata&)> show) const;
   // Up to `limit` rows behind the id `after`, in their order; fewer only at the end.
   struct Row {
     std::string id;
@@ -54,6 +61,7 @@ class TransactionTable {
   wire::Callback<void(Transaction&)> on_restored_;
   coordinator::StringMap<std::unique_ptr<Transaction>> transactions_;
   absl::flat_hash_set<std::string> ongoing_;
+  absl::flat_hash_set<std::string> without_row_;  // created, and not changed since
 };
 
 }  // namespace cluster::transactions

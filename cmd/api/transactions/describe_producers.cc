@@ -3,11 +3,13 @@
 #include "wire/api/describe_producers.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/topic_name.h"
 #include "cluster/replica/replica_set.h"
+#include "cmd/api/description.h"
 #include "cmd/api/missing_partition.h"
 #include "cmd/api/transactions/handlers.h"
 
@@ -36,35 +38,43 @@ void describe(const cluster::replica::Partition& partition, PartitionResponse& d
             [](const auto& a, const auto& b) { return a.producer_id < b.producer_id; });
 }
 
+PartitionResponse describe_producers(const Services& services, const std::string& topic,
+                                     wire::PartitionIndex index) {
+  PartitionResponse described;
+  described.partition_index = index;
+  if (const auto invalid = cluster::metadata::invalid_topic_name(topic)) {
+    described.error_code = ErrorCode::kInvalidTopicException;
+    described.error_message = *invalid;
+  } else if (const auto partition = services.records.replicas->find(topic, index)) {
+    describe(*partition, described);
+  } else {
+    described.error_code = missing_partition_error(*services.image, topic, index);
+    if (!services.image->topic(topic))
+      described.error_message = std::string(wire::error_message(described.error_code));
+  }
+  return described;
+}
+
 }  // namespace
 
 void handle_describe_producers(RequestContext& context, wire::DescribeProducersRequest request,
                                wire::Reply<wire::DescribeProducersResponse> reply) {
   wire::DescribeProducersResponse response;
-  for (const auto& topic : request.topics) {
-    auto& topic_response = response.topics.emplace_back();
-    topic_response.name = topic.name;
-    const auto known = context.services.image->topic(topic.name);
-    const auto invalid = cluster::metadata::invalid_topic_name(topic.name);
-    for (const wire::PartitionIndex index : topic.partition_indexes) {
-      auto& described = topic_response.partitions.emplace_back();
-      described.partition_index = index;
-      if (invalid) {
-        described.error_code = ErrorCode::kInvalidTopicException;
-        described.error_message = *invalid;
-        continue;
-      }
-      const auto partition = context.services.records.replicas->find(topic.name, index);
-      if (partition) {
-        describe(*partition, described);
-      } else {
-        described.error_code = missing_partition_error(*context.services.image, topic.name, index);
-        if (!known)
-          described.error_message = std::string(wire::error_message(described.error_code));
-      }
+  for (const auto& topic : request.topics) response.topics.emplace_back().name = topic.name;
+  auto step = [&services = context.services, topics = std::move(request.topics),
+               response = std::move(response), reply = std::move(reply),
+               next = size_t{0}]() mutable -> std::optional<Micros> {
+    for (; next < topics.size(); ++next) {
+      const auto& asked = topics[next].partition_indexes;
+      auto& described = response.topics[next].partitions;
+      if (described.size() == asked.size()) continue;
+      described.push_back(describe_producers(services, topics[next].name, asked[described.size()]));
+      return 1 + described.back().active_producers.size();
     }
-  }
-  reply(std::move(response));
+    reply(std::move(response));
+    return std::nullopt;
+  };
+  describe_in_steps(context.services, std::move(step));
 }
 
 }  // namespace api

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/api/description.h"
 #include "cmd/api/transactions/handlers.h"
 
 namespace api {
@@ -9,11 +10,12 @@ namespace api {
 void handle_describe_transactions(RequestContext& context,
                                   wire::DescribeTransactionsRequest request,
                                   wire::Reply<wire::DescribeTransactionsResponse> reply) {
-  wire::DescribeTransactionsResponse response;
-  for (const std::string& id : request.transactional_ids) {
-    response.transaction_states.push_back(context.services.coordinators.transactions->describe(id));
-  }
-  reply(std::move(response));
+  auto describe = [&coordinator = *context.services.coordinators.transactions](
+                      const std::string& id, auto& response) {
+    response.transaction_states.push_back(coordinator.describe(id));
+    return kStoreLookupMicros;
+  };
+  describe_each(context.services, std::move(request.transactional_ids), std::move(reply), describe);
 }
 
 }  // namespace api

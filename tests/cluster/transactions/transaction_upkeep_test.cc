@@ -4,6 +4,7 @@
 #include "cluster/transactions/transaction_upkeep.h"
 
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cluster/transactions/transaction_listing.h"
 #include "tests/cluster/transactions/transaction_fixture.h"
 #include "wire/records/record_batch_builder.h"
 
@@ -97,9 +98,9 @@ TEST_F(TransactionListTest, FiltersByStateProducerDurationAndPattern) {
   const auto list = [this](const auto& change) {
     wire::ListTransactionsRequest request;
     change(request);
-    Pending<wire::ListTransactionsResponse> pending;
-    coordinator_->list(request, pending.reply());
-    return *pending;
+    const auto listing = coordinator_->begin_listing(request);
+    while (!listing->is_done()) coordinator_->continue_listing(*listing, 2);
+    return listing->response;
   };
   using Request = wire::ListTransactionsRequest;
   using Ids = std::set<std::string>;
@@ -137,6 +138,29 @@ TEST_F(TransactionListTest, DescribeTellsWhatIsCommitted) {
   EXPECT_EQ(described.transaction_start_time_ms, clock_.wall_ms());
   ASSERT_EQ(described.topics.size(), 1U);
   EXPECT_EQ(described.topics[0].partitions, (std::vector<int32_t>{0, 1}));
+}
+
+TEST_F(TransactionListTest, AnIdThatGetsItsRowBetweenTwoStepsIsListedOnce) {
+  for (int i = 0; i < 10; ++i) producer("a" + std::to_string(i));
+  partitions_.commit_at_once = false;
+  for (int i = 0; i < 4; ++i) init("b" + std::to_string(i));
+  const auto listing = coordinator_->begin_listing({});
+  EXPECT_EQ(coordinator_->continue_listing(*listing, 1), 1U);
+  EXPECT_EQ(listing->response.transaction_states.size(), 3U) << "one row, and two ids without";
+  partitions_.commit_all();
+  while (!listing->is_done()) EXPECT_LE(coordinator_->continue_listing(*listing, 1), 1U);
+  EXPECT_EQ(listing->response.transaction_states.size(), 14U);
+  EXPECT_EQ(ids(listing->response).size(), 14U);
+}
+
+TEST_F(TransactionListTest, AListingFailsIfAPartitionMovesAwayBeforeItsTurn) {
+  for (int i = 0; i < 10; ++i) producer("a" + std::to_string(i));
+  const auto listing = coordinator_->begin_listing({});
+  coordinator_->continue_listing(*listing, 1);
+  coordinator_->on_resigned(1);
+  while (!listing->is_done()) coordinator_->continue_listing(*listing, 1);
+  EXPECT_EQ(listing->response.error_code, ErrorCode::kCoordinatorLoadInProgress);
+  EXPECT_TRUE(listing->response.transaction_states.empty());
 }
 
 }  // namespace
