@@ -12,6 +12,7 @@
 #include "cluster/metadata/topic_name.h"
 #include "cmd/api/access/topic_names.h"
 #include "cmd/api/authorized_operations.h"
+#include "cmd/api/topic_page.h"
 
 namespace api {
 namespace {
@@ -162,17 +163,19 @@ Ruling<wire::DescribeTopicPartitionsResponse> guard(const Access& access,
   if (is_wrong) return {};  // refused as a whole, whoever asks
   // Hidden topics go before the handler cuts a page: its next cursor would name them.
   if (is_all) {
-    for (const auto& [name, id] : access.services().image->topics().by_name())
-      request.topics.emplace_back().name = name;
+    const auto is_visible = [&](const std::string& name) {
+      return may_describe(access, name, Audit::kSilent);
+    };
+    for (std::string& name : topics_of_page(request, *access.services().image, is_visible))
+      request.topics.emplace_back().name = std::move(name);
   }
   if (cursor) {
     std::erase_if(request.topics,
                   [&](const Topic& topic) { return topic.name < cursor->topic_name; });
   }
   auto denied = take_out(request.topics, [&](const Topic& topic) {
-    return may_describe(access, topic.name, is_all ? Audit::kSilent : Audit::kLogged);
+    return is_all || may_describe(access, topic.name);
   });
-  if (is_all) denied.clear();
   // The handler refuses a cursor whose topic is not in the list.
   if (cursor && std::none_of(request.topics.begin(), request.topics.end(), [&](const Topic& topic) {
         return topic.name == cursor->topic_name;

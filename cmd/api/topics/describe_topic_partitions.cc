@@ -12,6 +12,7 @@
 #include "cmd/api/authorized_operations.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/partition_view.h"
+#include "cmd/api/topic_page.h"
 #include "cmd/api/topics/handlers.h"
 
 namespace api {
@@ -40,11 +41,10 @@ DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponsePartition descri
 // Names asked for (or all there are), from the cursor's on, in order.
 std::vector<std::string> topics_from(const wire::DescribeTopicPartitionsRequest& request,
                                      const MetadataImage& image) {
+  if (request.topics.empty())
+    return topics_of_page(request, image, [](const std::string&) { return true; });
   std::vector<std::string> names;
   for (const auto& topic : request.topics) names.push_back(topic.name);
-  if (request.topics.empty()) {
-    for (const auto& [name, id] : image.topics().by_name()) names.push_back(name);
-  }
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
   if (request.cursor)
