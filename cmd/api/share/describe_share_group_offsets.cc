@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -44,8 +45,12 @@ class ShareOffsetsQuery : public std::enable_shared_from_this<ShareOffsetsQuery>
     int32_t completed;  // records from the start offset on that are acknowledged or archived
   };
 
+  using EndOffsets = std::map<std::pair<std::string_view, wire::PartitionIndex>,
+                              const wire::ListOffsetsResponse::ListOffsetsPartitionResponse*>;
+
+  static EndOffsets end_offsets_of(const wire::ListOffsetsResponse& response);
   static void fail(Partition& partition, ErrorCode error);
-  static ErrorCode set_lag(const Lagging& lagging, const wire::ListOffsetsResponse& response);
+  static ErrorCode set_lag(const Lagging& lagging, const EndOffsets& ends);
   ErrorCode list_initialized(const std::string& group_id, Topics& topics) const;
   ErrorCode add_topics(const std::string& group_id, const Topics& topics);
   void read_summary(cluster::share_state::ShareKey key, const std::string& topic,
@@ -188,10 +193,11 @@ void ShareOffsetsQuery::list_offsets(wire::NodeId leader, std::vector<Lagging> p
   ++pending_;
   auto done = [self = shared_from_this(), partitions = std::move(partitions)](
                   const wire::Result<cluster::PeerResponse>& response) {
+    const EndOffsets ends = response.ok()
+                                ? end_offsets_of(std::get<wire::ListOffsetsResponse>(*response))
+                                : EndOffsets();
     for (const Lagging& each : partitions) {
-      const ErrorCode error = response.ok()
-                                  ? set_lag(each, std::get<wire::ListOffsetsResponse>(*response))
-                                  : response.error().code;
+      const ErrorCode error = response.ok() ? set_lag(each, ends) : response.error().code;
       if (error != ErrorCode::kNone) fail(*each.partition, error);
     }
     self->on_offsets();
@@ -200,23 +206,27 @@ void ShareOffsetsQuery::list_offsets(wire::NodeId leader, std::vector<Lagging> p
                                          std::move(done));
 }
 
-ErrorCode ShareOffsetsQuery::set_lag(const Lagging& lagging,
-                                     const wire::ListOffsetsResponse& response) {
-  Partition& partition = *lagging.partition;
+ShareOffsetsQuery::EndOffsets ShareOffsetsQuery::end_offsets_of(
+    const wire::ListOffsetsResponse& response) {
+  EndOffsets ends;
   for (const auto& topic : response.topics) {
-    if (topic.name != *lagging.topic) continue;
-    for (const auto& listed : topic.partitions) {
-      if (listed.partition_index != partition.partition_index) continue;
-      // An altered start offset is any number, so this may wrap around.
-      if (listed.error_code == ErrorCode::kNone) {
-        partition.lag =
-            static_cast<int64_t>(static_cast<uint64_t>(listed.offset - lagging.completed) -
-                                 static_cast<uint64_t>(partition.start_offset));
-      }
-      return listed.error_code;
-    }
+    for (const auto& listed : topic.partitions)
+      ends[{topic.name, listed.partition_index}] = &listed;
   }
-  return ErrorCode::kUnknownTopicOrPartition;
+  return ends;
+}
+
+ErrorCode ShareOffsetsQuery::set_lag(const Lagging& lagging, const EndOffsets& ends) {
+  Partition& partition = *lagging.partition;
+  const auto found = ends.find({*lagging.topic, partition.partition_index});
+  if (found == ends.end()) return ErrorCode::kUnknownTopicOrPartition;
+  const auto& listed = *found->second;
+  // An altered start offset is any number, so this may wrap around.
+  if (listed.error_code == ErrorCode::kNone) {
+    partition.lag = static_cast<int64_t>(static_cast<uint64_t>(listed.offset - lagging.completed) -
+                                         static_cast<uint64_t>(partition.start_offset));
+  }
+  return listed.error_code;
 }
 
 void ShareOffsetsQuery::on_offsets() {
