@@ -186,21 +186,14 @@ void GroupCoordinator::leave_group(wire::LeaveGroupRequest request, const Reques
   reply(std::move(response));
 }
 
-void GroupCoordinator::describe_groups(wire::DescribeGroupsRequest request,
-                                       const RequestIdentity& identity,
-                                       wire::Reply<wire::DescribeGroupsResponse> reply) {
-  wire::DescribeGroupsResponse response;
-  for (const std::string& group_id : request.groups) {
-    const Lookup found = shard_for(group_id, Access::kRead);
-    if (found.shard != nullptr) {
-      response.groups.push_back(found.shard->describe(group_id, identity.api_version));
-      continue;
-    }
-    auto& failed = response.groups.emplace_back();
-    failed.group_id = group_id;
-    failed.error_code = found.error;
-  }
-  reply(std::move(response));
+wire::DescribeGroupsResponse::DescribedGroup GroupCoordinator::describe_group(
+    const std::string& group_id, int16_t api_version) {
+  const Lookup found = shard_for(group_id, Access::kRead);
+  if (found.shard != nullptr) return found.shard->describe(group_id, api_version);
+  wire::DescribeGroupsResponse::DescribedGroup failed;
+  failed.group_id = group_id;
+  failed.error_code = found.error;
+  return failed;
 }
 
 void GroupCoordinator::delete_groups(wire::DeleteGroupsRequest request, const RequestIdentity&,

@@ -121,8 +121,8 @@ class GroupCoordinator final : public coordinator::Leadership<GroupShard> {
   // `members`.
   void leave_group(wire::LeaveGroupRequest request, const RequestIdentity& identity,
                    wire::Reply<wire::LeaveGroupResponse> reply);
-  void describe_groups(wire::DescribeGroupsRequest request, const RequestIdentity& identity,
-                       wire::Reply<wire::DescribeGroupsResponse> reply);
+  wire::DescribeGroupsResponse::DescribedGroup describe_group(const std::string& group_id,
+                                                              int16_t api_version);
   void list_groups(wire::ListGroupsRequest request, const RequestIdentity& identity,
                    wire::Reply<wire::ListGroupsResponse> reply);
   void delete_groups(wire::DeleteGroupsRequest request, const RequestIdentity& identity,

@@ -8,9 +8,11 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "cluster/metadata/image.h"
 #include "cmd/api/cluster/handlers.h"
+#include "cmd/api/description.h"
 #include "storage/manager/log_directories.h"
 
 namespace api {
@@ -19,55 +21,67 @@ namespace {
 using wire::DescribeLogDirsResponse;
 using wire::ErrorCode;
 
-// The partitions asked for; nothing: all.
-using RequestedPartitions = std::optional<std::set<std::pair<std::string, wire::PartitionIndex>>>;
-
-RequestedPartitions partitions_asked(const wire::DescribeLogDirsRequest& request) {
-  if (!request.topics) return std::nullopt;
-  RequestedPartitions asked;
-  asked.emplace();
+std::vector<storage::TopicPartition> partitions_asked(const wire::DescribeLogDirsRequest& request,
+                                                      const storage::LogDirectories& directories) {
+  std::vector<storage::TopicPartition> asked;
+  if (!request.topics) {
+    asked.reserve(directories.log_count());
+    for (const storage::Log* log : directories.logs()) asked.push_back(log->name());
+    return asked;
+  }
+  std::map<std::string, std::set<wire::PartitionIndex>> named;  // a partition counts once
   for (const auto& topic : *request.topics) {
-    for (const wire::PartitionIndex partition : topic.partitions)
-      asked->emplace(topic.topic, partition);
+    auto& partitions = named[topic.topic];
+    for (const wire::PartitionIndex partition : topic.partitions) {
+      if (partitions.insert(partition).second) asked.push_back({topic.topic, partition});
+    }
   }
   return asked;
 }
 
-void add_logs(const Services& services, const storage::LogDirectory& directory,
-              const RequestedPartitions& asked,
-              DescribeLogDirsResponse::DescribeLogDirsResult& result) {
-  std::map<std::string, DescribeLogDirsResponse::DescribeLogDirsTopic> topics;
-  const auto add = [&](const storage::Log& log) -> auto& {
-    const storage::TopicPartition& name = log.name();
-    auto& topic = topics[name.topic];
-    topic.name = name.topic;
-    auto& partition = topic.partitions.emplace_back();
-    partition.partition_index = name.partition;
-    partition.partition_size = log.size_bytes();
-    return partition;
-  };
-  for (const storage::Log* log : services.records.log_directories->logs()) {
-    const storage::TopicPartition& name = log->name();
-    if (asked && !asked->contains({name.topic, name.partition})) continue;
-    // It has no lag: no replica's high watermark exceeds the end of its log.
-    if (&log->directory() == &directory) add(*log);
-    const storage::Log* copy = services.records.log_directories->future(name);
-    if (copy == nullptr || &copy->directory() != &directory) continue;
-    auto& partition = add(*copy);
+// Collects the sizes of logs, by directory and topic.
+class LogSizes {
+ public:
+  explicit LogSizes(const Services& services) : services_(services) {}
+
+  Micros add(const storage::TopicPartition& name);
+  DescribeLogDirsResponse take_response();
+
+ private:
+  using Topics = std::map<std::string, DescribeLogDirsResponse::DescribeLogDirsTopic>;
+
+  DescribeLogDirsResponse::DescribeLogDirsPartition& add_log(const storage::Log& log);
+
+  const Services& services_;
+  std::map<const storage::LogDirectory*, Topics> directories_;
+};
+
+DescribeLogDirsResponse::DescribeLogDirsPartition& LogSizes::add_log(const storage::Log& log) {
+  auto& topic = directories_[&log.directory()][log.name().topic];
+  topic.name = log.name().topic;
+  auto& partition = topic.partitions.emplace_back();
+  partition.partition_index = log.name().partition;
+  partition.partition_size = log.size_bytes();
+  return partition;
+}
+
+Micros LogSizes::add(const storage::TopicPartition& name) {
+  constexpr size_t kSegmentsPerMicro = 16;
+  const storage::Log* const log = services_.records.log_directories->find(name);
+  if (log == nullptr) return 1;
+  // It has no lag: no replica's high watermark exceeds the end of its log.
+  add_log(*log);
+  if (const storage::Log* const copy = services_.records.log_directories->future(name)) {
+    auto& partition = add_log(*copy);
     partition.is_future_key = true;
     partition.offset_lag = std::max<int64_t>(0, log->log_end_offset() - copy->log_end_offset());
   }
-  for (auto& [name, topic] : topics) result.topics.push_back(std::move(topic));
+  return 2 + log->segments().size() / kSegmentsPerMicro;
 }
 
-}  // namespace
-
-void handle_describe_log_dirs(RequestContext& context, wire::DescribeLogDirsRequest request,
-                              wire::Reply<wire::DescribeLogDirsResponse> reply) {
-  const Services& services = context.services;
-  const RequestedPartitions asked = partitions_asked(request);
+DescribeLogDirsResponse LogSizes::take_response() {
   DescribeLogDirsResponse response;
-  for (const auto& directory : services.records.log_directories->all()) {
+  for (const auto& directory : services_.records.log_directories->all()) {
     auto& result = response.results.emplace_back();
     result.log_dir = directory->path();
     if (!directory->online()) {
@@ -76,14 +90,30 @@ void handle_describe_log_dirs(RequestContext& context, wire::DescribeLogDirsRequ
     }
     result.is_cordoned =
         directory->cordoned() &&
-        services.image->features().metadata_version().cordoned_log_dirs_supported();
+        services_.image->features().metadata_version().cordoned_log_dirs_supported();
     if (const auto space = directory->space()) {
       result.total_bytes = space->total_bytes;
       result.usable_bytes = space->free_bytes;
     }
-    add_logs(services, *directory, asked, result);
+    for (auto& [name, topic] : directories_[directory.get()])
+      result.topics.push_back(std::move(topic));
   }
-  reply(std::move(response));
+  return response;
+}
+
+}  // namespace
+
+void handle_describe_log_dirs(RequestContext& context, wire::DescribeLogDirsRequest request,
+                              wire::Reply<wire::DescribeLogDirsResponse> reply) {
+  const Services& services = context.services;
+  auto step = [asked = partitions_asked(request, *services.records.log_directories),
+               sizes = LogSizes(services), reply = std::move(reply),
+               next = size_t{0}]() mutable -> std::optional<Micros> {
+    if (next < asked.size()) return sizes.add(asked[next++]);
+    reply(sizes.take_response());
+    return std::nullopt;
+  };
+  describe_in_steps(services, std::move(step));
 }
 
 }  // namespace api

@@ -8,11 +8,14 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cmd/api/configs/handlers.h"
+#include "cmd/api/description.h"
 
 namespace api {
 namespace {
 
 using cluster::metadata::ConfigResourceType;
+
+constexpr Micros kResourceMicros = 10;
 
 bool is_described(int8_t type) {
   switch (static_cast<ConfigResourceType>(type)) {
@@ -39,27 +42,28 @@ void show_http_port(uint16_t port, wire::DescribeConfigsResponse& response) {
 
 void handle_describe_configs(RequestContext& context, wire::DescribeConfigsRequest request,
                              wire::Reply<wire::DescribeConfigsResponse> reply) {
-  wire::DescribeConfigsResponse response;
+  const Services& services = context.services;
   const cluster::config::DescribeOptions options{request.include_synonyms,
                                                  request.include_documentation};
   // As in Kafka, a resource of an unknown type fails the whole request.
   const bool all_known =
       std::all_of(request.resources.begin(), request.resources.end(),
                   [](const auto& resource) { return is_described(resource.resource_type); });
-  for (const auto& resource : request.resources) {
+  auto describe = [&services, options, all_known](const auto& resource, auto& response) -> Micros {
     if (!all_known) {
       auto& refused = response.results.emplace_back();
       refused.error_code = wire::ErrorCode::kInvalidRequest;
       refused.error_message = std::string(wire::error_message(refused.error_code));
       refused.resource_type = resource.resource_type;
       refused.resource_name = resource.resource_name;
-      continue;
+      return 1;
     }
-    response.results.push_back(cluster::config::describe_resource(
-        resource, options, *context.services.config, *context.services.image));
-    show_http_port(context.services.http_port, response);
-  }
-  reply(std::move(response));
+    response.results.push_back(
+        cluster::config::describe_resource(resource, options, *services.config, *services.image));
+    show_http_port(services.http_port, response);
+    return kResourceMicros + response.results.back().configs.size();
+  };
+  describe_each(services, std::move(request.resources), std::move(reply), describe);
 }
 
 }  // namespace api

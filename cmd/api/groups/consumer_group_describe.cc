@@ -7,6 +7,7 @@
 #include "cluster/groups/consumer/consumer_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cmd/api/authorized_operations.h"
+#include "cmd/api/description.h"
 #include "cmd/api/groups/handlers.h"
 
 namespace api {
@@ -34,15 +35,15 @@ wire::ConsumerGroupDescribeResponse::DescribedGroup describe_consumer_group(
 void handle_consumer_group_describe(RequestContext& context,
                                     wire::ConsumerGroupDescribeRequest request,
                                     wire::Reply<wire::ConsumerGroupDescribeResponse> reply) {
-  wire::ConsumerGroupDescribeResponse response;
-  for (const std::string& id : request.group_ids) {
-    auto& group = response.groups.emplace_back(
-        describe_consumer_group(*context.services.coordinators.groups, id));
-    if (request.include_authorized_operations && group.error_code == wire::ErrorCode::kNone) {
+  auto describe = [&groups = *context.services.coordinators.groups,
+                   with_operations = request.include_authorized_operations](const std::string& id,
+                                                                            auto& response) {
+    auto& group = response.groups.emplace_back(describe_consumer_group(groups, id));
+    if (with_operations && group.error_code == wire::ErrorCode::kNone)
       group.authorized_operations = kGroupOperations;
-    }
-  }
-  reply(std::move(response));
+    return kStoreLookupMicros + kMemberMicros * group.members.size();
+  };
+  describe_each(context.services, std::move(request.group_ids), std::move(reply), describe);
 }
 
 }  // namespace api

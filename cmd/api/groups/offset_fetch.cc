@@ -10,6 +10,7 @@
 
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/metadata/image.h"
+#include "cmd/api/description.h"
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
 
@@ -27,6 +28,7 @@ constexpr int16_t kGroupErrorVersion = 2;
 constexpr int16_t kManyGroupsVersion = 8;
 constexpr int16_t kFetchByIdVersion = 10;
 constexpr wire::Offset kInvalidOffset = -1;
+constexpr Micros kOffsetMicros = 2;
 
 using FetchGroup = OffsetFetchRequest::OffsetFetchRequestGroup;
 using FetchedGroup = OffsetFetchResponse::OffsetFetchResponseGroup;
@@ -190,9 +192,22 @@ void handle_offset_fetch(RequestContext& context, OffsetFetchRequest request,
   std::vector<FetchGroup> groups = groups_of(request, context.api_version);
   const auto pending = std::make_shared<PendingOffsetFetch>(context.services, context.api_version,
                                                             groups.size(), std::move(reply));
+  if (groups.empty()) return;
+  // A group keeps this error, which clients retry, if its step is dropped.
   for (size_t i = 0; i < groups.size(); ++i) {
-    fetch_group(pending, i, std::move(groups[i]), request.require_stable, group_identity(context));
+    pending->groups[i].group_id = groups[i].group_id;
+    pending->groups[i].error_code = ErrorCode::kCoordinatorLoadInProgress;
   }
+  auto step = [pending, groups = std::move(groups), require_stable = request.require_stable,
+               identity = group_identity(context),
+               next = size_t{0}]() mutable -> std::optional<Micros> {
+    fetch_group(pending, next, std::move(groups[next]), require_stable, identity);
+    Micros cost = kStoreLookupMicros;
+    for (const auto& topic : pending->groups[next].topics)
+      cost += kOffsetMicros * topic.partitions.size();
+    return ++next < groups.size() ? std::optional(cost) : std::nullopt;
+  };
+  describe_in_steps(context.services, std::move(step));
 }
 
 }  // namespace api

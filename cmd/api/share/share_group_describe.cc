@@ -7,6 +7,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/share/share_protocol.h"
 #include "cmd/api/authorized_operations.h"
+#include "cmd/api/description.h"
 #include "cmd/api/share/group_handlers.h"
 
 namespace api {
@@ -16,8 +17,8 @@ void handle_share_group_describe(RequestContext& context, wire::ShareGroupDescri
   using cluster::groups::GroupCoordinator;
   using cluster::groups::share::ShareProtocol;
   GroupCoordinator& groups = *context.services.coordinators.groups;
-  wire::ShareGroupDescribeResponse response;
-  for (const std::string& id : request.group_ids) {
+  auto describe = [&groups, with_operations = request.include_authorized_operations](
+                      const std::string& id, wire::ShareGroupDescribeResponse& response) {
     auto& described = response.groups.emplace_back();
     described.group_id = id;
     if (!groups.metadata().admits(ShareProtocol::kType)) {
@@ -30,10 +31,11 @@ void handle_share_group_describe(RequestContext& context, wire::ShareGroupDescri
     } else {
       described.error_message = std::string(wire::error_message(described.error_code));
     }
-    if (request.include_authorized_operations && described.error_code == wire::ErrorCode::kNone)
+    if (with_operations && described.error_code == wire::ErrorCode::kNone)
       described.authorized_operations = kGroupOperations;
-  }
-  reply(std::move(response));
+    return kStoreLookupMicros + kMemberMicros * described.members.size();
+  };
+  describe_each(context.services, std::move(request.group_ids), std::move(reply), describe);
 }
 
 }  // namespace api

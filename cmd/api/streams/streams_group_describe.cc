@@ -6,6 +6,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/streams/streams_protocol.h"
 #include "cmd/api/authorized_operations.h"
+#include "cmd/api/description.h"
 #include "cmd/api/streams/streams_handlers.h"
 
 namespace api {
@@ -18,8 +19,10 @@ void handle_streams_group_describe(RequestContext& context,
   constexpr int8_t kNotStored = 1;
   groups::GroupCoordinator& coordinator = *context.services.coordinators.groups;
   const bool is_enabled = coordinator.metadata().admits(groups::GroupType::kStreams);
-  wire::StreamsGroupDescribeResponse response;
-  for (const std::string& id : request.group_ids) {
+  auto describe = [&coordinator, is_enabled,
+                   with_operations = request.include_authorized_operations,
+                   with_topology = request.include_topology_description](
+                      const std::string& id, wire::StreamsGroupDescribeResponse& response) {
     auto& described = response.groups.emplace_back();
     described.group_id = id;
     if (!is_enabled) {
@@ -30,11 +33,12 @@ void handle_streams_group_describe(RequestContext& context,
                    id, groups::GroupCoordinator::Access::kRead, described.error_code)) {
       protocol->describe(described);
     }
-    if (described.error_code != wire::ErrorCode::kNone) continue;
-    if (request.include_authorized_operations) described.authorized_operations = kGroupOperations;
-    if (request.include_topology_description) described.topology_description_status = kNotStored;
-  }
-  reply(std::move(response));
+    if (described.error_code != wire::ErrorCode::kNone) return kStoreLookupMicros;
+    if (with_operations) described.authorized_operations = kGroupOperations;
+    if (with_topology) described.topology_description_status = kNotStored;
+    return kStoreLookupMicros + kMemberMicros * described.members.size();
+  };
+  describe_each(context.services, std::move(request.group_ids), std::move(reply), describe);
 }
 
 }  // namespace api

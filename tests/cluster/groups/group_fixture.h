@@ -198,11 +198,7 @@ class GroupFixture : public ::testing::Test {
   }
   wire::DescribeGroupsResponse::DescribedGroup describe(const std::string& group = "group",
                                                         int16_t version = 6) {
-    wire::DescribeGroupsRequest request;
-    request.groups.push_back(group);
-    Pending<wire::DescribeGroupsResponse> pending;
-    coordinator_->describe_groups(std::move(request), identity(version), pending.reply());
-    return pending->groups.at(0);
+    return coordinator_->describe_group(group, version);
   }
   std::vector<wire::ListGroupsResponse::ListedGroup> list(std::vector<std::string> states = {},
                                                           std::vector<std::string> types = {}) {

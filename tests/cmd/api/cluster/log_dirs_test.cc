@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/backlog.h"
 #include "cluster/metadata/delta.h"
 #include "cmd/api/cluster/handlers.h"
 #include "tests/cmd/api/replicas_in_memory.h"
@@ -60,6 +61,25 @@ TEST_F(LogDirsOfABroker, ItIsToldWhereTheMetadataVersionKnowsOfIt) {
   ASSERT_TRUE(delta.replay({version, 0}, 0).ok());
   services_.image = std::move(delta).build({});
   EXPECT_TRUE(is_described_as_cordoned());
+}
+
+TEST_F(LogDirsOfABroker, ManyPartitionsAreDescribedInSlicesAndEachOnce) {
+  cluster::Backlog backlog(timers_, "describing");
+  services_.timers = &timers_;
+  services_.descriptions = &backlog;
+  wire::DescribeLogDirsRequest request;
+  auto& topic = request.topics.emplace().emplace_back();
+  topic.topic = "tweets";
+  for (int32_t index = 2'000; index >= 0; --index) topic.partitions.push_back(index);
+  topic.partitions.push_back(0);
+  wire::DescribeLogDirsResponse response;
+  auto of_request = context(wire::DescribeLogDirsRequest::kApiKey, 5);
+  handle_describe_log_dirs(
+      of_request, request,
+      wire::Reply<wire::DescribeLogDirsResponse>([&](auto given) { response = *given; }));
+  EXPECT_TRUE(response.results.empty());
+  timers_.advance(0);
+  EXPECT_EQ(response.results.at(0).topics.at(0).partitions.size(), 1U);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/backlog.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/metadata/delta.h"
 #include "cmd/api/groups/handlers.h"
@@ -12,6 +13,7 @@
 #include "tests/cluster/coordinator/memory_partition.h"
 #include "tests/cluster/fake_timers.h"
 #include "tests/cmd/api/unused_slot.h"
+#include "wire/api/consumer_group_describe.h"
 #include "wire/api/find_coordinator.h"
 #include "wire/api/offset_commit.h"
 #include "wire/api/offset_delete.h"
@@ -271,6 +273,55 @@ TEST_F(GroupHandlersTest, OffsetsOfUnknownPartitionsCannotBeDeleted) {
   ASSERT_EQ(answer.topics.size(), 1U);
   EXPECT_EQ(answer.topics.at(0).partitions.at(0).error_code, ErrorCode::kNone);
   EXPECT_EQ(answer.topics.at(0).partitions.at(1).error_code, ErrorCode::kUnknownTopicOrPartition);
+}
+
+class ManyGroupsTest : public GroupHandlersTest {
+ protected:
+  ManyGroupsTest() {
+    services_.timers = &timers_;
+    services_.descriptions = &backlog_;
+    for (int i = 0; i < 500; ++i) ids_.push_back("other-" + std::to_string(i));
+    ids_.emplace_back("group");
+    call(handle_offset_commit, commit_request(), 8);
+  }
+  // Returns what the response has of the last group.
+  template <typename Response, typename Request>
+  auto call_in_slices(void (*handle)(RequestContext&, Request, wire::Reply<Response>),
+                      const Request& request, int16_t version) {
+    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
+    Response response;
+    handle(context, request, wire::Reply<Response>([&](auto given) { response = given.value(); }));
+    EXPECT_TRUE(response.groups.empty());
+    drops_slices_ ? backlog_.clear() : backlog_.finish();
+    EXPECT_EQ(response.groups.size(), ids_.size());
+    return response.groups.at(ids_.size() - 1);
+  }
+
+  cluster::Backlog backlog_{timers_, "describing"};
+  std::vector<std::string> ids_;
+  bool drops_slices_ = false;
+};
+
+TEST_F(ManyGroupsTest, AreDescribedInSlices) {
+  wire::DescribeGroupsRequest classic;
+  classic.groups = ids_;
+  EXPECT_EQ(call_in_slices(handle_describe_groups, classic, 5).group_state, "Empty");
+  wire::ConsumerGroupDescribeRequest consumer;
+  consumer.group_ids = ids_;
+  EXPECT_EQ(call_in_slices(handle_consumer_group_describe, consumer, 1).group_id, "group");
+}
+
+TEST_F(ManyGroupsTest, OffsetsAreFetchedInSlicesAndADroppedSliceIsAnError) {
+  wire::OffsetFetchRequest request;
+  for (const std::string& id : ids_) {
+    request.groups.emplace_back().group_id = id;
+    request.groups.back().topics.reset();
+  }
+  const auto fetched = call_in_slices(handle_offset_fetch, request, 8);
+  EXPECT_EQ(fetched.topics.at(0).partitions.at(0).committed_offset, 42);
+  drops_slices_ = true;
+  EXPECT_EQ(call_in_slices(handle_offset_fetch, request, 8).error_code,
+            ErrorCode::kCoordinatorLoadInProgress);
 }
 
 }  // namespace
