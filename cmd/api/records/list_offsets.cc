@@ -11,6 +11,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/replica/pending_lookups.h"
 #include "cluster/replica/replica_set.h"
+#include "cmd/api/listing.h"
 #include "cmd/api/missing_partition.h"
 #include "cmd/api/records/handlers.h"
 #include "cmd/api/records/isolation_level.h"
@@ -120,7 +121,15 @@ class PendingListOffsets : public std::enable_shared_from_this<PendingListOffset
   // By the path of the log directory, so that a disk that hangs fails no lookup on another.
   using Lookups = std::map<std::string, std::shared_ptr<cluster::replica::PendingLookups>>;
 
-  void list(const std::string& topic, const Asked& asked, Listed& result, Lookups& lookups);
+  struct Entry {
+    const std::string& topic;
+    const Asked& asked;
+    Listed& result;
+  };
+
+  // False once all entries are listed, or left to their lookups.
+  bool list_next(size_t count);
+  void list(const std::string& topic, const Asked& asked, Listed& result);
   // False if the disk is reading for it.
   bool try_lookup(const std::string& topic, const Asked& asked, Listed& result) const;
   // OFFSET_NOT_AVAILABLE is of v5; before, a consumer retried on LEADER_NOT_AVAILABLE (KIP-207).
@@ -133,6 +142,9 @@ class PendingListOffsets : public std::enable_shared_from_this<PendingListOffset
   const wire::ListOffsetsRequest request_;
   wire::Reply<wire::ListOffsetsResponse> reply_;
   wire::ListOffsetsResponse response_;
+  std::vector<Entry> entries_;
+  size_t next_entry_ = 0;
+  Lookups lookups_;
   size_t pending_directories_ = 0;
 };
 
@@ -146,8 +158,7 @@ void PendingListOffsets::start() {
       if (!is_new) entry->second = nullptr;
     }
   }
-  Lookups lookups;
-  // The lookups refer to the response, so its entries must not move.
+  // The entries refer to the response, so its parts must not move.
   response_.topics.reserve(topics.size());
   for (const auto& [topic, partitions] : topics) {
     auto& listed = response_.topics.emplace_back();
@@ -161,21 +172,35 @@ void PendingListOffsets::start() {
       } else if (timestamp_is_unsupported(asked->timestamp, context_.api_version)) {
         result.error_code = ErrorCode::kUnsupportedVersion;
       } else {
-        list(listed.name, *asked, result, lookups);
+        entries_.push_back({listed.name, *asked, result});
       }
     }
   }
-  if (lookups.empty()) return reply_(std::move(response_));
+  auto slice = [self = shared_from_this()](size_t count) { return self->list_next(count); };
+  // Lag exporters ask for every partition of the broker.
+  if (entries_.size() > listed_at_once(context_.services))
+    return list_in_slices(context_.services, std::move(slice));
+  slice(entries_.size());
+}
+
+bool PendingListOffsets::list_next(size_t count) {
+  for (; count > 0 && next_entry_ < entries_.size(); --count) {
+    const Entry& entry = entries_[next_entry_++];
+    list(entry.topic, entry.asked, entry.result);
+  }
+  if (next_entry_ < entries_.size()) return true;
+  const Lookups lookups = std::exchange(lookups_, {});  // they own this from now on
+  if (lookups.empty()) reply_(std::move(response_));
   pending_directories_ = lookups.size();
   for (const auto& [path, of_directory] : lookups) {
     of_directory->start([self = shared_from_this()] {
       if (--self->pending_directories_ == 0) self->reply_(std::move(self->response_));
     });
   }
+  return false;
 }
 
-void PendingListOffsets::list(const std::string& topic, const Asked& asked, Listed& result,
-                              Lookups& lookups) {
+void PendingListOffsets::list(const std::string& topic, const Asked& asked, Listed& result) {
   const Services& services = context_.services;
   const bool reads_log = asked.timestamp >= 0 || asked.timestamp == cluster::replica::kMaxTimestamp;
   const auto partition =
@@ -186,7 +211,7 @@ void PendingListOffsets::list(const std::string& topic, const Asked& asked, List
   }
   result.error_code = for_version(ErrorCode::kOffsetNotAvailable);  // stays if the disk hangs
   storage::LogDirectory& directory = partition->log()->directory();
-  auto& of_directory = lookups[directory.path()];
+  auto& of_directory = lookups_[directory.path()];
   if (of_directory == nullptr)
     of_directory = std::make_shared<cluster::replica::PendingLookups>(*services.timers, directory);
   of_directory->add([this, &topic, &asked, &result] { return try_lookup(topic, asked, result); });

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cluster/backlog.h"
 #include "cluster/replica/pending_lookups.h"
 #include "cmd/api/records/handlers.h"
 #include "tests/cmd/api/replicas_in_memory.h"
@@ -37,6 +38,8 @@ class ColdListOffsets : public ReplicasInMemory {
       request.topics.emplace_back().name = name;
       request.topics.back().partitions.emplace_back().timestamp = 2;
     }
+    for (int32_t index = 1; index <= unknown_partitions_; ++index)
+      request.topics.front().partitions.emplace_back().partition_index = index;
     RequestContext context{services_, connection_, slot_,   wire::ListOffsetsRequest::kApiKey,
                            version,   1,           "client"};
     response_ = {};
@@ -50,6 +53,7 @@ class ColdListOffsets : public ReplicasInMemory {
   }
 
   wire::ListOffsetsResponse response_;
+  int32_t unknown_partitions_ = 0;
 };
 
 TEST_F(ColdListOffsets, WaitsForTheDisk) {
@@ -76,6 +80,19 @@ TEST_F(ColdListOffsets, EndsIfTheReplicaStopsMeanwhile) {
   replicas_->shut_down();
   disk_.run_all();
   EXPECT_EQ(error_of(0), ErrorCode::kNotLeaderOrFollower);
+}
+
+TEST_F(ColdListOffsets, ThousandsOfPartitionsAreListedInSlices) {
+  cluster::Backlog backlog(timers_, "listing");
+  services_.listings = &backlog;
+  unknown_partitions_ = 2'500;
+  list(7);
+  EXPECT_EQ(backlog.size(), 1U);
+  timers_.advance(0);
+  disk_.run_all();
+  EXPECT_EQ(error_of(0), ErrorCode::kNone);
+  EXPECT_EQ(response_.topics.at(0).partitions.at(2'500).error_code,
+            ErrorCode::kUnknownTopicOrPartition);
 }
 
 }  // namespace
