@@ -14,33 +14,10 @@
 
 #include "cmd/api/response_errors.h"
 #include "wire/api_key.h"
+#include "wire/base/latency_histogram.h"
 #include "wire/error_code.h"
 
 namespace api {
-
-// Times in buckets, each bucket counting what is not longer than its bound and longer than the one
-// before.
-class LatencyHistogram {
- public:
-  static constexpr std::array<uint32_t, 17> kBoundsMicros = {
-      50,     100,     250,     500,     1'000,     2'500,     5'000,     10'000,    25'000,
-      50'000, 100'000, 250'000, 500'000, 1'000'000, 2'500'000, 5'000'000, 10'000'000};
-
-  void add(uint64_t micros) {
-    size_t bucket = 0;
-    while (bucket < kBoundsMicros.size() && micros > kBoundsMicros[bucket]) ++bucket;
-    ++buckets_[bucket];
-    sum_micros_ += micros;
-  }
-
-  // One for each bound, and what is longer than the last.
-  std::span<const uint64_t> buckets() const { return buckets_; }
-  uint64_t sum_micros() const { return sum_micros_; }
-
- private:
-  std::array<uint64_t, kBoundsMicros.size() + 1> buckets_{};
-  uint64_t sum_micros_ = 0;
-};
 
 class RequestMetrics {
  public:
@@ -52,7 +29,7 @@ class RequestMetrics {
     uint64_t request_bytes = 0;
     uint64_t response_bytes = 0;
     // From the read that brought the request's last byte to the write that took the response's.
-    LatencyHistogram total;
+    wire::LatencyHistogram total;
     std::map<wire::ErrorCode, uint64_t> errors;  // NONE is not among them
   };
 

@@ -18,6 +18,8 @@ std::string_view type_name(MetricType type) {
       return "histogram";
     case MetricType::kSummary:
       return "summary";
+    case MetricType::kUntyped:
+      break;
   }
   return "untyped";
 }
@@ -45,6 +47,19 @@ void Family::sample(Labels labels, double value) {
 
 void Family::part(std::string_view suffix, Labels labels, double value) {
   add(suffix, labels, number_text(value));
+}
+
+void Family::histogram_ms(Label label, const wire::LatencyHistogram& times) {
+  constexpr double kMicrosPerMs = 1'000;
+  const auto& bounds = wire::LatencyHistogram::kBoundsMicros;
+  uint64_t count = 0;
+  for (size_t i = 0; i < times.buckets().size(); ++i) {
+    count += times.buckets()[i];
+    const std::string bound = i < bounds.size() ? number_text(bounds[i] / kMicrosPerMs) : "+Inf";
+    part("_bucket", {label, {"le", bound}}, count);
+  }
+  part("_sum", {label}, static_cast<double>(times.sum_micros()) / kMicrosPerMs);
+  part("_count", {label}, count);
 }
 
 void Family::add(std::string_view suffix, Labels labels, std::string_view value) {

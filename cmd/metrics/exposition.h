@@ -12,13 +12,16 @@
 #include <utility>
 #include <vector>
 
+#include "wire/base/latency_histogram.h"
+
 namespace metrics {
 
 inline constexpr std::string_view kExpositionType = "text/plain; version=0.0.4; charset=utf-8";
 
-enum class MetricType : uint8_t { kCounter, kGauge, kHistogram, kSummary };
+enum class MetricType : uint8_t { kCounter, kGauge, kHistogram, kSummary, kUntyped };
 
-using Labels = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+using Label = std::pair<std::string_view, std::string_view>;
+using Labels = std::initializer_list<Label>;
 
 // One metric's samples, which the format wants together.  Names and help are literals.
 class Family {
@@ -34,6 +37,8 @@ class Family {
     add(suffix, labels, std::to_string(value));
   }
   void part(std::string_view suffix, Labels labels, double value);
+  // All parts of a histogram, in milliseconds.
+  void histogram_ms(Label label, const wire::LatencyHistogram& times);
 
   bool empty() const { return samples_.empty(); }
   // Help, type and samples; nothing if there are no samples.

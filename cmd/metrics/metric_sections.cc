@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <fmt/core.h>
-
 #include "cluster/controller/controller.h"
 #include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
@@ -14,8 +12,6 @@
 
 namespace metrics {
 namespace {
-
-constexpr double kMicrosPerMs = 1'000;
 
 // Kafka's numbers of a broker's states, as KafkaServer's BrokerState gives them.
 enum class BrokerState : uint64_t {
@@ -29,22 +25,6 @@ BrokerState state_of(const cluster::metadata::BrokerImage* broker) {
   if (broker == nullptr) return BrokerState::kNotRunning;
   if (broker->in_controlled_shutdown) return BrokerState::kPendingShutdown;
   return broker->fenced ? BrokerState::kRecovery : BrokerState::kRunning;
-}
-
-void add_latency(Family& family, std::pair<std::string_view, std::string_view> label,
-                 const api::LatencyHistogram& times) {
-  uint64_t count = 0;
-  for (size_t i = 0; i < times.buckets().size(); ++i) {
-    count += times.buckets()[i];
-    const bool bounded = i < api::LatencyHistogram::kBoundsMicros.size();
-    const std::string bound =
-        bounded ? fmt::format("{}", api::LatencyHistogram::kBoundsMicros[i] / kMicrosPerMs)
-                : "+Inf";
-    family.part("_bucket", {label, {"le", bound}}, count);
-  }
-  const double sum_ms = static_cast<double>(times.sum_micros()) / kMicrosPerMs;
-  family.part("_sum", {label}, sum_ms);
-  family.part("_count", {label}, count);
 }
 
 }  // namespace
@@ -73,7 +53,7 @@ void write_requests(const api::RequestMetrics& metrics, std::vector<std::string>
       errors.sample({{"request", name}, {"error", wire::error_name(code)}}, count);
     request_bytes.sample({{"request", name}}, api.request_bytes);
     response_bytes.sample({{"request", name}}, api.response_bytes);
-    add_latency(total, {"request", name}, api.total);
+    total.histogram_ms({"request", name}, api.total);
   }
   for (Family* family : {&requests, &errors, &request_bytes, &response_bytes, &total})
     page.push_back(family->take());
@@ -102,7 +82,7 @@ void write_network(const NetworkFacts& facts, std::vector<std::string>& page) {
                page);
   Family turns("odradek_event_loop_turntimems", MetricType::kHistogram,
                "Turns of the event loop, in whole milliseconds. Clients wait for the end of each.");
-  add_latency(turns, {"shard", "0"}, facts.turns);
+  turns.histogram_ms({"shard", "0"}, facts.turns);
   page.push_back(turns.take());
 }
 

@@ -34,7 +34,7 @@ struct NetworkFacts {
   uint64_t bytes_out = 0;
   size_t request_memory = 0;
   size_t response_memory = 0;
-  api::LatencyHistogram turns = {};  // of the first shard
+  wire::LatencyHistogram turns = {};  // of the first shard
 };
 
 struct MetricsOptions {

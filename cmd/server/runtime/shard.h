@@ -62,7 +62,7 @@ class Shard final : public cluster::Timers {
   cluster::TimerId defer(const char* work, wire::Callback<void()> slice) override;
   void note_work(const char* work) override { turns_.note_work(work); }
   void cancel(cluster::TimerId id) override;
-  const api::LatencyHistogram& turn_lengths() const { return turns_.lengths(); }
+  const wire::LatencyHistogram& turn_lengths() const { return turns_.lengths(); }
 
   // Wall clock from the kernel; monotonic as of the beginning of this turn, or of update_clock().
   // The threads of a pool may read it, too, and get the present time.

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/api/request_metrics.h"
+#include "wire/base/latency_histogram.h"
 #include "wire/base/types.h"
 
 namespace server {
@@ -25,10 +25,10 @@ class TurnLog {
     lengths_.add(0);
     work_.clear();
   }
-  const api::LatencyHistogram& lengths() const { return lengths_; }
+  const wire::LatencyHistogram& lengths() const { return lengths_; }
 
  private:
-  api::LatencyHistogram lengths_;
+  wire::LatencyHistogram lengths_;
   std::vector<const char*> work_;  // of this turn, each once
   wire::DurationMs quiet_until_ms_ = 0;
   uint64_t unlogged_ = 0;

@@ -47,7 +47,7 @@ TEST(RequestMetrics, IgnoresWhatIsNoApiOrVersion) {
 }
 
 TEST(RequestMetrics, PutsATimeIntoTheFirstBucketThatHoldsIt) {
-  LatencyHistogram times;
+  wire::LatencyHistogram times;
   times.add(50);
   times.add(51);
   times.add(10'000'001);
