@@ -219,9 +219,12 @@ std::optional<DiskSpace> LogDirectory::space() const {
   return is_queuing() ? space_ : services_.files.space(path_);
 }
 
+wire::DurationMs LogDirectory::longest_read_ms() const {
+  return reads_.empty() ? 0 : now_ms() - reads_.begin()->second;
+}
+
 void LogDirectory::log_hang() {
-  const wire::DurationMs read_ms = reads_.empty() ? 0 : now_ms() - reads_.begin()->second;
-  const wire::DurationMs waited_ms = std::max(longest_wait_ms(), read_ms);
+  const wire::DurationMs waited_ms = std::max(longest_wait_ms(), longest_read_ms());
   const bool hangs = waited_ms >= services_.lag_time_max_ms / 2;
   if (hangs == logged_hang_ms_.has_value()) return;
   if (!hangs) {

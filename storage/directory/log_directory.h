@@ -24,6 +24,7 @@
 #include "storage/directory/storage_services.h"
 #include "storage/fs/queued_files.h"
 #include "wire/base/callback.h"
+#include "wire/base/latency_histogram.h"
 #include "wire/base/result.h"
 #include "wire/base/uuid.h"
 
@@ -107,6 +108,11 @@ class LogDirectory {
 
   Health health() const { return online() ? health_.at(now_ms()) : Health::kFailed; }
   wire::DurationMs longest_wait_ms() const { return health_.longest_wait_ms(now_ms()); }
+  // The age of the oldest read in progress; 0 if there is none.
+  wire::DurationMs longest_read_ms() const;
+  // Of the syncs of its logs and its journal.
+  const wire::LatencyHistogram& sync_times() const { return sync_times_; }
+  wire::LatencyHistogram& sync_times() { return sync_times_; }
   // Its followers would hold up acks=all again, so they do not fetch.
   bool is_on_probation() const { return health_.is_on_probation(); }
   // While queuing, as of the last check_in_place().  Nothing if the system does not tell.
@@ -195,6 +201,7 @@ class LogDirectory {
   bool is_probing_ = false;
 
   DirectoryHealth health_;
+  wire::LatencyHistogram sync_times_;
   std::optional<wire::TimestampMs> logged_hang_ms_;  // when the hang began
   std::optional<DiskSpace> space_;
   std::optional<wire::Error> failure_;
