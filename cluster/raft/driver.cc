@@ -259,9 +259,10 @@ void Driver::begin_sync() {
   }
   auto shared = std::make_shared<storage::SyncWork>(std::move(*work));
   directory_->jobs(Job::kAwaited)
-      .run([shared] { shared->run(); },
+      .run([shared, &clock = directory_->services().clock] { shared->run_timed(clock); },
            [this, shared, generation = log_generation_, alive = std::weak_ptr(alive_)] {
              if (alive.expired()) return;
+             shared->add_time_to(directory_->sync_times());
              finish_sync(std::move(*shared), generation);
            });
 }

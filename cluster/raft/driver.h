@@ -75,6 +75,8 @@ class Driver final : public metadata::MetadataLog {
   // Several times a second: LogDirectory::watch() and, if no other object does it, check_in_place().
   // REQUIRES for that: DriverOptions::lock.
   void watch(bool checks_place);
+  // Of the metadata log.  An entry of log.dirs may have the same path.
+  const storage::LogDirectory& directory() const { return *directory_; }
   // Starts a new segment if the log is larger than metadata.max.retention.bytes, which deletes only
   // whole segments.
   void roll_if_large();

@@ -8,6 +8,16 @@ void SyncWork::run() {
   result_ = run_all();
 }
 
+void SyncWork::run_timed(const wire::Clock& clock) {
+  const int64_t began_ns = clock.precise_ns();
+  run();
+  duration_micros_ = static_cast<uint64_t>(clock.precise_ns() - began_ns) / 1'000;
+}
+
+void SyncWork::add_time_to(wire::LatencyHistogram& times) const {
+  if (duration_micros_) times.add(*duration_micros_);
+}
+
 void SyncWork::abandon() {
   if (changes_) changes_->abandoned = true;
 }

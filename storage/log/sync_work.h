@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "storage/fs/file_system.h"
 #include "storage/segment/file_edit.h"
 #include "wire/base/bytes.h"
+#include "wire/base/clock.h"
+#include "wire/base/latency_histogram.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
@@ -27,6 +30,10 @@ class SyncWork {
 
   // Blocks.  Call it once, on any thread.
   void run();
+  // The same, and measures how long the disk takes.
+  void run_timed(const wire::Clock& clock);
+  // Adds nothing unless run_timed() has ended.
+  void add_time_to(wire::LatencyHistogram& times) const;
   // The log is about to give up its path, which another log may take: the work writes nothing more.
   // On the shard, also while it runs.
   void abandon();
@@ -62,6 +69,7 @@ class SyncWork {
   std::vector<std::string> directories_;
   std::shared_ptr<Changes> changes_;
   wire::Status result_;
+  std::optional<uint64_t> duration_micros_;
 };
 
 }  // namespace storage

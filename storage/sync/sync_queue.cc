@@ -277,10 +277,11 @@ void SyncQueue::Lane::start_journal_sync() {
   if (work == nullptr) return;
   yielding_jobs_left_ = kYieldingJobs;
   directory_.jobs(LogDirectory::Job::kAwaited)
-      .run([work] { work->run(); },
+      .run([work, &clock = directory_.services().clock] { work->run_timed(clock); },
            [this, work, alive = std::weak_ptr(alive_)] {
              if (alive.expired()) return;
              const Gathering gathering(&queue_);
+             work->add_time_to(directory_.sync_times());
              journal_.complete_sync(*work);
              answer_waiters();
              start_jobs();
@@ -335,8 +336,8 @@ void SyncQueue::Lane::run(std::vector<Item> items, Urgency urgency, size_t jobs)
     next = end;
     jobs_.push_back(job);
     directory_.jobs(kind).run(
-        [job] {
-          for (Item& item : job->items) item.work.run();
+        [job, &clock = directory_.services().clock] {
+          for (Item& item : job->items) item.work.run_timed(clock);
           job->has_run = true;
         },
         [this, job, alive = std::weak_ptr(alive_)] {
@@ -349,6 +350,7 @@ void SyncQueue::Lane::finish(const std::shared_ptr<Job>& job) {
   const Gathering gathering(&queue_);
   // The job stays listed meanwhile: a listener of one log may forget the next.
   for (Item& item : job->items) {
+    item.work.add_time_to(directory_.sync_times());
     Log* const log = std::exchange(item.log, nullptr);
     if (log == nullptr) continue;
     advance(*log, Waiter::Until::kCheckpointEnds, Waiter::Until::kNothing);

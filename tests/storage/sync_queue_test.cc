@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/storage/faulty/faulty_file_system.h"
 #include "tests/storage/log_fixture.h"
 
 namespace storage::testing {
@@ -49,6 +50,24 @@ TEST_F(SyncQueueTest, SyncsLogsSideBySideEachInOneJobAtATime) {
   disk_.run_one();
   EXPECT_THAT(synced_, ElementsAre(0, 1, 0));
   EXPECT_TRUE(queue_.idle());
+}
+
+TEST_F(SyncQueueTest, MeasuresTheDiskAndNotTheWaitForAThread) {
+  FaultyFileSystem files{clock_};
+  ASSERT_TRUE(files.make_directory("/data").ok());
+  StorageServices services{files, clock_, random_, disk_};
+  LogDirectory directory{services, "/data"};
+  const auto log = std::move(*Log::open(directory, how()));
+  append(*log);
+  SyncQueue queue;
+  queue.sync(*log, [](const wire::Status& status) { EXPECT_TRUE(status.ok()); });
+  clock_.advance(1'000);
+  files.intercept([this](std::string_view operation, const std::string& path) {
+    if (operation == "fdatasync" && path.ends_with(".log")) clock_.advance(7);
+    return wire::Status();
+  });
+  disk_.run_all();
+  EXPECT_EQ(directory.sync_times().sum_micros(), 7'000U);
 }
 
 TEST_F(SyncQueueTest, HasSoManyJobsAtATime) {
