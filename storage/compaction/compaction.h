@@ -19,6 +19,7 @@
 // the compaction ends early, with what it has done so far.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -88,6 +89,13 @@ class Compaction {
   // The log changed under it: what was not done yet is for another time.
   bool interrupted() const { return interrupted_; }
   const CompactionStats& stats() const { return stats_; }
+  // Also while a turn runs.
+  size_t map_bytes() const { return map_->slots() * OffsetMap::kEntrySize; }
+  // The part of CompactionLimits::map_bytes that the keys have taken.
+  double map_utilization() const {
+    return static_cast<double>(stats_.keys * OffsetMap::kEntrySize) /
+           static_cast<double>(std::max(limits_.map_bytes, static_cast<int64_t>(map_bytes())));
+  }
 
  private:
   enum class Step { kMap, kClean, kSyncData, kSyncSwap, kSyncDeleted, kDone };

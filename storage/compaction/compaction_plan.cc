@@ -62,7 +62,9 @@ wire::Result<Cleanable> find_cleanable(Log& log) {
   for (size_t i = first; most_age < now && i + 1 < segments.size() && !result.overdue; ++i) {
     const auto oldest = segments[i].first_timestamp();
     if (!oldest) return oldest.error();
-    result.overdue = *oldest > 0 && *oldest < clock.expiry_now_ms(most_age) - most_age;
+    const wire::TimestampMs due_before = clock.expiry_now_ms(most_age) - most_age;
+    result.overdue = *oldest > 0 && *oldest < due_before;
+    if (result.overdue) result.overdue_ms = due_before - *oldest;
   }
   return result;
 }

@@ -20,7 +20,8 @@ struct Cleanable {
   wire::Offset upper_bound_offset = 0;  // not to be compacted from here on: a segment's base
   int64_t clean_bytes = 0;
   int64_t dirty_bytes = 0;
-  bool overdue = false;  // max.compaction.lag.ms says that it must be now
+  bool overdue = false;             // max.compaction.lag.ms says that it must be now
+  wire::DurationMs overdue_ms = 0;  // for how long it has said so
 
   int64_t total_bytes() const { return clean_bytes + dirty_bytes; }
   double dirty_ratio() const {

@@ -19,6 +19,25 @@ constexpr wire::DurationMs kPostponedMs = 300'000;
 // Of one log directory.  Consumers wait behind their reads.
 constexpr size_t kReadingLogsMax = 64;
 
+void add_work(const CleanerStats::Work& work, CleanerStats::Work& sum) {
+  sum.compactions += work.compactions;
+  sum.bytes_read += work.bytes_read;
+  sum.bytes_written += work.bytes_written;
+  sum.duration_ms_max = std::max(sum.duration_ms_max, work.duration_ms_max);
+  sum.map_utilization_max = std::max(sum.map_utilization_max, work.map_utilization_max);
+}
+
+// Without the active segment.  Unlike find_cleanable(), this reads no file.
+int64_t uncompacted_bytes(const Log& log) {
+  const LogSegments& segments = log.segments();
+  const wire::Offset compacted_offset = log.swaps().compacted_offset.value_or(0);
+  int64_t bytes = 0;
+  for (size_t i = 0; i + 1 < segments.size(); ++i) {
+    if (segments[i + 1].base_offset() > compacted_offset) bytes += segments[i].size();
+  }
+  return bytes;
+}
+
 }  // namespace
 
 // One log that is being compacted.
@@ -68,6 +87,27 @@ void LogCleaner::interrupt(const Log& log) {
   if (run != running_.end()) run->second->compaction->interrupt();
 }
 
+CleanerStats LogCleaner::stats() const {
+  CleanerStats stats;
+  stats.total = total_;
+  for (const CleanerStats::Work& work : recent_) add_work(work, stats.recent);
+  stats.backlog = backlog_;
+  stats.since_search_ms = services_.clock.monotonic_ms() - looked_ms_;
+  stats.running = running_.size();
+  stats.postponed = postponed_until_ms_.size();
+  for (const auto& [log, run] : running_) {
+    stats.map_bytes += run->compaction->map_bytes();
+    if (run->lacks_room_since_ms && !postponed_until_ms_.contains(log)) ++stats.postponed;
+  }
+  for (const auto& directory : directories_.all()) stats.uncleanable.try_emplace(directory->path());
+  for (const Log* log : uncleanable_) {
+    CleanerStats::Uncleanable& of_directory = stats.uncleanable[log->directory().path()];
+    ++of_directory.logs;
+    of_directory.dirty_bytes += uncompacted_bytes(*log);
+  }
+  return stats;
+}
+
 void LogCleaner::look() {
   if (stopped_) return;
   options_ = ports_.options();
@@ -75,6 +115,7 @@ void LogCleaner::look() {
   absl::erase_if(postponed_until_ms_,
                  [this](const auto& each) { return each.second <= looked_ms_; });
   const bool has_idle_thread = static_cast<int>(running_.size()) < options_.threads;
+  if (has_idle_thread) backlog_ = {};
   std::vector<std::pair<double, Log*>> found;
   for (Log* log : directories_.logs()) {
     if (!log->options().compact) continue;
@@ -136,6 +177,8 @@ std::optional<Cleanable> LogCleaner::examine(Log& log) {
     pass_over(log, found.error());
     return std::nullopt;
   }
+  backlog_.dirty_ratio_max = std::max(backlog_.dirty_ratio_max, found->dirty_ratio());
+  backlog_.overdue_ms_max = std::max(backlog_.overdue_ms_max, found->overdue_ms);
   const bool is_worth_it = (found->overdue && found->dirty_bytes > 0) ||
                            found->dirty_ratio() > log.options().min_cleanable_dirty_ratio;
   return is_worth_it ? std::optional(*found) : std::nullopt;
@@ -175,7 +218,9 @@ void LogCleaner::after_turn(const std::shared_ptr<Run>& run) {
       std::max(pause_for(run->compaction->turn_bytes()), wait_for_room(*run));
   if (pause <= 0) return turn(run);
   ports_.schedule(pause, [this, run, alive = std::weak_ptr(alive_)] {
-    if (!alive.expired() && !stopped_ && run->log != nullptr) turn(run);
+    if (alive.expired() || stopped_) return;
+    // While all threads are busy no look is scheduled, so a forgotten log must start the next one.
+    run->log != nullptr ? turn(run) : go_on();
   });
 }
 
@@ -226,6 +271,7 @@ void LogCleaner::finish(const std::shared_ptr<Run>& run) {
   if (const auto offset = done.unexpected_epoch_offset()) log.checks().suspect(*offset);
   if (done.interrupted()) return look_later();
   log.swaps().compacted_offset = done.end_offset();
+  count_completed(*run);
   const CompactionStats& stats = done.stats();
   wire::log::info(
       "compacted {}, offsets {} to {}: {} of {} bytes and {} of {} records stay, {} keys, {} ms",
@@ -237,6 +283,17 @@ void LogCleaner::finish(const std::shared_ptr<Run>& run) {
   log.directory().write_checkpoints([](const wire::Status&) {});
   apply_retention(log);
   go_on();
+}
+
+void LogCleaner::count_completed(const Run& run) {
+  const CleanerStats::Work work{.compactions = 1,
+                                .bytes_read = run.compaction->stats().bytes_read,
+                                .bytes_written = run.compaction->stats().bytes_written,
+                                .duration_ms_max = services_.clock.monotonic_ms() - run.started_ms,
+                                .map_utilization_max = run.compaction->map_utilization()};
+  add_work(work, total_);
+  recent_.push_back(work);
+  while (std::ssize(recent_) > std::max(options_.threads, 1)) recent_.pop_front();
 }
 
 void LogCleaner::pass_over(Log& log, const wire::Error& why) {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -18,6 +19,7 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "storage/compaction/cleaner_options.h"
+#include "storage/compaction/cleaner_stats.h"
 #include "storage/compaction/compaction.h"
 #include "storage/directory/log_directory.h"
 #include "storage/disk_executor.h"
@@ -64,6 +66,7 @@ class LogCleaner {
   bool is_compacting(const Log& log) const { return running_.contains(&log); }
   // Failed before; left alone until the next start.
   bool is_uncleanable(const Log& log) const { return uncleanable_.contains(&log); }
+  CleanerStats stats() const;
 
  private:
   struct Run;
@@ -82,6 +85,7 @@ class LogCleaner {
   // The pause before the next turn.  Ends the compaction if it has waited for room in vain.
   wire::DurationMs wait_for_room(Run& run);
   void finish(const std::shared_ptr<Run>& run);
+  void count_completed(const Run& run);
   // Until its files are read, or for good.
   void pass_over(Log& log, const wire::Error& why);
   bool is_reading_much(const LogDirectory& directory) const;
@@ -101,6 +105,9 @@ class LogCleaner {
   std::vector<Log*> candidates_;                              // the dirtiest last
   wire::DurationMs looked_ms_ = 0;                            // monotonic
   double paid_until_ms_ = 0;  // on the monotonic clock: the throttle's debt
+  CleanerStats::Work total_;
+  std::deque<CleanerStats::Work> recent_;  // at most log.cleaner.threads
+  CleanerStats::Backlog backlog_;
   bool look_scheduled_ = false;
   bool stopped_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

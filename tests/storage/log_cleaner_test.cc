@@ -122,6 +122,55 @@ TEST_F(LogCleanerOnAFullDisk, GivesUpItsCopyAndTriesAgainLater) {
   EXPECT_THAT(contents(*log_), ElementsAre("k=4@8", "other=x@9"));
 }
 
+TEST_F(LogCleanerOnAFullDisk, CountsTheLogAsPostponedUntilItIsCompacted) {
+  EXPECT_EQ(directories_->cleaner()->stats().postponed, 1U);
+  wait(options_.file_delete_delay_ms + 10'000);
+  EXPECT_EQ(directories_->cleaner()->stats().postponed, 1U);
+  make_room();
+  wait(300'000);
+  EXPECT_EQ(directories_->cleaner()->stats().postponed, 0U);
+}
+
+TEST_F(LogCleanerTest, ReportsItsBacklogAndItsWork) {
+  options_.max_compaction_lag_ms = 600'000;
+  cleaner_options_.dedupe_buffer_bytes = 8 * OffsetMap::kEntrySize;
+  Log* log = create("tweets");
+  fill(*log, 5);
+  const int64_t size = log->size_bytes();
+  clock_.advance(605'000);
+  start_cleaner();
+  clock_.advance(30);
+  const CleanerStats during = directories_->cleaner()->stats();
+  EXPECT_EQ(during.backlog.dirty_ratio_max, 1.0);
+  EXPECT_EQ(during.backlog.overdue_ms_max, 5'000);
+  EXPECT_EQ(during.since_search_ms, 30);
+  EXPECT_EQ(during.running, 1U);
+  EXPECT_EQ(during.map_bytes, 8 * OffsetMap::kEntrySize);
+
+  cleaner_disk_.run_all();
+  const CleanerStats after = directories_->cleaner()->stats();
+  EXPECT_EQ(after.backlog.dirty_ratio_max, 0.0);
+  EXPECT_EQ(after.backlog.overdue_ms_max, 0);
+  EXPECT_EQ(after.map_bytes, 0U);
+  EXPECT_EQ(after.total.compactions, 1);
+  EXPECT_EQ(after.total.bytes_read, size);
+  EXPECT_EQ(after.total.bytes_written, log->size_bytes());
+  EXPECT_EQ(after.recent.duration_ms_max, 30);
+  EXPECT_EQ(after.recent.map_utilization_max, 0.25);
+}
+
+TEST_F(LogCleanerTest, GoesOnWhenALogIsDeletedDuringAPause) {
+  cleaner_options_.io_bytes_per_second = 1;
+  fill(*create("tweets"), 5);
+  start_cleaner();
+  cleaner_disk_.run_all();
+  Log* next = create("next");
+  fill(*next, 5);
+  ASSERT_TRUE(directories_->remove({"tweets", 0}).ok());
+  pass_time();
+  EXPECT_TRUE(directories_->cleaner()->is_compacting(*next));
+}
+
 TEST_F(LogCleanerTest, CompactsWhatIsDirtyAndKeepsHowFar) {
   Log* log = create("tweets");
   fill(*log, 5);
@@ -248,6 +297,10 @@ TEST_F(LogCleanerTest, AnUncleanableLogIsSkippedFromThenOn) {
   EXPECT_EQ(broken->log_end_offset(), 10);
   EXPECT_TRUE(directory_->online());
   EXPECT_EQ(checkpoint().count({"broken", 0}), 0U);
+  const auto uncleanable = directories_->cleaner()->stats().uncleanable;
+  EXPECT_EQ(uncleanable.at("/data").logs, 1);
+  EXPECT_EQ(uncleanable.at("/data").dirty_bytes, broken->size_bytes());
+  EXPECT_EQ(uncleanable.at("/other").logs, 0);
 }
 
 TEST_F(LogCleanerTest, ADamagedOffsetInAReplicatedLogIsReportedAndNotCompacted) {
