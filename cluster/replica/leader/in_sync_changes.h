@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "cluster/replica/leader/in_sync_log.h"
 #include "cluster/timers.h"
 #include "cluster/transport.h"
 #include "wire/base/callback.h"
@@ -71,7 +72,7 @@ class InSyncChanges {
   void submit(InSyncChange change, Done done);
 
   const Counts& counts() const { return counts_; }
-  // The disks that make leaders ask to leave the in-sync replicas.
+  InSyncLog& log() { return log_; }
 
  private:
   using Key = std::pair<wire::Uuid, wire::PartitionIndex>;
@@ -93,6 +94,7 @@ class InSyncChanges {
   wire::NodeId asked_ = wire::kNoNode;
   TimerId watch_timer_ = kNoTimer;
   Counts counts_;
+  InSyncLog log_{ports_.timers};
   wire::ErrorCode last_failure_ = wire::ErrorCode::kNone;  // of a whole request; logged once
   uint64_t requests_ = 0;  // only the response to the last one counts
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

@@ -40,15 +40,64 @@ InSyncReplicas::InSyncReplicas(const Partition& partition, const PartitionServic
       services_(services),
       leader_epoch_(image.leader_epoch),
       listener_(std::move(listener)),
-      replica_count_(image.replicas.size()) {
+      replica_count_(image.replicas.size()),
+      adding_count_(image.adding_replicas.size()) {
   set_.reset(image.isr, image.partition_epoch);
   followers_.reset(followers_of(image, services.node_id), image.isr, services.clock.monotonic_ms());
 }
 
 void InSyncReplicas::update(const metadata::PartitionImage& image) {
   replica_count_ = image.replicas.size();
-  set_.update(image.isr, image.partition_epoch);
+  adding_count_ = image.adding_replicas.size();
   followers_.assign(followers_of(image, services_.node_id));
+  commit(image.isr, image.partition_epoch);
+}
+
+void InSyncReplicas::commit(const std::vector<NodeId>& committed, int32_t partition_epoch) {
+  const std::vector<NodeId> before = members();
+  set_.update(committed, partition_epoch);
+  if (services_.in_sync_changes == nullptr) return;
+  InSyncLog& log = services_.in_sync_changes->log();
+  for (const NodeId member : before) {
+    // A replica that a reassignment has removed is no follower any more.
+    if (!contains(member) && followers_.contains(member))
+      log.add(partition_.name(), describe_removal(member));
+  }
+  for (const NodeId member : members()) {
+    if (std::ranges::find(before, member) == before.end())
+      log.add(partition_.name(), {.follower = member, .cause = InSyncEvent::Cause::kCaughtUp});
+  }
+  if (!set_.is_changing()) lagging_.clear();
+}
+
+InSyncEvent InSyncReplicas::describe_lag(NodeId follower, Offset leader_end) const {
+  InSyncEvent event{.follower = follower,
+                    .cause = InSyncEvent::Cause::kNotFetching,
+                    .lag_time_max_ms = services_.replica_lag_time_max_ms};
+  const FollowerState* const state = followers_.find(follower);
+  if (state != nullptr && state->log_end_offset != wire::kNoOffset &&
+      services_.clock.monotonic_ms() - state->last_fetch_ms <= event.lag_time_max_ms) {
+    event.cause = InSyncEvent::Cause::kBehind;
+    event.missing_records = leader_end - state->log_end_offset;
+  }
+  return event;
+}
+
+InSyncEvent InSyncReplicas::describe_removal(NodeId follower) const {
+  const auto lagging = std::ranges::find(lagging_, follower, &InSyncEvent::follower);
+  if (lagging != lagging_.end()) return *lagging;
+  InSyncEvent event{.follower = follower};
+  const auto* const broker =
+      services_.image == nullptr ? nullptr : services_.image->broker(follower);
+  if (broker == nullptr) return event;
+  if (broker->in_controlled_shutdown) {
+    event.cause = InSyncEvent::Cause::kStopping;
+  } else if (broker->fenced) {
+    event.cause = InSyncEvent::Cause::kFenced;
+  } else if (!has_online_directory(*services_.image, partition_, follower)) {
+    event.cause = InSyncEvent::Cause::kDirectoryOffline;
+  }
+  return event;
 }
 
 size_t InSyncReplicas::minimum() const {
@@ -125,8 +174,14 @@ bool InSyncReplicas::has_stopped_member(Offset leader_end) const {
 
 void InSyncReplicas::shrink(Offset leader_end) {
   if (!may_propose()) return;
-  std::vector<NodeId> kept = members();
-  std::erase_if(kept, [&](NodeId member) { return lags(member, leader_end); });
+  std::vector<NodeId> kept;
+  for (const NodeId member : members()) {
+    if (lags(member, leader_end)) {
+      lagging_.push_back(describe_lag(member, leader_end));
+    } else {
+      kept.push_back(member);
+    }
+  }
   if (kept.size() < members().size()) propose(kept);
 }
 
@@ -138,12 +193,15 @@ void InSyncReplicas::hand_over(absl::FunctionRef<bool(const FollowerState&)> is_
     const FollowerState* const state = followers_.find(member);
     return state == nullptr || !is_ahead(*state) || !is_eligible(member, state->broker_epoch);
   });
-  if (!successors.empty()) propose(successors);
+  if (successors.empty()) return;
+  wire::log::info("{}: this broker asks to leave the in-sync replicas, so that one of [{}] leads",
+                  partition_.name().to_string(), wire::join(successors));
+  propose(successors);
 }
 
 void InSyncReplicas::propose(const std::vector<NodeId>& members) {
-  wire::log::info("{}: in-sync replicas [{}] to become [{}]", partition_.name().to_string(),
-                  wire::join(set_.members(), ","), wire::join(members, ","));
+  wire::log::debug("{}: in-sync replicas [{}] to become [{}]", partition_.name().to_string(),
+                   wire::join(set_.members(), ","), wire::join(members, ","));
   InSyncChange change{.topic = partition_.topic_id(),
                       .partition = partition_.name().partition,
                       .leader_epoch = leader_epoch_,
@@ -170,7 +228,7 @@ void InSyncReplicas::propose(const std::vector<NodeId>& members) {
 
 void InSyncReplicas::on_decided(const wire::Result<InSyncState>& decision) {
   if (decision.ok()) {
-    set_.update(decision->members, decision->partition_epoch);
+    commit(decision->members, decision->partition_epoch);
     return listener_.on_change();
   }
   const ErrorCode code = decision.error().code;
@@ -183,6 +241,7 @@ void InSyncReplicas::on_decided(const wire::Result<InSyncState>& decision) {
   constexpr wire::DurationMs kRefusedMs = 50;
   if (services_.image != nullptr) refused_until_ms_ = services_.clock.monotonic_ms() + kRefusedMs;
   set_.withdraw();
+  lagging_.clear();
   listener_.on_change();
 }
 

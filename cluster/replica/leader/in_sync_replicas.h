@@ -12,6 +12,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "cluster/replica/leader/follower_states.h"
+#include "cluster/replica/leader/in_sync_log.h"
 #include "cluster/replica/leader/in_sync_set.h"
 #include "cluster/replica/partition_services.h"
 #include "wire/base/callback.h"
@@ -46,7 +47,8 @@ class InSyncReplicas {
   size_t minimum() const;
   bool is_under_minimum() const { return members().size() < minimum(); }
   bool is_at_minimum() const { return members().size() == minimum(); }
-  bool is_under_replicated() const { return members().size() < replica_count_; }
+  // The replicas that a reassignment adds are not missed (KIP-352).
+  bool is_under_replicated() const { return members().size() + adding_count_ < replica_count_; }
   // No other replica is in sync, or proposed to be.
   bool is_leader_alone() const;
 
@@ -80,6 +82,10 @@ class InSyncReplicas {
   bool is_eligible(wire::NodeId follower, int64_t broker_epoch) const;
   bool may_propose() const { return services_.in_sync_changes != nullptr && !set_.is_changing(); }
   void propose(const std::vector<wire::NodeId>& members);
+  // Takes the members that the controller has committed, and logs the difference.
+  void commit(const std::vector<wire::NodeId>& committed, int32_t partition_epoch);
+  InSyncEvent describe_lag(wire::NodeId follower, wire::Offset leader_end) const;
+  InSyncEvent describe_removal(wire::NodeId follower) const;
   void on_decided(const wire::Result<InSyncState>& decision);
   void on_hand_over_decided(const wire::Result<InSyncState>& decision);
 
@@ -88,7 +94,9 @@ class InSyncReplicas {
   const wire::Epoch leader_epoch_;
   Listener listener_;
   size_t replica_count_;
+  size_t adding_count_;
   InSyncSet set_;
+  std::vector<InSyncEvent> lagging_;  // the followers that the pending proposal removes
   FollowerStates followers_;
   wire::DurationMs refused_until_ms_ = 0;  // monotonic
   bool controller_refuses_hand_over_ = false;
