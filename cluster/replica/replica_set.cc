@@ -187,6 +187,14 @@ void ReplicaSet::on_image(const metadata::ImageChanges& changes, const metadata:
   }
 }
 
+Traffic ReplicaSet::traffic_of(const wire::Uuid& topic_id) const {
+  const auto found = by_id_.find(topic_id);
+  if (found == by_id_.end()) return {};
+  Traffic sum = found->second->former_traffic;
+  for (const auto& [index, partition] : found->second->partitions) sum += partition->traffic();
+  return sum;
+}
+
 void ReplicaSet::report_backlog() {
   if (on_behind_ && is_behind() != was_behind_) on_behind_(was_behind_ = is_behind());
 }
@@ -400,6 +408,7 @@ void ReplicaSet::close_partition(TopicReplicas& replicas, wire::PartitionIndex i
   const auto found = replicas.partitions.find(index);
   const std::shared_ptr<Partition> partition = std::move(found->second);
   replicas.partitions.erase(found);
+  replicas.former_traffic += partition->traffic();
   unproven_.remove(*partition);
   const auto released = released_partitions_.find({replicas.id, index});
   if (released != released_partitions_.end()) {

@@ -120,6 +120,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   std::vector<std::shared_ptr<Partition>> all() const;
   // Of all partitions that there have been.
   const Traffic& traffic() const { return services_.traffic; }
+  // The same of one topic.  Prometheus would take a sum that falls after a move for a burst.
+  Traffic traffic_of(const wire::Uuid& topic_id) const;
   const ReplicaStateCounts& state_counts() const { return services_.state_counts; }
 
  private:
@@ -129,6 +131,7 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
     absl::flat_hash_map<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
     // Not opened yet.  The first image has no directory for them, or one that has lost their log.
     absl::flat_hash_set<wire::PartitionIndex> unlocated = {};
+    Traffic former_traffic = {};  // of the partitions that have left
   };
 
   void add_topic_change(const metadata::TopicImage& topic,

@@ -261,6 +261,24 @@ TEST_F(ReplicaSetTest, ACoordinatorHearsThatItsReplicaIsTruncatedOrRemoved) {
   EXPECT_EQ(partition->log(), nullptr);
 }
 
+TEST_F(ReplicaSetTest, ATopicKeepsTheTrafficOfAPartitionThatMovesAway) {
+  publish_topic("tweets");
+  replicas_->find("tweets", 0)->count_fetch(100, false);
+  EXPECT_EQ(replicas_->traffic_of(kTopicId).bytes_out, 100U);
+  metadata::MetadataDelta move(image_);
+  wire::PartitionRecord partition;
+  partition.topic_id = kTopicId;
+  partition.partition_id = 0;
+  partition.replicas = partition.isr = {2};
+  partition.leader = 2;
+  partition.leader_epoch = partition.partition_epoch = 1;
+  ASSERT_TRUE(move.replay({partition, 0}, 2).ok());
+  publish(std::move(move), 2);
+  timers_.advance(60'000);
+  ASSERT_EQ(replicas_->find("tweets", 0), nullptr);
+  EXPECT_EQ(replicas_->traffic_of(kTopicId).bytes_out, 100U);
+}
+
 // As when the broker stops.  AddressSanitizer reports if the partition still uses the set.
 TEST_F(ReplicaSetTest, ARequestMayKeepARemovedPartitionBeyondTheSet) {
   publish_topic("tweets");
