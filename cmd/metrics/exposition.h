@@ -62,6 +62,10 @@ void write_metric(std::string_view name, MetricType type, std::string_view help,
   page.push_back(family.take());
 }
 
+inline double to_seconds(int64_t duration_ms) {
+  return static_cast<double>(duration_ms) / 1'000;
+}
+
 // As the format spells it, also NaN and the infinities.
 std::string number_text(double value);
 

@@ -5,6 +5,8 @@
 #include "cluster/controller/controller.h"
 #include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
+#include "cmd/metrics/cleaner_metrics.h"
+#include "cmd/metrics/disk_metrics.h"
 #include "cmd/metrics/exposition.h"
 #include "cmd/version/version.h"
 #include "storage/manager/log_directories.h"
@@ -145,6 +147,16 @@ void write_node(const api::Services& services, std::vector<std::string>& page) {
                  "Log directories that take no new partitions (cordoned.log.dirs).",
                  static_cast<uint64_t>(cordoned), page);
   }
+}
+
+void write_storage(const api::Services& services, std::vector<std::string>& page) {
+  std::vector<const storage::LogDirectory*> directories;
+  if (const storage::LogDirectories* const logs = services.records.log_directories) {
+    for (const auto& directory : logs->all()) directories.push_back(directory.get());
+    if (logs->cleaner() != nullptr) write_cleaner(logs->cleaner()->stats(), page);
+  }
+  if (services.quorum.raft != nullptr) directories.push_back(&services.quorum.raft->directory());
+  write_disks(directories, page);
 }
 
 }  // namespace metrics

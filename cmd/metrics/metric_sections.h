@@ -20,5 +20,7 @@ void write_network(const NetworkFacts& facts, std::vector<std::string>& page);
 void write_process(const os::ProcessFacts& facts, std::vector<std::string>& page);
 // Brokers, controller, quorum and log directories.  Of services whatever is there.
 void write_node(const api::Services& services, std::vector<std::string>& page);
+// The disks and the cleaner, as far as the node has them yet.
+void write_storage(const api::Services& services, std::vector<std::string>& page);
 
 }  // namespace metrics

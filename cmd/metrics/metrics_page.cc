@@ -11,6 +11,7 @@
 #include "cmd/api/share/group_handlers.h"
 #include "cmd/metrics/client_metrics.h"
 #include "cmd/metrics/group_metrics.h"
+#include "cmd/metrics/high_watermarks.h"
 #include "cmd/metrics/metric_sections.h"
 #include "cmd/metrics/partition_metrics.h"
 #include "cmd/os/process_facts.h"
@@ -22,6 +23,7 @@ namespace {
 // A turn of the loop is to stay well below a millisecond.
 constexpr size_t kPartitionsPerTurn = 128;
 constexpr size_t kGroupsPerTurn = 512;
+constexpr size_t kLagsPerTurn = 512;
 // The offsets of share groups come from other brokers.  The page goes without those that are late.
 constexpr wire::DurationMs kShareOffsetsWaitMs = 1'000;
 
@@ -30,12 +32,13 @@ constexpr wire::DurationMs kShareOffsetsWaitMs = 1'000;
 // One page, from the first question to the answer of all who asked.
 class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
  public:
-  Scrape(api::Services& services, const MetricsOptions& options)
+  Scrape(api::Services& services, const MetricsOptions& options, HighWatermarks& high_watermarks)
       : services_(services),
         options_(options),
+        high_watermarks_(high_watermarks),
         budget_(options.series_max),
         partitions_(services.node_id, budget_),
-        groups_(budget_) {}
+        groups_(budget_, high_watermarks) {}
   ~Scrape() { services_.timers->cancel(timer_); }
 
   void wait(wire::Callback<void(std::vector<std::string>)> done) {
@@ -58,11 +61,13 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
       write_requests(*services_.clients.request_metrics, page_);
     if (const auto network = options_.network()) write_network(*network, page_);
     write_node(services_, page_);
+    write_storage(services_, page_);
     write_replication(options_.replication(), page_);
     if (services_.quorum.controller != nullptr)
       write_controller_events(services_.quorum.controller->counts(), page_);
-    if (services_.image == nullptr || services_.records.replicas == nullptr) return finish();
+    if (services_.image == nullptr) return finish();
     image_ = services_.image;
+    replicas_ = services_.records.replicas;
     for (const auto& [name, id] : image_->topics().by_name()) topics_.push_back(id);
     next_turn(&Scrape::add_clients);
   }
@@ -87,11 +92,15 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
       for (; partition_ < topic->partitions.size(); ++partition_) {
         if (added++ == kPartitionsPerTurn) return next_turn(&Scrape::add_partitions);
         const auto index = static_cast<wire::PartitionIndex>(partition_);
-        partitions_.add(*topic, index, services_.records.replicas->find(topic->id, index).get());
+        partitions_.add(*topic, index,
+                        replicas_ == nullptr ? nullptr : replicas_->find(topic->id, index).get());
       }
-      partitions_.end_topic(*topic);
+      partitions_.end_topic(*topic, replicas_ == nullptr ? cluster::replica::Traffic()
+                                                         : replicas_->traffic_of(topic->id));
     }
-    partitions_.finish(services_.records.replicas->traffic(), page_);
+    partitions_.write_cluster_counts(page_);
+    if (replicas_ == nullptr) return finish();
+    partitions_.finish(replicas_->traffic(), page_);
     if (services_.coordinators.groups == nullptr) return finish();
     list_groups();
   }
@@ -116,7 +125,17 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
       (group.group_type == "share" ? share_group_ids_ : group_ids_)
           .push_back(std::move(group.group_id));
     }
-    next_turn(end < listed_.groups.size() ? &Scrape::add_listed : &Scrape::add_next_group);
+    if (end < listed_.groups.size()) return next_turn(&Scrape::add_listed);
+    if (!services_.coordinators.may_be_replaced()) return next_turn(&Scrape::add_next_group);
+    // Another broker may coordinate these groups by now, and report their newer offsets.
+    groups_.skip_offsets();
+    finish_groups();
+  }
+
+  void add_lags() {
+    if (groups_.add_lags(kLagsPerTurn)) return next_turn(&Scrape::add_lags);
+    high_watermarks_.clear();
+    next_turn(&Scrape::ask_next_share_group);
   }
 
   void ask_next_share_group() {
@@ -151,7 +170,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
 
   // A group's offsets are one answer, as they are to its members.
   void add_next_group() {
-    if (group_ids_.empty()) return ask_next_share_group();
+    if (group_ids_.empty()) return high_watermarks_.fetch([this] { next_turn(&Scrape::add_lags); });
     using Fetched = wire::OffsetFetchResponse::OffsetFetchResponseGroup;
     wire::OffsetFetchRequest::OffsetFetchRequestGroup asked;
     asked.group_id = std::move(group_ids_.back());
@@ -162,7 +181,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
         wire::Reply<Fetched>([weak = weak_from_this()](std::optional<Fetched> group) {
           const auto self = weak.lock();
           if (!self) return;
-          if (group) self->groups_.add_offsets(*group, *self->services_.records.replicas);
+          if (group) self->groups_.add_offsets(*group, *self->services_.image);
           self->next_turn(&Scrape::add_next_group);
         }));
   }
@@ -184,6 +203,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
 
   api::Services& services_;
   const MetricsOptions& options_;
+  HighWatermarks& high_watermarks_;
   std::vector<wire::Callback<void(std::vector<std::string>)>> waiting_;
   cluster::TimerId timer_ = cluster::kNoTimer;
   bool done_ = false;
@@ -192,6 +212,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
   SeriesBudget budget_;
   std::string last_client_series_;
   cluster::metadata::ImagePtr image_;
+  const cluster::replica::ReplicaSet* replicas_ = nullptr;  // null on a controller, and at a start
   std::vector<wire::Uuid> topics_;
   size_t topic_ = 0;      // of topics_
   size_t partition_ = 0;  // of that topic
@@ -206,13 +227,15 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
 };
 
 MetricsPage::MetricsPage(api::Services& services, MetricsOptions options)
-    : services_(services), options_(std::move(options)) {}
+    : services_(services),
+      options_(std::move(options)),
+      high_watermarks_(std::make_unique<HighWatermarks>(services)) {}
 
 MetricsPage::~MetricsPage() = default;
 
 void MetricsPage::write(wire::Callback<void(std::vector<std::string>)> done) {
   if (scrape_ != nullptr && !scrape_->is_done()) return scrape_->wait(std::move(done));
-  scrape_ = std::make_shared<Scrape>(services_, options_);
+  scrape_ = std::make_shared<Scrape>(services_, options_, *high_watermarks_);
   scrape_->wait(std::move(done));
   scrape_->start();
 }

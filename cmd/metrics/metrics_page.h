@@ -25,6 +25,8 @@
 
 namespace metrics {
 
+class HighWatermarks;
+
 // Of the connections of this broker.
 struct NetworkFacts {
   std::map<std::string, size_t> connections_by_listener;
@@ -60,6 +62,7 @@ class MetricsPage {
 
   api::Services& services_;
   const MetricsOptions options_;
+  const std::unique_ptr<HighWatermarks> high_watermarks_;
   std::shared_ptr<Scrape> scrape_;
 };
 

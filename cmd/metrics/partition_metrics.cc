@@ -37,7 +37,6 @@ void PartitionMetrics::add(const cluster::metadata::TopicImage& topic, wire::Par
   if (!image.has_leader() || !has_log) ++counts_.offline_here;
   if (replica == nullptr) return;
   topic_is_here_ = true;
-  of_topic_ += replica->traffic();
   if (const cluster::replica::Leader* const leader = replica->as_leader()) {
     ++counts_.led_here;
     if (leader->in_sync().is_under_replicated()) ++counts_.under_replicated;
@@ -57,20 +56,22 @@ void PartitionMetrics::add_log(std::string_view topic, const std::string& partit
   start_.sample(labels, int64_t{log.log_start_offset()});
   end_.sample(labels, int64_t{log.log_end_offset()});
   segments_.sample(labels, uint64_t{log.segments().size()});
-  high_watermark_.sample(labels, int64_t{replica.high_watermark()});
+  // A follower's is behind, and a sum over all brokers would count each replica.
+  if (replica.is_leader() && !replica.as_leader()->is_high_watermark_stale())
+    high_watermark_.sample(labels, int64_t{replica.high_watermark()});
   const bool is_under_replicated =
       replica.is_leader() && replica.as_leader()->in_sync().is_under_replicated();
   under_replicated_.sample(labels, uint64_t{is_under_replicated});
 }
 
-void PartitionMetrics::end_topic(const cluster::metadata::TopicImage& topic) {
+void PartitionMetrics::end_topic(const cluster::metadata::TopicImage& topic,
+                                 const cluster::replica::Traffic& traffic) {
   ++counts_.topics;
-  const auto traffic = std::exchange(of_topic_, {});
   if (!std::exchange(topic_is_here_, false) || !budget_.take(kSeriesOfTopic)) return;
   traffic_.add({{"topic", topic.name}}, traffic);
 }
 
-void PartitionMetrics::write_counts(std::vector<std::string>& page) const {
+void PartitionMetrics::write_cluster_counts(std::vector<std::string>& page) const {
   const auto gauge = [&page](std::string_view name, std::string_view help, uint64_t value) {
     write_metric(name, MetricType::kGauge, help, value, page);
   };
@@ -83,6 +84,12 @@ void PartitionMetrics::write_counts(std::vector<std::string>& page) const {
   gauge("kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
         "Partitions of the cluster that another than their first replica leads.",
         counts_.not_preferred);
+}
+
+void PartitionMetrics::write_counts(std::vector<std::string>& page) const {
+  const auto gauge = [&page](std::string_view name, std::string_view help, uint64_t value) {
+    write_metric(name, MetricType::kGauge, help, value, page);
+  };
   gauge("kafka_server_replicamanager_partitioncount", "Partitions with a replica on this broker.",
         counts_.replicas_here);
   gauge("kafka_server_replicamanager_leadercount", "Partitions that this broker leads.",

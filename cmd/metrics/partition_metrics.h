@@ -40,8 +40,11 @@ class PartitionMetrics {
   // One partition of the cluster, and its replica here if there is one.
   void add(const cluster::metadata::TopicImage& topic, wire::PartitionIndex index,
            const cluster::replica::Partition* replica);
-  // Its partitions were all added.
-  void end_topic(const cluster::metadata::TopicImage& topic);
+  // Its partitions were all added.  `traffic`: see ReplicaSet::traffic_of().
+  void end_topic(const cluster::metadata::TopicImage& topic,
+                 const cluster::replica::Traffic& traffic);
+  // The figures that a node without replicas has, too.
+  void write_cluster_counts(std::vector<std::string>& page) const;
   // `total`: of all partitions that this broker ever had.
   void finish(const cluster::replica::Traffic& total, std::vector<std::string>& page);
 
@@ -87,7 +90,6 @@ class PartitionMetrics {
   const wire::NodeId node_id_;
   SeriesBudget& budget_;
   Counts counts_;
-  cluster::replica::Traffic of_topic_;  // of the topic that is being added
   bool topic_is_here_ = false;
   TrafficFamilies traffic_;
   Family size_{"kafka_log_log_size", MetricType::kGauge, "Bytes of the partition's log."};
@@ -95,7 +97,7 @@ class PartitionMetrics {
   Family end_{"kafka_log_log_logendoffset", MetricType::kGauge, "The offset of the next record."};
   Family segments_{"kafka_log_log_numlogsegments", MetricType::kGauge, "Segments of the log."};
   Family high_watermark_{"kafka_topic_partition_current_offset", MetricType::kGauge,
-                         "What consumers may read up to: the high watermark."};
+                         "The high watermark of a partition that this broker leads."};
   Family under_replicated_{"kafka_cluster_partition_underreplicated", MetricType::kGauge,
                            "1: led here, and a replica is not in sync."};
 };
