@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """check_metrics.py PROMTOOL HOME [--java]: a broker is used for a while, then looked at through its HTTP port.  So are three, of which one is killed.
 
-Every metric that docs/operate/grafana-dashboard.json asks for must be there, with the labels that it asks for; promtool must find nothing
+Every metric that the dashboard or an alert of docs/operate names must be there, with its labels; promtool must find nothing
 to say.  The closing line is `N passed, N failed`.
 """
-import json
 import os
 import re
 import shutil
@@ -16,10 +15,10 @@ import time
 import client_telemetry
 import harness
 import probes
+import queries
+import wide_cluster
 
 ODRADEK = harness.Odradek.program
-DASHBOARD = os.path.join(harness.ROOT, 'docs', 'operate', 'grafana-dashboard.json')
-PROMQL_WORDS = {'sum', 'max', 'rate', 'by', 'le', 'histogram_quantile', 'label_values'}
 
 
 class Failure(Exception):
@@ -61,30 +60,6 @@ def use(bootstrap):
     expect(code != 0, 'a topic named no/name was created')
 
 
-def parse(page):
-    """name -> [{label: value}] of an exposition."""
-    series = {}
-    for line in page.split('\n'):
-        match = re.fullmatch(r'(\w+)(?:\{(.*)\})? (\S+)', line)
-        if match:
-            series.setdefault(match.group(1), []).append(dict(re.findall(r'(\w+)="((?:[^"\\]|\\.)*)"', match.group(2) or '')))
-    return series
-
-
-def asked_for():
-    """(metric, labels) of each selector of the dashboard."""
-    with open(DASHBOARD) as file:
-        dashboard = json.load(file)
-    expressions = [target['expr'] for panel in dashboard['panels'] for target in panel['targets']]
-    expressions += [variable['query'] for variable in dashboard['templating']['list'] if variable['type'] == 'query']
-    for expression in expressions:
-        grouped = {label.strip() for words in re.findall(r'by \(([^)]*)\)', expression) for label in words.split(',')} - {'le'}
-        without = re.sub(r'by \([^)]*\)', '', re.sub(r'\[[^\]]*\]', '', expression))
-        for metric, selector in re.findall(r'\b([a-z]\w*_\w+)\b(?:\{([^}]*)\})?', without):
-            if metric not in PROMQL_WORDS:
-                yield metric, (grouped | set(re.findall(r'(\w+)\s*[=!]', selector))) - {'instance'}
-
-
 def check_health(port):
     expect(port.get('/healthz') == (200, 'ok\n'), 'healthz: %s' % (port.get('/healthz'),))
     expect(port.get('/readyz') == (200, 'ok\n'), 'readyz: %s' % (port.get('/readyz'),))
@@ -105,12 +80,10 @@ def check_counts(page):
     expect(lag == 3, 'the group is %d behind, not 3' % lag)
 
 
-def check_dashboard(page):
-    series = parse(page)
-    wanted = list(asked_for())
-    expect(len(wanted) > 20, 'the dashboard asks for only %d' % len(wanted))
-    for metric, labels in wanted:
-        expect(any(labels <= set(found) for found in series.get(metric, [])), 'the dashboard wants %s with %s' % (metric, sorted(labels)))
+def check_format(promtool, pages):
+    for page in pages:
+        code, printed = run(promtool, 'check', 'metrics', text=page)
+        expect(code == 0 and not printed.strip(), 'promtool: %s' % printed)
 
 
 class Cluster(harness.Cluster):
@@ -185,12 +158,15 @@ def main():
             time.sleep(0.02)
         use('127.0.0.1:%d' % kafka_port)
         page = port.get('/metrics')[1]
-        checks = {'health': lambda: check_health(port), 'counts': lambda: check_counts(page), 'dashboard': lambda: check_dashboard(page)}
-        code, printed = run(promtool, 'check', 'metrics', text=page)
+        checks = {'health': lambda: check_health(port), 'counts': lambda: check_counts(page)}
+        pages = [page]
+        checks['wide'] = lambda: wide_cluster.check_wide_cluster(home, pages)
+        checks['dashboard'] = lambda: queries.check_dashboard(''.join(pages), promtool, home)
+        checks['alerts'] = lambda: queries.check_alerts(''.join(pages), promtool)
         cluster = Cluster(home)
         checks['cluster'] = lambda: check_cluster(cluster)
         checks['probes'] = lambda: probes.check_probes(home)
-        checks['promtool'] = lambda: expect(code == 0 and not printed.strip(), 'promtool: %s' % printed)
+        checks['promtool'] = lambda: check_format(promtool, pages)
         telemetry = client_telemetry.Broker('127.0.0.1:%d' % kafka_port, lambda: port.get('/metrics')[1], promtool)
         checks['telemetry'] = lambda: client_telemetry.check_librdkafka(telemetry)
         if '--java' in options:
