@@ -1,6 +1,7 @@
 // The transaction coordinator when its store fails, its replica leaves, or its log cannot be
 // committed.
 
+#include "cluster/transactions/transaction_listing.h"
 #include "tests/cluster/coordinator/damaged_store.h"
 #include "tests/cluster/transactions/transaction_fixture.h"
 
@@ -29,9 +30,9 @@ class DamagedTransactionsTest : public TransactionFixture {
     flaky_.fail_after = 0;
   }
   wire::ListTransactionsResponse list_response() {
-    Pending<wire::ListTransactionsResponse> pending;
-    coordinator_->list({}, pending.reply());
-    return *pending;
+    const auto listing = coordinator_->begin_listing({});
+    while (!listing->is_done()) coordinator_->continue_listing(*listing, 100);
+    return listing->response;
   }
 
   coordinator::FlakyStore flaky_{store_};
