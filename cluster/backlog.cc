@@ -9,6 +9,7 @@ namespace cluster {
 namespace {
 
 constexpr Backlog::Micros kSliceMicros = 1'000;
+constexpr wire::DurationMs kBacklogPauseMs = 20;
 
 }  // namespace
 
@@ -33,12 +34,14 @@ void Backlog::start(Micros at_once) {
 
 void Backlog::defer_slice() {
   if (steps_.empty() || timer_ != kNoTimer) return;
-  timer_ = timers_.defer(work_, [this] {
+  const auto slice = [this] {
     run(timers_.slice_size(kSliceMicros));
     timer_ = kNoTimer;
     defer_slice();
     if (steps_.empty() && on_empty_) on_empty_();
-  });
+  };
+  timer_ = is_paused_ && is_paused_() ? timers_.schedule(kBacklogPauseMs, slice)
+                                      : timers_.defer(work_, slice);
 }
 
 void Backlog::finish() {

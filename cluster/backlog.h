@@ -33,6 +33,8 @@ class Backlog {
   void add_repeated(Micros cost, wire::Callback<bool()> step);
   // Runs the steps now if together they take no longer than `at_once`, else in slices.
   void start(Micros at_once = kAtOnceMicros);
+  // No slice begins while this holds.
+  void pause_while(wire::Callback<bool()> condition) { is_paused_ = std::move(condition); }
   // Runs all steps now.
   void finish();
   // Drops the steps.
@@ -52,6 +54,7 @@ class Backlog {
   Timers& timers_;
   const char* const work_;
   wire::Callback<void()> on_empty_;
+  wire::Callback<bool()> is_paused_;
   std::deque<Step> steps_;
   Micros cost_ = 0;  // of all steps
   TimerId timer_ = kNoTimer;

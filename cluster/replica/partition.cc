@@ -329,7 +329,10 @@ void Partition::read_for_successor(const FetchPartition& request, ReadLimits& li
     if (!end) data.error_code = end.error().code;
   }
   // A response without records would say that there are no more.
-  if (limits.cold.size() > cold_before) data.error_code = ErrorCode::kOffsetNotAvailable;
+  const bool lacks_memory = limits.wanted_memory_bytes > 0 && data.records->empty() &&
+                            data.error_code == ErrorCode::kNone;
+  if (limits.cold.size() > cold_before || lacks_memory)
+    data.error_code = ErrorCode::kOffsetNotAvailable;
 }
 
 wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request,

@@ -59,7 +59,25 @@ struct ReadLimits {
   bool passes_over_cold = false;
   // Records may be parts of their files, for who sends them on as they are.
   bool may_be_in_file = false;
+  // The reader has just waited for `cold`.
+  bool has_waited = false;
+  // What is left of the response's memory, and what the reads have taken of it.
+  storage::ReadMemory memory = {};
+  int64_t memory_bytes = 0;
+  // Of the first read that lacked memory: see storage::FetchedRecords.
+  int64_t wanted_memory_bytes = 0;
 
+  void set_memory(const storage::ReadMemory& room) {
+    memory = room;
+    memory_bytes = wanted_memory_bytes = 0;
+  }
+  void take_memory(const storage::FetchedRecords& fetched) {
+    if (wanted_memory_bytes == 0) wanted_memory_bytes = fetched.wanted_memory_bytes;
+    if (fetched.memory_bytes == 0) return;
+    memory_bytes += fetched.memory_bytes;
+    memory.bytes = std::max<int64_t>(memory.bytes - fetched.memory_bytes, 0);
+    memory.first_batch_bytes = 0;
+  }
   // After a partition has been read: what is left for those behind it, never less than nothing.
   void take(size_t bytes) {
     if (bytes > 0) at_least_one_batch = false;

@@ -150,7 +150,9 @@ bool ReplicaLog::read(const FetchPartition& request, Offset bound, ReadLimits& l
                                   .may_wait = limits.may_wait,
                                   .may_be_in_file = limits.may_be_in_file,
                                   .with_aborted = limits.isolation == Isolation::kReadCommitted,
-                                  .is_for_replica = limits.replica_id >= 0};
+                                  .is_for_replica = limits.replica_id >= 0,
+                                  .has_waited = limits.has_waited,
+                                  .memory = limits.memory};
   auto fetched = log_->read(read);
   if (!fetched) return refuse(response, report(fetched.error()).code);
   // Apache Kafka fails if it has something to read and a negative limit.
@@ -163,6 +165,7 @@ bool ReplicaLog::read(const FetchPartition& request, Offset bound, ReadLimits& l
     return false;
   }
   limits.take(fetched->filled);
+  limits.take_memory(*fetched);
   fill_in_records(*fetched, read.with_aborted, response);
   return true;
 }

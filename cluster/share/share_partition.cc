@@ -275,7 +275,9 @@ wire::Result<Offer> SharePartition::offer(const AcquireRequest& request,
                                                    .min_one_message = limits.at_least_one_batch,
                                                    .upper_bound_offset = visible_end,
                                                    .may_wait = limits.may_wait,
-                                                   .with_aborted = config_.share_read_committed},
+                                                   .may_be_in_file = limits.may_be_in_file,
+                                                   .with_aborted = config_.share_read_committed,
+                                                   .has_waited = limits.has_waited},
                                                   last_wanted);
     if (!listed) {
       if (std::exchange(unreadable_offset_, next) != next) {

@@ -30,7 +30,8 @@ struct ConnectionInfo {
   // "172.18.0.2:9092", this end of the connection, if the client may not reach what is advertised.
   std::string dialled_address;
   // Of the connection's shard; null: no connection waits for the response.
-  const ResponseMemoryLimit* response_memory_limit = nullptr;
+  ResponseMemoryLimit* client_memory = nullptr;
+  ResponseMemoryLimit* follower_memory = nullptr;
   // Whether the connection can send parts of files as they lie there.
   bool sends_files = false;
   // Whether the client has made a request that it makes only of a node that it has found.

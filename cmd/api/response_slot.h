@@ -11,6 +11,7 @@
 #include <string_view>
 #include <utility>
 
+#include "cmd/api/memory_reservation.h"
 #include "wire/writer.h"
 
 namespace api {
@@ -52,6 +53,8 @@ class ResponseSlot {
     login_step_ = step;
     login_failure_ = std::move(reason);
   }
+  // Before fill(): the memory of the records in the response.
+  void set_reservation(MemoryReservation reservation) { reservation_ = std::move(reservation); }
   // A token without bytes is sent as a response of size 0.
   void send_if_empty() { sends_empty_ = true; }
 
@@ -62,6 +65,7 @@ class ResponseSlot {
   LoginStep login_step_ = LoginStep::kNone;
   int32_t throttle_ms_ = 0;
   std::shared_ptr<RequestCharge> charge_;
+  MemoryReservation reservation_;
   wire::Writer response_;
   std::string login_failure_;
 };

@@ -40,6 +40,7 @@ LogDirectory::LogDirectory(StorageServices& services, std::string path, wire::Uu
       lanes_{Lane(*this, Job::kAwaited, services.disk),
              Lane(*this, Job::kBackground, services.disk), Lane(*this, Job::kRead, threads.reads),
              Lane(*this, Job::kIdle, threads.idle)},
+      threads_(threads),
       files_(std::make_shared<QueuedFiles>(services.files, jobs(Job::kRead), services.clock)),
       health_(services.lag_time_max_ms) {}
 

@@ -93,6 +93,8 @@ class LogDirectory {
   DiskExecutor& jobs(Job kind) { return lanes_[static_cast<size_t>(kind)]; }
   // A background job on other threads than the directory's.
   void run_on(DiskExecutor& threads, wire::Callback<void()> work, wire::Callback<void()> done);
+  // For work that reads only the page cache.  Unlike a job, it does not wait for queued changes.
+  const DirectoryThreads& threads() const { return threads_; }
 
   enum class Patience : uint8_t {
     kEndless,
@@ -191,6 +193,7 @@ class LogDirectory {
   bool cordoned_ = false;
 
   std::array<Lane, 4> lanes_;
+  const DirectoryThreads threads_;
   const std::shared_ptr<QueuedFiles> files_;
   std::deque<WriteWaiter> write_waiters_;
   std::map<uint64_t, wire::TimestampMs> reads_;  // in progress, and when each began

@@ -24,6 +24,9 @@ struct TailCacheBudget {
 struct DirectoryThreads {
   DiskExecutor& reads;
   DiskExecutor& idle;
+  // Checks of records in the page cache, which must not queue behind reads of the disk.
+  DiskExecutor& checks = reads;
+  DiskExecutor& follower_checks = checks;
 };
 
 struct StorageServices {
@@ -37,6 +40,10 @@ struct StorageServices {
   std::function<DirectoryThreads(const std::string& directory)> threads_of = {};
   // No shard waits for a disk, at the price of a thread's turn for each write.
   bool queues_calls = false;
+  // The shard checks a read of up to this size itself: handing it to a thread would cost as much.
+  int64_t shard_check_bytes_max = 32 << 10;
+  // False if only the shard may read a file that it appends to.
+  bool checks_on_threads = true;
   size_t journal_blocks_max = 64;                // of 1 MiB each, for each log directory
   wire::DurationMs lag_time_max_ms = INT64_MAX;  // replica.lag.time.max.ms
 };

@@ -150,10 +150,12 @@ class DescriptorCache::CachedFile final : public File {
       if (has_scarce_descriptor_ || (loans_ == 0 && !table_->may_lend())) return wire::Bytes();
       const wire::Bytes part = file.sendable(position, size);
       if (part.empty()) return wire::Bytes();
-      std::shared_ptr<const wire::Bytes::FilePlace> place =
-          std::make_shared<Loan>(*this, part.file_place()->descriptor, position);
-      return wire::Bytes(std::move(place), nullptr, part.size());
+      return wire::Bytes::of_file(
+          std::make_shared<Loan>(*this, part.file_place()->descriptor, position), part.size());
     });
+  }
+  std::optional<FileVersion> version() const override {
+    return if_open<std::optional<FileVersion>>([](File& file) { return file.version(); });
   }
   void allocate(int64_t position, int64_t size) override {
     hint([&](File& file) { file.allocate(position, size); });
@@ -239,12 +241,20 @@ class DescriptorCache::CachedFile final : public File {
       ++file_->users_;
       if (file_->loans_++ == 0) file_->table_->note_lent();
     }
-    ~Loan() {
+    ~Loan() override {
       if (--file_->loans_ == 0) file_->table_->note_returned();
       --file_->users_;
     }
     Loan(const Loan&) = delete;
     Loan& operator=(const Loan&) = delete;
+
+    bool is_ready(int64_t from, int64_t size) const override {
+      return !file_->file_->sendable(from, size).empty();
+    }
+    std::string reload(int64_t from, int64_t size) const override {
+      const wire::Status status = file_->file_->prefetch(from, size);
+      return status ? std::string() : status.error().detail;
+    }
 
    private:
     const CachedFile* const file_;  // FilePlace owns it

@@ -34,16 +34,27 @@ class WriteWatch {
   virtual wire::Status check() = 0;
 };
 
-class File : public std::enable_shared_from_this<File> {
- public:
-  virtual ~File() = default;
+// Differs after each change of a file, by any process.
+struct FileVersion {
+  int64_t size = 0;
+  int64_t changed_ns = 0;
 
-  // Writes all of `chunks`, one behind the other, at `position`; one system call if the kernel
-  // takes them in one.
-  virtual wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) = 0;
+  bool operator==(const FileVersion&) const = default;
+};
+
+class ReadableFile {
+ public:
+  virtual ~ReadableFile() = default;
   // Fills `into` from `position` on.  Returns the bytes read: fewer than asked only at the end of
   // the file.
   virtual wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const = 0;
+};
+
+class File : public ReadableFile, public std::enable_shared_from_this<File> {
+ public:
+  // Writes all of `chunks`, one behind the other, at `position`; one system call if the kernel
+  // takes them in one.
+  virtual wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) = 0;
   // As read(), of what is in memory: fewer bytes, or none, where the rest must come from a disk.
   // Where the system cannot tell, it waits like read().
   virtual wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const {
@@ -52,6 +63,8 @@ class File : public std::enable_shared_from_this<File> {
   // These bytes as a part of the file (wire::Bytes::of_file), if they can be sent without waiting for a
   // disk.  Empty if some are not in memory or the system cannot tell, and of files without a descriptor.
   virtual wire::Bytes sendable(int64_t /*position*/, int64_t /*size*/) const { return {}; }
+  // Does not wait for a disk.  Nothing if the system cannot tell without that.
+  virtual std::optional<FileVersion> version() const { return std::nullopt; }
   // Blocks until these bytes are in memory, as far as there is room, and asks for those behind them:
   // who reads a file that nobody read for long reads on.
   virtual wire::Status prefetch(int64_t /*position*/, int64_t /*size*/) const { return {}; }

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -83,6 +84,18 @@ int64_t cached_pages(int fd, int64_t position, int64_t size) {
   } found = {};
   if (::syscall(kCachestat, fd, &range, &found, 0) != 0) return -1;
   return static_cast<int64_t>(found.cached);
+}
+
+// Slower than cached_pages(), but older kernels have it, and it sees through an overlay file system.
+bool are_pages_resident(int fd, int64_t position, int64_t size) {
+  std::vector<unsigned char> pages(static_cast<size_t>(pages_of(position, size)));
+  const size_t length = pages.size() * static_cast<size_t>(page_bytes());
+  void* const mapping =
+      ::mmap(nullptr, length, PROT_NONE, MAP_SHARED, fd, position - position % page_bytes());
+  if (mapping == MAP_FAILED) return false;
+  const bool is_known = ::mincore(mapping, length, pages.data()) == 0;
+  ::munmap(mapping, length);
+  return is_known && std::ranges::all_of(pages, [](unsigned char page) { return page & 1; });
 }
 
 // Under a network, FUSE or overlay file system, a file may have pages in memory that the
@@ -186,8 +199,20 @@ class PosixFile final : public File {
   }
 
   wire::Bytes sendable(int64_t position, int64_t size) const override {
-    if (cached_pages(fd_, position, size) < pages_of(position, size)) return {};
+    const int64_t cached = cached_pages(fd_, position, size);
+    const bool is_cached =
+        cached > 0 ? cached >= pages_of(position, size) : are_pages_resident(fd_, position, size);
+    if (!is_cached) return {};
     return wire::Bytes::of_file(shared_from_this(), fd_, position, static_cast<size_t>(size));
+  }
+
+  std::optional<FileVersion> version() const override {
+    // Unlike fstat(2), this does not ask the server of a network file system.
+    struct statx info;
+    if (::statx(fd_, "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_SIZE | STATX_CTIME, &info) != 0)
+      return std::nullopt;
+    return FileVersion{static_cast<int64_t>(info.stx_size),
+                       info.stx_ctime.tv_sec * 1'000'000'000 + info.stx_ctime.tv_nsec};
   }
 
   int descriptor() const override { return fd_; }

@@ -86,6 +86,24 @@ size_t copy_queued(const std::deque<QueuedWrite>& writes, int64_t position,
   return count;
 }
 
+// The response lets go of the descriptor before the QueuedFile, so that the queue closes it.
+class QueuedLoan final : public wire::Bytes::FilePlace {
+ public:
+  QueuedLoan(std::shared_ptr<const File> queued, wire::Bytes part)
+      : FilePlace(std::move(queued), part.file_place()->descriptor, part.file_place()->position),
+        part_(std::move(part)) {}
+
+  bool is_ready(int64_t from, int64_t size) const override {
+    return part_.file_place()->is_ready(from, size);
+  }
+  std::string reload(int64_t from, int64_t size) const override {
+    return part_.file_place()->reload(from, size);
+  }
+
+ private:
+  const wire::Bytes part_;
+};
+
 }  // namespace
 
 wire::Error being_read(std::string_view path) {
@@ -158,6 +176,10 @@ class QueuedFiles::QueuedFile final : public File {
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override;
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override;
   wire::Bytes sendable(int64_t position, int64_t size) const override;
+  std::optional<FileVersion> version() const override {
+    const auto file = open_->get();
+    return file && *file != nullptr ? (*file)->version() : std::nullopt;
+  }
   bool needs_reopening() const override { return has_reported_failed_open_; }
 
   wire::Result<std::shared_ptr<File>> direct() override { return opened(); }
@@ -228,12 +250,12 @@ class QueuedFiles::QueuedFile final : public File {
   std::shared_ptr<OpenFile> open_ = std::make_shared<OpenFile>();
   std::atomic<WriteQueue::Ticket> last_change_ = 0;
   mutable std::vector<std::weak_ptr<Range>> ranges_;  // on the shard
-  mutable bool has_reported_failed_open_ = false;     // on the shard
+  mutable std::atomic<bool> has_reported_failed_open_ = false;
 };
 
 wire::Result<size_t> QueuedFiles::QueuedFile::read_cached(int64_t position,
                                                           std::span<uint8_t> into) const {
-  const std::lock_guard lock(open_->mutex);
+  std::unique_lock lock(open_->mutex);
   if (!open_->file) {
     has_reported_failed_open_ = true;
     return open_->file.error();
@@ -243,8 +265,11 @@ wire::Result<size_t> QueuedFiles::QueuedFile::read_cached(int64_t position,
       std::clamp<int64_t>(written_end - position, 0, static_cast<int64_t>(into.size())));
   if (in_file > 0) {
     if (*open_->file == nullptr) return size_t{0};
-    auto count = (*open_->file)->read_cached(position, into.first(in_file));
-    if (!count || *count < in_file) return count;
+    const File& file = **open_->file;
+    // The shard must not wait for the copy of another thread.
+    if (in_file == into.size()) lock.unlock();
+    auto count = file.read_cached(position, into.first(in_file));
+    if (!count || *count < in_file || !lock) return count;
   }
   return in_file + copy_queued(open_->writes, position + static_cast<int64_t>(in_file),
                                into.subspan(in_file));
@@ -325,20 +350,16 @@ void QueuedFiles::QueuedFile::begin_reading(int64_t position, size_t size) const
 }
 
 wire::Bytes QueuedFiles::QueuedFile::sendable(int64_t position, int64_t size) const {
-  const std::lock_guard lock(open_->mutex);
+  std::unique_lock lock(open_->mutex);
   const bool is_written =
       open_->writes.empty() || open_->writes.front().position >= position + size;
   if (!open_->file || *open_->file == nullptr || !is_written) return {};
-  // The response lets go of the descriptor first, so that the queue closes it.
-  struct Loan {
-    std::shared_ptr<const File> file;
-    wire::Bytes part;
-  };
-  wire::Bytes part = (*open_->file)->sendable(position, size);
+  const File& file = **open_->file;
+  lock.unlock();
+  wire::Bytes part = file.sendable(position, size);
   if (part.empty()) return {};
-  const int descriptor = part.file_place()->descriptor;
-  return wire::Bytes::of_file(std::make_shared<Loan>(Loan{shared_from_this(), std::move(part)}),
-                              descriptor, position, static_cast<size_t>(size));
+  return wire::Bytes::of_file(std::make_shared<QueuedLoan>(shared_from_this(), std::move(part)),
+                              static_cast<size_t>(size));
 }
 
 wire::Status QueuedFiles::stop() {

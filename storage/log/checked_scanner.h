@@ -29,7 +29,7 @@ class CheckedScanner {
   static constexpr std::string_view kMoved = "the index has the batch at another offset";
 
   // REQUIRES: `file`, `epochs` and the entries of the index outlive this.
-  CheckedScanner(const File& file, const SegmentBounds& bounds, const LeaderEpochs& epochs,
+  CheckedScanner(const ReadableFile& file, const SegmentBounds& bounds, const LeaderEpochs& epochs,
                  IndexedOffsets indexed, int64_t from, int64_t window_bytes)
       : file_(file),
         scanner_(file, from, bounds.size, window_bytes),
@@ -52,7 +52,7 @@ class CheckedScanner {
   // `following` is null if no header follows.
   std::string_view find_fault(const LogEntry& entry, const LogEntry* following) const;
 
-  const File& file_;
+  const ReadableFile& file_;
   SegmentScanner scanner_;
   const LeaderEpochs& epochs_;
   const IndexedOffsets indexed_;

@@ -177,8 +177,7 @@ wire::Status Log::on_time_skipped() {
 }
 
 void Log::sweep() {
-  TailCache& tail = reader_.tail();
-  tail.sweep();
+  const bool does_reader_rest = reader_.sweep();
   if (folder_.is_closed() || !directory().online()) return folder_.activity().leave();
   markers_.allow_checkpoints(true);
   markers_.checkpoint_truncation();
@@ -188,7 +187,7 @@ void Log::sweep() {
   const bool do_producers_rest = producers_.sweep();
   folder_.remove_due(folder_.clock().monotonic_ms());
   const bool rests = are_files_released && do_producers_rest && !folder_.has_removals() &&
-                     tail.rests() && !syncs_.sync_in_progress() && !syncs_.needs_checkpoint() &&
+                     does_reader_rest && !syncs_.sync_in_progress() && !syncs_.needs_checkpoint() &&
                      is_checkpointed() && !(checks_.is_on() && checks_.has_lasting_damage());
   rests ? folder_.activity().leave() : folder_.activity().take();
 }

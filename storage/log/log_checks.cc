@@ -26,17 +26,6 @@ bool has_confirmed_start(size_t batches, Offset first_offset, Offset offset, boo
   return batches > 1 ? first_offset <= offset : continues && first_offset == offset;
 }
 
-// Compaction leaves gaps, too, but it writes new indexes.
-wire::Result<bool> has_lost_end(Segment& segment, Offset next_offset) {
-  if (segment.loss()) return true;
-  const auto last_indexed = segment.last_indexed(INT64_MAX);
-  if (!last_indexed) return last_indexed.error();
-  const auto newest = segment.max_timestamp();
-  if (!newest) return newest.error();
-  return (*last_indexed > 0 && *last_indexed >= segment.size()) ||
-         (newest->timestamp >= 0 && newest->offset >= next_offset);
-}
-
 bool is_wholly_lost(const Segment& segment) {
   return segment.loss() && segment.size() == 0;
 }
@@ -77,6 +66,17 @@ wire::Result<wire::Bytes> read_part(const File& file, int64_t position, size_t s
 }
 
 }  // namespace
+
+// Compaction leaves gaps, too, but it writes new indexes.
+wire::Result<bool> has_lost_end(Segment& segment, Offset next_offset) {
+  if (segment.loss()) return true;
+  const auto last_indexed = segment.last_indexed(INT64_MAX);
+  if (!last_indexed) return last_indexed.error();
+  const auto newest = segment.max_timestamp();
+  if (!newest) return newest.error();
+  return (*last_indexed > 0 && *last_indexed >= segment.size()) ||
+         (newest->timestamp >= 0 && newest->offset >= next_offset);
+}
 
 bool LogChecks::is_old(Offset offset) {
   const wire::TimestampMs now_ms = folder_.clock().monotonic_ms();

@@ -18,6 +18,9 @@
 
 namespace storage {
 
+// Whether a segment whose batches end at `next_offset` has had later ones.
+wire::Result<bool> has_lost_end(Segment& segment, wire::Offset next_offset);
+
 class LogChecks {
  public:
   // Gets an offset at the damage, in the middle of each read that meets it.
@@ -108,6 +111,7 @@ class LogChecks {
 
   // --- For the reader.
 
+  const LeaderEpochs& epochs() const { return epochs_; }
   bool applies_to(wire::Offset offset) { return is_on() && is_old(offset); }
   // Whether what a read from `offset` has found is valid beyond doubt.  `continues`: the read began
   // behind the last batch of an earlier one.  Never in a compacted log: a batch may have moved up to

@@ -142,9 +142,13 @@ wire::Result<FetchedRecords> LogReader::nothing_fits(const ReadRequest& request,
 }
 
 // Where the whole entries of [place, end) end, and which offset is next: what a walk over all of
-// them would find, found from the index.  Nothing where they are small or it takes long.
-wire::Result<std::optional<LogReader::ReadHint>> LogReader::last_boundary(
-    const ReadPlace& place, const File& file, int64_t end, wire::Offset upper_bound) {
+// them would find, found from the index.  Nothing where they are small or it takes long;
+// to spare memory, an earlier boundary then.
+wire::Result<std::optional<LogReader::ReadHint>> LogReader::last_boundary(const ReadPlace& place,
+                                                                          const File& file,
+                                                                          int64_t end,
+                                                                          wire::Offset upper_bound,
+                                                                          bool spares_memory) {
   Segment& segment = *place.segment;
   const auto indexed = segment.last_indexed(end);
   if (!indexed) return indexed.error();
@@ -157,34 +161,45 @@ wire::Result<std::optional<LogReader::ReadHint>> LogReader::last_boundary(
     if (!got) return got.error();
     // Of an index that is not this file's, the read that walks finds out what is true.
     const auto entry = read_log_entry(std::span(header).first(*got), boundary.position);
-    if (!entry || !*entry || (*entry)->magic < 2 || (*entry)->size < kBatchInFileMin) break;
+    if (!entry || !*entry || (*entry)->magic < 2) break;
+    if ((*entry)->size < kBatchInFileMin && !spares_memory) break;
     if ((*entry)->end() > end || (*entry)->last_offset >= upper_bound) {
       boundary.offset = (*entry)->base_offset;
       return std::optional(boundary);
     }
     boundary.position = (*entry)->end();
     boundary.offset = (*entry)->last_offset + 1;
+    if (spares_memory && headers + 1 == kHeadersMax) return std::optional(boundary);
   }
   return std::optional<ReadHint>();
 }
 
-// Nothing where the bytes must be read: they are in the tail, not all in memory, few, or of small
-// batches.
+// Nothing where the bytes must be read: they are not all in the page cache or, unless memory is short, they are
+// in the tail, few, or of small batches.
 wire::Result<std::optional<FetchedRecords>> LogReader::read_in_file(const ReadRequest& request,
                                                                     const ReadPlace& place,
                                                                     int64_t size) {
-  if (size < kInFileMin || tail_.holds(place.segment->base_offset(), place.position))
+  const bool exceeds_memory = size > request.memory.bytes;
+  const int64_t size_min = exceeds_memory ? 1 : kInFileMin;
+  if (size < size_min ||
+      (!exceeds_memory && tail_.holds(place.segment->base_offset(), place.position)))
     return std::optional<FetchedRecords>();
   if (auto status = segments_.write_gathered(); !status) return status.error();
   auto file = place.segment->file();
   if (!file) return file.error();
+  const bool spares_memory = exceeds_memory || request.memory.prefers_files;
+  int64_t end = place.position + size;
+  if (exceeds_memory && request.upper_bound_offset < segments_.end_offset) {
+    const auto bound = place.segment->find(request.upper_bound_offset);
+    if (bound && *bound) end = std::min(end, (*bound)->position);
+  }
   const auto boundary =
-      last_boundary(place, **file, place.position + size, request.upper_bound_offset);
+      last_boundary(place, **file, end, request.upper_bound_offset, spares_memory);
   if (!boundary) return boundary.error();
   if (!*boundary || (*boundary)->offset > request.upper_bound_offset)
     return std::optional<FetchedRecords>();
   const int64_t whole = (*boundary)->position - place.position;
-  if (whole < kInFileMin) return std::optional<FetchedRecords>();
+  if (whole < size_min) return std::optional<FetchedRecords>();
   wire::Bytes records = (*file)->sendable(place.position, whole);
   if (records.empty()) return std::optional<FetchedRecords>();
   auto fetched =
@@ -200,8 +215,12 @@ wire::Result<FetchedRecords> LogReader::found(const ReadRequest& request, const 
   hints_[next_hint_] = {next_offset, place.segment->base_offset(),
                         place.position + static_cast<int64_t>(whole)};
   next_hint_ = (next_hint_ + 1) % hints_.size();
-  if (records.file_place() != nullptr) place.segment->note_lent();
   FetchedRecords fetched{.records = std::move(records)};
+  if (fetched.records.file_place() != nullptr) {
+    place.segment->note_lent();
+  } else {
+    fetched.memory_bytes = static_cast<int64_t>(size);
+  }
   fetched.filled = next_offset < request.upper_bound_offset ? size : whole;
   if (request.with_aborted) {
     auto aborted = aborted_in(request.offset, place, static_cast<int64_t>(whole), next_offset);
@@ -209,6 +228,44 @@ wire::Result<FetchedRecords> LogReader::found(const ReadRequest& request, const 
     fetched.aborted = std::move(*aborted);
   }
   return fetched;
+}
+
+wire::Result<FetchedRecords> LogReader::read_one_batch(const ReadRequest& request,
+                                                       const ReadPlace& place,
+                                                       const LogEntry& batch, wire::Bytes start) {
+  if (batch.last_offset >= request.upper_bound_offset) return FetchedRecords();
+  if (batch.size > request.max_bytes && !request.min_one_message)
+    return nothing_fits(request, place);
+  Segment& segment = *place.segment;
+  const int64_t size = std::min(segment.size() - place.position, batch.size);
+  const bool is_in_tail = tail_.holds(segment.base_offset(), place.position);
+  // From its file a batch costs no memory, however slowly the client reads it.
+  if (request.may_be_in_file && (size > request.memory.bytes ||
+                                 (size >= kInFileMin && (!is_in_tail || request.max_bytes <= 0)))) {
+    auto file = segment.file();
+    if (!file) return file.error();
+    if (auto records = (*file)->sendable(place.position, size); !records.empty()) {
+      return found(request, place, std::move(records), batch.last_offset + 1,
+                   static_cast<size_t>(size));
+    }
+  }
+  if (size > std::max(request.memory.bytes, request.memory.first_batch_bytes)) {
+    // From the page cache the response's first batch would need no memory.
+    if (request.may_be_in_file && request.min_one_message && !is_in_tail && !request.may_wait &&
+        !request.has_waited)
+      return must_wait(place, size);
+    return FetchedRecords{.records = {}, .wanted_memory_bytes = size};
+  }
+  if (static_cast<int64_t>(start.size()) < size) {
+    auto bytes = read_bytes(place, size, may_wait(request));
+    if (!bytes) return bytes.error();
+    start = std::move(*bytes);
+    if (!may_wait(request) && !is_in_tail && static_cast<int64_t>(start.size()) < size)
+      return must_wait(place, size);
+  }
+  const WholeEntries whole = whole_entries(start, request.upper_bound_offset);
+  if (whole.size == 0) return FetchedRecords();
+  return found(request, place, start.slice(0, whole.size), whole.last_offset + 1, start.size());
 }
 
 wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
@@ -237,6 +294,9 @@ wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
     if (!in_file) return in_file.error();
     if (*in_file) return std::move(**in_file);
   }
+  const bool exceeds_memory = size > request.memory.bytes;
+  if (exceeds_memory)
+    size = std::min(size, std::max(request.memory.bytes, int64_t{wire::kBatchHeaderSize}));
   // The tail answers with less than is asked for, if that saves a copy; a file only while the rest is on
   // the disk.
   const bool may_be_cold =
@@ -249,32 +309,15 @@ wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
   if (!*first) {
     return wire::Error{ErrorCode::kCorruptMessage, segment.path(kLogSuffix) + " ends in a header"};
   }
-  if ((*first)->size > request.max_bytes) {
-    if ((*first)->last_offset >= request.upper_bound_offset) return FetchedRecords();
-    if (!request.min_one_message) return nothing_fits(request, **place);
-    size = std::min(left, int64_t{(*first)->size});
-    // A large batch costs no memory then, however slowly the client reads it.  Without any room even what
-    // is in memory comes from the file: the tail would be held by whoever has not read it yet.
-    if (request.may_be_in_file && size >= kInFileMin &&
-        (*first)->last_offset < request.upper_bound_offset &&
-        (request.max_bytes <= 0 || !tail_.holds(segment.base_offset(), (*place)->position))) {
-      auto file = segment.file();
-      if (!file) return file.error();
-      if (auto records = (*file)->sendable((*place)->position, size); !records.empty()) {
-        return found(request, **place, std::move(records), (*first)->last_offset + 1,
-                     static_cast<size_t>(size));
-      }
-    }
-    if (static_cast<int64_t>(bytes->size()) < size) {
-      bytes = read_bytes(**place, size, may_wait(request));
-      if (!bytes) return bytes.error();
-      if (may_be_cold && static_cast<int64_t>(bytes->size()) < size)
-        return must_wait(**place, size);
-    }
-  }
+  const bool is_alone = (*first)->size > std::min(request.max_bytes, request.memory.bytes);
   const WholeEntries whole = whole_entries(*bytes, request.upper_bound_offset);
-  if (whole.size == 0) return FetchedRecords();
-  return found(request, **place, bytes->slice(0, whole.size), whole.last_offset + 1, bytes->size());
+  if (whole.size == 0 && !is_alone) return FetchedRecords();
+  auto fetched = is_alone ? read_one_batch(request, **place, **first, std::move(*bytes))
+                          : found(request, **place, bytes->slice(0, whole.size),
+                                  whole.last_offset + 1, bytes->size());
+  if (exceeds_memory && fetched && !fetched->records.empty())
+    fetched->wanted_memory_bytes = (*first)->size;
+  return fetched;
 }
 
 wire::Result<FetchedRecords> LogReader::read(const ReadRequest& request) {

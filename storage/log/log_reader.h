@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -14,6 +15,8 @@
 #include "storage/log/tail_cache.h"
 
 namespace storage {
+
+class BacklogReader;
 
 class LogReader {
  public:
@@ -34,7 +37,10 @@ class LogReader {
     tail_.clear();
     hints_ = {};
     checks_.forget_findings();
+    backlog_.reset();
   }
+  // Forgets what no reader has needed lately.  Returns whether no further call is needed.
+  bool sweep();
 
  private:
   // Where a consumer that reads on will go on.
@@ -50,9 +56,12 @@ class LogReader {
 
   // These fail with being_read().
   wire::Result<FetchedRecords> read_checked(ReadRequest request);
+  // Nothing if the shard must check these records itself.
+  std::optional<wire::Result<FetchedRecords>> read_backlog(const ReadRequest& request);
   wire::Result<ListedBatches> list_checked(ReadRequest request, wire::Offset last_offset);
   // Leads the next read of `request` to valid batches, and ends it before any damage.
   wire::Status confine(ReadRequest& request, int64_t checked_bytes);
+  void lead_to(ReadRequest& request, const LogChecks::Range& range);
   wire::Result<FetchedRecords> try_read(const ReadRequest& request);
   wire::Result<ListedBatches> try_listing(const ReadRequest& request, wire::Offset last_offset);
   bool needs_check(const ReadRequest& request) {
@@ -73,9 +82,13 @@ class LogReader {
                                                            const ReadPlace& place, int64_t size,
                                                            wire::Offset next_offset);
   wire::Result<std::optional<ReadHint>> last_boundary(const ReadPlace& place, const File& file,
-                                                      int64_t end, wire::Offset upper_bound);
+                                                      int64_t end, wire::Offset upper_bound,
+                                                      bool spares_memory);
   wire::Result<std::optional<FetchedRecords>> read_in_file(const ReadRequest& request,
                                                            const ReadPlace& place, int64_t size);
+  // For a first batch that exceeds the request's size or memory.  `start` has its first bytes.
+  wire::Result<FetchedRecords> read_one_batch(const ReadRequest& request, const ReadPlace& place,
+                                              const LogEntry& batch, wire::Bytes start);
   // The answer of a read of `size` bytes at `place` that found these, and then `next_offset`.
   wire::Result<FetchedRecords> found(const ReadRequest& request, const ReadPlace& place,
                                      wire::Bytes records, wire::Offset next_offset, size_t size);
@@ -89,6 +102,7 @@ class LogReader {
   TailCache tail_;
   std::array<ReadHint, 4> hints_;
   size_t next_hint_ = 0;
+  std::shared_ptr<BacklogReader> backlog_;  // null while nobody reads old records
 };
 
 }  // namespace storage

@@ -8,7 +8,12 @@ namespace storage {
 void wait_for(std::span<const ColdRange> ranges, LogDirectory::Patience patience,
               wire::Callback<void()> done) {
   std::vector<LogDirectory*> directories;
+  size_t checks = 0;
   for (const ColdRange& range : ranges) {
+    if (range.check != nullptr) {
+      ++checks;
+      continue;
+    }
     if (range.file != nullptr) range.directory->prefetch(range.file, range.position, range.size);
     if (std::ranges::count(directories, range.directory) == 0)
       directories.push_back(range.directory);
@@ -17,14 +22,14 @@ void wait_for(std::span<const ColdRange> ranges, LogDirectory::Patience patience
     size_t left;
     wire::Callback<void()> done;
   };
-  const auto wait = std::make_shared<Wait>(Wait{directories.size(), std::move(done)});
-  for (LogDirectory* directory : directories) {
-    directory->after_reads(
-        [wait] {
-          if (--wait->left == 0) wait->done();
-        },
-        patience);
+  const auto wait = std::make_shared<Wait>(Wait{checks + directories.size(), std::move(done)});
+  const auto end_one = [wait] {
+    if (--wait->left == 0) wait->done();
+  };
+  for (const ColdRange& range : ranges) {
+    if (range.check != nullptr) range.check->emplace_back(end_one);
   }
+  for (LogDirectory* directory : directories) directory->after_reads(end_one, patience);
 }
 
 }  // namespace storage

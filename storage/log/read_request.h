@@ -10,6 +10,7 @@
 
 #include "storage/directory/log_directory.h"
 #include "storage/log/batch_extent.h"
+#include "storage/log/read_memory.h"
 #include "storage/segment/transaction_index.h"
 #include "wire/base/bytes.h"
 #include "wire/base/callback.h"
@@ -36,18 +37,24 @@ struct ReadRequest {
   bool with_aborted = false;
   // A follower must get past missing records, and in sync, before it can lead with its own.
   bool is_for_replica = false;
+  // The reader has just waited for the ColdRange of the same read.
+  bool has_waited = false;
+  ReadMemory memory = {};
 };
 
-// What a read needs, and is in no memory.
+using CheckWaiters = std::vector<wire::Callback<void()>>;
+
+// What a read needs, and is not in memory or not checked yet.
 struct ColdRange {
   LogDirectory* directory = nullptr;
   std::shared_ptr<File> file = {};  // null: a job is reading already
   int64_t position = 0;
   int64_t size = 0;
+  std::shared_ptr<CheckWaiters> check = {};  // set if a thread checks the range without the disk
 };
 
 // Has them read, and calls `done` on a later turn.  The next read may still need more, such as the records
-// after their index.  REQUIRES: there is a range.
+// after their index.  REQUIRES: there is a range, and all are of this turn.
 void wait_for(std::span<const ColdRange> ranges, LogDirectory::Patience patience,
               wire::Callback<void()> done);
 
@@ -62,6 +69,10 @@ struct FetchedRecords {
   bool first_batch_too_large = false;
   // How much of max_bytes Kafka's answer would have used: it adds the beginning of the next batch.
   size_t filled = 0;
+  // What `records` keeps in memory.
+  int64_t memory_bytes = 0;
+  // The size of the first batch if ReadRequest::memory has left it or later ones out; else 0.
+  int64_t wanted_memory_bytes = 0;
   // Set if the read may not wait and must: then nothing else is.
   std::optional<ColdRange> cold = {};
 };

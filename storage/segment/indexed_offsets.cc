@@ -9,7 +9,7 @@ namespace storage {
 namespace {
 
 // Compaction may have removed those behind it.  True also if the records cannot be decoded.
-wire::Result<bool> may_have_last_record_at(const File& file, const LogEntry& entry,
+wire::Result<bool> may_have_last_record_at(const ReadableFile& file, const LogEntry& entry,
                                            wire::Offset offset) {
   auto bytes = read_whole(file, entry);
   if (!bytes) return bytes.error();
@@ -19,7 +19,7 @@ wire::Result<bool> may_have_last_record_at(const File& file, const LogEntry& ent
 
 }  // namespace
 
-wire::Result<bool> IndexedOffsets::has_moved(const File& file, const LogEntry& entry,
+wire::Result<bool> IndexedOffsets::has_moved(const ReadableFile& file, const LogEntry& entry,
                                              wire::Offset free_from,
                                              wire::Offset free_until) const {
   if (entry.magic < 2 || (entry.base_offset == free_from && entry.last_offset + 1 == free_until))

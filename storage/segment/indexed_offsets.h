@@ -15,8 +15,8 @@ namespace storage {
 struct IndexedOffsets {
   // Whether the index has `entry` in another place between its neighbours.  The one before it ends
   // below `free_from`, and the one behind it begins at `free_until`.
-  wire::Result<bool> has_moved(const File& file, const LogEntry& entry, wire::Offset free_from,
-                               wire::Offset free_until) const;
+  wire::Result<bool> has_moved(const ReadableFile& file, const LogEntry& entry,
+                               wire::Offset free_from, wire::Offset free_until) const;
 
   wire::Offset base_offset = 0;  // of the segment
   std::span<const OffsetIndexEntry> entries = {};

@@ -73,7 +73,7 @@ bool has_valid_crc(const LogEntry& entry, const wire::Bytes& bytes) {
   return message.ok() && message->crc_is_valid();
 }
 
-wire::Result<wire::Bytes> read_whole(const File& file, const LogEntry& entry) {
+wire::Result<wire::Bytes> read_whole(const ReadableFile& file, const LogEntry& entry) {
   SegmentScanner scanner(file, entry.position, entry.end(), SegmentScanner::Read::kWhole);
   const auto found = scanner.next();
   if (!found) return found.error();
@@ -81,20 +81,21 @@ wire::Result<wire::Bytes> read_whole(const File& file, const LogEntry& entry) {
   return scanner.bytes();
 }
 
-wire::Result<bool> is_intact(const File& file, const LogEntry& entry) {
+wire::Result<bool> is_intact(const ReadableFile& file, const LogEntry& entry) {
   const auto bytes = read_whole(file, entry);
   if (!bytes) return bytes.error();
   return has_valid_crc(entry, *bytes);
 }
 
-SegmentScanner::SegmentScanner(const File& file, int64_t from, int64_t to, Read how)
+SegmentScanner::SegmentScanner(const ReadableFile& file, int64_t from, int64_t to, Read how)
     : file_(file),
       position_(from),
       end_(to),
       window_size_(how == Read::kHeaders ? kHeaderWindow : kWholeWindow),
       skips_(how == Read::kHeaders) {}
 
-SegmentScanner::SegmentScanner(const File& file, int64_t from, int64_t to, int64_t window_bytes)
+SegmentScanner::SegmentScanner(const ReadableFile& file, int64_t from, int64_t to,
+                               int64_t window_bytes)
     : file_(file), position_(from), end_(to), window_size_(window_bytes), skips_(false) {}
 
 std::span<const uint8_t> SegmentScanner::window_from(int64_t at) const {
@@ -104,7 +105,10 @@ std::span<const uint8_t> SegmentScanner::window_from(int64_t at) const {
 
 wire::Status SegmentScanner::fill(int64_t at, int64_t size) {
   if (static_cast<int64_t>(window_from(at).size()) >= std::min(size, end_ - at)) return {};
-  const int64_t window = skips_ && entry_.size > window_size_ ? kHeaderAlone : window_size_;
+  int64_t window = skips_ && entry_.size > window_size_ ? kHeaderAlone : window_size_;
+  // A batch that the window cuts is read twice.  The next batches tend to be as large as this one.
+  if (constexpr int64_t kHeader = wire::kBatchHeaderSize; !skips_ && size > kHeader)
+    window = std::max<int64_t>((window - kHeader) / size, 1) * size + kHeader;
   const int64_t wanted = std::min(std::max(size, window), end_ - at);
   // A batch handed out may still look at the old window.
   if (window_capacity_ < wanted || !wire::is_sole_owner(window_)) {

@@ -45,9 +45,9 @@ wire::Result<std::optional<LogEntry>> read_log_entry(std::span<const uint8_t> by
 bool has_valid_crc(const LogEntry& entry, const wire::Bytes& bytes);
 
 // The bytes of an entry that was found in `file`.
-wire::Result<wire::Bytes> read_whole(const File& file, const LogEntry& entry);
+wire::Result<wire::Bytes> read_whole(const ReadableFile& file, const LogEntry& entry);
 // Whether its checksum matches.
-wire::Result<bool> is_intact(const File& file, const LogEntry& entry);
+wire::Result<bool> is_intact(const ReadableFile& file, const LogEntry& entry);
 
 class SegmentScanner {
  public:
@@ -57,9 +57,9 @@ class SegmentScanner {
   };
 
   // Walks [from, to) of `file`.  REQUIRES: `file` outlives this.
-  SegmentScanner(const File& file, int64_t from, int64_t to, Read how);
+  SegmentScanner(const ReadableFile& file, int64_t from, int64_t to, Read how);
   // Likewise, reading `window_bytes` at a time; a larger entry takes what it needs.
-  SegmentScanner(const File& file, int64_t from, int64_t to, int64_t window_bytes);
+  SegmentScanner(const ReadableFile& file, int64_t from, int64_t to, int64_t window_bytes);
 
   // Moves to the next entry.  False at `to`, and where no whole entry follows: invalid() tells
   // which.  An error if the file cannot be read.
@@ -82,7 +82,7 @@ class SegmentScanner {
   wire::Status fill(int64_t at, int64_t size);
   std::span<const uint8_t> window_from(int64_t at) const;
 
-  const File& file_;
+  const ReadableFile& file_;
   int64_t position_;
   const int64_t end_;
   const int64_t window_size_;

@@ -33,6 +33,17 @@ TEST_F(BacklogTest, LittleWorkIsDoneAtOnce) {
   EXPECT_EQ(timers_.pending(), 0U);
 }
 
+TEST_F(BacklogTest, PausesSlowTheWorkDownAndDoNotStopIt) {
+  backlog_.pause_while([] { return true; });
+  add(1, Backlog::kAtOnceMicros);
+  add(2, Backlog::kAtOnceMicros);
+  backlog_.start();
+  timers_.advance(20);
+  EXPECT_THAT(ran_, ElementsAre(1));
+  timers_.advance(20);
+  EXPECT_THAT(ran_, ElementsAre(1, 2, kEmptied));
+}
+
 TEST_F(BacklogTest, MuchWorkWaitsForSlicesAndLaterStepsWaitBehindIt) {
   add(1, Backlog::kAtOnceMicros);
   add(2, Backlog::kAtOnceMicros);

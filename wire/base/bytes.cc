@@ -29,8 +29,7 @@ Bytes Bytes::adopt(std::string&& text) {
 Bytes Bytes::of_file(std::shared_ptr<const void> file, int descriptor, int64_t position,
                      size_t size) {
   CHECK(size > 0);
-  auto place = std::make_shared<const FilePlace>(FilePlace{std::move(file), descriptor, position});
-  return {std::move(place), nullptr, size};
+  return of_file(std::make_shared<const FilePlace>(std::move(file), descriptor, position), size);
 }
 
 Bytes Bytes::slice(size_t offset, size_t size) const {

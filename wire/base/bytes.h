@@ -39,10 +39,24 @@ class Bytes {
   static Bytes of_file(std::shared_ptr<const void> file, int descriptor, int64_t position,
                        size_t size);
   struct FilePlace {
+    FilePlace(std::shared_ptr<const void> owner, int open_descriptor, int64_t start)
+        : file(std::move(owner)), descriptor(open_descriptor), position(start) {}
+    virtual ~FilePlace() = default;
+    FilePlace(const FilePlace&) = delete;
+    FilePlace& operator=(const FilePlace&) = delete;
+
+    // Whether these bytes of the file can still be sent without reload().  On any thread.
+    virtual bool is_ready(int64_t /*from*/, int64_t /*size*/) const { return true; }
+    // Waits for the disk.  Returns why the bytes must not be sent, or an empty text.
+    virtual std::string reload(int64_t /*from*/, int64_t /*size*/) const { return {}; }
+
     std::shared_ptr<const void> file;
-    int descriptor = -1;
-    int64_t position = 0;
+    int descriptor;
+    int64_t position;
   };
+  static Bytes of_file(std::shared_ptr<const FilePlace> place, size_t size) {
+    return {std::move(place), nullptr, size};
+  }
   // Where they lie if they are a part of a file; null for bytes in memory.
   const FilePlace* file_place() const {
     return data_ == nullptr && size_ > 0 ? static_cast<const FilePlace*>(owner_.get()) : nullptr;

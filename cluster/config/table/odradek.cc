@@ -139,9 +139,11 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.max.unsent.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
      Effect::kYes,
      "Bytes of memory that responses may hold until their clients have read them, of all "
-     "connections; records that are sent from the log's file hold none. Beyond that a fetch gets "
-     "one batch, and a client that reads nothing for long is disconnected. If not set, an eighth "
-     "of the memory that this process may use."},
+     "connections; records that are sent from the log's file hold none. A quarter is for "
+     "followers. "
+     "At the limit a fetch gets less or waits, and a client that holds memory and reads nothing "
+     "for "
+     "30 s is disconnected. If not set, an eighth of the memory that this process may use."},
     {"odradek.quota.max.clients", Type::kInt, "20000", at_least(1), Update::kReadOnly, Effect::kYes,
      "Users and client ids whose use is remembered, of each kind of quota; beyond that those not "
      "heard of for longest start anew."},

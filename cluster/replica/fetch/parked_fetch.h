@@ -47,6 +47,8 @@ class ParkedFetch : public std::enable_shared_from_this<ParkedFetch> {
   void on_later_segment(const Partition& partition);
   // A follower must learn of a new high watermark or log start offset at once.
   void on_new_offsets() { wake(); }
+  // The response has memory for a batch now.
+  void on_memory_free() { wake(); }
   // One of the partitions moved away, was deleted or failed: the client must hear of it now.
   void on_partition_lost() { wake(); }
 

@@ -27,6 +27,7 @@ class CatchingSlot final : public ResponseSlot {
     if (suppressed_) outer_.suppress_response();
     if (sends_empty_) outer_.send_if_empty();
     outer_.set_throttle_ms(throttle_ms_);
+    outer_.set_reservation(std::move(reservation_));
     outer_.set_login_step(login_step_, std::move(login_failure_));
     done_({outer_, std::move(response_), has_failed, std::string(reason)});
     delete this;

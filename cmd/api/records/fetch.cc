@@ -40,6 +40,10 @@ using wire::ErrorCode;
 // time, it must get a response: the shard reads them itself or, where it may not wait for the disk,
 // leaves them out.
 constexpr int kDiskReadsMax = 8;
+// In place of the bytes that a fetch misses.
+constexpr size_t kWaitsForMemory = SIZE_MAX;
+// A fetch that does not wait for records still waits so long for the memory of its first batch (KIP-74).
+constexpr wire::DurationMs kMemoryWaitMs = 500;
 
 wire::FetchResponse::PartitionData refused(wire::PartitionIndex partition, ErrorCode code) {
   wire::FetchResponse::PartitionData data;
@@ -68,6 +72,15 @@ wire::FetchResponse refuse_all(const wire::FetchRequest& request, int16_t versio
 
 size_t records_size(const wire::FetchResponse::PartitionData& data) {
   return data.records ? data.records->size() : 0;
+}
+
+// A reader that does not wait, such as the repair of a replica, takes an empty response for the end of
+// the records.  Clients retry this error.
+void refuse_unread(std::vector<FetchedPartition>& results) {
+  for (FetchedPartition& result : results) {
+    if (result.fetch_offset < result.data.high_watermark)
+      result.data = refused(result.target.partition, ErrorCode::kOffsetNotAvailable);
+  }
 }
 
 // One fetch, from its arrival to its response.  While it waits for records, the ParkedFetch keeps
@@ -112,19 +125,22 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   // Whether the fetch gets its response, and does not wait for more.
   bool is_enough(const Outcome& outcome) const;
   bool has_later_segment(const Outcome& outcome) const;
+  bool lacks_memory(const Outcome& outcome) const {
+    return limits_.wanted_memory_bytes > 0 && outcome.bytes == 0 && !outcome.is_urgent;
+  }
   // Fetch v0-v3: batches to message sets.  False if records were read and nothing is left of them.
   bool convert(std::vector<FetchedPartition>& results);
   // How many more bytes must become visible before the fetch reads again.
   size_t missing(const Outcome& outcome) const;
   void park(size_t missing_bytes, wire::DurationMs wait_ms,
             const std::vector<FetchedPartition>& results);
-  int64_t response_bytes_left() const {
-    return response_memory_limit_ == nullptr ? INT64_MAX : response_memory_limit_->left();
-  }
+  // Counts the records against the limit of unread responses, until the client has read them.
+  void reserve_memory(const std::vector<FetchedPartition>& results);
 
   Services& services_;
   AdvertisedViewPtr view_;
-  const ResponseMemoryLimit* response_memory_limit_;
+  ResponseSlot& slot_;
+  ResponseMemoryLimit* memory_ = nullptr;  // null: there is no limit
   int16_t version_;
   int32_t max_wait_ms_;
   wire::DurationMs deadline_ms_;  // monotonic
@@ -146,7 +162,7 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
                            FetchContext session, wire::Reply<wire::FetchResponse> reply)
     : services_(context.services),
       view_(context.connection.view),
-      response_memory_limit_(context.connection.response_memory_limit),
+      slot_(context.slot),
       version_(context.api_version),
       max_wait_ms_(request.max_wait_ms),
       deadline_ms_(context.services.clock->monotonic_ms() + request.max_wait_ms),
@@ -166,6 +182,7 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   if (services_.clients.access_control != nullptr) access_.emplace(context);
   const bool is_follower =
       limits_.replica_id >= 0 && (!access_ || access_->may(Operation::kClusterAction));
+  memory_ = is_follower ? context.connection.follower_memory : context.connection.client_memory;
   // A nearer replica may join the ISR of an idle partition.
   passes_over_idle_ = is_follower || (limits_.replica_id < 0 && rack_.empty());
   session_.note_reader(
@@ -234,10 +251,8 @@ bool PendingFetch::pass_over_if_idle(const FetchPartition& asked) {
 PendingFetch::Outcome PendingFetch::read_all() {
   Outcome outcome;
   // A negative limit stays what it is for the first partition: its read fails at it.
-  limits_.max_bytes =
-      max_bytes_ < 0
-          ? max_bytes_
-          : static_cast<int32_t>(std::clamp<int64_t>(response_bytes_left(), 0, max_bytes_));
+  limits_.max_bytes = max_bytes_;
+  limits_.set_memory(memory_ == nullptr ? storage::ReadMemory() : memory_->room());
   limits_.at_least_one_batch = version_ > kLastFetchWithHardLimits;
   limits_.may_wait = services_.disk == nullptr || disk_reads_ >= kDiskReadsMax;
   limits_.passes_over_cold = limits_.may_wait;
@@ -289,6 +304,10 @@ PendingFetch::Outcome PendingFetch::read_all() {
 void PendingFetch::start() {
   Outcome outcome = read_all();
   if (waits_for_disk(&PendingFetch::start) || waits_for_sync(outcome)) return;
+  if (max_wait_ms_ <= 0 && lacks_memory(outcome)) {
+    deadline_ms_ = services_.clock->monotonic_ms() + kMemoryWaitMs;
+    return park(kWaitsForMemory, kMemoryWaitMs, outcome.results);
+  }
   if (max_wait_ms_ <= 0 || is_enough(outcome)) return respond(std::move(outcome.results));
   park(missing(outcome), max_wait_ms_, outcome.results);
 }
@@ -296,6 +315,7 @@ void PendingFetch::start() {
 bool PendingFetch::waits_for_disk(void (PendingFetch::*again)()) {
   if (limits_.cold.empty() || limits_.passes_over_cold) return false;
   ++disk_reads_;
+  limits_.has_waited = true;
   storage::wait_for(std::exchange(limits_.cold, {}), storage::LogDirectory::Patience::kShort,
                     [self = shared_from_this(), again] { (self.get()->*again)(); });
   return true;
@@ -322,18 +342,19 @@ void PendingFetch::on_woken() {
   if (waits_for_disk(&PendingFetch::on_woken)) return;
   const wire::DurationMs left = deadline_ms_ - services_.clock->monotonic_ms();
   // What the high watermark has passed may still be undecided.
-  const bool may_wait = limits_.isolation == Isolation::kReadCommitted && left > 0;
+  const bool may_be_undecided = limits_.isolation == Isolation::kReadCommitted && max_wait_ms_ > 0;
+  const bool may_wait = left > 0 && (may_be_undecided || lacks_memory(outcome));
   if (may_wait && !is_enough(outcome)) return park(missing(outcome), left, outcome.results);
+  if (lacks_memory(outcome) && max_wait_ms_ <= 0 && version_ >= kFirstFetchFromFollowers)
+    refuse_unread(outcome.results);
   respond(std::move(outcome.results));
 }
 
 bool PendingFetch::is_enough(const Outcome& outcome) const {
-  // While unread responses hold much memory, the fetch waits for no more than fits, but still for
-  // something.
-  const int64_t wanted =
-      min_bytes_ <= 0 ? 0 : std::clamp<int64_t>(response_bytes_left(), 1, min_bytes_);
-  return outcome.is_urgent || static_cast<int64_t>(outcome.bytes) >= wanted ||
-         has_later_segment(outcome);
+  if (outcome.is_urgent) return true;
+  // While memory is short, the fetch waits for no more than fits, but still for something.
+  if (limits_.wanted_memory_bytes > 0) return outcome.bytes > 0;
+  return static_cast<int64_t>(outcome.bytes) >= min_bytes_ || has_later_segment(outcome);
 }
 
 bool PendingFetch::has_later_segment(const Outcome& outcome) const {
@@ -348,6 +369,8 @@ bool PendingFetch::has_later_segment(const Outcome& outcome) const {
 }
 
 size_t PendingFetch::missing(const Outcome& outcome) const {
+  // New records would cost the fetch its place in the queue for memory.
+  if (limits_.wanted_memory_bytes > 0) return kWaitsForMemory;
   // A marker of a few bytes may decide all that came before it.
   if (limits_.isolation == Isolation::kReadCommitted) return 1;
   return static_cast<size_t>(min_bytes_) - outcome.bytes;
@@ -356,6 +379,7 @@ size_t PendingFetch::missing(const Outcome& outcome) const {
 void PendingFetch::park(size_t missing_bytes, wire::DurationMs wait_ms,
                         const std::vector<FetchedPartition>& results) {
   has_waited_ = true;
+  limits_.has_waited = false;
   std::vector<cluster::replica::WatchedPartition> watched;
   for (const FetchedPartition& result : results) {
     if (result.partition != nullptr)
@@ -366,6 +390,19 @@ void PendingFetch::park(size_t missing_bytes, wire::DurationMs wait_ms,
       missing_bytes, *services_.timers, [self = shared_from_this()] { self->on_woken(); });
   session_.watch_idle_partitions(parked);
   parked->park(std::move(watched), wait_ms);
+  if (missing_bytes == kWaitsForMemory)
+    memory_->wait(parked, limits_.wanted_memory_bytes, *services_.timers);
+}
+
+void PendingFetch::reserve_memory(const std::vector<FetchedPartition>& results) {
+  if (memory_ == nullptr) return;
+  int64_t bytes = limits_.memory_bytes;
+  if (version_ <= kLastFetchOfMessageSets) {
+    bytes = 0;  // the conversion has freed what was read
+    for (const FetchedPartition& result : results)
+      bytes += static_cast<int64_t>(records_size(result.data));
+  }
+  slot_.set_reservation(memory_->reserve(bytes));
 }
 
 bool PendingFetch::convert(std::vector<FetchedPartition>& results) {
@@ -408,6 +445,7 @@ void PendingFetch::respond(std::vector<FetchedPartition> results) {
     if (limits_.replica_id < 0) add_endpoint(endpoints, *services_.image, hint.leader_id, *view_);
   }
   count(results);
+  reserve_memory(results);
   wire::FetchResponse response = session_.respond(std::move(results));
   response.node_endpoints = std::move(endpoints);
   reply_(std::move(response));

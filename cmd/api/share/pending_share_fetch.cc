@@ -29,7 +29,8 @@ PendingShareFetch::PendingShareFetch(RequestContext& context,
                                      wire::Reply<wire::ShareFetchResponse> reply)
     : services_(context.services),
       view_(context.connection.view),
-      response_memory_limit_(context.connection.response_memory_limit),
+      slot_(context.slot),
+      memory_(context.connection.client_memory),
       charge_(context.slot.charge()),
       session_(std::move(session)),
       epoch_(session_->epoch),
@@ -124,10 +125,8 @@ void PendingShareFetch::attempt() {
 }
 
 PendingShareFetch::Outcome PendingShareFetch::read_all() {
-  const int64_t memory_left =
-      response_memory_limit_ == nullptr ? INT64_MAX : response_memory_limit_->left();
-  limits_.max_bytes =
-      static_cast<int32_t>(std::clamp<int64_t>(memory_left, 0, std::max(max_bytes_, 0)));
+  limits_.max_bytes = std::max(max_bytes_, 0);
+  limits_.set_memory(memory_ == nullptr ? storage::ReadMemory() : memory_->room());
   limits_.at_least_one_batch = true;
   limits_.may_wait = services_.disk == nullptr || disk_reads_ >= kDiskRoundsMax;
   limits_.passes_over_cold = limits_.may_wait;
@@ -142,8 +141,9 @@ PendingShareFetch::Outcome PendingShareFetch::read_all() {
     if (item.error == ErrorCode::kNone) read(item, outcome, records_left);
   }
   // More bytes would not fit, or would not be acquired.
-  if (outcome.bytes > 0 && (outcome.has_more || records_left <= 0 ||
-                            static_cast<int64_t>(outcome.bytes) >= min_bytes_)) {
+  if (outcome.bytes > 0 &&
+      (outcome.has_more || records_left <= 0 || limits_.wanted_memory_bytes > 0 ||
+       static_cast<int64_t>(outcome.bytes) >= min_bytes_)) {
     outcome.is_enough = true;
   }
   return outcome;
@@ -184,6 +184,8 @@ void PendingShareFetch::read(Item& item, Outcome& outcome, int64_t& records_left
 bool PendingShareFetch::waits_for_disk() {
   if (limits_.cold.empty() || limits_.passes_over_cold) return false;
   ++disk_reads_;
+  limits_.has_waited = true;
+  for (Item& item : items_) item.offer = {};  // no memory is reserved for them
   storage::wait_for(std::exchange(limits_.cold, {}), storage::LogDirectory::Patience::kShort,
                     [self = shared_from_this()] { self->attempt(); });
   return true;
@@ -204,6 +206,7 @@ bool PendingShareFetch::waits_for_sync() {
 
 void PendingShareFetch::park(const Outcome& outcome, wire::DurationMs wait_ms) {
   disk_reads_ = 0;
+  limits_.has_waited = false;
   // A marker of a few bytes may decide all that came before it.
   const int64_t missing = session_->group->config.share_read_committed
                               ? 1
@@ -220,9 +223,12 @@ void PendingShareFetch::park(const Outcome& outcome, wire::DurationMs wait_ms) {
     if (item.was_read) watched.push_back({item.entry->state->partition()});
   }
   parked->park(std::move(watched), wait_ms);
+  if (limits_.wanted_memory_bytes > 0)
+    memory_->wait(parked, limits_.wanted_memory_bytes, *services_.timers);
 }
 
 void PendingShareFetch::acquire_all(size_t bytes) {
+  if (memory_ != nullptr) slot_.set_reservation(memory_->reserve(limits_.memory_bytes));
   for (size_t i = 0; i < items_.size(); ++i) {
     const Item& item = items_[(first_item_ + i) % items_.size()];
     if (item.offer.count == 0) continue;

@@ -64,7 +64,8 @@ class PendingShareFetch : public std::enable_shared_from_this<PendingShareFetch>
 
   Services& services_;
   const AdvertisedViewPtr view_;
-  const ResponseMemoryLimit* const response_memory_limit_;
+  ResponseSlot& slot_;
+  ResponseMemoryLimit* const memory_;            // null: there is no limit
   const std::shared_ptr<RequestCharge> charge_;  // null: nobody has a quota
   const std::shared_ptr<cluster::share::ShareSession> session_;
   const int32_t epoch_;  // of the session's next request

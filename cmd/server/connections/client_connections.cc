@@ -125,9 +125,10 @@ void ClientConnections::accept(int socket, const ListenerOptions& listener) {
   const bool is_welcome =
       quotas_of(info->kind).admit(info->client_host, info->view->listener, limits_);
   Member& member = members_[next_member_++ % members_.size()];
-  info->response_memory_limit = &member.connections->response_memory_limit();
+  info->client_memory = &member.connections->client_memory();
+  info->follower_memory = &member.connections->follower_memory();
+  info->sends_files = true;
   const auto& security = listener.security;
-  info->sends_files = security == nullptr || security->tls == nullptr;
   if (security != nullptr && security->sasl != nullptr)
     info->login = std::make_shared<api::Login>(security->sasl, info);
   if (services_.clients.registry != nullptr && info->kind == api::ListenerKind::kBroker)

@@ -30,6 +30,8 @@ constexpr int kQueued = 1 << 8;
 constexpr size_t kProgressBytes = 4 * 1024;
 // So often a throttled connection of a broker for tests looks whether time was skipped.
 constexpr wire::DurationMs kMutedLookMs = 10;
+// The parts of files in a younger response are still in the page cache.
+constexpr uint64_t kFreshResponseNs = 50'000'000;
 
 }  // namespace
 
@@ -82,6 +84,7 @@ void Connection::close() {
   owner_.release_request_memory(std::exchange(held_accounted_, 0));
   owner_.shard_.cancel(mute_timer_);
   owner_.shard_.cancel(read_on_timer_);
+  file_reload_.cancel();
   owner_.shard_.forget(*this);
   if (queued_events_ != 0) owner_.turn_queue_.remove(*this);
   if (stream_.tls() != nullptr) stream_.tls()->finish();
@@ -437,7 +440,6 @@ void Connection::slot_ready(Slot& slot, size_t response_bytes) {
   if (!owner_.is_response_memory_short()) return;
   // A turn may bring many more responses: what can leave leaves before the next one is made.
   if (!write_blocked_) write();
-  owner_.close_longest_unread();
 }
 
 void Connection::on_turn_end() {
@@ -478,9 +480,19 @@ Outgoing Connection::outgoing() const {
   return outgoing;
 }
 
+bool Connection::prepare_file(Outgoing& outgoing) {
+  if (uv_hrtime() - first_->received_ns_ < kFreshResponseNs) return true;
+  return file_reload_.prepare(outgoing, owner_.reload_threads_, [this](const std::string& failure) {
+    if (!failure.empty())
+      return refuse("its response cannot be sent from the log's file: " + failure);
+    owner_.shard_.at_turn_end(*this);
+  });
+}
+
 void Connection::write() {
   while (first_ != nullptr && first_->ready_) {
-    const Outgoing outgoing = this->outgoing();
+    Outgoing outgoing = this->outgoing();
+    if (outgoing.is_file() && !prepare_file(outgoing)) return;
     ssize_t written = 0;
     if (outgoing.size() > 0) {
       written = stream_.send(outgoing);
@@ -533,6 +545,28 @@ bool Connection::still_reads() {
   return true;
 }
 
+bool Connection::holds_needed_memory() const {
+  if (!write_blocked_ || unsent_bytes_ == 0 || !owner_.share_of(*first_).limit.is_exhausted())
+    return false;
+  if (first_->memory_bytes_ == first_->response_bytes_) return true;
+  // Many consumers read nothing between two polls.  That harms nobody if their records are in files.
+  int64_t bytes = 0;
+  for (const Slot* slot = first_; slot != nullptr; slot = slot->next_) {
+    if (slot->ready_)
+      bytes += static_cast<int64_t>(slot->memory_bytes_) + slot->reservation_.bytes();
+  }
+  return bytes > api::ResponseMemoryLimit::kSmallReadBytes;
+}
+
+std::string Connection::why_stalled() const {
+  if (unsent_bytes_ == 0) return "it began a request and sends no more of it";
+  if (!holds_needed_memory()) return "it does not read its responses";
+  return fmt::format(
+      "it has read nothing of its responses for {} ms, and other clients need their memory. To "
+      "allow that, raise odradek.max.unsent.bytes",
+      owner_.limits_.unread_when_short_ms_max);
+}
+
 wire::DurationMs Connection::deadline() const {
   const ConnectionLimits& limits = owner_.limits_;
   constexpr wire::DurationMs kNever = INT64_MAX;
@@ -544,8 +578,7 @@ wire::DurationMs Connection::deadline() const {
   if (owner_.request_memory_limit_.has_waiters() && reader_.owns_buffer() && is_heard) {
     due = (paused_ ? last_used_ms : progress_ms_) + limits.stalled_when_short_ms_max;
   }
-  if (write_blocked_ && unsent_bytes_ > 0 && owner_.is_response_memory_exceeded())
-    due = std::min(due, last_write_ms_ + limits.unread_when_short_ms_max);
+  if (holds_needed_memory()) due = std::min(due, last_write_ms_ + limits.unread_when_short_ms_max);
   if (!is_admitted_) due = std::min(due, begun_ms_ + limits.login_ms_max);
   const bool is_idle = first_ == nullptr || end_seen_ || write_blocked_;
   if (is_idle && limits.idle_ms_max >= 0) due = std::min(due, last_used_ms + limits.idle_ms_max);

@@ -17,6 +17,7 @@
 
 #include "cmd/api/request_context.h"
 #include "cmd/server/connections/connections.h"
+#include "cmd/server/connections/file_reload.h"
 #include "cmd/server/connections/frame_reader.h"
 #include "cmd/server/connections/request_memory.h"
 #include "cmd/server/connections/request_order.h"
@@ -60,6 +61,7 @@ class Slot final : public api::ResponseSlot {
   bool is_beyond_limit_ = false;  // of the memory of requests
   size_t request_bytes_ = 0;
   size_t response_bytes_ = 0;  // with the size prefix
+  size_t memory_bytes_ = 0;    // of those, not in files
   bool ready_ = false;
 };
 
@@ -122,6 +124,8 @@ class Connection final : public Shard::TurnEnd {
   void slot_ready(Slot& slot, size_t response_bytes);
   // What the next system call is to send.
   Outgoing outgoing() const;
+  // False while a thread reads the next piece of the file.
+  bool prepare_file(Outgoing& outgoing);
   void write();
   void fail_write(const Outgoing& outgoing);
   void consume(size_t written);
@@ -134,6 +138,10 @@ class Connection final : public Shard::TurnEnd {
   void update_interest();
   // When this connection is to be closed for doing nothing, as things stand.
   wire::DurationMs deadline() const;
+  // Whether other clients need the memory of its unread responses.
+  bool holds_needed_memory() const;
+  // REQUIRES: mid_work(), and the deadline has passed.
+  std::string why_stalled() const;
   // Whether the client has taken something of its responses since it was asked last.
   bool still_reads();
   bool mid_work() const { return reader_.mid_frame() || unsent_bytes_ > 0; }
@@ -148,6 +156,7 @@ class Connection final : public Shard::TurnEnd {
   const uint16_t port_;
   const std::shared_ptr<const security::ListenerSecurity> security_;
   Stream stream_;
+  FileReload file_reload_;
   size_t index_ = 0;  // in owner_.live_
 
   FrameReader reader_;

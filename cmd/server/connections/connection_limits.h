@@ -57,8 +57,8 @@ struct ConnectionLimits {
   size_t in_flight_bytes_max = 8 * 1024 * 1024;
   // Requests received in part or unanswered, of all connections (request_memory.h).
   size_t request_memory_max = 32 * 1024 * 1024;
-  // Responses not yet read by their clients, of all connections: then fetches get one batch, and who
-  // has not read its last response gets no further one.
+  // Responses not yet read by their clients, of all connections: then fetches get less
+  // (cmd/api/response_memory_limit.h), and who has not read its last response gets no further one.
   size_t response_memory_max = 32 * 1024 * 1024;
   // A client that has begun a request and sends nothing more of it for so long is closed if others
   // wait for the memory.

@@ -22,8 +22,15 @@ constexpr size_t kFreeSlotsKept = 4096;
 constexpr size_t kFloodBytes = 8 * 1024 * 1024;
 // The shards know that much of each other's requests.
 constexpr int64_t kPublishedStep = 64 * 1024;
-// From here on a fetch gets one batch, however much memory there is: nobody reads as fast as that.
+// From here on responses are not pipelined, however much memory there is: nobody reads as fast as that.
 constexpr size_t kUnreadAtEaseMax = 32 * 1024 * 1024;
+// Of the memory for responses, followers have one part in so many.
+constexpr size_t kFollowersPart = 4;
+constexpr int kReloadThreads = 4;
+
+size_t clients_share(const ConnectionLimits& limits) {
+  return limits.response_memory_max - limits.response_memory_max / kFollowersPart;
+}
 
 void set_buffer(int socket, int which, std::optional<int> bytes) {
   if (bytes) setsockopt(socket, SOL_SOCKET, which, &*bytes, sizeof(*bytes));
@@ -37,7 +44,10 @@ Connections::Connections(Ports ports, ConnectionLimits limits)
       counter_(ports.counter),
       hop_(ports.hop),
       limits_(std::move(limits)),
-      response_memory_limit_(std::min(limits_.response_memory_max, kUnreadAtEaseMax)),
+      followers_(limits_.response_memory_max / kFollowersPart),
+      clients_(clients_share(limits_)),
+      pipelined_bytes_max_(std::min(clients_share(limits_), kUnreadAtEaseMax)),
+      reload_threads_(shard_, "file reloads", kReloadThreads),
       pending_authentications_(shard_, limits_),
       request_memory_limit_(ports.request_memory) {}
 
@@ -49,6 +59,7 @@ Connections::~Connections() {
 
 void Connections::close_all() {
   while (!live_.empty()) live_.back()->close();
+  reload_threads_.finish_jobs();  // they read files of the logs
 }
 
 void Connections::close_those_of(const std::string& listener) {
@@ -232,37 +243,23 @@ void Connections::release_beyond_limit() {
   give_places();
 }
 
+Connections::ResponseShare& Connections::share_of(const Slot& slot) {
+  return followers_.limit.has_made(slot.reservation_) ? followers_ : clients_;
+}
+
 void Connections::hold_response(Slot& slot) {
-  response_memory_.hold(slot.response_.chunks());
-  publish_response_memory();
+  ResponseShare& share = share_of(slot);
+  slot.memory_bytes_ = share.held.hold(slot.response_.chunks());
+  share.limit.hold(share.held.bytes());
+  // The rest stays reserved: a buffer may be larger than the whole batches in it.
+  slot.reservation_.release(static_cast<int64_t>(slot.memory_bytes_));
 }
 
 void Connections::release_response(Slot& slot) {
   if (slot.response_bytes_ == 0) return;
-  response_memory_.release(slot.response_.chunks());
-  publish_response_memory();
-}
-
-void Connections::publish_response_memory() {
-  response_memory_limit_.hold(response_memory_.bytes());
-}
-
-void Connections::close_longest_unread() {
-  while (response_memory_.bytes() > 2 * limits_.response_memory_max) {
-    // Rare: what can be sent from a file holds no memory, and who does not read gets no further
-    // response.
-    Connection* longest = nullptr;
-    for (Connection* connection : live_) {
-      if (!connection->write_blocked_) continue;
-      if (longest == nullptr || connection->last_write_ms_ < longest->last_write_ms_)
-        longest = connection;
-    }
-    if (longest == nullptr) return;
-    longest->refuse(fmt::format(
-        "it does not read its responses: {} bytes wait for it, and the responses of all "
-        "connections hold more than odradek.max.unsent.bytes={}",
-        longest->unsent_bytes_, limits_.response_memory_max));
-  }
+  ResponseShare& share = share_of(slot);
+  share.held.release(slot.response_.chunks());
+  share.limit.hold(share.held.bytes());
 }
 
 void Connections::log_refusal(const Connection& connection, std::string_view reason) {
@@ -303,7 +300,6 @@ void Connections::sweep() {
   wire::DurationMs next_ms = INT64_MAX;
   for (size_t i = 0; i < live_.size();) {
     Connection* const connection = live_[i];
-    // Asked of all: close_longest_unread() goes by what it notes.
     const bool still_reads = connection->still_reads();
     const wire::DurationMs due_ms = connection->deadline();
     if (due_ms > now_ms || still_reads) {
@@ -311,9 +307,7 @@ void Connections::sweep() {
           std::min(next_ms, connection->mid_work() ? now_ms + limits_.sweep_interval_ms : due_ms);
       ++i;
     } else if (connection->mid_work()) {
-      connection->refuse(connection->unsent_bytes_ > 0
-                             ? "it does not read its responses"
-                             : "it began a request and sends no more of it");
+      connection->refuse(connection->why_stalled());
     } else {
       connection->close();  // idle: no fault of anyone
     }
@@ -332,7 +326,7 @@ void Connections::sweep() {
 
 // What a flood took goes back to the system: the allocator would keep it for the next one.
 void Connections::return_memory() {
-  const size_t held = request_memory() + response_memory_.bytes();
+  const size_t held = request_memory() + response_memory();
   flood_bytes_ = std::max(flood_bytes_, held);
   if (flood_bytes_ < kFloodBytes || held > flood_bytes_ / 4) return;
   flood_bytes_ = held;

@@ -22,6 +22,7 @@
 #include "cmd/server/connections/response_memory.h"
 #include "cmd/server/connections/turn_queue.h"
 #include "cmd/server/net/receive_memory.h"
+#include "cmd/server/runtime/disk_pool.h"
 #include "cmd/server/runtime/shard.h"
 
 namespace security {
@@ -90,17 +91,27 @@ class Connections {
 
   // On any thread.
   size_t request_memory() const { return request_memory_.load(std::memory_order_relaxed); }
-  size_t response_memory() const { return response_memory_limit_.held(); }
+  size_t response_memory() const {
+    return static_cast<size_t>(clients_.limit.used() + followers_.limit.used());
+  }
   uint64_t refused() const { return refused_.load(std::memory_order_relaxed); }
   uint64_t bytes_in() const { return bytes_in_.load(std::memory_order_relaxed); }
   uint64_t bytes_out() const { return bytes_out_.load(std::memory_order_relaxed); }
-  const api::ResponseMemoryLimit& response_memory_limit() const { return response_memory_limit_; }
+  api::ResponseMemoryLimit& client_memory() { return clients_.limit; }
+  api::ResponseMemoryLimit& follower_memory() { return followers_.limit; }
   // Other than the defaults, while running.
   void set_limits(ConnectionLimits limits) { limits_ = std::move(limits); }
 
  private:
   friend class Connection;
   friend class Slot;
+
+  // A share of the memory for unread responses.
+  struct ResponseShare {
+    explicit ResponseShare(size_t bytes) : limit(bytes) {}
+    api::ResponseMemoryLimit limit;
+    ResponseMemory held;
+  };
 
   Slot* take_slot();
   void recycle(Slot* slot);
@@ -119,14 +130,10 @@ class Connections {
   void give_places();
   void hold_response(Slot& slot);
   void release_response(Slot& slot);
-  void publish_response_memory();
+  ResponseShare& share_of(const Slot& slot);
   void return_memory();
-  bool is_response_memory_short() const { return response_memory_limit_.left() <= 0; }
-  bool is_response_memory_exceeded() const {
-    return response_memory_.bytes() >= limits_.response_memory_max;
-  }
-  // Far beyond the limit: closes the connections that have not read for longest.
-  void close_longest_unread();
+  // A connection with unread responses then gets no further one.
+  bool is_response_memory_short() const { return clients_.held.bytes() >= pipelined_bytes_max_; }
   // The memory of a client that has yet to log in has changed.
   void hold_for_login(const Connection& holder, size_t before, size_t after);
   void forget(Connection& connection);
@@ -140,9 +147,12 @@ class Connections {
   ConnectionCounter& counter_;
   RequestHop* const hop_;
   ConnectionLimits limits_;
-  api::ResponseMemoryLimit response_memory_limit_;
+  ResponseShare followers_;
+  ResponseShare clients_;
+  const size_t pipelined_bytes_max_;
   ReadSlab slab_;
   BufferPool buffers_;
+  DiskPool reload_threads_;
 
   std::vector<Connection*> live_;  // each knows its index
   TurnQueue turn_queue_{shard_};
@@ -155,7 +165,6 @@ class Connections {
   int64_t beyond_limit_bytes_ = 0;  // of request_memory_, that do not count for it
   bool gives_places_ = false;       // give_places() is posted
   size_t flood_bytes_ = 0;          // the most that was held since memory was returned
-  ResponseMemory response_memory_;
   std::atomic<uint64_t> bytes_in_ = 0;
   std::atomic<uint64_t> bytes_out_ = 0;
 

@@ -10,9 +10,11 @@ constexpr size_t kSharedBytesMin = 4 * 1024;
 
 }  // namespace
 
-void ResponseMemory::hold(std::span<const wire::Bytes> chunks) {
+size_t ResponseMemory::hold(std::span<const wire::Bytes> chunks) {
+  size_t in_memory = 0;
   for (const wire::Bytes& chunk : chunks) {
     if (chunk.file_place() != nullptr) continue;
+    in_memory += chunk.size();
     if (chunk.size() < kSharedBytesMin) {
       bytes_ += chunk.size();
       continue;
@@ -23,6 +25,7 @@ void ResponseMemory::hold(std::span<const wire::Bytes> chunks) {
     bytes_ += largest - held.bytes;
     held.bytes = largest;
   }
+  return in_memory;
 }
 
 void ResponseMemory::release(std::span<const wire::Bytes> chunks) {

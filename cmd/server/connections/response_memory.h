@@ -15,8 +15,9 @@ namespace server {
 
 class ResponseMemory {
  public:
-  // The same chunks go to hold() and, once they have left or are given up, to release().
-  void hold(std::span<const wire::Bytes> chunks);
+  // The same chunks go to hold() and, once they have left or are given up, to release().  Returns
+  // how many of their bytes are in memory, shared or not.
+  size_t hold(std::span<const wire::Bytes> chunks);
   void release(std::span<const wire::Bytes> chunks);
 
   size_t bytes() const { return bytes_; }

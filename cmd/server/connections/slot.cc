@@ -67,7 +67,8 @@ void Slot::count_response(uint64_t now_ns, size_t response_bytes) {
 void Slot::reset() {
   connection_ = nullptr;
   next_ = nullptr;
-  request_bytes_ = response_bytes_ = 0;
+  request_bytes_ = response_bytes_ = memory_bytes_ = 0;
+  reservation_ = {};
   ready_ = suppressed_ = is_beyond_limit_ = sends_empty_ = false;
   login_step_ = api::LoginStep::kNone;
   throttle_ms_ = 0;

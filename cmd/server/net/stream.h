@@ -31,13 +31,17 @@ class Stream {
                               : ::readv(socket_, pieces.data(), static_cast<int>(pieces.size()));
   }
   ssize_t send(const Outgoing& outgoing) {
-    return tls_ != nullptr ? tls_->send(outgoing.pieces()) : outgoing.send(socket_);
+    if (tls_ == nullptr) return outgoing.send(socket_);
+    return outgoing.is_file() ? encrypt_file(outgoing) : tls_->send(outgoing.pieces());
   }
   bool has_more() const { return tls_ != nullptr && tls_->has_more(); }
   // Null: in the clear.
   tls::TlsStream* tls() const { return tls_.get(); }
 
  private:
+  // Reads and sends a part of a file in small pieces, so that a slow client holds little memory.
+  ssize_t encrypt_file(const Outgoing& outgoing);
+
   const int socket_;
   std::unique_ptr<tls::TlsStream> tls_;
 };

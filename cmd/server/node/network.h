@@ -95,6 +95,8 @@ class Network {
   virtual void update_limits() = 0;
   // Nothing while a broker serves no clients yet.
   virtual std::optional<metrics::NetworkFacts> facts() const = 0;
+  // Whether unread responses have reached odradek.max.unsent.bytes.
+  virtual bool is_response_memory_full() const { return false; }
 
   // --- Other nodes
 

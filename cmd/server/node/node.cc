@@ -110,6 +110,9 @@ void Node::fill_services() {
   services_.timers = &timers_;
   services_.listings = &listings_;
   services_.descriptions = &descriptions_;
+  // They make the large responses whose size is not known in advance.
+  for (cluster::Backlog* const backlog : {&listings_, &descriptions_})
+    backlog->pause_while([this] { return network_->is_response_memory_full(); });
   services_.disk = threads_.reads.get();
   services_.logins = threads_.logins.get();
   services_.image_watch = &image_watch_;

@@ -36,6 +36,7 @@ NodeStorage::NodeStorage(Ports ports)
   storage_.threads_of = [this](const std::string& directory) {
     return ports_.threads.of(directory);
   };
+  storage_.checks_on_threads = config_.durability() != Durability::kMemory;
   if (config_.durability() == Durability::kMemory) return;
   // With one disk and no sync to wait for, a write on the shard is quicker, and nothing else is to be served.
   storage_.queues_calls =

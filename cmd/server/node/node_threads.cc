@@ -11,6 +11,7 @@ namespace {
 using Priority = ThreadPool::Priority;
 
 constexpr int kReadThreads = 4;
+constexpr int kCheckThreads = 2;
 constexpr int kValidationThreads = 2;
 constexpr int kLoginThreads = 2;
 constexpr int kGroupThreads = 2;
@@ -37,24 +38,32 @@ NodeThreads::NodeThreads(Machine& machine, const std::vector<std::string>& log_d
   for (size_t i = 0; i <= log_directories.size(); ++i) {
     directories_.push_back({i < log_directories.size() ? log_directories[i] : "",
                             machine.make_pool("disk reads", kReadThreads, Priority::kNormal),
-                            machine.make_pool("file removal", 1, Priority::kLow)});
+                            machine.make_pool("file removal", 1, Priority::kLow),
+                            machine.make_pool("read checks", kCheckThreads, Priority::kNormal),
+                            machine.make_pool("follower checks", 1, Priority::kNormal)});
   }
 }
 
 storage::DirectoryThreads NodeThreads::of(const std::string& directory) const {
   const auto found = std::ranges::find(directories_.begin(), directories_.end() - 1, directory,
                                        &OfDirectory::path);
-  return {*found->reads, *found->removal};
+  return {*found->reads, *found->removal, *found->checks, *found->follower_checks};
 }
 
 void NodeThreads::finish_log_jobs() const {
-  for (const OfDirectory& each : directories_) each.reads->finish_jobs();
+  for (const OfDirectory& each : directories_) {
+    each.checks->finish_jobs();
+    each.follower_checks->finish_jobs();
+    each.reads->finish_jobs();
+  }
   for (const auto* pool : {&cleaner, &reads, &validation, &disk}) (*pool)->finish_jobs();
 }
 
 void NodeThreads::stop() const {
   for (const OfDirectory& each : directories_) {
     each.removal->stop();
+    each.checks->stop();
+    each.follower_checks->stop();
     each.reads->stop();
   }
   for (const auto* pool : {&cleaner, &reads, &validation, &logins, &groups, &disk}) (*pool)->stop();

@@ -35,6 +35,8 @@ class NodeThreads {
     std::string path;
     std::unique_ptr<ThreadPool> reads;    // that miss the page cache
     std::unique_ptr<ThreadPool> removal;  // of deleted files
+    std::unique_ptr<ThreadPool> checks;   // of old records in the page cache
+    std::unique_ptr<ThreadPool> follower_checks;
   };
 
   std::vector<OfDirectory> directories_;  // the last one has no path

@@ -134,6 +134,11 @@ void SocketNetwork::update_limits() {
   if (clients_ != nullptr) clients_->set_limits(limits_of(ListenerKind::kBroker));
 }
 
+bool SocketNetwork::is_response_memory_full() const {
+  return clients_ != nullptr &&
+         clients_->response_memory() >= clients_->limits().response_memory_max;
+}
+
 std::optional<metrics::NetworkFacts> SocketNetwork::facts() const {
   if (clients_ == nullptr && config_.is_broker()) return std::nullopt;
   metrics::NetworkFacts sum;

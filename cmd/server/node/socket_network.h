@@ -40,6 +40,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   void disconnect_clients() override;
   void update_limits() override;
   std::optional<metrics::NetworkFacts> facts() const override;
+  bool is_response_memory_full() const override;
 
   cluster::Transport& transport() override { return transport_; }
   cluster::metadata::ImageListener& transport_listener() override { return transport_; }

@@ -28,6 +28,7 @@ struct FaultyFileSystem::Node {
   bool has_failed_pages = false;  // `seen` has bytes below dirty_from that `durable` lacks
   bool has_failure_to_report = false;
   int failed_write_backs = 0;
+  int64_t writes = 0;
 
   void fail_write_back() {
     dirty_from = std::min({dirty_from, durable.size(), seen.size()});
@@ -93,6 +94,7 @@ class FaultyFileSystem::Handle final : public File {
     const auto at = static_cast<size_t>(position);
     if (node_->seen.size() < at + all.size()) node_->seen.resize(at + all.size());
     node_->seen.replace(at, all.size(), all);
+    ++node_->writes;
     node_->dirty_from = std::min(node_->dirty_from, at);
     node_->modified_ms = files_.clock_.wall_ms();
     return status;
@@ -119,6 +121,10 @@ class FaultyFileSystem::Handle final : public File {
     if (!files_.lends_descriptors_ || node_->brought_in != files_.evictions_) return {};
     return wire::Bytes::of_file(shared_from_this(), kLentDescriptor, position,
                                 static_cast<size_t>(size));
+  }
+
+  std::optional<FileVersion> version() const override {
+    return FileVersion{static_cast<int64_t>(node_->seen.size()), node_->writes};
   }
 
   wire::Status prefetch(int64_t /*position*/, int64_t /*size*/) const override {

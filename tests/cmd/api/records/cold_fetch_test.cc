@@ -8,6 +8,7 @@
 #include "cluster/replica/partition.h"
 #include "cmd/api/records/fetch_conversion.h"
 #include "cmd/api/records/handlers.h"
+#include "cmd/api/response_memory_limit.h"
 #include "tests/cmd/api/replicas_in_memory.h"
 #include "wire/api/fetch.h"
 #include "wire/records/record_batch_builder.h"
@@ -248,6 +249,94 @@ TEST_F(FetchFromTheFile, WaitsForTheDiskFirst) {
   disk_.run_all();
   ASSERT_TRUE(has_records());
   EXPECT_NE(records().file_place(), nullptr);
+}
+
+// After the first batch, ten of 100 KB.  The slot holds the reservation of the last response.
+class FetchMemory : public ColdFetch {
+ protected:
+  static constexpr int64_t kLimit = 1'000'000;
+
+  FetchMemory() {
+    for (int i = 0; i < 10; ++i) batch_size_ = append(std::string(100'000, 'x'));
+    fetch();
+    disk_.run_all();
+    connection_.client_memory = &memory_;
+  }
+  ~FetchMemory() override { slot_.set_reservation({}); }
+
+  int64_t batches() const { return static_cast<int64_t>(records().size()) / batch_size_; }
+
+  ResponseMemoryLimit memory_{kLimit};
+  int64_t batch_size_ = 0;
+};
+
+TEST_F(FetchMemory, AResponseReservesItsBufferAndLeavesRoomForTheNext) {
+  fetch_from(1, 1 << 20, 13, 500, /*min_bytes=*/900'000);
+  ASSERT_TRUE(has_records());
+  EXPECT_EQ(batches(), 4);
+  EXPECT_EQ(memory_.used(), kLimit / 2);
+  fetch_from(1);
+  EXPECT_EQ(batches(), 2);
+}
+
+TEST_F(FetchMemory, AFetchWaitsUntilItsFirstBatchFits) {
+  memory_.hold(kLimit - 90'000);
+  fetch_from(1);
+  append();
+  timers_.advance(100);
+  EXPECT_FALSE(answer_);
+  memory_.hold(kLimit - 110'000);
+  EXPECT_LT(memory_.room().first_batch_bytes, batch_size_);  // a later fetch does not overtake it
+  timers_.advance(10);
+  ASSERT_TRUE(has_records());
+  EXPECT_EQ(batches(), 1);
+  EXPECT_LE(memory_.used(), kLimit);
+}
+
+TEST_F(FetchMemory, TheWaitEndsWithoutAnError) {
+  memory_.hold(kLimit);
+  fetch_from(1);
+  timers_.advance(510);
+  ASSERT_TRUE(answer_);
+  EXPECT_EQ(answer_->responses.at(0).partitions.at(0).error_code, ErrorCode::kNone);
+  memory_.hold(0);
+  EXPECT_FALSE(memory_.is_exhausted());
+}
+
+TEST_F(FetchMemory, AFetchWithoutPatienceIsNeverEmptyForWantOfMemory) {
+  memory_.hold(kLimit);
+  fetch_from(1, 1 << 20, 13, /*max_wait_ms=*/0, /*min_bytes=*/0);
+  EXPECT_FALSE(answer_);
+  timers_.advance(510);
+  ASSERT_TRUE(answer_);
+  EXPECT_EQ(answer_->responses.at(0).partitions.at(0).error_code, ErrorCode::kOffsetNotAvailable);
+}
+
+TEST_F(FetchMemory, SmallBatchesPassAtTheLimit) {
+  memory_.hold(kLimit);
+  fetch_from(0);
+  ASSERT_TRUE(has_records());
+  EXPECT_LE(memory_.used(), kLimit + kLimit / 8);
+}
+
+TEST_F(FetchMemory, ABatchThatIsLargerThanTheLimitPassesAlone) {
+  const int64_t size = append(std::string(kLimit + 1, 'x'));
+  fetch_from(11);
+  ASSERT_TRUE(has_records());
+  EXPECT_EQ(memory_.used(), size);
+  EXPECT_EQ(memory_.room().first_batch_bytes, ResponseMemoryLimit::kSmallReadBytes);
+}
+
+TEST_F(FetchMemory, WithoutMemoryEvenSmallBatchesComeFromTheirFile) {
+  files_.lend_descriptors();
+  connection_.sends_files = true;
+  for (int i = 0; i < 1'000; ++i) append();
+  memory_.hold(2 * kLimit);
+  fetch_from(11);
+  ASSERT_TRUE(has_records());
+  EXPECT_NE(records().file_place(), nullptr);
+  EXPECT_GT(static_cast<int64_t>(records().size()), 900 * first_batch_size_);
+  EXPECT_EQ(memory_.used(), 2 * kLimit);
 }
 
 }  // namespace
