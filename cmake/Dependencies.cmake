@@ -109,6 +109,17 @@ list(TRANSFORM absl_components PREPEND absl:: OUTPUT_VARIABLE absl_targets)
 add_library(deps_absl INTERFACE)
 target_link_libraries(deps_absl INTERFACE ${absl_targets})
 
+# Only the program has it: sanitizers and some tests bring allocators of their own.  The archive must be of the compiler's own C library.
+add_library(deps_allocator INTERFACE)
+if(ODRADEK_JEMALLOC AND NOT ODRADEK_SANITIZE)
+  find_library(jemalloc_library libjemalloc_pic.a PATHS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES} NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
+  if(jemalloc_library)
+    target_link_libraries(deps_allocator INTERFACE "${jemalloc_library}" ${CMAKE_DL_LIBS})
+  else()
+    message(STATUS "jemalloc (libjemalloc-dev) is missing: the program gets the C library's slower allocator")
+  endif()
+endif()
+
 add_library(deps_beast INTERFACE)
 target_link_libraries(deps_beast INTERFACE Boost::headers)
 

@@ -32,7 +32,7 @@ list(APPEND archives ${library_flags} -lbz2)  # rocksdb.pc does not name what it
 
 add_executable(odradek_static EXCLUDE_FROM_ALL $<TARGET_OBJECTS:odradek>)
 set_target_properties(odradek_static PROPERTIES OUTPUT_NAME odradek-static LINKER_LANGUAGE CXX)
-target_link_libraries(odradek_static PRIVATE "$<LINK_GROUP:RESCAN,${archives}>")
+target_link_libraries(odradek_static PRIVATE deps_allocator "$<LINK_GROUP:RESCAN,${archives}>")
 link_optimized_first(odradek_static cmd)
 target_link_options(odradek_static PRIVATE -static -pthread -Wl,--gc-sections -s)
 add_dependencies(odradek_static odradek)

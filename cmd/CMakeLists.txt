@@ -27,7 +27,7 @@ embed_web_files(cmd console/web)
 embed_version(cmd)
 
 add_executable(odradek main.cc)
-target_link_libraries(odradek PRIVATE cmd)
+target_link_libraries(odradek PRIVATE deps_allocator cmd)
 link_optimized_first(odradek cmd)
 
 # What odradek starts for Kerberos, which Debian has as shared libraries only: the one program that needs them.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <fstream>
 
-#include <malloc.h>
 #include <unistd.h>
 
 #include "cmd/os/control_groups.h"
@@ -33,14 +32,6 @@ size_t memory_of_process() {
   const size_t of_machine =
       static_cast<size_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<size_t>(sysconf(_SC_PAGESIZE));
   return std::min(of_machine, memory_limit_of_groups(own_control_groups(), kControlGroupsRoot));
-}
-
-void join_freed_blocks() {
-  ::mallopt(M_MXFAST, 0);
-}
-
-void return_free_memory() {
-  ::malloc_trim(0);
 }
 
 }  // namespace os

@@ -9,13 +9,6 @@ namespace os {
 
 size_t memory_of_process();
 
-// Makes the allocator join small blocks as they are freed.  Otherwise a response with 20,000 partitions leaves
-// as many in its fast bins, and the next one pays for sorting them.
-void join_freed_blocks();
-
-// Gives the system the free memory that the allocator would keep.
-void return_free_memory();
-
 // The least limit of the control groups that /proc/self/cgroup names, with the files of groups below
 // `root`; SIZE_MAX if there is none.
 size_t memory_limit_of_groups(const std::string& groups, const std::string& root);

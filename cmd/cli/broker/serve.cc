@@ -20,8 +20,8 @@
 #include "cmd/cli/cli.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/terminal/standard_streams.h"
+#include "cmd/os/allocator.h"
 #include "cmd/os/ip_address.h"
-#include "cmd/os/machine_memory.h"
 #include "cmd/os/process_watch.h"
 #include "cmd/server/node/host_machine.h"
 #include "cmd/server/node/node.h"
@@ -145,6 +145,14 @@ void report_missing_topics(const std::vector<std::string>& missing, FirstTopics 
   wire::log::warn("{}", text);
 }
 
+void keep_returning_memory(server::Shard& shard) {
+  constexpr wire::DurationMs kIntervalMs = 2'000;
+  shard.schedule(kIntervalMs, [&shard] {
+    os::return_unused_memory();
+    keep_returning_memory(shard);
+  });
+}
+
 }  // namespace
 
 int run_broker_as(const BrokerRun& run, Properties properties) {
@@ -166,6 +174,7 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   os::join_freed_blocks();
 
   server::Shard shard;
+  keep_returning_memory(shard);
   server::HostMachine machine(shard, config->durability());
   // Outlives the node, whose destructor waits for the disks, too.
   std::optional<server::StopWatchdog> watchdog;

@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/os/machine_memory.h"
+#include "cmd/os/allocator.h"
 #include "cmd/server/connections/connection.h"
 #include "cmd/server/connections/request_hop.h"
 #include "wire/base/log.h"
