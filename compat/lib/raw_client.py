@@ -12,7 +12,7 @@ def frame(key: int, version: int, correlation_id: int, body: bytes) -> bytes:
     return struct.pack('>i', len(message)) + message
 
 
-def varint(value):
+def varint(value: int) -> bytes:
     value = (value << 1) ^ (value >> 63)
     out = bytearray()
     while value >= 0x80:
@@ -30,7 +30,7 @@ for byte in range(256):
     CRC32C.append(crc)
 
 
-def crc32c(data):
+def crc32c(data: bytes) -> int:
     crc, table = 0xFFFFFFFF, CRC32C
     for byte in data:
         crc = crc >> 8 ^ table[(crc ^ byte) & 0xFF]
