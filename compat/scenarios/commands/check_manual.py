@@ -199,6 +199,7 @@ def growth(network: Network) -> None:
     expect(third, pasted(MANUAL.sh('Remove a node')), '(?s)partitions stay on broker 3.*^exit code 1')
     expect_voters(first, 1, 2, 3)
     fourth = add(server_with_package(network, 4))
+    expect(first, MANUAL.sh('Throttle replication'), '^the throttles are removed$')
     third.run(MANUAL.sh('Remove a node'))
     expect_voters(first, 1, 2, 4)
     first.run('systemctl stop odradek')
