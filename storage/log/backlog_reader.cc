@@ -15,9 +15,6 @@ constexpr wire::DurationMs kDoubtLifetimeMs = 3'000;
 // For each log.  A result of 1 MiB takes 1 to 3 KiB.
 constexpr size_t kResultsMax = 2'048;
 constexpr size_t kCheckJobsMax = 1'024;
-// A reader that goes on within this time gets ever longer checks, so that most of its fetches need none.
-constexpr wire::DurationMs kQuickReaderMs = 500;
-constexpr int64_t kCheckAheadBytesMax = 4 << 20;
 // So many index entries before its offset a check begins, for batches that confirm the first one.
 constexpr ptrdiff_t kConfirmingEntries = 2;
 
@@ -157,7 +154,7 @@ std::optional<ColdRange> BacklogReader::await_check(wire::Offset offset, int64_t
   std::shared_ptr<Job> job = running == jobs_.end() ? nullptr : running->second.lock();
   if (job == nullptr) {
     if (jobs_.size() + doubts_.size() >= kCheckJobsMax) return std::nullopt;
-    auto check = plan_check(offset, with_read_ahead(offset, cold.size));
+    auto check = plan_check(offset, cold.size);
     if (!check) return is_being_read(check.error()) ? std::optional(cold) : std::nullopt;
     check->upper_bound_offset = request.upper_bound_offset;
     job = std::make_shared<Job>(Job{std::move(*check), std::make_shared<CheckWaiters>()});
@@ -168,14 +165,6 @@ std::optional<ColdRange> BacklogReader::await_check(wire::Offset offset, int64_t
   cold.size = std::clamp<int64_t>(job->check.bounds.size - job->check.from.position, 1, cold.size);
   cold.check = job->waiters;
   return cold;
-}
-
-int64_t BacklogReader::with_read_ahead(wire::Offset offset, int64_t bytes) const {
-  const auto before = results_.find(offset);
-  if (before == results_.end() || before->second.check->has_read_disk ||
-      now_ms() - before->second.checked_ms >= kQuickReaderMs)
-    return bytes;
-  return std::max(bytes, std::min(2 * before->second.check->max_bytes, kCheckAheadBytesMax));
 }
 
 wire::Result<RangeCheck> BacklogReader::plan_check(wire::Offset offset, int64_t max_bytes) const {

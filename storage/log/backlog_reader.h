@@ -62,7 +62,6 @@ class BacklogReader : public std::enable_shared_from_this<BacklogReader> {
                                        const ReadRequest& request);
   wire::Result<RangeCheck> plan_check(wire::Offset offset, int64_t max_bytes) const;
   bool is_worth_a_thread(const ReadRequest& request) const;
-  int64_t with_read_ahead(wire::Offset offset, int64_t bytes) const;
   void start(const std::shared_ptr<Job>& job, DiskExecutor& threads);
   void finish(const std::shared_ptr<Job>& job);
   void keep(RangeCheck check);

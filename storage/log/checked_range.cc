@@ -9,7 +9,7 @@ namespace storage {
 namespace {
 
 // Small enough to stay in the processor's cache between the copy and the checksum.
-constexpr int64_t kRangeWindowBytes = 96 << 10;
+constexpr int64_t kRangeWindowBytes = 256 << 10;
 constexpr int64_t kBoundaryIntervalBytes = 64 << 10;
 
 // Fails with being_read() where the file would wait for its disk.  Unlike the reads of a queued file,
@@ -111,7 +111,6 @@ void RangeCheck::run_in_page_cache() {
 }
 
 void RangeCheck::run_on_disk() {
-  has_read_disk = true;
   range.boundaries.clear();
   const auto file = range.file->direct();
   const int64_t size = expected_end_position - from.position;

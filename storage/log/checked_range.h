@@ -65,7 +65,6 @@ struct RangeCheck {
   LeaderEpochs epochs;
   std::vector<OffsetIndexEntry> index;  // from `from` to `expected_end_position`
 
-  bool has_read_disk = false;
   Outcome outcome = Outcome::kDoubtful;
   CheckedRange range;  // the caller sets its file
 };
