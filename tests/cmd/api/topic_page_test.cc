@@ -20,7 +20,8 @@ TEST(TopicPage, EndsWithTheTopicOfTheNextCursorAndCountsNoHiddenOne) {
   }
   wire::DescribeTopicPartitionsRequest request;
   request.response_partition_limit = 2;
-  request.cursor.emplace().topic_name = "3";
+  request.cursor = wire::DescribeTopicPartitionsRequest::Cursor();
+  request.cursor->topic_name = "3";
   const auto names = topics_of_page(request, *std::move(delta).build({}),
                                     [](const std::string& name) { return name != "4"; });
   EXPECT_EQ(names, (std::vector<std::string>{"3", "5", "6", "7"}));
