@@ -33,7 +33,7 @@ class Backlog {
   void add_repeated(Micros cost, wire::Callback<bool()> step);
   // Runs the steps now if together they take no longer than `at_once`, else in slices.
   void start(Micros at_once = kAtOnceMicros);
-  // No slice begins while this holds.
+  // While this holds, a pause precedes each slice.
   void pause_while(wire::Callback<bool()> condition) { is_paused_ = std::move(condition); }
   // Runs all steps now.
   void finish();
