@@ -7,11 +7,16 @@
 namespace storage {
 namespace {
 
-// Another reader of the file may load an evicted page again, unnoticed.
-constexpr wire::DurationMs kResultLifetimeMs = 30'000;
+// Any reader of the file may load an evicted page again, unnoticed.  With the 3 s that a response may
+// take, a checked page is trusted as long as LogChecks trusts a page that was just written.
+constexpr wire::DurationMs kResultLifetimeMs = 6'000;
 // Appends hide other changes of a file.
 constexpr wire::DurationMs kGrownFileResultLifetimeMs = 3'000;
+// For a fetch that has waited for the checks of other partitions.  Its response is checked again.
+constexpr wire::DurationMs kAwaitedResultLifetimeMs = 30'000;
 constexpr wire::DurationMs kDoubtLifetimeMs = 3'000;
+// So many checks in a row may lose their pages before they are used.
+constexpr int kWastedChecksMax = 3;
 // For each log.  A result of 1 MiB takes 1 to 3 KiB.
 constexpr size_t kResultsMax = 2'048;
 constexpr size_t kCheckJobsMax = 1'024;
@@ -33,10 +38,13 @@ BacklogReader::Found BacklogReader::read(const ReadRequest& request) {
   rest.offset = skip_gap(request.offset);
   if (rest.offset >= std::min(rest.upper_bound_offset, segments_.end_offset)) return {};
   if (const Result* const first = find(rest.offset, rest)) {
-    if (auto found = read_from(*first, rest)) return std::move(*found);
+    if (auto found = read_from(*first, rest)) {
+      if (!found->cold) wasted_checks_ = 0;
+      return std::move(*found);
+    }
     ++*evictions_;
     forget_results_if_evicted();
-    if (request.has_waited) {
+    if (request.has_waited && ++wasted_checks_ >= kWastedChecksMax) {
       // The page cache is too small, or the system cannot lend this file.
       paused_until_ms_ = now_ms() + kDoubtLifetimeMs;
       return {};
@@ -50,7 +58,7 @@ bool BacklogReader::sweep() {
   const wire::TimestampMs now = now_ms();
   std::erase_if(results_, [&](const auto& each) {
     return each.first <= segments_.start_offset ||
-           now - each.second.checked_ms >= kResultLifetimeMs;
+           now - each.second.checked_ms >= kAwaitedResultLifetimeMs;
   });
   std::erase_if(doubts_, [&](const auto& each) { return now >= each.second; });
   const bool has_unsent_parts = evictions_.use_count() > 1;
@@ -82,7 +90,7 @@ const BacklogReader::Result* BacklogReader::find(wire::Offset offset, const Read
        each = results_.erase(each)) {
     const Result& result = each->second;
     const wire::DurationMs age_ms = now_ms() - result.checked_ms;
-    if (age_ms >= kResultLifetimeMs) continue;
+    if (age_ms >= (request.has_waited ? kAwaitedResultLifetimeMs : kResultLifetimeMs)) continue;
     const FileChange change = result.range().file_change();
     const bool is_fresh = request.has_waited || age_ms < kGrownFileResultLifetimeMs;
     if (change == FileChange::kNone || (change == FileChange::kUnknown && is_fresh)) return &result;

@@ -2,7 +2,7 @@
 // (decision 17).
 //
 // Other readers share the result of a check while its pages stay in the page cache, the file does not
-// change, and at most for half a minute.  All that is unusual, damage above all, is left to LogChecks.
+// change, and at most for some seconds.  All that is unusual, damage above all, is left to LogChecks.
 // Lives on the log's shard.  Its owner replaces it when batches have gone or moved.
 #pragma once
 
@@ -78,6 +78,7 @@ class BacklogReader : public std::enable_shared_from_this<BacklogReader> {
   // Until when reads from these offsets, and all reads, are left to the caller.
   std::map<wire::Offset, wire::TimestampMs> doubts_;
   wire::TimestampMs paused_until_ms_ = INT64_MIN;
+  int wasted_checks_ = 0;
 };
 
 }  // namespace storage

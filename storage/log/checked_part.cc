@@ -2,12 +2,16 @@
 
 #include <algorithm>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 #include <fmt/core.h>
 
 namespace storage {
 namespace {
+
+// Any reader of the file may load an evicted page again, unnoticed.
+constexpr wire::DurationMs kUnsentCheckLifetimeMs = 3'000;
 
 class CheckedPlace final : public wire::Bytes::FilePlace {
  public:
@@ -24,8 +28,14 @@ class CheckedPlace final : public wire::Bytes::FilePlace {
       return false;
     }
     return from + size <= rechecked_end_ ||
-           (*evictions_ == earlier_evictions_ &&
+           (!expired_at_ms_ && *evictions_ == earlier_evictions_ &&
             checks_.back()->range.file_change() != FileChange::kRewritten);
+  }
+
+  void note_age(int64_t age_ms) const override {
+    if (age_ms - expired_at_ms_.value_or(0) < kUnsentCheckLifetimeMs) return;
+    expired_at_ms_ = age_ms;
+    rechecked_end_ = 0;
   }
 
   std::string reload(int64_t from, int64_t size) const override {
@@ -47,9 +57,9 @@ class CheckedPlace final : public wire::Bytes::FilePlace {
             "the disk has returned no valid batches from offset {} on. Check the disk",
             check.range.boundaries.empty() ? check.offset : check.range.end().offset);
       }
-      from = until;
+      from = check.range.end().position;  // a large batch is checked once for all its pieces
     }
-    rechecked_end_ = end;
+    rechecked_end_ = from;
     return {};
   }
 
@@ -59,6 +69,7 @@ class CheckedPlace final : public wire::Bytes::FilePlace {
   const std::shared_ptr<EvictionCount> evictions_;
   const uint64_t earlier_evictions_;
   mutable std::atomic<int64_t> rechecked_end_ = 0;
+  mutable std::optional<wire::DurationMs> expired_at_ms_;  // an age; only the sender uses it
 };
 
 }  // namespace

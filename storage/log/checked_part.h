@@ -16,8 +16,8 @@ using RangeChecks = std::vector<std::shared_ptr<const RangeCheck>>;
 // read-ahead, then load pages that nobody has checked.
 using EvictionCount = std::atomic<uint64_t>;
 
-// The same part, for one connection to send from its start to its end.  After an eviction or a change of
-// the file, each piece needs a FilePlace::reload(), which checks its batches again.
+// The same part, for one connection to send from its start to its end.  After an eviction, a change of
+// the file or some seconds, each piece needs a FilePlace::reload(), which checks its batches again.
 // REQUIRES: the ranges of `checks` cover `part`, which is of the last one's file.
 wire::Bytes checked_part(wire::Bytes part, RangeChecks checks,
                          std::shared_ptr<EvictionCount> evictions);

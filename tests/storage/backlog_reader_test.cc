@@ -149,7 +149,7 @@ TEST_P(BacklogReaderTest, ReadersShareOneCheckAndTheShardReadsNothing) {
   EXPECT_EQ(reads_, 0);
   ASSERT_EQ(checks_.jobs(), 1U);
   checks_.run_all();
-  clock_.advance(20'000);
+  clock_.advance(5'000);
   const auto fetched = log_->read(from(0));
   EXPECT_EQ(reads_, 1);
   ASSERT_NE(fetched->records.file_place(), nullptr);
@@ -238,6 +238,30 @@ TEST_P(BacklogReaderTest, PagesThatAnotherReaderHasLoadedAgainAreNotTrusted) {
   EXPECT_FALSE(part.file_place()->is_ready(batch_size_, batch_size_));
 }
 
+TEST_P(BacklogReaderTest, TheCheckOfAnUnsentPartExpires) {
+  fill(without_gaps(4));
+  const wire::Bytes part = fetch(from(0))->records;
+  const auto is_ready_at = [&](wire::DurationMs age_ms) {
+    part.file_place()->note_age(age_ms);
+    return part.file_place()->is_ready(0, batch_size_);
+  };
+  EXPECT_TRUE(is_ready_at(2'999));
+  EXPECT_FALSE(is_ready_at(3'000));
+  EXPECT_EQ(part.file_place()->reload(0, 1), "");
+  EXPECT_TRUE(is_ready_at(5'999));
+  EXPECT_FALSE(is_ready_at(6'000));
+}
+
+TEST_P(BacklogReaderTest, OneEvictionAfterACheckDoesNotLeaveTheLogToTheShard) {
+  fill(without_gaps(4));
+  ReadRequest request = from(0);
+  ASSERT_TRUE(must_wait(request));
+  checks_.run_all();
+  files_.evict_all();
+  request.has_waited = true;
+  EXPECT_NE(fetch(request)->records.file_place(), nullptr);
+}
+
 TEST_P(BacklogReaderTest, AListingOfACompactedLogSharesTheCheckAndEndsAtDamage) {
   options_.compact = true;
   fill({0, 6, 8, 20, 22});
@@ -255,7 +279,7 @@ TEST_P(BacklogReaderTest, AListingOfACompactedLogSharesTheCheckAndEndsAtDamage) 
 TEST_P(BacklogReaderTest, ACheckExpiresSoonerIfTheFileGrows) {
   fill(without_gaps(4));
   ASSERT_TRUE(fetch(from(0, 1)).ok());
-  clock_.advance(30'000);
+  clock_.advance(6'000);
   EXPECT_TRUE(must_wait(from(0, 1)));
   checks_.run_all();
   append(8);

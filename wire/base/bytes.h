@@ -47,6 +47,8 @@ class Bytes {
 
     // Whether these bytes of the file can still be sent without reload().  On any thread.
     virtual bool is_ready(int64_t /*from*/, int64_t /*size*/) const { return true; }
+    // The sender tells the age of its request first, because a check for damage expires.
+    virtual void note_age(int64_t /*age_ms*/) const {}
     // Waits for the disk.  Returns why the bytes must not be sent, or an empty text.
     virtual std::string reload(int64_t /*from*/, int64_t /*size*/) const { return {}; }
 

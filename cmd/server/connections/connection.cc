@@ -481,7 +481,9 @@ Outgoing Connection::outgoing() const {
 }
 
 bool Connection::prepare_file(Outgoing& outgoing) {
-  if (uv_hrtime() - first_->received_ns_ < kFreshResponseNs) return true;
+  const uint64_t age_ns = uv_hrtime() - first_->received_ns_;
+  if (age_ns < kFreshResponseNs) return true;
+  outgoing.file().file_place()->note_age(static_cast<int64_t>(age_ns / 1'000'000));
   return file_reload_.prepare(outgoing, owner_.reload_threads_, [this](const std::string& failure) {
     if (!failure.empty())
       return refuse("its response cannot be sent from the log's file: " + failure);
