@@ -16,7 +16,7 @@ def stale(root: Path) -> Iterator[str]:
                 yield f'{page} has figures of {", ".join(sorted(found)) or "no version"}, not of {version}. Run {command}'
     for row in (line.split('\t') for line in (root / 'compat/results.tsv').read_text().splitlines() if not line.startswith('#')):
         if row[1] == 'odradek' and row[-1] != version:
-            yield f'compat/results.tsv has a result of {row[-1]}, not of {version}, for {row[0]}. Run ./dev release-check suites'
+            yield f'compat/results.tsv has a result of {row[-1]}, not of {version}, for {row[0]}. Run ./dev check --all'
 
 
 if __name__ == '__main__':

@@ -11,7 +11,6 @@ import shlex
 import subprocess
 import sys
 import tempfile
-import time
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -113,9 +112,8 @@ def parse(output: str, root: Path, unit: Path, places: list[tuple[str, int]]) ->
 class ClangTidy:
     """Keeps the findings of each batch in the cache, under a hash of all that it reads in the repository and the build folder."""
 
-    def __init__(self, root: Path, build: Path, cache: Path, deadline: float) -> None:
-        self.root, self.build, self.cache, self.deadline = root, build, cache, deadline
-        self.left: list[str] = []  # the batches that came after the deadline
+    def __init__(self, root: Path, build: Path, cache: Path) -> None:
+        self.root, self.build, self.cache = root, build, cache
         version = subprocess.run([PROGRAM, '--version'], check=True, stdout=subprocess.PIPE, text=True).stdout
         self.setup = [re.sub('Host CPU.*', '', version), text_of(root / '.clang-tidy'), text_of(Path(__file__))]
 
@@ -136,9 +134,6 @@ class ClangTidy:
         entry = self.cache / self.key(batch)
         if entry.exists():
             return [Finding(*row) for row in json.loads(entry.read_text())], True
-        if time.monotonic() > self.deadline:
-            self.left.append(batch.name)
-            return [], True
         text, places = join(self.root, batch.files)
         with tempfile.TemporaryDirectory() as folder:
             unit = Path(folder).resolve() / f'{batch.name}.cc'
@@ -155,7 +150,7 @@ class ClangTidy:
         return findings, True
 
 
-def check(root: Path, build: Path, cache: Path, lines: dict[str, set[int]], deadline: float) -> bool:
+def check(root: Path, build: Path, cache: Path, lines: dict[str, set[int]]) -> bool:
     """Prints the findings in these lines of these files. True if there is none."""
     if not lines:
         return True
@@ -164,14 +159,13 @@ def check(root: Path, build: Path, cache: Path, lines: dict[str, set[int]], dead
     batches.sort(key=lambda batch: -len(batch.files))  # the long ones first, so that no core waits at the end
     print(f'{PROGRAM} over {len(lines)} files in {len(batches)} batches', flush=True)
     reported: set[Finding] = set()
-    tidy = ClangTidy(root, build, cache, deadline)
+    tidy = ClangTidy(root, build, cache)
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for findings, compiles in pool.map(tidy.read, batches):
+        for number, (findings, compiles) in enumerate(pool.map(tidy.read, batches), 1):
+            print(f'[{number}/{len(batches)}] {batches[number - 1].name}', flush=True)
             for finding in findings:
                 is_error = not compiles and (not finding.path or ': error: ' in finding.text)
                 if (is_error or finding.line in lines.get(finding.path, ())) and finding not in reported:
                     reported.add(finding)
                     print(finding.text, flush=True)
-    if tidy.left:
-        print(f'NOT RUN: {PROGRAM} over {len(tidy.left)} of {len(batches)} batches: the time is over. The next run goes on with them')
     return not reported

@@ -6,10 +6,8 @@ Python sources and shell scripts are new if they were added since the release 5e
 from __future__ import annotations
 
 import argparse
-import math
 import os
 import sys
-import time
 from pathlib import Path
 
 import clang_tidy
@@ -29,7 +27,6 @@ def parse_arguments() -> argparse.Namespace:
     scope.add_argument('--new', action='store_true', help='all new code, as CI does')
     scope.add_argument('--since', metavar='COMMIT', help='the C++ lines and the scripts written since this commit')
     scope.add_argument('--all', action='store_true', help='all C++, new or not')
-    parser.add_argument('--seconds', type=float, default=math.inf, help='clang-tidy begins no batch after so long, and says how many it has left')
     parser.add_argument('paths', nargs='*', metavar='PATH', help='only these files and folders; alone: every line of them')
     return parser.parse_args()
 
@@ -68,7 +65,6 @@ def cache_folder() -> Path:
 
 def main() -> int:
     arguments = parse_arguments()
-    deadline = time.monotonic() + arguments.seconds
     root = Path(git(Path.cwd(), 'rev-parse', '--show-toplevel').strip()).resolve()
     if git(root, 'rev-parse', '--is-shallow-repository').strip() == 'true':
         sys.exit('lint: the history tells what is new, and this clone is shallow. Run: git fetch --unshallow')
@@ -79,7 +75,7 @@ def main() -> int:
     results = {
         'Python': scripts.check_python(root, arguments.python, [path for path in new if path.endswith('.py')]),
         'shell': scripts.check_shell(root, [path for path in new if scripts.is_shell_script(root, path)]),
-        'C++': clang_tidy.check(root, arguments.build.resolve(), cache, select_lines(root, arguments, files), deadline),
+        'C++': clang_tidy.check(root, arguments.build.resolve(), cache, select_lines(root, arguments, files)),
     }
     failed = [language for language, passed in results.items() if not passed]
     print(f'lint: findings in {", ".join(failed)}; see above' if failed else 'lint: clean')

@@ -1,14 +1,15 @@
-"""compat/suites.tsv and compat/results.tsv: what suites there are, and what came of their last runs."""
+""".ci/checks.tsv and compat/results.tsv: what suites there are, and what came of their last runs."""
 import collections
 import os
-import re
+import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-SUITES = os.path.join(ROOT, 'compat', 'suites.tsv')
-RESULTS = os.path.join(ROOT, 'compat', 'results.tsv')
-HEADER = '# What came of the suites of suites.tsv; written by ./dev suites --doc.\n# command\tbroker\tpassed\tfailed\tseconds\tversion\n'
+sys.path.append(os.path.join(ROOT, '.ci', 'checks'))
+import check_table  # noqa: E402
 
-Suite = collections.namedtuple('Suite', 'name when apache command')
+RESULTS = os.path.join(ROOT, 'compat', 'results.tsv')
+HEADER = '# What came of the suites of .ci/checks.tsv; written by ./dev check --doc.\n# command\tbroker\tpassed\tfailed\tseconds\tversion\n'
+
 Result = collections.namedtuple('Result', 'passed failed seconds version')
 
 
@@ -19,15 +20,8 @@ def rows(path: str) -> list[list[str]]:
         return [line.rstrip('\n').split('\t') for line in file if line.strip() and not line.startswith('#')]
 
 
-def counts_in(output: str) -> tuple[int, int]:
-    """The passed and the failed tests by the last closing line, which may be pytest's."""
-    lines = re.findall(r'^\d+ passed, \d+ failed|^\d+ \w+(?:, \d+ \w+)* in [\d.]+s', output, re.MULTILINE)
-    counts = {word: int(count) for count, word in re.findall(r'(\d+) (passed|failed|error)', lines[-1])} if lines else {}
-    return counts.get('passed', 0), counts.get('failed', 0) + counts.get('error', 0)
-
-
 def suites():
-    return [Suite(*row) for row in rows(SUITES)]
+    return [check for check in check_table.read_checks() if check.apache]
 
 
 def results(path=RESULTS):
@@ -44,8 +38,8 @@ def keep(command, broker, result, path=RESULTS):
             file.write('\t'.join(map(str, (*key, *kept))) + '\n')
 
 
-def recorded_by_apache(path):
-    """What a file of `test, result, seconds` says that Apache passes, of how many."""
-    results = [row[1] for row in rows(os.path.join(ROOT, path))]
+def recorded_by_apache(suite):
+    """What the suite's file of `test, result, seconds` says that Apache passes, of how many."""
+    results = [row[1] for row in rows(os.path.join(ROOT, os.path.dirname(suite.command), suite.apache))]
     ran = [result for result in results if result != 'SKIP']
     return sum(result == 'PASS' for result in ran), len(ran)

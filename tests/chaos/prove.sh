@@ -6,7 +6,7 @@
 # one is built while the present one's run goes, which mostly waits.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$PWD/build/faults/source}
+export CCACHE_BASEDIR=$PWD/build/faults/source
 
 rounds=12 seed=1
 scratch=$PWD/build/faults
@@ -29,7 +29,7 @@ make_faulty() {
   (cd "$scratch/source" && patch --quiet --strip=1 --forward --fuzz=0) <"tests/chaos/faults/$1.patch"
   [[ -e $build/build.ninja ]] ||
     cmake -S "$scratch/source" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Release \
-      $(command -v ccache >/dev/null && echo -DCMAKE_CXX_COMPILER_LAUNCHER=ccache)
+      -DCMAKE_CXX_COMPILER_LAUNCHER="$(command -v ccache >/dev/null && echo "$PWD/cmake/ccache_launcher.sh")"
   nice ninja -C "$build" odradek
   cp "$build/odradek" "$scratch/odradek-$1"
 }

@@ -104,7 +104,7 @@ def scores(suite, results):
     ours, theirs = results[suite.command, 'odradek'], results.get((suite.command, 'apache'))
     if suite.apache in ('yes', 'no'):
         return of(ours), '-' if suite.apache == 'no' else of(theirs) or 'not run'
-    total, _ = suite_results.recorded_by_apache(suite.apache)
+    total, _ = suite_results.recorded_by_apache(suite)
     not_run = total - ours.passed - ours.failed
     return '%d of %d%s' % (ours.passed, total, ', %d not run' % not_run if not_run else ''), '%d of %d' % (total, total)
 
@@ -118,8 +118,8 @@ def suite_lines():
         if (suite.command, 'odradek') not in results:
             continue
         name = re.sub(r'^(compat/\w+/|\./dev )|/run\.sh', '', suite.command)
-        yield '| %s | %s | %s |' % (', '.join(['`%s`' % name, *(notes(suite.name) if suite.name != last else ())]), *scores(suite, results))
-        last = suite.name
+        yield '| %s | %s | %s |' % (', '.join(['`%s`' % name, *(notes(suite.suite) if suite.suite != last else ())]), *scores(suite, results))
+        last = suite.suite
 
 
 def recorded_versions(broker):
@@ -141,10 +141,10 @@ def page(apache, counts, differing):
               'Differences that do not count:', '']
     lines += exception_lines()
     lines += ['', '## Test suites', '',
-              'Passed tests, as `./dev suites --doc` has recorded them with Odradek %s and Apache Kafka %s.' % tuple(map(recorded_versions, ('odradek', 'apache'))),
+              'Passed tests, as `./dev check --doc` has recorded them with Odradek %s and Apache Kafka %s.' % tuple(map(recorded_versions, ('odradek', 'apache'))),
               '`-` marks a suite that cannot run on Apache Kafka. [compat/README.md](../../compat/README.md) says what each does, and how to run it.', '',
               'For librdkafka, Sarama and franz-go on three nodes, both columns count only the tests that Apache Kafka passes in the same setup. "Not run" are those',
-              'that the recorded run on Odradek did not include, such as the slow ones without `--all`.', '']
+              'that the recorded run on Odradek did not include.', '']
     lines += suite_lines()
     return '\n'.join(lines) + '\n'
 

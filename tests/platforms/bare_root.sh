@@ -55,17 +55,17 @@ new_root() {
   echo "$2: $(git rev-parse --short HEAD) in a bare root, as $account"
 }
 
-# A root of this machine's release has its compiler, and so finds its objects if the options and the locale are the same.
+# A root of this machine's release has its compiler, and so finds its objects if the options are the same.
 share_ccache() {  # RELEASE
   if command -v ccache >/dev/null && grep -qx "VERSION_CODENAME=$1" /etc/os-release; then
     ccache_dir=$(ccache --get-config cache_dir)
-    variables+=("CCACHE_MAXSIZE=$(ccache --get-config max_size)" "ODRADEK_WERROR=${ODRADEK_WERROR:-}" ${LANG:+"LANG=$LANG"})
+    variables+=("CCACHE_MAXSIZE=$(ccache --get-config max_size)" "ODRADEK_WERROR=${ODRADEK_WERROR:-}")
   else
     ccache_dir=${ODRADEK_CACHE:-$HOME/.cache/odradek}/ccache-$1
   fi
   mkdir -p "$ccache_dir"
-  # As ./dev sets them, for the builds that it does not start.
-  variables+=(CCACHE_DIR=/ccache CMAKE_CXX_COMPILER_LAUNCHER=ccache "CCACHE_SLOPPINESS=$CCACHE_SLOPPINESS" CCACHE_NOHASHDIR=1 CCACHE_INODECACHE=1)
+  # The launcher is for the builds that ./dev does not start.
+  variables+=(CCACHE_DIR=/ccache "CMAKE_CXX_COMPILER_LAUNCHER=$clone/cmake/ccache_launcher.sh")
 }
 
 leave_root() {

@@ -32,9 +32,8 @@ passed=$((passed + 1))
 if [[ ${1:-} == --from-git ]]; then
   git clone -q . "$work/repository"
   python3 -m venv "$work/from-git"
-  export CCACHE_NOHASHDIR=1 CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime CCACHE_INODECACHE=1  # as ./dev
   launcher=()
-  if command -v ccache >/dev/null; then launcher=(CMAKE_CXX_COMPILER_LAUNCHER=ccache); fi
+  if command -v ccache >/dev/null; then launcher=("CMAKE_CXX_COMPILER_LAUNCHER=$PWD/cmake/ccache_launcher.sh"); fi
   # pip's build looks for g++, which ccache takes for another compiler than c++.
   env "${launcher[@]}" TMPDIR="$work" CCACHE_BASEDIR="$work" CXX="$(command -v c++)" \
     "$work/from-git/bin/pip" install -q --disable-pip-version-check "odradek @ git+file://localhost$work/repository#subdirectory=packaging/python" pytest==8.4.2 "${clients[@]}"
