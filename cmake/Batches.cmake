@@ -18,13 +18,19 @@ endfunction()
 add_tier(commands $<IF:$<CONFIG:Debug>,-O0,-O1> <nlohmann/json.hpp>)
 target_link_libraries(tier_commands PUBLIC nlohmann_json::nlohmann_json)
 
-# All that runs in a node is at the level of the build type.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches
+# What serves records and groups has the build type's level.  GCC stops inlining when a unit has grown by 40 %, which a batch reaches
 # before its hot calls.  Processors reorder instructions themselves, and identical functions are rare: these two passes only cost time.
 set(node_options "$<$<CXX_COMPILER_ID:GNU>:--param=inline-unit-growth=100;-fno-schedule-insns2;-fno-ipa-icf>")
 # Our code returns its errors, so it needs no code that cleans up after an exception.  That code is slow to compile.
 add_tier(node "-fno-exceptions;${node_options}")
 # The same for the callers of libraries that throw: RocksDB, Beast and nlohmann/json.
 add_tier(catching "${node_options}")
+
+# Code that no produce, fetch, commit or heartbeat of a client runs.  -Os inlines little, so it compiles sooner, and to half the size.
+set(small_options "$<$<NOT:$<CONFIG:Debug>>:-Os>;$<$<CXX_COMPILER_ID:GNU>:-fno-schedule-insns2;-fno-ipa-icf>")
+add_tier(small "-fno-exceptions;${small_options}")
+add_tier(small_catching "${small_options}" <nlohmann/json.hpp>)
+target_link_libraries(tier_small_catching PUBLIC nlohmann_json::nlohmann_json)
 
 # add_batch(TARGET TIER FOLDER... [EXCLUDE REGEX]): adds to TARGET the sources in and below the folders, except entry points and the
 # sources of earlier batches.  So a subfolder comes before its parent.  TARGET must have its libraries already.
@@ -72,9 +78,9 @@ function(add_batch_of_sources target tier name)
 endfunction()
 
 # link_optimized_first(PROGRAM LEVEL): of the copies of an inline function or a template, the linker keeps the first that it sees.
-# This puts the objects of a node first, of LEVEL and the levels below it.  Call it before add_batch(PROGRAM).
+# This puts the most optimised objects first, of LEVEL and the levels below it.  Call it before add_batch(PROGRAM).
 function(link_optimized_first program top_level)
-  foreach(tier node catching)
+  foreach(tier node catching small small_catching)
     foreach(level wire storage cluster cmd)
       get_property(objects TARGET ${level} PROPERTY ${tier}_objects)
       target_sources(${program} PRIVATE ${objects})

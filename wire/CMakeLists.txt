@@ -14,7 +14,14 @@ target_link_libraries(wire PUBLIC odradek_options wire_generated_headers deps_sp
   PRIVATE deps_zlib deps_snappy deps_lz4 deps_zstd deps_xxhash)
 add_batch(wire node json)
 add_batch(wire node .)
-add_batch_of_sources(wire node apis ${generated_apis} ${generated_tables})
-add_batch_of_sources(wire node records_and_tools ${generated_records} ${generated_tools})
+
+# The messages that clients send all the time, and the records that those write.
+set(frequent_apis "produce|fetch|commit|heartbeat|acknowledge|txn|metadata|api_versions|list_offsets|write_share_group_state")
+set(frequent ${generated_apis} ${generated_records})
+list(FILTER frequent INCLUDE REGEX "/wire/(api/[^/]*(${frequent_apis})|coordinator/|control/)[^/]*$")
+set(rare ${generated_apis} ${generated_records})
+list(REMOVE_ITEM rare ${frequent})
+add_batch_of_sources(wire node frequent_messages ${frequent} ${generated_tables})
+add_batch_of_sources(wire small rare_messages ${rare} ${generated_tools})
 
 set(generated_registry ${generated_registry} PARENT_SCOPE)  # for the tests
