@@ -36,7 +36,7 @@ ClientConnections::ClientConnections(Shard& broker, api::Services& services,
       first_id_(first_id) {
   CHECK(shards >= 1);
   for (size_t number = 1; number < shards; ++number) {
-    auto thread = ShardThread::start(fmt::format("shard {}", number));
+    auto thread = ShardThread::start(broker_, fmt::format("shard {}", number));
     if (thread == nullptr) break;
     members_.emplace_back().thread = std::move(thread);
   }

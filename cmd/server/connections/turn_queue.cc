@@ -4,7 +4,9 @@
 
 namespace server {
 
-[[gnu::noinline]] void TurnQueue::open() {
+[[gnu::noinline]] void TurnQueue::open_if_long(uint64_t now_ns) {
+  // An external clock is behind real time, which makes every turn look long to note_time().
+  if (!is_long(now_ns, shard_.loop_time_ms())) return;
   is_open_ = true;
   shard_.at_turn_end(*this);
 }

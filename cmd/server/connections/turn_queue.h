@@ -24,8 +24,8 @@ class TurnQueue final : public Shard::TurnEnd {
 
   // With the times that a connection has at hand: the precise one, and that of the shard's clock.
   void note_time(uint64_t now_ns, wire::DurationMs turn_began_ms) {
-    if (static_cast<int64_t>(now_ns) - turn_began_ms * 1'000'000 > Shard::kRequestsNs) [[unlikely]]
-      open();
+    if (is_long(now_ns, turn_began_ms)) [[unlikely]]
+      open_if_long(now_ns);
   }
   // Whether connections must queue up.
   bool is_open() const { return is_open_; }
@@ -34,7 +34,10 @@ class TurnQueue final : public Shard::TurnEnd {
   void remove(Connection& connection) { std::erase(waiting_, &connection); }
 
  private:
-  void open();
+  static bool is_long(uint64_t now_ns, wire::DurationMs turn_began_ms) {
+    return static_cast<int64_t>(now_ns) - turn_began_ms * 1'000'000 > Shard::kRequestsNs;
+  }
+  void open_if_long(uint64_t now_ns);
   void on_turn_end() override;
 
   Shard& shard_;

@@ -97,7 +97,7 @@ PeerShard* PeerTransport::shard_of(cluster::Peer peer) {
   if (const auto found = shard_by_broker_.find(peer.node); found != shard_by_broker_.end())
     return found->second;
   if (shards_.size() < options_.shards) {
-    if (auto thread = ShardThread::start(fmt::format("peers {}", shards_.size() + 1))) {
+    if (auto thread = ShardThread::start(shard_, fmt::format("peers {}", shards_.size() + 1))) {
       shards_.push_back(std::make_unique<PeerShard>(
           shard_, std::move(thread), options_.channel,
           [this](cluster::Peer lost, PeerLoss loss) { on_peer_lost(lost, loss); }));

@@ -30,7 +30,10 @@ wire::DurationMs Shard::LoopClock::monotonic_ms() const {
   return static_cast<wire::DurationMs>(has_shard ? uv_now(&loop_) : uv_hrtime() / 1'000'000);
 }
 
-Shard::Shard() : clock_(loop_), thread_(std::this_thread::get_id()) {
+Shard::Shard(ExternalClock* external_clock)
+    : external_clock_(external_clock),
+      clock_(external_clock != nullptr ? static_cast<wire::Clock&>(*external_clock) : loop_clock_),
+      thread_(std::this_thread::get_id()) {
   has_shard = true;
   CHECK(uv_loop_init(&loop_) == 0);
   CHECK(uv_async_init(&loop_, &wake_, [](uv_async_t* handle) {
@@ -45,9 +48,11 @@ Shard::Shard() : clock_(loop_), thread_(std::this_thread::get_id()) {
                    [](uv_prepare_t* handle) { static_cast<Shard*>(handle->data)->before_wait(); });
   uv_check_start(&after_wait_,
                  [](uv_check_t* handle) { static_cast<Shard*>(handle->data)->after_wait(); });
+  if (external_clock_ != nullptr) external_clock_->attach(*this);
 }
 
 Shard::~Shard() {
+  if (external_clock_ != nullptr) external_clock_->detach(*this);
   for (uv_handle_t* handle :
        {reinterpret_cast<uv_handle_t*>(&wake_), reinterpret_cast<uv_handle_t*>(&timer_),
         reinterpret_cast<uv_handle_t*>(&before_wait_),
@@ -141,20 +146,19 @@ void Shard::run_posted() {
 
 void Shard::after_wait() {
   // libuv has read the clock when the wait ended.
-  woke_ms_ = clock_.monotonic_ms();
+  woke_ms_ = loop_time_ms();
   end_turn();
 }
 
 void Shard::before_wait() {
   end_turn();
   if (!slices_.empty()) run_slices();
-  if (woke_ms_ == clock_.monotonic_ms()) return turns_.end_short_turn();
+  if (woke_ms_ == loop_time_ms()) return turns_.end_short_turn();
   if (woke_ms_ >= 0) log_turn();
 }
 
 [[gnu::noinline]] void Shard::log_turn() {
-  if (const auto line = turns_.end_turn(woke_ms_, clock_.monotonic_ms()))
-    wire::log::info("{}", *line);
+  if (const auto line = turns_.end_turn(woke_ms_, loop_time_ms())) wire::log::info("{}", *line);
 }
 
 // Behind the responses of this turn.
@@ -217,6 +221,7 @@ void Shard::cancel(cluster::TimerId id) {
 }
 
 void Shard::arm_timer() {
+  if (external_clock_ != nullptr) return;
   const auto deadline_ms = timers_.next_deadline();
   if (!deadline_ms) {
     armed_for_ms_ = -1;

@@ -33,11 +33,20 @@ class Shard final : public cluster::Timers {
     bool turn_end_due_ = false;
   };
 
+  // Replaces the system's clock, so that a test decides when a timeout expires.  Any thread may read it.
+  // After it has advanced, it must have each attached shard call run_timers().  The length of a turn
+  // is still measured in real time.
+  class ExternalClock : public wire::Clock {
+   public:
+    virtual void attach(Shard& shard) = 0;
+    virtual void detach(Shard& shard) = 0;
+  };
+
   // When requests have taken so much of a turn, the others wait until timers and sockets were looked at.
   static constexpr int64_t kRequestsNs = 10'000'000;
 
-  // The thread that constructs a shard, runs it.
-  Shard();
+  // The thread that constructs a shard, runs it.  `external_clock` outlives it; null: the system's clock.
+  explicit Shard(ExternalClock* external_clock = nullptr);
   ~Shard() override;
   Shard(const Shard&) = delete;
   Shard& operator=(const Shard&) = delete;
@@ -62,11 +71,17 @@ class Shard final : public cluster::Timers {
   cluster::TimerId defer(const char* work, wire::Callback<void()> slice) override;
   void note_work(const char* work) override { turns_.note_work(work); }
   void cancel(cluster::TimerId id) override;
+  // Runs the timers that are due.  With the system's clock the loop calls this.
+  void run_timers();
   const wire::LatencyHistogram& turn_lengths() const { return turns_.lengths(); }
 
   // Wall clock from the kernel; monotonic as of the beginning of this turn, or of update_clock().
   // The threads of a pool may read it, too, and get the present time.
   const wire::Clock& clock() const { return clock_; }
+  // For the shards that this one starts.
+  ExternalClock* external_clock() const { return external_clock_; }
+  // Real time as of the beginning of this turn, or of update_clock(), also with an external clock.
+  wire::DurationMs loop_time_ms() const { return static_cast<wire::DurationMs>(uv_now(&loop_)); }
   // In the middle of a turn that has taken long.
   void update_clock() { uv_update_time(&loop_); }
   uv_loop_t* loop() { return &loop_; }
@@ -96,7 +111,6 @@ class Shard final : public cluster::Timers {
   void end_turn();
   void run_posted();
   void drain_inbox();
-  void run_timers();
   void arm_timer();
 
   uv_loop_t loop_{};
@@ -104,7 +118,9 @@ class Shard final : public cluster::Timers {
   uv_timer_t timer_;
   uv_prepare_t before_wait_;
   uv_check_t after_wait_;
-  LoopClock clock_;
+  LoopClock loop_clock_{loop_};
+  ExternalClock* const external_clock_;
+  const wire::Clock& clock_;  // one of these two
   const std::thread::id thread_;
   bool stopping_ = false;
 

@@ -8,13 +8,14 @@
 
 namespace server {
 
-std::unique_ptr<ShardThread> ShardThread::start(std::string name) {
+std::unique_ptr<ShardThread> ShardThread::start(const Shard& first, std::string name) {
   std::unique_ptr<ShardThread> started(new ShardThread);
   std::promise<void> made;
   const auto is_made = made.get_future();
   const auto thread = os::start_worker_thread(
-      std::move(name), [&shard = started->shard_, made = std::move(made)]() mutable {
-        shard = std::make_unique<Shard>();
+      std::move(name),
+      [&shard = started->shard_, clock = first.external_clock(), made = std::move(made)]() mutable {
+        shard = std::make_unique<Shard>(clock);
         made.set_value();
         shard->run();
       });

@@ -15,7 +15,8 @@ namespace server {
 class ShardThread {
  public:
   // Returns when the shard takes posts.  At a limit of threads it warns, and returns null.
-  static std::unique_ptr<ShardThread> start(std::string name);
+  // The shard follows the external clock of `first`, if that has one.
+  static std::unique_ptr<ShardThread> start(const Shard& first, std::string name);
   ~ShardThread() {
     stop([] {});
   }
