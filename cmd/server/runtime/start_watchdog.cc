@@ -12,12 +12,14 @@ StartWatchdog::StartWatchdog(Options options, cluster::Timers& shard,
       next_report_ms_(options.first_report_ms),
       watchdog_("start watchdog", options.check_interval_ms,
                 [this](wire::DurationMs waited_ms) { return check(waited_ms); }) {
-  tick();
+  schedule_tick();
 }
 
-void StartWatchdog::tick() {
-  has_ticked_ = true;
-  timer_ = shard_.schedule(options_.check_interval_ms / 4, [this] { tick(); });
+void StartWatchdog::schedule_tick() {
+  timer_ = shard_.schedule(options_.check_interval_ms / 4, [this] {
+    has_ticked_ = true;
+    schedule_tick();
+  });
 }
 
 bool StartWatchdog::check(wire::DurationMs waited_ms) {

@@ -29,14 +29,14 @@ class StartWatchdog {
   StartWatchdog& operator=(const StartWatchdog&) = delete;
 
  private:
-  void tick();
+  void schedule_tick();
   bool check(wire::DurationMs waited_ms);
 
   const Options options_;
   cluster::Timers& shard_;
   wire::Callback<void(wire::DurationMs)> on_blocked_;
   cluster::TimerId timer_ = cluster::kNoTimer;
-  std::atomic<bool> has_ticked_ = false;
+  std::atomic<bool> has_ticked_ = true;
   wire::DurationMs next_report_ms_;  // the watchdog's thread only
   Watchdog watchdog_;
 };
