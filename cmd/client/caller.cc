@@ -9,20 +9,26 @@
 
 namespace client {
 
-Caller::Caller(Hooks hooks) : hooks_(std::move(hooks)) {
+Caller::Time Caller::system_time() {
+  using std::chrono::milliseconds;
+  using std::chrono::steady_clock;
+  return {.monotonic_ms = [] { return steady_clock::now().time_since_epoch() / milliseconds(1); },
+          .sleep = [](wire::DurationMs ms) { std::this_thread::sleep_for(milliseconds(ms)); }};
+}
+
+Caller::Caller(Hooks hooks, Time time) : hooks_(std::move(hooks)), time_(std::move(time)) {
   CHECK(hooks_.cancellation != nullptr);
   CHECK(hooks_.warn != nullptr);
 }
 
 wire::DurationMs Caller::awake_ms() const {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count() - stopped_ms_;
+  return time_.monotonic_ms() - stopped_ms_;
 }
 
 void Caller::sleep(wire::DurationMs duration_ms) {
   for (auto left_ms = duration_ms; left_ms > 0; left_ms -= kWaitSliceMs) {
     const WaitSlice slice(*this);
-    std::this_thread::sleep_for(std::chrono::milliseconds(std::min(left_ms, kWaitSliceMs)));
+    time_.sleep(std::min(left_ms, kWaitSliceMs));
     if (has_cancelled()) return;
   }
 }

@@ -31,7 +31,14 @@ class Caller {
     std::function<void(const std::string&)> warn;
   };
 
-  explicit Caller(Hooks hooks);
+  // The clock of timeouts, retries and SASL sessions.  Tests pass one that they advance.
+  struct Time {
+    std::function<wire::DurationMs()> monotonic_ms;
+    std::function<void(wire::DurationMs)> sleep;
+  };
+  static Time system_time();
+
+  explicit Caller(Hooks hooks, Time time = system_time());
   Caller(const Caller&) = delete;
   Caller& operator=(const Caller&) = delete;
 
@@ -39,6 +46,7 @@ class Caller {
   bool has_cancelled() const { return cancellation() != Cancellation::kNone; }
   void warn(const std::string& text) const { hooks_.warn(text); }
 
+  const Time& time() const { return time_; }
   // A monotonic clock.  Time in which the process was stopped does not count: the broker had no chance to respond.
   wire::DurationMs awake_ms() const;
   // A cancellation ends it after the current slice.
@@ -53,6 +61,7 @@ class Caller {
   friend class WaitSlice;
 
   const Hooks hooks_;
+  const Time time_;
   wire::DurationMs stopped_ms_ = 0;
   wire::DurationMs grace_ms_ = 3'000;
 };

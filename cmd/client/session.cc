@@ -1,7 +1,6 @@
 #include "cmd/client/session.h"
 
 #include <algorithm>
-#include <thread>
 
 #include <fmt/core.h>
 #include <fmt/format.h>
@@ -16,7 +15,7 @@ namespace {
 using Connection = wire::Result<std::unique_ptr<BrokerConnection>>;
 
 // A broker refuses more than one re-authentication a second.
-constexpr std::chrono::milliseconds kRenewalPause{1'020};
+constexpr wire::DurationMs kRenewalPauseMs = 1'020;
 // Longer sessions would overflow the clock.
 constexpr wire::DurationMs kLifetimeMsMax = wire::DurationMs{365} * 24 * 3'600'000;
 
@@ -108,11 +107,11 @@ wire::Status ClientSession::shake_hands() {
 }
 
 wire::Status ClientSession::authenticate(security::SaslClient& client) {
-  renew_at_.reset();
+  renew_at_ms_.reset();
   for (std::string message = client.first_message(); !message.empty();) {
     wire::SaslAuthenticateRequest request;
     request.auth_bytes = wire::Bytes::adopt(std::move(message));
-    const Clock::time_point sent_at = Clock::now();
+    const wire::DurationMs sent_at_ms = now_ms();
     const auto response = connection_.call<wire::SaslAuthenticateResponse>(request);
     if (!response.ok()) return response.error();
     if (response->error_code != wire::ErrorCode::kNone) {
@@ -125,27 +124,27 @@ wire::Status ClientSession::authenticate(security::SaslClient& client) {
     if (!next.ok()) return next.error();
     message = *std::move(next);
     if (response->session_lifetime_ms <= 0) continue;
-    const std::chrono::milliseconds lifetime(
-        std::min(response->session_lifetime_ms, kLifetimeMsMax));
-    ends_at_ = sent_at + lifetime;
-    renew_at_ = sent_at + lifetime * 4 / 5;
+    const wire::DurationMs lifetime_ms = std::min(response->session_lifetime_ms, kLifetimeMsMax);
+    ends_at_ms_ = sent_at_ms + lifetime_ms;
+    renew_at_ms_ = sent_at_ms + lifetime_ms * 4 / 5;
   }
   return {};
 }
 
 wire::Status ClientSession::renew_if_due() {
-  if (!renew_at_ || Clock::now() < *renew_at_) return {};
-  std::this_thread::sleep_until(renewable_at_);
+  if (!renew_at_ms_ || now_ms() < *renew_at_ms_) return {};
+  if (const wire::DurationMs early_ms = renewable_at_ms_ - now_ms(); early_ms > 0)
+    connection_.caller_.time().sleep(early_ms);
   const auto client = login_->begin(host_);
   if (!client.ok()) {
     // The token endpoint or the KDC may be back before the session ends.
-    const Clock::duration left = ends_at_ - Clock::now();
-    if (left < kRenewalPause) return client.error();
-    renew_at_ = ends_at_ - left / 2;
+    const wire::DurationMs left_ms = ends_at_ms_ - now_ms();
+    if (left_ms < kRenewalPauseMs) return client.error();
+    renew_at_ms_ = ends_at_ms_ - left_ms / 2;
     return {};
   }
   if (auto agreed = shake_hands(); !agreed.ok()) return agreed;
-  renewable_at_ = Clock::now() + kRenewalPause;
+  renewable_at_ms_ = now_ms() + kRenewalPauseMs;
   return authenticate(**client);
 }
 

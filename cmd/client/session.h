@@ -1,7 +1,6 @@
 // The SASL session of one connection of a client: the login, and the re-authentication before the session ends (KIP-368).
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -33,14 +32,14 @@ class ClientSession {
   wire::Status renew_if_due();
 
  private:
-  using Clock = std::chrono::steady_clock;
-
   // Tries the candidates that the broker offers.
   static wire::Result<std::unique_ptr<BrokerConnection>> negotiate(
       const Dial& dial, const std::string& host, const security::ClientSecurity& security);
   static ClientSession& attach(BrokerConnection& connection, const security::ClientLoginPtr& login,
                                const std::string& host);
 
+  // Not Caller::awake_ms(): a session also ages while the process is stopped.
+  wire::DurationMs now_ms() const { return connection_.caller_.time().monotonic_ms(); }
   wire::Status log_in();
   wire::Status shake_hands();
   wire::Status authenticate(security::SaslClient& client);
@@ -50,9 +49,9 @@ class ClientSession {
   const std::string host_;
   std::vector<std::string> offered_;  // the broker's mechanisms, after a handshake
   bool was_rejected_ = false;         // by the broker
-  std::optional<Clock::time_point> renew_at_;
-  Clock::time_point ends_at_;
-  Clock::time_point renewable_at_;
+  std::optional<wire::DurationMs> renew_at_ms_;
+  wire::DurationMs ends_at_ms_ = 0;
+  wire::DurationMs renewable_at_ms_ = 0;
 };
 
 }  // namespace client
