@@ -45,7 +45,10 @@ ImagePtr MetadataDelta::build(Provenance provenance) && {
   if (features_) next_->features_ = std::move(features_);
   if (cluster_) next_->cluster_ = std::move(cluster_);
   if (client_quotas_) next_->client_quotas_ = std::move(client_quotas_);
-  if (acls_) next_->acls_ = std::move(acls_);
+  if (acls_) {
+    next_->acls_ = std::move(acls_);
+    next_->acls_offset_ = provenance.last_offset;
+  }
   if (scram_) next_->scram_ = std::move(scram_);
   if (delegation_tokens_) next_->delegation_tokens_ = std::move(delegation_tokens_);
   touched_topics_.clear();

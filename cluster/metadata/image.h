@@ -43,6 +43,8 @@ class MetadataImage {
   const ProducerIdsImage& producer_ids() const { return producer_ids_; }
   const ClientQuotasImage& client_quotas() const { return *client_quotas_; }
   const AclsImage& acls() const { return *acls_; }
+  // The last offset of the image that last changed the ACLs; -1 if none has.
+  wire::Offset acls_offset() const { return acls_offset_; }
   const ScramImage& scram() const { return *scram_; }
   const DelegationTokensImage& delegation_tokens() const { return *delegation_tokens_; }
 
@@ -65,6 +67,7 @@ class MetadataImage {
   ProducerIdsImage producer_ids_;
   std::shared_ptr<const ClientQuotasImage> client_quotas_;
   std::shared_ptr<const AclsImage> acls_;
+  wire::Offset acls_offset_ = -1;
   std::shared_ptr<const ScramImage> scram_;
   std::shared_ptr<const DelegationTokensImage> delegation_tokens_;
 };

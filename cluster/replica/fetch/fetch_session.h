@@ -65,7 +65,7 @@ struct ReaderId {
   wire::NodeId replica_id = wire::kNoNode;  // negative: a consumer
   int64_t broker_epoch = -1;
   bool is_read_committed = false;
-  const void* acls = nullptr;  // by which a consumer was judged; only compared
+  wire::Offset acls_offset = -1;  // identifies the ACLs that authorized a consumer
 
   bool operator==(const ReaderId&) const = default;
 };

@@ -188,7 +188,7 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   session_.note_reader(
       is_follower ? ReaderId{limits_.replica_id, limits_.replica_epoch}
                   : ReaderId{.is_read_committed = limits_.isolation == Isolation::kReadCommitted,
-                             .acls = access_ ? &services_.image->acls() : nullptr});
+                             .acls_offset = access_ ? services_.image->acls_offset() : -1});
   if (charge_ == nullptr) return;
   // More could never be given: the client would ask for it again and again.
   max_bytes_ = std::min(max_bytes_, charge_->fetch_bytes_max());

@@ -57,6 +57,15 @@ TEST_F(LocalImageTest, BeginsAfterWhatIsCommitted) {
   EXPECT_EQ(read(committed)->acls().size(), 2U);
 }
 
+TEST_F(LocalImageTest, OnlyAChangeOfAclsMovesTheirOffset) {
+  write(acl(1));
+  const ImagePtr first = read(nothing_);
+  write(topic());
+  EXPECT_EQ(read(first)->acls_offset(), 0);
+  write(acl_removal(1));
+  EXPECT_EQ(read(first)->acls_offset(), 2);
+}
+
 TEST_F(LocalImageTest, TakesTheBootstrapRecordsOnlyForAnEmptyLog) {
   EXPECT_EQ(read(nothing_, {acl(1)})->acls().size(), 1U);
   write(topic());

@@ -260,7 +260,7 @@ TEST_F(IdleSession, CountsTheFetchesOfAConsumer) {
 TEST_F(IdleSession, LooksAgainWhenTheAclsChange) {
   fetch({});
   session_->set_idle(asked_.target);
-  fetch({.acls = this});
+  fetch({.acls_offset = 7});
   EXPECT_FALSE(is_idle());
 }
 
