@@ -7,13 +7,13 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "cluster/controller/decision.h"
 #include "cluster/controller/state.h"
 #include "cluster/metadata/security.h"
 #include "wire/api/create_acls.h"
 #include "wire/api/delete_acls.h"
 #include "wire/api/describe_acls.h"
+#include "wire/base/hash_map.h"
 
 namespace cluster::controller {
 
@@ -41,7 +41,7 @@ class AclListing {
   const metadata::AclsImage acls_;
   const wire::DescribeAclsRequest filter_;
   metadata::AclsImage::Iterator next_;
-  absl::flat_hash_map<Resource, size_t> positions_;  // in the response
+  wire::HashMap<Resource, size_t> positions_;  // in the response
   wire::DescribeAclsResponse response_;
 };
 

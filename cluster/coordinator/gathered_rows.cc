@@ -89,7 +89,7 @@ void GatheredRows::add(WriteBatch::Change change) {
 WriteBatch GatheredRows::waiting_batch() const {
   std::vector<const StringMap<Row>::value_type*> rows;
   rows.reserve(waiting_.size());
-  for (const auto& row : waiting_) rows.push_back(&row);
+  for (const auto& row : waiting_.in_any_order()) rows.push_back(&row);
   std::sort(rows.begin(), rows.end(), [](auto* a, auto* b) { return a->first < b->first; });
   WriteBatch batch;
   batch.reserve(rows.size());

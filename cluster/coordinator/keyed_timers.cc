@@ -19,7 +19,8 @@ void KeyedTimers::schedule(std::string_view name, wire::DurationMs delay_ms,
     return;
   }
   const auto added =
-      entries_.emplace(std::string(name), Entry{deadline_ms, 0, kNoTimer, std::move(action)}).first;
+      entries_.try_emplace(std::string(name), Entry{deadline_ms, 0, kNoTimer, std::move(action)})
+          .first;
   arm(added->first, added->second);
 }
 
@@ -27,7 +28,7 @@ void KeyedTimers::defer(std::string_view name, const char* work, wire::Callback<
   cancel(name);
   const wire::DurationMs now_ms = clock_.monotonic_ms();
   const TimerId timer = timers_.defer(work, [this, name = std::string(name)] { on_timer(name); });
-  entries_.emplace(std::string(name), Entry{now_ms, now_ms, timer, std::move(slice)});
+  entries_.try_emplace(std::string(name), Entry{now_ms, now_ms, timer, std::move(slice)});
 }
 
 void KeyedTimers::arm(const std::string& name, Entry& entry) {

@@ -50,7 +50,7 @@ class KeyedTimers {
 
   const wire::Clock& clock_;
   Timers& timers_;
-  StringMap<Entry> entries_;
+  IterableStringMap<Entry> entries_;
 };
 
 }  // namespace cluster::coordinator

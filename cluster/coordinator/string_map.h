@@ -6,7 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "absl/container/flat_hash_map.h"
+#include "wire/base/hash_map.h"
+#include "wire/base/iterable_map.h"
 
 namespace cluster::coordinator {
 
@@ -16,6 +17,9 @@ struct StringHash {
 };
 
 template <typename Value>
-using StringMap = absl::flat_hash_map<std::string, Value, StringHash, std::equal_to<>>;
+using StringMap = wire::HashMap<std::string, Value, StringHash, std::equal_to<>>;
+
+template <typename Value>
+using IterableStringMap = wire::IterableMap<std::string, Value, StringHash>;
 
 }  // namespace cluster::coordinator

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "cluster/coordinator/partition_hash.h"
 #include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_records.h"
 #include "cluster/groups/group_shard.h"
+#include "wire/base/iterable_map.h"
 #include "wire/base/log.h"
 #include "wire/base/utf8.h"
 
@@ -207,7 +209,7 @@ void GroupCoordinator::delete_groups(wire::DeleteGroupsRequest request, const Re
     wire::DeleteGroupsResponse response;
   };
   const auto gathered = std::make_shared<Gathered>(std::move(reply));
-  std::map<GroupShard*, std::vector<std::string>> by_shard;
+  wire::IterableMap<GroupShard*, std::vector<std::string>> by_shard;
   const auto add_step = [&](std::vector<std::string> group_ids) {
     const Backlog::Micros cost = group_ids.size() * kGroupDeletionMicros;
     deletions_.add(cost, [this, gathered, group_ids = std::move(group_ids)] {

@@ -12,7 +12,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -165,7 +164,7 @@ class GroupCoordinator final : public coordinator::Leadership<GroupShard> {
   void list_slice(const std::shared_ptr<Listing>& listing);
   void end_listings();
 
-  std::set<std::shared_ptr<Listing>> listings_;  // those that wait for a slice
+  std::vector<std::shared_ptr<Listing>> listings_;  // those that wait for a slice
   GroupOptions options_;
   GroupPorts ports_;
   Backlog deletions_{ports_.timers, "deleting groups"};

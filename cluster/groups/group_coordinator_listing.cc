@@ -39,7 +39,7 @@ void GroupCoordinator::list_groups(wire::ListGroupsRequest request,
 }
 
 void GroupCoordinator::list_slice(const std::shared_ptr<Listing>& listing) {
-  listings_.erase(listing);
+  std::erase(listings_, listing);
   int budget = kLookupsPerSlice;
   while (!listing->partitions.empty()) {
     GroupShard* const shard = find_shard(listing->partitions.back());
@@ -57,7 +57,7 @@ void GroupCoordinator::list_slice(const std::shared_ptr<Listing>& listing) {
       break;
     }
     if (!is_done) {
-      listings_.insert(listing);
+      listings_.push_back(listing);
       listing->timer =
           ports_.timers.defer("listing groups", [this, listing] { list_slice(listing); });
       return;

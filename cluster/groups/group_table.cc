@@ -93,7 +93,7 @@ Group* GroupTable::find(std::string_view group_id) {
 
 Group& GroupTable::add(std::unique_ptr<Group> group) {
   Group& added = *group;
-  const bool is_new = groups_.emplace(added.group_id(), std::move(group)).second;
+  const bool is_new = groups_.try_emplace(added.group_id(), std::move(group)).second;
   CHECK(is_new);
   return added;
 }

@@ -104,8 +104,9 @@ class GroupTable {
   coordinator::PartitionRuntime& runtime_;
   const coordinator::MaterializedState& state_;
   std::array<std::unique_ptr<GroupProtocol>, kGroupTypeCount> protocols_;
-  coordinator::StringMap<std::unique_ptr<Group>> groups_;
-  coordinator::StringMap<wire::Offset> unwritten_;  // group -> what was written when it was made
+  coordinator::IterableStringMap<std::unique_ptr<Group>> groups_;
+  coordinator::IterableStringMap<wire::Offset>
+      unwritten_;  // group -> what was written when it was made
   bool is_reloading_ = false;
 };
 

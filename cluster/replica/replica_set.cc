@@ -250,7 +250,7 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
       is_new ? open_partition(replicas, index, wanted, image) : found->second;
   if (!partition) return;
   if (is_new) {
-    replicas.partitions.emplace(index, partition);
+    replicas.partitions.try_emplace(index, partition);
     replicas.unlocated.erase(index);
   }
   if (!strays_checked_) {
@@ -383,8 +383,12 @@ void ReplicaSet::delete_topic(const wire::Uuid& id) {
   const auto found = by_id_.find(id);
   if (found == by_id_.end()) return;
   TopicReplicas& replicas = *found->second;
-  while (!replicas.partitions.empty()) {
-    const wire::PartitionIndex index = replicas.partitions.begin()->first;
+  std::vector<wire::PartitionIndex> indexes;
+  indexes.reserve(replicas.partitions.size());
+  for (const auto& [index, partition] : replicas.partitions) indexes.push_back(index);
+  for (const wire::PartitionIndex index : indexes) {
+    // Closing a partition runs callbacks, which may close others.
+    if (!replicas.partitions.contains(index)) continue;
     close_partition(replicas, index, ErrorCode::kUnknownTopicOrPartition);
     log_changes_.add(kRemovalMicros, [this, name = storage::TopicPartition{replicas.name, index}] {
       remove_log(name);
@@ -433,7 +437,7 @@ void ReplicaSet::remove_log(const storage::TopicPartition& name) {
 void ReplicaSet::add_config_changes(const metadata::ImageChanges& changes) {
   using Type = metadata::ConfigResourceType;
   if (std::ranges::count(changes.configs, Type::kBroker, &metadata::ConfigResource::type) > 0) {
-    for (const auto& [name, replicas] : by_name_)
+    for (const auto& [id, replicas] : by_id_)
       add_topic_step(changes_, *replicas, &ReplicaSet::refresh_options);
     return;
   }

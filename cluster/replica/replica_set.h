@@ -18,8 +18,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
-#include "absl/container/flat_hash_set.h"
 #include "cluster/backlog.h"
 #include "cluster/coordinator/leadership_listener.h"
 #include "cluster/metadata/image.h"
@@ -30,6 +28,8 @@
 #include "cluster/replica/produce/gathered_appends.h"
 #include "cluster/replica/unproven_logs.h"
 #include "storage/manager/log_directories.h"
+#include "wire/base/hash_map.h"
+#include "wire/base/iterable_map.h"
 
 namespace cluster::replica {
 
@@ -128,9 +128,9 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   struct TopicReplicas {
     std::string name;
     wire::Uuid id;
-    absl::flat_hash_map<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
+    wire::IterableMap<wire::PartitionIndex, std::shared_ptr<Partition>> partitions;
     // Not opened yet.  The first image has no directory for them, or one that has lost their log.
-    absl::flat_hash_set<wire::PartitionIndex> unlocated = {};
+    wire::HashSet<wire::PartitionIndex> unlocated = {};
     Traffic former_traffic = {};  // of the partitions that have left
   };
 
@@ -233,8 +233,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   Backlog in_sync_checks_;
   // Of two or three topics: quicker asked one by one than by a hash.
   std::vector<std::pair<std::string, LeadershipListener*>> listeners_;
-  absl::flat_hash_map<wire::Uuid, std::unique_ptr<TopicReplicas>, std::hash<wire::Uuid>> by_id_;
-  absl::flat_hash_map<std::string, TopicReplicas*> by_name_;
+  wire::IterableMap<wire::Uuid, std::unique_ptr<TopicReplicas>, std::hash<wire::Uuid>> by_id_;
+  wire::HashMap<std::string, TopicReplicas*> by_name_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

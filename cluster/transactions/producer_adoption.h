@@ -8,11 +8,9 @@
 #include <optional>
 #include <string>
 
-#include <absl/container/flat_hash_map.h>
-#include <absl/container/flat_hash_set.h>
-
 #include "cluster/transactions/transaction.h"
 #include "cluster/transactions/transaction_options.h"
+#include "wire/base/hash_map.h"
 
 namespace cluster::transactions {
 
@@ -47,8 +45,8 @@ class ProducerAdoption {
   bool is_on() const { return options_.adopts_producers && expired_.size() < kExpiredMax; }
 
   const TransactionOptions& options_;
-  absl::flat_hash_set<std::string> unfinished_;  // still in the transaction of their adoption
-  absl::flat_hash_map<std::string, Expired> expired_;
+  wire::HashSet<std::string> unfinished_;  // still in the transaction of their adoption
+  wire::HashMap<std::string, Expired> expired_;
 };
 
 }  // namespace cluster::transactions

@@ -48,13 +48,13 @@ void TransactionMarkers::send(wire::PartitionIndex coordinator_partition, Transa
                               wire::Callback<void(const TopicPartition&)> settled) {
   if (partitions.empty()) return;
   const JobId job = ++last_job_;
-  jobs_.emplace(
+  jobs_.try_emplace(
       job, Job{coordinator_partition, std::move(marker), partitions.size(), std::move(settled)});
   route(job, {partitions.begin(), partitions.end()});
 }
 
 void TransactionMarkers::forget(wire::PartitionIndex coordinator_partition) {
-  absl::erase_if(jobs_, [&](const auto& entry) {
+  jobs_.erase_if([&](const auto& entry) {
     return entry.second.coordinator_partition == coordinator_partition;
   });
 }
@@ -225,7 +225,7 @@ void TransactionMarkers::settle(JobId id, const TopicPartition& partition) {
   // Out of the table first: the receiver may send the next one, or forget this.
   if (--found->second.unsettled == 0) {
     auto last = jobs_.extract(found);
-    return last.mapped().settled(partition);
+    return last.settled(partition);
   }
   // Its receiver may forget the job while it runs, so it runs from here.
   auto settled = std::move(found->second.settled);

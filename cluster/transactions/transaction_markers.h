@@ -20,12 +20,12 @@
 #include <string>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "cluster/timers.h"
 #include "cluster/transactions/cluster_view.h"
 #include "cluster/transport.h"
 #include "wire/api/write_txn_markers.h"
 #include "wire/base/callback.h"
+#include "wire/base/iterable_map.h"
 #include "wire/base/types.h"
 
 namespace cluster::transactions {
@@ -102,7 +102,7 @@ class TransactionMarkers {
   void settle_later(JobId job, const TopicPartition& partition);
 
   Ports ports_;
-  absl::flat_hash_map<JobId, Job> jobs_;
+  wire::IterableMap<JobId, Job> jobs_;
   JobId last_job_ = 0;
   std::map<wire::NodeId, Broker> brokers_;
   std::vector<Entry> waiting_;

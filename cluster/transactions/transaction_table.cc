@@ -1,5 +1,6 @@
 #include "cluster/transactions/transaction_table.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "cluster/transactions/transaction_records.h"
@@ -67,8 +68,10 @@ size_t TransactionTable::view_next(
     absl::FunctionRef<void(const std::string&, const TransactionMetadata&)> show) const {
   if (!cursor.after) {
     cursor.shown_without_row = without_row_;
-    for (const std::string& id : without_row_)
-      show(id, transactions_.find(id)->second->committed());
+    const auto& unsorted = without_row_.in_any_order();
+    std::vector<std::string> ids(unsorted.begin(), unsorted.end());
+    std::sort(ids.begin(), ids.end());
+    for (const std::string& id : ids) show(id, transactions_.find(id)->second->committed());
   }
   const std::vector<Row> rows = rows_behind(cursor.after, limit);
   for (const Row& row : rows) {

@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_set.h"
 #include "absl/functional/function_ref.h"
 #include "cluster/coordinator/materialized_state.h"
 #include "cluster/coordinator/string_map.h"
 #include "cluster/transactions/transaction.h"
 #include "wire/base/callback.h"
+#include "wire/base/hash_map.h"
 
 namespace cluster::transactions {
 
@@ -40,7 +40,7 @@ class TransactionTable {
   // that exists during the whole walk is shown once.
   struct Cursor {
     std::optional<std::string> after;
-    absl::flat_hash_set<std::string> shown_without_row;
+    wire::HashSet<std::string> shown_without_row;
   };
   size_t view_next(
       Cursor& cursor, size_t limit,
@@ -54,14 +54,14 @@ class TransactionTable {
 
   // Keeps ongoing() right; to be called when the state of a transaction has changed.
   void note_state(const Transaction& transaction);
-  const absl::flat_hash_set<std::string>& ongoing() const { return ongoing_; }
+  const wire::HashSet<std::string>& ongoing() const { return ongoing_; }
 
  private:
   const coordinator::MaterializedState& state_;
   wire::Callback<void(Transaction&)> on_restored_;
   coordinator::StringMap<std::unique_ptr<Transaction>> transactions_;
-  absl::flat_hash_set<std::string> ongoing_;
-  absl::flat_hash_set<std::string> without_row_;  // created, and not changed since
+  wire::HashSet<std::string> ongoing_;
+  wire::HashSet<std::string> without_row_;  // created, and not changed since
 };
 
 }  // namespace cluster::transactions

@@ -1,5 +1,6 @@
 #include "cluster/transactions/transaction_upkeep.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "cluster/transactions/transaction_records.h"
@@ -59,13 +60,14 @@ void TransactionUpkeep::expire_now() {
 
 void TransactionUpkeep::abort_late() {
   std::vector<std::string> late;
-  for (const std::string& id : parts_.transactions.ongoing()) {
+  for (const std::string& id : parts_.transactions.ongoing().in_any_order()) {
     const Transaction* transaction = parts_.transactions.find_in_use(id);
     if (transaction == nullptr || transaction->pending() || transaction->is_two_phase()) continue;
     const TransactionMetadata& metadata = transaction->committed();
     const wire::TimestampMs now = parts_.clock.expiry_now_ms(metadata.timeout_ms);
     if (metadata.start_ms + metadata.timeout_ms < now) late.push_back(id);
   }
+  std::sort(late.begin(), late.end());
   for (const std::string& id : late) abort_timed_out_(id);
 }
 

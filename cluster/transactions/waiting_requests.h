@@ -53,7 +53,7 @@ class WaitingRequests {
   const wire::Clock& clock_;
   Timers& timers_;
   uint64_t last_number_ = 0;
-  coordinator::StringMap<std::deque<Waiter>> waiting_;  // none of them empty
+  coordinator::IterableStringMap<std::deque<Waiter>> waiting_;  // none of them empty
 };
 
 }  // namespace cluster::transactions

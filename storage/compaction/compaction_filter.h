@@ -15,11 +15,11 @@
 #include <optional>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "storage/compaction/compaction_transactions.h"
 #include "storage/compaction/offset_map.h"
 #include "wire/base/bytes.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 #include "wire/records/message_set.h"
@@ -35,7 +35,7 @@ struct LastRecord {
   // Of the batch that is its last if an election takes away what is not committed.
   wire::Offset committed_offset = wire::kNoOffset;
 };
-using LastRecords = absl::flat_hash_map<wire::ProducerId, LastRecord>;
+using LastRecords = wire::HashMap<wire::ProducerId, LastRecord>;
 
 struct RetentionLimits {
   wire::TimestampMs now_ms = 0;

@@ -119,7 +119,7 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
     if (*complete) break;
   }
   const wire::Offset committed_end = std::max(log.noted_high_watermark(), what.upper_bound_offset);
-  for (const auto& [id, state] : log.producers().all()) {
+  for (const auto& [id, state] : log.producers().all().in_any_order()) {
     plan.last_records[id] = {
         .data_offset = state.has_batches() ? state.last_batch().last_offset : wire::kNoOffset,
         .epoch = state.epoch};

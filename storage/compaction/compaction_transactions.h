@@ -10,9 +10,8 @@
 #include <span>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
-#include "absl/container/flat_hash_set.h"
 #include "storage/segment/transaction_index.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/types.h"
 #include "wire/records/record_batch.h"
 
@@ -47,9 +46,9 @@ class CompactionTransactions {
 
   std::priority_queue<AbortedTransaction, std::vector<AbortedTransaction>, LaterFirstOffset>
       upcoming_;
-  absl::flat_hash_map<wire::ProducerId, Ongoing> aborted_;
+  wire::HashMap<wire::ProducerId, Ongoing> aborted_;
   // Producers whose batches were seen in a transaction that was, or will be, committed.
-  absl::flat_hash_set<wire::ProducerId> committed_;
+  wire::HashSet<wire::ProducerId> committed_;
   std::vector<AbortedTransaction> retained_;
 };
 

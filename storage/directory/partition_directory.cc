@@ -42,8 +42,9 @@ bool is_misplaced_state(std::string_view name) {
 
 std::string renamed_partition_directory(const TopicPartition& name, std::string_view suffix,
                                         wire::Random& random) {
-  const std::string tail =
-      fmt::format("-{}.{:016x}{:016x}{}", name.partition, random.next(), random.next(), suffix);
+  const uint64_t high = random.next();
+  const uint64_t low = random.next();
+  const std::string tail = fmt::format("-{}.{:016x}{:016x}{}", name.partition, high, low, suffix);
   return name.topic.substr(0, kLongestName - tail.size()) + tail;
 }
 

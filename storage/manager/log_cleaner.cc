@@ -100,7 +100,7 @@ CleanerStats LogCleaner::stats() const {
     if (run->lacks_room_since_ms && !postponed_until_ms_.contains(log)) ++stats.postponed;
   }
   for (const auto& directory : directories_.all()) stats.uncleanable.try_emplace(directory->path());
-  for (const Log* log : uncleanable_) {
+  for (const Log* log : uncleanable_.in_any_order()) {
     CleanerStats::Uncleanable& of_directory = stats.uncleanable[log->directory().path()];
     ++of_directory.logs;
     of_directory.dirty_bytes += uncompacted_bytes(*log);
@@ -112,8 +112,7 @@ void LogCleaner::look() {
   if (stopped_) return;
   options_ = ports_.options();
   looked_ms_ = services_.clock.monotonic_ms();
-  absl::erase_if(postponed_until_ms_,
-                 [this](const auto& each) { return each.second <= looked_ms_; });
+  postponed_until_ms_.erase_if([this](const auto& each) { return each.second <= looked_ms_; });
   const bool has_idle_thread = static_cast<int>(running_.size()) < options_.threads;
   if (has_idle_thread) backlog_ = {};
   std::vector<std::pair<double, Log*>> found;

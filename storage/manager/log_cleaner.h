@@ -16,8 +16,6 @@
 #include <optional>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
-#include "absl/container/flat_hash_set.h"
 #include "storage/compaction/cleaner_options.h"
 #include "storage/compaction/cleaner_stats.h"
 #include "storage/compaction/compaction.h"
@@ -25,6 +23,8 @@
 #include "storage/disk_executor.h"
 #include "storage/log/log.h"
 #include "wire/base/callback.h"
+#include "wire/base/hash_map.h"
+#include "wire/base/iterable_map.h"
 #include "wire/base/types.h"
 
 namespace storage {
@@ -98,12 +98,12 @@ class LogCleaner {
   LogDirectories& directories_;
   const Ports ports_;
   CleanerOptions options_;
-  absl::flat_hash_map<const Log*, std::shared_ptr<Run>> running_;
-  absl::flat_hash_set<const Log*> uncleanable_;
-  absl::flat_hash_map<const Log*, wire::DurationMs> postponed_until_ms_;  // for room or a repair
-  absl::flat_hash_map<const LogDirectory*, size_t> reading_;  // logs that wait for their files
-  std::vector<Log*> candidates_;                              // the dirtiest last
-  wire::DurationMs looked_ms_ = 0;                            // monotonic
+  wire::IterableMap<const Log*, std::shared_ptr<Run>> running_;
+  wire::HashSet<const Log*> uncleanable_;
+  wire::HashMap<const Log*, wire::DurationMs> postponed_until_ms_;  // for room or a repair
+  wire::HashMap<const LogDirectory*, size_t> reading_;  // logs that wait for their files
+  std::vector<Log*> candidates_;                        // the dirtiest last
+  wire::DurationMs looked_ms_ = 0;                      // monotonic
   double paid_until_ms_ = 0;  // on the monotonic clock: the throttle's debt
   CleanerStats::Work total_;
   std::deque<CleanerStats::Work> recent_;  // at most log.cleaner.threads

@@ -11,6 +11,7 @@
 #include "storage/directory/partition_directory.h"
 #include "storage/directory/synced_mark.h"
 #include "storage/manager/log_directories_state.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
@@ -268,7 +269,7 @@ wire::Status LogDirectories::check_name_is_free(const LogDirectory& directory,
 }
 
 LogDirectory* LogDirectories::emptiest(const TopicPartition& name) const {
-  absl::flat_hash_map<const LogDirectory*, size_t> counts;
+  wire::HashMap<const LogDirectory*, size_t> counts;
   for (const auto& [each, log] : logs_) ++counts[&log->directory()];
   const auto rank = [&counts](const LogDirectory* each) {
     return std::pair(each->health() != Health::kWorking, counts[each]);
@@ -400,9 +401,9 @@ wire::Status LogDirectories::remove(const TopicPartition& name) {
   if (!found) {
     return wire::Error{ErrorCode::kUnknownTopicOrPartition, name.to_string() + " has no log here"};
   }
-  const bool is_online = found.mapped()->directory().online();
-  const wire::DurationMs delay_ms = found.mapped()->options().file_delete_delay_ms;
-  const wire::Status deleted = delete_log(std::move(found.mapped()), delay_ms);
+  const bool is_online = (*found)->directory().online();
+  const wire::DurationMs delay_ms = (*found)->options().file_delete_delay_ms;
+  const wire::Status deleted = delete_log(std::move(*found), delay_ms);
   return is_online ? deleted : wire::Status();
 }
 

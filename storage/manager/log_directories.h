@@ -26,7 +26,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "storage/directory/checkpoints.h"
 #include "storage/directory/log_directory.h"
 #include "storage/directory/meta_properties.h"
@@ -35,6 +34,7 @@
 #include "storage/side_by_side.h"
 #include "storage/sync/sync_queue.h"
 #include "storage/topic_partition.h"
+#include "wire/base/iterable_map.h"
 
 namespace storage {
 
@@ -269,7 +269,7 @@ class LogDirectories {
   std::vector<std::unique_ptr<State>> states_;  // one for each of directories_
   std::unique_ptr<SyncQueue> sync_queue_;
   std::unique_ptr<LogCleaner> cleaner_;
-  absl::flat_hash_map<TopicPartition, std::unique_ptr<Log>> logs_;
+  wire::IterableMap<TopicPartition, std::unique_ptr<Log>> logs_;
   std::map<TopicPartition, Future> futures_;
   std::map<TopicPartition, std::vector<FoundLog>> found_;  // no vector is empty
   std::map<TopicPartition, std::shared_ptr<Promotion>> promotions_;

@@ -81,7 +81,7 @@ wire::Result<Log*> LogDirectories::open_log(const Assignment& assignment,
 
 std::vector<LogDirectories::FoundLog> LogDirectories::take_all(const TopicPartition& name) {
   std::vector<FoundLog> all;
-  if (auto log = logs_.extract(name)) all.push_back({.log = std::move(log.mapped())});
+  if (auto log = logs_.extract(name)) all.push_back({.log = std::move(*log)});
   if (auto future = futures_.extract(name)) {
     all.push_back({.log = std::move(future.mapped().log),
                    .is_future = true,

@@ -14,6 +14,7 @@
 #include "storage/manager/log_directories_state.h"
 #include "storage/manager/move_marker.h"
 #include "storage/sync/journal_replay.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/log.h"
 
 namespace storage {
@@ -72,7 +73,7 @@ class LogDirectories::Loading {
   size_t opened_ = 0;                   // of found_
   std::set<TopicPartition> names_;      // of the logs in the directory that is being read
   std::set<TopicPartition> all_names_;  // in any directory
-  std::map<const State*, std::set<TopicPartition>> renamed_;  // deleted, stray and future logs
+  wire::HashMap<const State*, std::set<TopicPartition>> renamed_;  // deleted, stray and future logs
   std::vector<Log*> recovered_;  // those that hold files open for their first sync
 };
 

@@ -23,7 +23,7 @@ constexpr size_t kBodyAt = 6;
 wire::Bytes encode_producer_snapshot(const ProducerStates& states) {
   std::vector<wire::ProducerId> ids;
   ids.reserve(states.size());
-  for (const auto& [id, state] : states.all()) ids.push_back(id);
+  for (const auto& [id, state] : states.all().in_any_order()) ids.push_back(id);
   std::sort(ids.begin(), ids.end());
 
   const size_t size = kSnapshotHeaderSize + ids.size() * kSnapshotEntrySize;

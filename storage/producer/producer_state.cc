@@ -292,7 +292,7 @@ void ProducerStates::load(wire::ProducerId producer_id, const ProducerState& sta
 }
 
 void ProducerStates::remove_expired(wire::TimestampMs now_ms, wire::DurationMs expiration_ms) {
-  absl::erase_if(producers_, [&](const auto& entry) {
+  producers_.erase_if([&](const auto& entry) {
     return entry.second.open_transaction_offset == wire::kNoOffset &&
            wire::elapsed_ms(entry.second.last_timestamp, now_ms) >= expiration_ms;
   });

@@ -11,9 +11,9 @@
 #include <span>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "storage/producer/append_rules.h"
 #include "storage/producer/transaction_verification.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 #include "wire/records/record_batch.h"
@@ -133,13 +133,13 @@ class ProducerStates {
 
   size_t size() const { return producers_.size(); }
   bool empty() const { return producers_.empty(); }
-  const absl::flat_hash_map<wire::ProducerId, ProducerState>& all() const { return producers_; }
+  const wire::HashMap<wire::ProducerId, ProducerState>& all() const { return producers_; }
 
  private:
   wire::Status check_verified(const wire::RecordBatchView& batch, const AppendRules& rules,
                               bool verify_transactions) const;
 
-  absl::flat_hash_map<wire::ProducerId, ProducerState> producers_;
+  wire::HashMap<wire::ProducerId, ProducerState> producers_;
   TransactionVerifications verifications_;
   std::map<wire::Offset, wire::ProducerId> open_;  // by first offset
   std::map<wire::Offset, CompletedTransaction>

@@ -40,8 +40,8 @@ void TransactionVerifications::end(wire::ProducerId producer_id, bool by_marker,
 
 void TransactionVerifications::remove_expired(wire::TimestampMs now_ms,
                                               wire::DurationMs expiration_ms) {
-  absl::erase_if(
-      entries_, [&](const auto& entry) { return now_ms - entry.second.since_ms >= expiration_ms; });
+  entries_.erase_if(
+      [&](const auto& entry) { return now_ms - entry.second.since_ms >= expiration_ms; });
 }
 
 }  // namespace storage

@@ -8,8 +8,8 @@
 
 #include <cstdint>
 
-#include "absl/container/flat_hash_map.h"
 #include "storage/producer/append_rules.h"
+#include "wire/base/hash_map.h"
 #include "wire/base/types.h"
 
 namespace storage {
@@ -42,7 +42,7 @@ class TransactionVerifications {
   void clear() { entries_.clear(); }
 
  private:
-  absl::flat_hash_map<wire::ProducerId, TransactionVerification> entries_;
+  wire::HashMap<wire::ProducerId, TransactionVerification> entries_;
   VerificationGuard last_guard_ = kNoGuard;
 };
 

@@ -84,8 +84,9 @@ bool Journal::make_room(size_t entry_bytes) {
 }
 
 bool Journal::is_free(const Block& block) {
-  return std::ranges::all_of(
-      block.ends, [](const auto& each) { return is_in_segments(*each.first, each.second); });
+  return std::ranges::all_of(block.ends.in_any_order(), [](const auto& each) {
+    return is_in_segments(*each.first, each.second);
+  });
 }
 
 // A block that is used again is written in place, so its syncs need no commit of the file system.
@@ -186,7 +187,7 @@ std::vector<Log*> Journal::take_overdue_logs() {
   std::vector<Log*> logs;
   for (size_t i = 0; i + blocks_max() / 2 < blocks_.size(); ++i) {
     if (std::exchange(blocks_[i].was_overdue, true)) continue;
-    for (const auto& [log, end] : blocks_[i].ends) {
+    for (const auto& [log, end] : blocks_[i].ends.in_any_order()) {
       if (!is_in_segments(*log, end)) logs.push_back(log);
     }
   }

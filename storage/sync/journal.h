@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "storage/log/log.h"
 #include "storage/log/sync_work.h"
+#include "wire/base/hash_map.h"
 
 namespace storage {
 
@@ -61,7 +61,7 @@ class Journal {
   // Its part of the file is free when the segments of each log are synced up to that offset.
   struct Block {
     size_t index = 0;
-    absl::flat_hash_map<Log*, wire::Offset> ends = {};
+    wire::HashMap<Log*, wire::Offset> ends = {};
     bool was_overdue = false;
   };
   struct Added {

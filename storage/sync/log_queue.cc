@@ -4,11 +4,14 @@ namespace storage {
 
 void LogQueue::add(Log& log) {
   // A log that is always removed before its turn leaves its name here each time.
-  if (order_.size() > 2 * members_.size()) {
-    absl::flat_hash_set<Log*> unseen = members_;
-    std::erase_if(order_, [&](Log* each) { return unseen.erase(each) == 0; });
-  }
-  if (members_.insert(&log).second) order_.push_back(&log);
+  if (order_.size() > 2 * members_.size())
+    std::erase_if(order_, [this](const Arrival& each) { return !is_current(each); });
+  if (members_.try_emplace(&log, arrivals_).second) order_.push_back({&log, arrivals_++});
+}
+
+bool LogQueue::is_current(const Arrival& arrival) const {
+  const auto member = members_.find(arrival.log);
+  return member != members_.end() && member->second == arrival.number;
 }
 
 std::vector<Log*> LogQueue::next(size_t limit, absl::FunctionRef<bool(Log&)> is_ready) {
@@ -16,9 +19,9 @@ std::vector<Log*> LogQueue::next(size_t limit, absl::FunctionRef<bool(Log&)> is_
   auto kept = order_.begin();
   auto each = kept;
   for (; each != order_.end() && ready.size() < limit; ++each) {
-    if (!members_.contains(*each)) continue;
-    if (is_ready(**each)) {
-      ready.push_back(*each);
+    if (!is_current(*each)) continue;
+    if (is_ready(*each->log)) {
+      ready.push_back(each->log);
     } else {
       *kept++ = *each;
     }

@@ -2,11 +2,12 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
-#include "absl/container/flat_hash_set.h"
 #include "absl/functional/function_ref.h"
 #include "storage/log/log.h"
+#include "wire/base/hash_map.h"
 
 namespace storage {
 
@@ -24,8 +25,17 @@ class LogQueue {
   std::vector<Log*> next(size_t limit, absl::FunctionRef<bool(Log&)> is_ready);
 
  private:
-  absl::flat_hash_set<Log*> members_;
-  std::vector<Log*> order_;  // may name logs that have been removed since
+  // A new log may get the address of a deleted one. The number keeps it from getting its place, too.
+  struct Arrival {
+    Log* log = nullptr;
+    uint64_t number = 0;
+  };
+
+  bool is_current(const Arrival& arrival) const;
+
+  uint64_t arrivals_ = 0;
+  wire::HashMap<Log*, uint64_t> members_;  // with the number of their arrival
+  std::vector<Arrival> order_;             // may name logs that have been removed since
 };
 
 }  // namespace storage

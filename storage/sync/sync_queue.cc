@@ -6,9 +6,9 @@
 #include <iterator>
 #include <string>
 
-#include "absl/container/flat_hash_set.h"
 #include "storage/sync/journal.h"
 #include "storage/sync/log_queue.h"
+#include "wire/base/hash_map.h"
 
 namespace storage {
 
@@ -128,9 +128,9 @@ class SyncQueue::Lane {
   std::array<LogQueue*, 2> idle_queues_ = {&overdue_, &checkpoints_};  // they take turns
   // Of checkpoints_: those that go with the log's next sync, although that takes several times as
   // long then.  Somebody waits for them, or the log was busy at its turn.
-  absl::flat_hash_set<Log*> urgent_checkpoints_;
+  wire::HashSet<Log*> urgent_checkpoints_;
   int yielding_jobs_left_ = 0;
-  absl::flat_hash_set<const Log*> held_;
+  wire::HashSet<const Log*> held_;
   std::vector<std::shared_ptr<Job>> jobs_;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -89,7 +89,7 @@ void ReplicaFetchers::resize(int32_t fetchers) {
   wire::log::info("num.replica.fetchers changes from {} to {}", options_.fetchers, fetchers);
   options_.fetchers = fetchers;
   std::vector<std::pair<std::shared_ptr<Partition>, wire::NodeId>> followed;
-  for (const auto& [key, following] : following_) {
+  for (const auto& [key, following] : following_.in_any_order()) {
     if (auto partition = following.partition.lock())
       followed.emplace_back(std::move(partition), following.slot.first);
   }

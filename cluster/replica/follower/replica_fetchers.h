@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "cluster/replica/follower/damage_repairs.h"
 #include "cluster/replica/follower/replica_fetcher.h"
 #include "cluster/replica/follower/tail_fetcher.h"
+#include "wire/base/hash_map.h"
 
 namespace cluster::replica {
 
@@ -64,7 +64,7 @@ class ReplicaFetchers {
   ReplicaFetchOptions options_;
   std::map<Slot, Fetchers> fetchers_;
   std::map<wire::NodeId, TailFetcher> tails_;
-  absl::flat_hash_map<const Partition*, Following> following_;
+  wire::HashMap<const Partition*, Following> following_;
   DamageRepairs repairs_{ports_, options_};
 };
 

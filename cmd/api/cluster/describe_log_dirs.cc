@@ -14,6 +14,7 @@
 #include "cmd/api/cluster/handlers.h"
 #include "cmd/api/description.h"
 #include "storage/manager/log_directories.h"
+#include "wire/base/hash_map.h"
 
 namespace api {
 namespace {
@@ -53,7 +54,7 @@ class LogSizes {
   DescribeLogDirsResponse::DescribeLogDirsPartition& add_log(const storage::Log& log);
 
   const Services& services_;
-  std::map<const storage::LogDirectory*, Topics> directories_;
+  wire::HashMap<const storage::LogDirectory*, Topics> directories_;
 };
 
 DescribeLogDirsResponse::DescribeLogDirsPartition& LogSizes::add_log(const storage::Log& log) {

@@ -12,8 +12,8 @@
 #include <list>
 #include <utility>
 
-#include "absl/container/flat_hash_map.h"
 #include "wire/base/callback.h"
+#include "wire/base/iterable_map.h"
 
 namespace api {
 
@@ -51,7 +51,7 @@ class AppendOrder {
     bool is_held = false;
     bool is_starting = false;
   };
-  absl::flat_hash_map<ConnectionId, Connection> held_;
+  wire::IterableMap<ConnectionId, Connection> held_;
 };
 
 }  // namespace api

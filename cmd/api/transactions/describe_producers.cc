@@ -25,7 +25,7 @@ void describe(const cluster::replica::Partition& partition, PartitionResponse& d
     described.error_code = partition.check_epoch(wire::kNoEpoch);
     return;
   }
-  for (const auto& [id, state] : partition.log()->producers().all()) {
+  for (const auto& [id, state] : partition.log()->producers().all().in_any_order()) {
     auto& producer = described.active_producers.emplace_back();
     producer.producer_id = id;
     producer.producer_epoch = state.epoch;

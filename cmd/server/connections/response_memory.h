@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <span>
 
-#include "absl/container/flat_hash_map.h"
 #include "wire/base/bytes.h"
+#include "wire/base/hash_map.h"
 
 namespace server {
 
@@ -28,7 +28,7 @@ class ResponseMemory {
     uint32_t responses = 0;
     size_t bytes = 0;
   };
-  absl::flat_hash_map<const void*, Held> held_;
+  wire::HashMap<const void*, Held> held_;
   size_t bytes_ = 0;
 };
 

@@ -31,10 +31,10 @@ void PeerShard::tell_first_shard(wire::Callback<void()> task) {
 
 void PeerShard::send(Route route, cluster::PeerRequest request, wire::DurationMs timeout_ms,
                      PeerChannel::Done done) {
-  pending_.emplace(++last_id_, std::move(done));
+  pending_.try_emplace(++last_id_, std::move(done));
   auto respond = [this, id = last_id_](wire::Result<cluster::PeerResponse> result) {
     tell_first_shard([this, id, result = std::move(result)]() mutable {
-      pending_.extract(id).mapped()(std::move(result));
+      pending_.extract(pending_.find(id))(std::move(result));
     });
   };
   thread_->shard().post([this, route = std::move(route), request = std::move(request), timeout_ms,

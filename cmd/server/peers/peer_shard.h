@@ -7,11 +7,11 @@
 #include <cstdint>
 #include <memory>
 
-#include "absl/container/flat_hash_map.h"
 #include "cmd/os/system_random.h"
 #include "cmd/server/peers/peer_addresses.h"
 #include "cmd/server/peers/peer_channels.h"
 #include "cmd/server/runtime/shard_thread.h"
+#include "wire/base/iterable_map.h"
 
 namespace server {
 
@@ -44,7 +44,7 @@ class PeerShard {
   Shard& first_;
   // Callbacks own parts of the broker, so they stay on the first shard.
   PeerChannels::OnLost on_lost_;
-  absl::flat_hash_map<uint64_t, PeerChannel::Done> pending_;
+  wire::IterableMap<uint64_t, PeerChannel::Done> pending_;
   uint64_t last_id_ = 0;
   const std::shared_ptr<const bool> alive_ = std::make_shared<const bool>();
 
