@@ -20,10 +20,13 @@ class PlainNetwork::Slot final : public api::ResponseSlot {
 
   void fill() override {
     if (response_.size() == 0) return network_.finish(number_, std::nullopt);
-    network_.finish(number_, response_.take_contiguous());
+    wire::Bytes frame = response_.take_contiguous();
+    if (respond) network_.on_frame("response", api_key, frame);
+    network_.finish(number_, std::move(frame));
   }
   void fail(std::string_view) override { network_.finish(number_, std::nullopt); }
 
+  wire::ApiKey api_key = {};
   api::ConnectionInfo connection;
   Respond respond;  // empty once the connection is closed
 
@@ -49,6 +52,8 @@ void PlainNetwork::dispatch(const Caller& caller, wire::Bytes request, Respond r
   if (!reads(caller.listener) || api::refuse_header(key, version, caller.listener))
     return respond(std::nullopt);
   const auto slot = std::make_shared<Slot>(*this, ++last_slot_);
+  slot->api_key = static_cast<wire::ApiKey>(key);
+  on_frame("request", slot->api_key, request);
   slot->respond = std::move(respond);
   slot->connection.id = caller.connection;
   slot->connection.kind = caller.listener;

@@ -82,6 +82,8 @@ class PlainNetwork : public Network,
   static wire::Reader body_of(wire::Bytes response, wire::ApiKey key, int16_t version);
   // The pending requests of a listener get no response.
   void drop_requests(api::ListenerKind kind);
+  // Sees each request that a listener reads, and each response to one.
+  virtual void on_frame(const char* /*kind*/, wire::ApiKey /*key*/, const wire::Bytes& /*frame*/) {}
   Ports& ports() { return ports_; }
 
  private:

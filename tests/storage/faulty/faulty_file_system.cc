@@ -91,6 +91,7 @@ class FaultyFileSystem::Handle final : public File {
       }
     }
     if (!status && !torn) return status;
+    if (files_.write_observer_) files_.write_observer_(path_, position, all);
     const auto at = static_cast<size_t>(position);
     if (node_->seen.size() < at + all.size()) node_->seen.resize(at + all.size());
     node_->seen.replace(at, all.size(), all);

@@ -64,6 +64,11 @@ class FaultyFileSystem final : public FileSystem {
       std::function<wire::Status(std::string_view operation, const std::string& path)>;
   void intercept(Interceptor interceptor) { interceptor_ = std::move(interceptor); }
 
+  // Sees the bytes of each write that reaches a file.
+  using WriteObserver =
+      std::function<void(const std::string& path, int64_t position, std::string_view bytes)>;
+  void observe_writes(WriteObserver observer) { write_observer_ = std::move(observer); }
+
   // For the interceptor: the read is of what is in memory, and cannot wait.
   bool is_reading_cached() const { return is_reading_cached_; }
 
@@ -129,6 +134,7 @@ class FaultyFileSystem final : public FileSystem {
   std::shared_ptr<std::set<std::string>> locks_;
   const std::shared_ptr<bool> handles_ = std::make_shared<bool>();  // each has a copy
   Interceptor interceptor_;
+  WriteObserver write_observer_;
   std::optional<DiskSpace> space_;
   Fault fault_ = Fault::kNone;
   int64_t fault_call_ = 0;
