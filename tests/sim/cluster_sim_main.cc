@@ -1,7 +1,7 @@
 // cluster_sim: whole clusters under a seeded storm.
 //
 //   cluster_sim [--seeds=N] [--seed=FIRST] [--trace] [--log] [--fault=NAME] [--seconds=N] [--jobs=N]
-//               [--without=OPERATION]... [--keep-going]
+//               [--without=OPERATION]... [--keep-going] [--scenario=FILE] [--digests] [--events]
 //   cluster_sim --faults      lists the planted faults
 //
 // Prints the first seed that breaks what must hold, what it broke, and the last lines of its trace.  Each seed runs in a process of
@@ -10,7 +10,6 @@
 // After several seeds it prints how often each operation, situation and state was reached. After
 // kSeedsForCoverage seeds a zero is a failure.
 #include <algorithm>
-#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -25,7 +24,8 @@
 #include <unistd.h>
 
 #include "sim/cluster/cluster_sim.h"
-#include "sim/cluster/steady_memory.h"
+#include "sim/cluster/poisoned_memory.h"
+#include "sim/progress.h"
 
 namespace {
 
@@ -55,6 +55,7 @@ struct Arguments {
   uint64_t jobs = 1;
   double seconds = 0;        // 0: as long as it takes
   bool keeps_going = false;  // after a failure, which gets one line
+  bool prints_digests = false;
   sim::RunOptions run;
 };
 
@@ -64,19 +65,23 @@ constexpr uint64_t kSeedsForCoverage = 500;
 constexpr unsigned kProcessorSecondsMax = 60;
 // A child reports each counter in a line: this, the count, a space, and the name.
 constexpr std::string_view kCountPrefix = "reached ";
+constexpr std::string_view kDigestPrefix = "digest ";
 
 struct Reached {
   uint64_t times = 0;
   uint64_t seeds = 0;
 };
-using Totals = std::map<std::string, Reached>;
+struct Totals {
+  std::map<std::string, Reached> reached;
+  uint64_t last_digest = 0;
+};
 
 // In a process of its own.  Ends with status 0 if all held, and else says on `out` what did not.
 [[noreturn]] void run_seed(const Arguments& arguments, uint64_t seed, bool trace, int out) {
   dup2(out, STDOUT_FILENO);
   dup2(out, STDERR_FILENO);
   if (trace) std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // in order with the log
-  sim::begin_steady_memory();
+  sim::begin_poisoned_memory();
   const rlimit limit{kProcessorSecondsMax, kProcessorSecondsMax};
   setrlimit(RLIMIT_CPU, &limit);
   sim::RunOptions options = arguments.run;
@@ -85,6 +90,7 @@ using Totals = std::map<std::string, Reached>;
   {
     sim::ClusterSim cluster(seed, options);
     failure = cluster.run();
+    fmt::print("{}{:x}\n", kDigestPrefix, cluster.digest());
     for (const auto& [name, count] : cluster.coverage().counts())
       fmt::print("{}{} {}\n", kCountPrefix, count, name);
   }
@@ -115,7 +121,7 @@ Child begin(const Arguments& arguments, uint64_t seed, bool trace) {
 void add_count(const char* line, Totals& totals) {
   char* name = nullptr;
   const uint64_t count = std::strtoull(line + kCountPrefix.size(), &name, 10);
-  Reached& reached = totals[std::string(name + 1, std::strcspn(name + 1, "\n"))];
+  Reached& reached = totals.reached[std::string(name + 1, std::strcspn(name + 1, "\n"))];
   reached.times += count;
   reached.seeds += count > 0 ? 1 : 0;
 }
@@ -129,6 +135,11 @@ bool finish(const Child& child, std::deque<std::string>& lines, bool print,
   while (getline(&line, &size, output) >= 0) {
     if (std::string_view(line).starts_with(kCountPrefix)) {
       if (totals != nullptr) add_count(line, *totals);
+      continue;
+    }
+    if (std::string_view(line).starts_with(kDigestPrefix)) {
+      if (totals != nullptr)
+        totals->last_digest = std::strtoull(line + kDigestPrefix.size(), nullptr, 16);
       continue;
     }
     if (print) {
@@ -163,12 +174,12 @@ int tell(const Arguments& arguments, uint64_t seed, const std::deque<std::string
 bool print_coverage(const Arguments& arguments, const Totals& totals, uint64_t seeds) {
   if (seeds < 2 || arguments.run.fault != PlantedFault::kNone) return true;
   fmt::print("{:>9} {:>6}\n", "times", "seeds");
-  for (const auto& [name, reached] : totals)
+  for (const auto& [name, reached] : totals.reached)
     fmt::print("{:9} {:6}  {}\n", reached.times, reached.seeds, name);
-  if (seeds < kSeedsForCoverage || !arguments.run.without.empty() || !arguments.run.with.empty())
+  if (seeds < kSeedsForCoverage || !arguments.run.without.empty() || arguments.run.is_directed())
     return true;
   bool is_complete = true;
-  for (const auto& [name, reached] : totals) {
+  for (const auto& [name, reached] : totals.reached) {
     if (reached.times > 0) continue;
     fmt::print("never reached in {} seeds: {}\n", seeds, name);
     is_complete = false;
@@ -177,28 +188,30 @@ bool print_coverage(const Arguments& arguments, const Totals& totals, uint64_t s
 }
 
 int run(const Arguments& arguments) {
+  Totals totals;
   if (arguments.run.trace) {
     std::deque<std::string> none;
-    return finish(begin(arguments, arguments.first, true), none, true) ? 0 : 1;
+    if (!finish(begin(arguments, arguments.first, true), none, true, &totals)) return 1;
+    sim::Progress(1, /*prints_digests=*/true).add(arguments.first, totals.last_digest);
+    return 0;
   }
-  const auto started = std::chrono::steady_clock::now();
-  const auto took = [started] {
-    return std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
-  };
+  sim::Progress progress(arguments.seeds, arguments.prints_digests);
   std::deque<Child> children;
-  Totals totals;
   uint64_t failures = 0;
   uint64_t next = arguments.first;
   const uint64_t end = arguments.first + arguments.seeds;
   while (true) {
-    const bool is_time = arguments.seconds == 0 || took() < arguments.seconds;
+    const bool is_time = arguments.seconds == 0 || progress.seconds() < arguments.seconds;
     while (next < end && is_time && children.size() < arguments.jobs)
       children.push_back(begin(arguments, next++, false));
     if (children.empty()) break;
     std::deque<std::string> lines;
     const Child child = children.front();
     children.pop_front();
-    if (finish(child, lines, false, &totals)) continue;
+    if (finish(child, lines, false, &totals)) {
+      progress.add(child.seed, totals.last_digest);
+      continue;
+    }
     if (arguments.keeps_going) {
       ++failures;
       tell(arguments, child.seed, lines);
@@ -210,7 +223,8 @@ int run(const Arguments& arguments) {
   }
   const uint64_t seeds = next - arguments.first;
   const bool is_covered = print_coverage(arguments, totals, seeds);
-  fmt::print("{} clusters, {:.1f} s: {}\n", seeds, took(),
+  progress.print_total();
+  fmt::print("{} clusters, {:.1f} s: {}\n", seeds, progress.seconds(),
              failures == 0 ? "all invariants held" : fmt::format("{} failed", failures));
   return failures == 0 && is_covered ? 0 : 1;
 }
@@ -239,6 +253,17 @@ bool parse(int argc, char** argv, Arguments& arguments) {
       arguments.seconds = std::strtod(value.c_str(), nullptr);
     } else if (argument == "--trace") {
       arguments.run.trace = true;
+    } else if (argument == "--events") {
+      arguments.run.trace = arguments.run.shows_events = true;
+    } else if (argument == "--digests") {
+      arguments.prints_digests = true;
+    } else if (take(argument, "--scenario=", value)) {
+      const auto scenario = sim::Scenario::read(value);
+      if (!scenario.ok()) {
+        fmt::print(stderr, "{}\n", scenario.error().detail);
+        return false;
+      }
+      arguments.run.scenario = *scenario;
     } else if (argument == "--keep-going") {
       arguments.keeps_going = true;
     } else if (take(argument, "--with=", value) || take(argument, "--without=", value)) {
@@ -272,7 +297,6 @@ int main(int argc, char** argv) {
     }
     return 0;
   }
-  sim::fix_addresses(argv);
   Arguments arguments;
   if (!parse(argc, argv, arguments)) {
     std::string faults;
@@ -282,7 +306,8 @@ int main(int argc, char** argv) {
     std::fprintf(
         stderr,
         "usage: cluster_sim [--seeds=N] [--seed=FIRST] [--trace] [--log] [--seconds=N] [--jobs=N] "
-        "[--fault=NAME] [--with[out]=OPERATION]... [--keep-going]\nfaults:%s\noperations:%s\n",
+        "[--fault=NAME] [--with[out]=OPERATION]... [--keep-going] [--scenario=FILE] [--digests] "
+        "[--events]\nfaults:%s\noperations:%s\n",
         faults.c_str(), operations.c_str());
     return 2;
   }

@@ -18,7 +18,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PATCHES = ROOT / 'tests/sim/faults'
-SEEDS = PATCHES / 'seeds.tsv'
+SCENARIOS = ROOT / 'tests/sim/scenarios'
+SCENARIO_SEEDS = 300
 BUILD = ROOT / 'build/release'
 SIMULATION = BUILD / 'cluster_sim'
 SCRATCH = ROOT / 'build/sim-faults'
@@ -92,20 +93,20 @@ def build_patched(patch: Path, folder: Path) -> Path:
     return program
 
 
-def holds_without_fault(seed: str) -> bool:
-    return subprocess.run([str(SIMULATION), f'--seed={seed}', '--keep-going'], stdout=subprocess.DEVNULL).returncode == 0
+def holds_without_fault(seed: str, scenario: list[str]) -> bool:
+    return subprocess.run([str(SIMULATION), *scenario, f'--seed={seed}', '--keep-going'], stdout=subprocess.DEVNULL).returncode == 0
 
 
-def search(command: list[str], expected: str) -> tuple[str | None, list[str]]:
+def search(command: list[str], scenario: list[str], expected: str) -> tuple[str | None, list[str]]:
     """Runs seeds up to the first that fails with the expected message, and holds without the fault. Returns that failure, and the others."""
     others: list[str] = []
-    with subprocess.Popen([*command, '--keep-going'], stdout=subprocess.PIPE, text=True, errors='replace') as run:
+    with subprocess.Popen([*command, *scenario, '--keep-going'], stdout=subprocess.PIPE, text=True, errors='replace') as run:
         assert run.stdout is not None
         for line in run.stdout:
             failure = re.match(r'seed (\d+): (.*)', line)
             if failure is None:
                 continue
-            if re.search(expected, failure[2]) and holds_without_fault(failure[1]):
+            if re.search(expected, failure[2]) and holds_without_fault(failure[1], scenario):
                 run.terminate()
                 return failure[0], others
             others.append(failure[0])
@@ -122,21 +123,22 @@ def prepare(fault: str) -> tuple[list[str], str]:
     return [str(build_patched(patch, folder))], header(patch, 'Found by: ')[0]
 
 
-def known_seeds() -> dict[str, int]:
-    rows = (line.split('\t') for line in SEEDS.read_text().splitlines() if not line.startswith('#'))
-    return {fault: int(seed) for fault, seed in rows}
+def scenarios_of(fault: str) -> list[Path]:
+    return [path for path in sorted(SCENARIOS.glob('*.txt')) if fault in header(path, 'finds ')]
 
 
 def prove(fault: str, seeds: int, jobs: int) -> bool:
+    """Tries the scenarios that name the fault, and then runs without a script."""
     command, expected = prepare(fault)
-    attempts = [[f'--seeds={seeds}', f'--jobs={jobs}']]
-    if (seed := known_seeds().get(fault)) and seed <= seeds:
-        attempts.insert(0, [f'--seed={seed}'])
-    for options in attempts:
-        failure, others = search([*command, *options], expected)
+    attempts = [(path.name, [f'--scenario={path}'], min(seeds, SCENARIO_SEEDS)) for path in scenarios_of(fault)]
+    attempts.append(('no scenario', [], seeds))
+    for name, scenario, count in attempts:
+        failure, others = search([*command, f'--seeds={count}', f'--jobs={jobs}'], scenario, expected)
         if failure:
-            print(f'{fault}: {failure}', flush=True)
+            print(f'{fault}: {name}, {failure}', flush=True)
             return True
+        if scenario:
+            print(f'{fault}: {name} misses it in {count} seeds', flush=True)
     print(f'{fault}: NOT FOUND; {len(others)} seeds failed for other reasons', *others[:10], sep='\n  ', flush=True)
     return False
 

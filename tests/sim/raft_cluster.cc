@@ -8,6 +8,7 @@
 #include "wire/base/check.h"
 #include "wire/records/record_batch.h"
 #include "wire/records/record_batch_builder.h"
+#include "wire/writer.h"
 
 namespace sim {
 namespace {
@@ -40,14 +41,16 @@ RaftSimResult simulate_raft(const RaftSimOptions& options) {
   return RaftCluster(options).run();
 }
 
-RaftCluster::RaftCluster(const RaftSimOptions& options) : options_(options), random_(options.seed) {
+RaftCluster::RaftCluster(const RaftSimOptions& options)
+    : options_(options), streams_(options.seed) {
+  RandomStream& random = streams_.of("settings");
   constexpr uint64_t kVoterCounts[] = {1, 3, 3, 3, 5};
-  const uint64_t voters = kVoterCounts[random_.below(5)];
-  const uint64_t observers = random_.below(3);
-  dynamic_ = chance(50);
-  fetch_bytes_ = chance(50) ? 4096 : 150;
+  const uint64_t voters = kVoterCounts[random.below(5)];
+  const uint64_t observers = random.below(3);
+  dynamic_ = random.chance(50);
+  fetch_bytes_ = random.chance(50) ? 4096 : 150;
   // A swarm: what one seed does to excess, another leaves out.
-  auto maybe = [this](uint64_t most) { return chance(50) ? random_.below(most + 1) : 0; };
+  auto maybe = [&random](uint64_t most) { return random.chance(50) ? random.below(most + 1) : 0; };
   odds_.drop_percent = maybe(30);
   odds_.duplicate_percent = maybe(20);
   odds_.delay_ms = 2 + maybe(60);
@@ -63,6 +66,7 @@ RaftCluster::RaftCluster(const RaftSimOptions& options) : options_(options), ran
   for (uint64_t i = 0; i < voters + observers; ++i) {
     Node& node = nodes_.emplace_back();
     node.id = static_cast<wire::NodeId>(i + 1);
+    node.disk_random = &streams_.of("disk", node.id);
     node.directory = {1000 + i, 1};
     if (i < voters) initial.push_back(voter_of(node.id, dynamic_ ? node.directory : wire::Uuid{}));
   }
@@ -106,8 +110,23 @@ raft::Config RaftCluster::config_of(const Node& node) const {
 
 void RaftCluster::trace(const std::string& line) {
   if (!options_.trace) return;
-  trace_.push_back(fmt::format("{:6} {}", scheduler_.now(), line));
-  if (trace_.size() > kTraceLines) trace_.pop_front();
+  trace_.push_back(
+      fmt::format("{:6} {:016x} {}", scheduler_.now(), scheduler_.digest().value(), line));
+  if (trace_.size() > kTraceLines && !options_.shows_events) trace_.pop_front();
+}
+
+void RaftCluster::record(const Node& node, const char* what, std::string_view bytes) {
+  scheduler_.digest().add(node.id);
+  scheduler_.digest().add(bytes);
+  if (options_.shows_events) trace(fmt::format("node {} {} {} bytes", node.id, what, bytes.size()));
+}
+
+template <typename Message>
+void RaftCluster::record_message(const Node& sender, const Message& message) {
+  wire::Writer writer;
+  std::visit([&writer]<typename Body>(const Body& body) { body.encode(writer, Body::kMaxVersion); },
+             message);
+  record(sender, "sends", writer.take_contiguous().view());
 }
 
 RaftSimResult RaftCluster::run() {
@@ -135,6 +154,7 @@ RaftSimResult RaftCluster::run() {
   result.trace.assign(trace_.begin(), trace_.end());
   result.reached = reached_;
   result.events = events_;
+  result.digest = scheduler_.digest().value();
   return result;
 }
 
@@ -197,7 +217,7 @@ void RaftCluster::stop(Node& node, bool power_cut) {
   if (!power_cut) return;
   ++reached_[Mark::kPowerCut];
   const wire::Offset before = node.disk.log().end();
-  node.disk.lose_power(random_);
+  node.disk.lose_power(*node.disk_random);
   if (node.disk.log().end() < before) ++reached_[Mark::kDataLostInPowerCut];
 }
 
@@ -263,12 +283,11 @@ void RaftCluster::perform_queued(Node& node) {
       const raft::Election election = *std::exchange(node.queued.front().store_vote, std::nullopt);
       if (options_.bug != PlantedBug::kVoteNotPersisted) {
         node.storing_vote = true;
-        later(node, static_cast<wire::DurationMs>(random_.below(odds_.sync_ms)) + 1,
-              [this, election](Node& self) {
-                self.disk.election = election;
-                self.storing_vote = false;
-                perform_queued(self);
-              });
+        later(node, sync_delay(node), [this, election](Node& self) {
+          self.disk.election = election;
+          self.storing_vote = false;
+          perform_queued(self);
+        });
         return;
       }
     }
@@ -297,6 +316,7 @@ void RaftCluster::perform(Node& node, raft::Actions actions) {
     node.applied = std::max(node.applied, id.end_offset);
   }
   for (const wire::Bytes& batches : actions.append) {
+    record(node, "appends", batches.view());
     wire::BatchIterator each(batches);
     while (each.next()) invariants_.on_append(node.id, node.disk.append(each.batch().bytes()));
   }
@@ -325,7 +345,7 @@ void RaftCluster::perform(Node& node, raft::Actions actions) {
 void RaftCluster::begin_sync(Node& node) {
   if (node.syncing > 0 || node.disk.unsynced() == 0) return;
   node.syncing = node.disk.unsynced();
-  later(node, static_cast<wire::DurationMs>(random_.below(odds_.sync_ms)) + 1,
+  later(node, sync_delay(node),
         [this, end = node.disk.log().end(), generation = node.log_generation](Node& self) {
           self.disk.sync(std::exchange(self.syncing, 0));
           const bool current = generation == self.log_generation;
@@ -351,17 +371,16 @@ void RaftCluster::store_chunk(Node& node, const raft::SnapshotChunk& chunk) {
   part.resize(static_cast<size_t>(chunk.position));
   part.append(chunk.bytes.view());
   if (!chunk.last) return;
-  later(node, static_cast<wire::DurationMs>(random_.below(odds_.sync_ms)) + 1,
-        [this, id = chunk.id](Node& self) {
-          const StoredSnapshot& original = snapshots_.at(id);
-          if (self.parts[id] != original.bytes.view()) {
-            return invariants_.fail(
-                fmt::format("snapshot {} was not copied byte by byte", id.end_offset));
-          }
-          self.disk.snapshots[id] = original;
-          step(self, raft::SnapshotStored{id, static_cast<int64_t>(original.bytes.size()), true,
-                                          original.control});
-        });
+  later(node, sync_delay(node), [this, id = chunk.id](Node& self) {
+    const StoredSnapshot& original = snapshots_.at(id);
+    if (self.parts[id] != original.bytes.view()) {
+      return invariants_.fail(
+          fmt::format("snapshot {} was not copied byte by byte", id.end_offset));
+    }
+    self.disk.snapshots[id] = original;
+    step(self, raft::SnapshotStored{id, static_cast<int64_t>(original.bytes.size()), true,
+                                    original.control});
+  });
 }
 
 // --- Network -------------------------------------------------------------------------------------
@@ -379,10 +398,12 @@ void RaftCluster::send(Node& from, raft::Outgoing outgoing) {
   if (options_.trace) {
     trace(fmt::format("node {} -> {} {}", from.id, outgoing.to, message_name(outgoing.request)));
   }
-  const bool doubled = chance(odds_.duplicate_percent);
+  record_message(from, outgoing.request);
+  RandomStream& link = streams_.of_link(from.id, outgoing.to);
+  const bool doubled = link.chance(odds_.duplicate_percent);
   for (int copy = 0; copy < (doubled ? 2 : 1); ++copy) {
-    if (chance(odds_.drop_percent) || is_cut(from.id, outgoing.to)) continue;
-    scheduler_.after(delay(), [this, call, request = outgoing.request]() mutable {
+    if (link.chance(odds_.drop_percent) || is_cut(from.id, outgoing.to)) continue;
+    scheduler_.after(delay(link), [this, call, request = outgoing.request]() mutable {
       deliver(call, std::move(request));
     });
   }
@@ -391,9 +412,10 @@ void RaftCluster::send(Node& from, raft::Outgoing outgoing) {
 void RaftCluster::deliver(const Call& call, raft::Request request) {
   Node& target = nodes_[static_cast<size_t>(call.to - 1)];
   if (target.core == nullptr) {
+    RandomStream& link = streams_.of_link(call.to, call.from);
     Node& from = nodes_[static_cast<size_t>(call.from - 1)];
-    if (from.core == nullptr || from.incarnation != call.incarnation || chance(50)) return;
-    later(from, delay(), [this, call](Node& self) {
+    if (from.core == nullptr || from.incarnation != call.incarnation || link.chance(50)) return;
+    later(from, delay(link), [this, call](Node& self) {
       step(self, raft::Answered{call.id, call.to,
                                 wire::Error{wire::ErrorCode::kNetworkException, "refused"}});
     });
@@ -438,12 +460,14 @@ void RaftCluster::answer(Node& node, raft::CallId id, raft::Response response) {
       vote->topics[0].partitions[0].vote_granted) {
     invariants_.on_vote(node.id, vote->topics[0].partitions[0].leader_epoch, *call.candidate);
   }
-  const bool doubled = chance(odds_.duplicate_percent);
+  record_message(node, response);
+  RandomStream& link = streams_.of_link(node.id, call.from);
+  const bool doubled = link.chance(odds_.duplicate_percent);
   for (int copy = 0; copy < (doubled ? 2 : 1); ++copy) {
-    if (chance(odds_.drop_percent) || is_cut(node.id, call.from)) continue;
+    if (link.chance(odds_.drop_percent) || is_cut(node.id, call.from)) continue;
     Node& from = nodes_[static_cast<size_t>(call.from - 1)];
     if (from.core == nullptr || from.incarnation != call.incarnation) return;
-    later(from, delay(), [this, call, response](Node& self) {
+    later(from, delay(link), [this, call, response](Node& self) {
       step(self, raft::Answered{call.id, call.to, response});
     });
   }

@@ -13,11 +13,13 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cluster/raft/core.h"
 #include "sim/raft_invariants.h"
 #include "sim/raft_planted_bugs.h"
+#include "sim/random_streams.h"
 #include "sim/scheduler.h"
 #include "sim/sim_disk.h"
 
@@ -30,6 +32,7 @@ struct RaftSimOptions {
   uint64_t seed = 1;
   PlantedBug bug = PlantedBug::kNone;
   bool trace = false;
+  bool shows_events = false;  // the trace is whole, and has each message and append
 };
 
 struct RaftSimResult {
@@ -37,6 +40,7 @@ struct RaftSimResult {
   std::vector<std::string> trace;
   Reached reached;
   uint64_t events = 0;
+  uint64_t digest = 0;
 };
 
 RaftSimResult simulate_raft(const RaftSimOptions& options);
@@ -51,6 +55,7 @@ class RaftCluster {
     wire::NodeId id = 0;
     wire::Uuid directory;
     SimDisk disk;
+    RandomStream* disk_random = nullptr;
     std::unique_ptr<raft::Core> core;  // null: stopped
     uint64_t incarnation = 0;
     std::deque<raft::Actions> queued;
@@ -83,7 +88,10 @@ class RaftCluster {
     uint64_t snapshot_percent = 0;
   };
 
-  bool chance(uint64_t percent) { return random_.below(100) < percent; }
+  // These two add to the digest.
+  void record(const Node& node, const char* what, std::string_view bytes);
+  template <typename Message>
+  void record_message(const Node& sender, const Message& message);
   void trace(const std::string& line);
   raft::Config config_of(const Node& node) const;
 
@@ -102,8 +110,9 @@ class RaftCluster {
   void deliver(const Call& call, raft::Request request);
   void answer(Node& node, raft::CallId call, raft::Response response);
   bool is_cut(wire::NodeId from, wire::NodeId to) const { return cut_.contains({from, to}); }
-  wire::DurationMs delay() {
-    return 1 + static_cast<wire::DurationMs>(random_.below(odds_.delay_ms));
+  wire::DurationMs delay(RandomStream& link) const { return 1 + link.up_to(odds_.delay_ms); }
+  wire::DurationMs sync_delay(const Node& node) const {
+    return 1 + node.disk_random->up_to(odds_.sync_ms);
   }
 
   void workload();
@@ -118,7 +127,9 @@ class RaftCluster {
                   const raft::Actions& actions);
 
   RaftSimOptions options_;
-  wire::SeededRandom random_;
+  RandomStreams streams_;
+  RandomStream& workload_random_ = streams_.of("workload");
+  RandomStream& fault_random_ = streams_.of("faults");
   Scheduler scheduler_;
   std::vector<Node> nodes_;
   raft::VoterSet static_voters_;

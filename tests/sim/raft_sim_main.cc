@@ -1,14 +1,14 @@
 // raft_sim: the metadata quorum under a seeded storm.
 //
-//   raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--bug=NAME]
+//   raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--events] [--digests] [--keep-going] [--bug=NAME]
 //
 // Prints the first seed that breaks a property, what it broke, and the last lines of its trace.
-#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
 #include <string_view>
 
+#include "sim/progress.h"
 #include "sim/raft_cluster.h"
 #include "wire/base/log.h"
 
@@ -36,65 +36,77 @@ bool take(std::string_view argument, std::string_view name, std::string& value) 
   return true;
 }
 
-int run(uint64_t first, uint64_t seeds, bool trace, PlantedBug bug) {
-  const auto begin = std::chrono::steady_clock::now();
+struct Series {
+  uint64_t first = 1;
+  uint64_t seeds = 2000;
+  bool prints_digests = false;
+  bool keeps_going = false;  // after a failure, which gets one line
+};
+
+void print_trace(sim::RaftSimOptions options) {
+  options.trace = true;
+  for (const std::string& line : sim::simulate_raft(options).trace) std::puts(line.c_str());
+}
+
+int run(const Series& series, sim::RaftSimOptions options) {
+  sim::Progress progress(series.seeds, series.prints_digests);
   sim::Reached reached;
   uint64_t events = 0;
-  for (uint64_t seed = first; seed < first + seeds; ++seed) {
-    sim::RaftSimOptions options;
-    options.seed = seed;
-    options.bug = bug;
-    options.trace = trace;
-    sim::RaftSimResult result = sim::simulate_raft(options);
+  uint64_t failures = 0;
+  for (options.seed = series.first; options.seed < series.first + series.seeds; ++options.seed) {
+    const sim::RaftSimResult result = sim::simulate_raft(options);
     reached.add(result.reached);
     events += result.events;
-    if (result.failure.empty() && !(trace && seeds == 1)) continue;
-    if (!trace) {
-      options.trace = true;
-      result = sim::simulate_raft(options);
+    const bool stops = !result.failure.empty() && !series.keeps_going;
+    if (stops || (options.trace && series.seeds == 1)) print_trace(options);
+    if (result.failure.empty()) {
+      progress.add(options.seed, result.digest);
+      continue;
     }
-    for (const std::string& line : result.trace) std::printf("%s\n", line.c_str());
-    if (result.failure.empty()) continue;
-    std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), result.failure.c_str());
-    return 1;
+    fmt::print("seed {}: {}\n", options.seed, result.failure);
+    if (stops) return 1;
+    ++failures;
   }
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
-  std::printf("%llu seeds, %llu events, %.1f s: all properties held\n",
-              static_cast<unsigned long long>(seeds), static_cast<unsigned long long>(events),
-              took.count());
+  progress.print_total();
+  fmt::print("{} seeds, {} events, {:.1f} s: {}\n", series.seeds, events, progress.seconds(),
+             failures == 0 ? "all properties held" : fmt::format("{} failed", failures));
   for (size_t i = 0; i < reached.counts.size(); ++i) {
     const auto mark = static_cast<sim::Mark>(i);
     std::printf("  %-26s %llu\n", std::string(sim::mark_name(mark)).c_str(),
                 static_cast<unsigned long long>(reached[mark]));
   }
-  return 0;
+  return failures == 0 ? 0 : 1;
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  uint64_t first = 1;
-  uint64_t seeds = 2000;
+  Series series;
+  sim::RaftSimOptions options;
   bool one = false;
-  bool trace = false;
-  PlantedBug bug = PlantedBug::kNone;
   wire::log::set_level(wire::log::Level::kOff);
   for (int i = 1; i < argc; ++i) {
     const std::string_view argument = argv[i];
     std::string value;
     if (take(argument, "--seeds=", value)) {
-      seeds = std::strtoull(value.c_str(), nullptr, 10);
+      series.seeds = std::strtoull(value.c_str(), nullptr, 10);
       one = true;
     } else if (take(argument, "--seed=", value)) {
-      first = std::strtoull(value.c_str(), nullptr, 10);
-      if (!one) seeds = 1;
+      series.first = std::strtoull(value.c_str(), nullptr, 10);
+      if (!one) series.seeds = 1;
     } else if (argument == "--trace") {
-      trace = true;
+      options.trace = true;
+    } else if (argument == "--events") {
+      options.trace = options.shows_events = true;
+    } else if (argument == "--digests") {
+      series.prints_digests = true;
+    } else if (argument == "--keep-going") {
+      series.keeps_going = true;
     } else if (take(argument, "--bug=", value)) {
       bool known = false;
       for (const NamedBug& named : kBugs) {
         if (named.name != value) continue;
-        bug = named.bug;
+        options.bug = named.bug;
         known = true;
       }
       if (!known) {
@@ -102,9 +114,11 @@ int main(int argc, char** argv) {
         return 2;
       }
     } else {
-      std::fprintf(stderr, "usage: raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--bug=NAME]\n");
+      std::fprintf(stderr,
+                   "usage: raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--events] [--digests] "
+                   "[--keep-going] [--bug=NAME]\n");
       return 2;
     }
   }
-  return run(first, seeds, trace, bug);
+  return run(series, options);
 }

@@ -40,6 +40,22 @@ TEST_F(RaftSim, TheSameSeedGivesTheSameTrace) {
   }
 }
 
+TEST_F(RaftSim, TheDigestDependsOnlyOnTheSeed) {
+  const uint64_t digest = simulate_raft({.seed = 1}).digest;
+  EXPECT_NE(simulate_raft({.seed = 2}).digest, digest);
+  EXPECT_EQ(simulate_raft({.seed = 1, .trace = true, .shows_events = true}).digest, digest);
+}
+
+TEST(RandomStreams, ADrawDoesNotShiftOtherStreams) {
+  RandomStreams quiet(1);
+  RandomStreams busy(1);
+  const uint64_t other = busy.of_link(2, 1).next();
+  const uint64_t first = busy.of_link(1, 2).next();
+  EXPECT_EQ(quiet.of_link(1, 2).next(), first);
+  EXPECT_NE(other, first);
+  EXPECT_NE(busy.of_link(1, 2).next(), first);
+}
+
 // A double that only upsets the simulation would fail it, too.
 const char* failure_of(PlantedBug bug) {
   switch (bug) {

@@ -20,18 +20,18 @@ RaftCluster::Node* RaftCluster::leader() {
 
 void RaftCluster::workload() {
   propose();
-  scheduler_.after(5 + static_cast<wire::DurationMs>(random_.below(30)), [this] { workload(); });
+  scheduler_.after(5 + workload_random_.up_to(30), [this] { workload(); });
 }
 
 void RaftCluster::propose() {
   // Those, too, that only believe that they lead.
   for (Node& node : nodes_) {
-    if (node.core == nullptr || !node.core->is_leader() || chance(30)) continue;
+    if (node.core == nullptr || !node.core->is_leader() || workload_random_.chance(30)) continue;
     wire::BatchOptions options;
     options.base_offset = node.core->log().end();
     options.partition_leader_epoch = node.core->epoch();
     wire::RecordBatchBuilder builder(options);
-    for (uint64_t count = 1 + random_.below(3); count > 0; --count) {
+    for (uint64_t count = 1 + workload_random_.below(3); count > 0; --count) {
       builder.append(scheduler_.now(), std::nullopt, fmt::format("{}", next_payload_++));
     }
     step(node, raft::Propose{builder.build()});
@@ -41,47 +41,48 @@ void RaftCluster::propose() {
 void RaftCluster::nemesis() {
   if (healed_) return;
   scheduler_.after(20, [this] { nemesis(); });
-  if (chance(odds_.crash_percent)) {
+  if (fault_random_.chance(odds_.crash_percent)) {
     // Now and then all at once, as when a rack loses its power.
-    const bool all = chance(10);
-    const bool power_cut = chance(odds_.power_percent);
-    const uint64_t victim = random_.below(nodes_.size());
+    const bool all = fault_random_.chance(10);
+    const bool power_cut = fault_random_.chance(odds_.power_percent);
+    const uint64_t victim = fault_random_.below(nodes_.size());
     for (Node& node : nodes_) {
       if (!all && static_cast<uint64_t>(node.id - 1) != victim) continue;
       if (node.core == nullptr) continue;
       stop(node, power_cut);
-      scheduler_.after(1 + static_cast<wire::DurationMs>(random_.below(500)), [this, id = node.id] {
+      scheduler_.after(1 + fault_random_.up_to(500), [this, id = node.id] {
         Node& back = nodes_[static_cast<size_t>(id - 1)];
         if (back.core == nullptr) start(back);
       });
     }
   }
-  if (chance(odds_.partition_percent)) {
+  if (fault_random_.chance(odds_.partition_percent)) {
     cut_.clear();
-    const uint64_t isolated = random_.below(nodes_.size());
-    const uint64_t kind = random_.below(4);
+    const uint64_t isolated = fault_random_.below(nodes_.size());
+    const uint64_t kind = fault_random_.below(4);
     for (const Node& a : nodes_) {
       for (const Node& b : nodes_) {
         const bool one = static_cast<uint64_t>(a.id - 1) == isolated;
         const bool other = static_cast<uint64_t>(b.id - 1) == isolated;
-        if (kind == 0 && one != other) cut_.insert({a.id, b.id});  // one alone
-        if (kind == 1 && one) cut_.insert({a.id, b.id});           // one is not heard
-        if (kind == 2 && chance(30)) cut_.insert({a.id, b.id});    // links at random
+        if (kind == 0 && one != other) cut_.insert({a.id, b.id});              // one alone
+        if (kind == 1 && one) cut_.insert({a.id, b.id});                       // one is not heard
+        if (kind == 2 && fault_random_.chance(30)) cut_.insert({a.id, b.id});  // links at random
       }
     }
     trace(fmt::format("{} links cut", cut_.size()));
   }
-  if (chance(odds_.resign_percent)) {
+  if (fault_random_.chance(odds_.resign_percent)) {
     if (Node* node = leader()) step(*node, raft::Resign{node->core->epoch()});
   }
-  if (chance(odds_.voters_percent)) change_voters();
-  if (chance(odds_.snapshot_percent)) take_snapshot(nodes_[random_.below(nodes_.size())]);
+  if (fault_random_.chance(odds_.voters_percent)) change_voters();
+  if (fault_random_.chance(odds_.snapshot_percent))
+    take_snapshot(nodes_[fault_random_.below(nodes_.size())]);
 }
 
 void RaftCluster::change_voters() {
   Node* node = leader();
   if (node == nullptr) return;
-  const Node& subject = nodes_[random_.below(nodes_.size())];
+  const Node& subject = nodes_[fault_random_.below(nodes_.size())];
   const raft::CallId call = next_call_++;
   calls_[call] = {kAdmin, 0, 0, node->id, std::nullopt};
   if (node->core->voters().find(subject.id) == nullptr) {
@@ -110,7 +111,8 @@ void RaftCluster::take_snapshot(Node& node) {
   const wire::Offset above = taken.empty() ? 0 : taken.rbegin()->first.end_offset;
   const StoredBatch* chosen = nullptr;
   for (const StoredBatch& batch : node.disk.log().batches()) {
-    if (batch.next > above && batch.next <= node.applied && (chosen == nullptr || chance(70))) {
+    if (batch.next > above && batch.next <= node.applied &&
+        (chosen == nullptr || fault_random_.chance(70))) {
       chosen = &batch;
     }
   }
@@ -122,7 +124,7 @@ void RaftCluster::take_snapshot(Node& node) {
   snapshot.control.voters = node.core->voter_history().voters_before(id.end_offset);
   snapshot.bytes = wire::Bytes::adopt(fmt::format("{:0{}}", id.end_offset, 300));
   snapshots_.emplace(id, snapshot);
-  const bool delete_prefix = chance(70);
+  const bool delete_prefix = fault_random_.chance(70);
   later(node, 3, [this, id, snapshot, delete_prefix](Node& self) {
     // A newer one may have been fetched meanwhile.
     const auto& known = self.core->log().snapshots();

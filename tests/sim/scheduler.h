@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "sim/digest.h"
 #include "wire/base/callback.h"
 #include "wire/base/types.h"
 
@@ -14,6 +15,9 @@ namespace sim {
 class Scheduler {
  public:
   wire::DurationMs now() const { return now_; }
+  // Covers the time of each event. The network and the disks add their bytes.
+  Digest& digest() { return digest_; }
+  const Digest& digest() const { return digest_; }
 
   void after(wire::DurationMs delay, wire::Callback<void()> action) {
     events_.push({now_ + delay, next_sequence_++, std::move(action)});
@@ -26,6 +30,7 @@ class Scheduler {
     Event event = std::move(const_cast<Event&>(events_.top()));
     events_.pop();
     now_ = event.time;
+    digest_.add(now_);
     event.action();
     return true;
   }
@@ -42,6 +47,7 @@ class Scheduler {
   };
 
   wire::DurationMs now_ = 1'000;
+  Digest digest_;
   uint64_t next_sequence_ = 0;
   std::priority_queue<Event> events_;
 };

@@ -22,12 +22,12 @@ std::optional<ChosenPartition> SimClient::choose_busy_partition(
 }
 
 void SimClient::add_record(ProducedBatch& batch, int transaction) {
-  const auto key = world_.scheduler.now() / kNewKeyIntervalMs + world_.up_to(kKeysInUse);
+  const auto key = world_.scheduler.now() / kNewKeyIntervalMs + random_.up_to(kKeysInUse);
   const size_t padding_max = world_.settings.padding_max;
   batch.records.push_back({.number = world_.history.records.size(),
                            .key = fmt::format("k{}", key),
-                           .is_tombstone = is_compacted(batch.topic) && world_.chance(35),
-                           .padding = padding_max == 0 ? 0 : world_.random.below(padding_max)});
+                           .is_tombstone = is_compacted(batch.topic) && random_.chance(35),
+                           .padding = padding_max == 0 ? 0 : random_.below(padding_max)});
   world_.history.records.push_back(
       {.partition = batch.partition, .producer = number_, .transaction = transaction});
 }

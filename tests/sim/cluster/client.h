@@ -59,7 +59,7 @@ class SimClient : public Requester {
     }
     after(delay_ms, [this] { next(); });
   }
-  wire::DurationMs pause() { return 5 + world_.up_to(60); }
+  wire::DurationMs pause() { return 5 + random_.up_to(60); }
 
   // A partition to write to, or to read from.
   std::optional<ChosenPartition> choose_busy_partition(

@@ -13,7 +13,6 @@ namespace sim {
 namespace {
 
 constexpr wire::DurationMs kBeginningMs = 1'500;
-constexpr wire::DurationMs kFaultPhaseMs = 12'000;
 constexpr wire::DurationMs kWorkAfterHealingMs = 1'000;
 // A leader that has crashed may wait 30 s for the other replicas.
 constexpr wire::DurationMs kCopingPhaseMs = 40'000;
@@ -53,6 +52,7 @@ SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
   SimSettings drawn;
   drawn.seed = seed;
   drawn.trace = options.trace;
+  drawn.shows_events = options.shows_events;
   drawn.fault = options.fault;
   drawn.controllers = kControllers[random.below(std::size(kControllers))];
   drawn.brokers = kBrokers[random.below(std::size(kBrokers))];
@@ -66,20 +66,21 @@ SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
   drawn.log_directories = static_cast<int>(1 + random.below(3));
   drawn.shares_metadata_directory = random.below(100) < 40;
   // Most operations need other replicas.
-  if (!options.with.empty()) {
+  if (options.is_directed()) {
     drawn.brokers = std::max(drawn.brokers, 3);
     drawn.replicas_max = 3;
   }
   draw_topics(random, drawn);
-  drawn.one_by_one = random.below(100) < 25 && options.with.empty();
-  // As long as by default, so that it is noticed who waits for what never comes.
-  if (drawn.one_by_one || random.below(2) == 0) drawn.transaction_timeout_ms = 60'000;
-  if (drawn.one_by_one) drawn.peer_timeout_ms = 30'000;
+  drawn.one_by_one = random.below(100) < 25 && !options.is_directed();
   drawn.has_consumer_group = random.below(100) < 20;
   drawn.has_share_group = random.below(100) < 20;
   drawn.has_streams_group = random.below(100) < 20;
   if (drawn.has_share_group && random.below(100) < 30) drawn.favourite_topic = kShareStateTopic;
   draw_limits(random, drawn);
+  if (options.scenario) options.scenario->apply(drawn);
+  // As long as by default, so that it is noticed who waits for what never comes.
+  if (drawn.one_by_one || random.below(2) == 0) drawn.transaction_timeout_ms = 60'000;
+  if (drawn.one_by_one) drawn.peer_timeout_ms = 30'000;
   return drawn;
 }
 
@@ -115,8 +116,8 @@ void ClusterSim::add_nodes() {
     world_.nodes.push_back(
         std::make_unique<SimNode>(world_, i + 1, /*is_controller=*/i < controllers, is_broker));
     SimNode& node = *world_.members.emplace_back(world_.nodes.back().get());
-    node.set_disk_ms(world_.random.below(12));
-    node.properties()["log.cleaner.backoff.ms"] = world_.chance(70) ? "150" : "1000";
+    node.set_disk_ms(random_.below(12));
+    node.properties()["log.cleaner.backoff.ms"] = random_.chance(70) ? "150" : "1000";
     node.properties()["log.retention.check.interval.ms"] = "400";
     supervisor_.adopt(node);
   }
@@ -125,19 +126,29 @@ void ClusterSim::add_nodes() {
 void ClusterSim::add_operations(const RunOptions& options) {
   // With few faults a cluster gets into deep states; with many, into rare ones.
   constexpr uint64_t kFaultPercents[] = {15, 30, 50};
-  const uint64_t fault_percent = world_.pick(kFaultPercents);
+  const uint64_t fault_percent = random_.pick(kFaultPercents);
   int number = 100;
   for (const OperationKind& kind : operation_kinds()) {
-    const bool is_wanted = options.with.contains(kind.name);
-    const uint64_t drawn = 1 + world_.random.below(std::max<uint64_t>(kind.percent_max, 1));
+    const std::string name(kind.name);
+    RandomStream& random = world_.streams.of(name);
+    const Scenario::Times* const times =
+        options.scenario ? options.scenario->times_of(name) : nullptr;
+    const bool is_wanted = times != nullptr || options.with.contains(name);
+    const uint64_t drawn = 1 + random.below(std::max<uint64_t>(kind.percent_max, 1));
     const uint64_t percent = is_wanted ? kind.percent_max : drawn;
     // Each is made, so that its counters appear in the coverage.
-    auto operation = kind.make({world_, supervisor_, disks_, check_, log_, number++, percent});
-    if (!is_turned_on(kind, fault_percent) && !is_wanted) continue;
+    auto operation =
+        kind.make({world_, supervisor_, disks_, check_, log_, random, number++, percent});
+    const bool is_on = options.scenario ? kind.use == OperationKind::Use::kAlways
+                                        : is_turned_on(kind, fault_percent, random);
+    if (!is_on && !is_wanted) continue;
     if (options.without.contains(kind.name)) continue;
     world_.trace("operation {}: {} %", kind.name, percent);
     if (kind.use == OperationKind::Use::kCalmStep) {
       calm_steps_.push_back(operation.get());
+    } else if (times != nullptr && !times->empty()) {
+      for (const wire::DurationMs time_ms : *times)
+        world_.scheduler.after(kBeginningMs + time_ms, [due = operation.get()] { due->act(); });
     } else {
       const wire::DurationMs delay_ms = kind.use == OperationKind::Use::kAlways ? 0 : kBeginningMs;
       world_.scheduler.after(delay_ms, [begun = operation.get()] { begun->begin(); });
@@ -148,22 +159,23 @@ void ClusterSim::add_operations(const RunOptions& options) {
   for (auto each = operations_.rbegin(); each != operations_.rend(); ++each) (*each)->configure();
 }
 
-bool ClusterSim::is_turned_on(const OperationKind& kind, uint64_t fault_percent) {
+bool ClusterSim::is_turned_on(const OperationKind& kind, uint64_t fault_percent,
+                              RandomStream& random) const {
   const bool is_calm = world_.settings.one_by_one;
   if (!is_calm && kind.suits != nullptr && kind.suits(world_.settings)) return true;
   switch (kind.use) {
     case OperationKind::Use::kAlways:
       return true;
     case OperationKind::Use::kFault:
-      return !is_calm && world_.chance(fault_percent);
+      return !is_calm && random.chance(fault_percent);
     case OperationKind::Use::kStormyWork:
-      return !is_calm && world_.chance(50);
+      return !is_calm && random.chance(50);
     case OperationKind::Use::kRareWork:
-      return !is_calm && world_.chance(15);
+      return !is_calm && random.chance(15);
     case OperationKind::Use::kWork:
-      return world_.chance(50);
+      return random.chance(50);
     case OperationKind::Use::kCalmStep:
-      return is_calm && world_.chance(kind.percent_max);
+      return is_calm && random.chance(kind.percent_max);
   }
   return false;
 }
@@ -174,10 +186,10 @@ void ClusterSim::add_clients() {
     clients_.push_back(std::move(client));
   };
   int number = 0;
-  for (uint64_t i = 1 + world_.random.below(2); i > 0; --i) {
+  for (uint64_t i = 1 + random_.below(2); i > 0; --i) {
     add(std::make_unique<Producer>(world_, number++, /*idempotent=*/false));
     add(std::make_unique<Producer>(world_, number++, /*idempotent=*/true));
-    add(std::make_unique<TransactionalProducer>(world_, number++, world_.chance(50) ? 1 : 2));
+    add(std::make_unique<TransactionalProducer>(world_, number++, random_.chance(50) ? 1 : 2));
     add(std::make_unique<OffsetCommitter>(world_, number++));
   }
   add(std::make_unique<Consumer>(world_, number++, /*read_committed=*/false));
@@ -256,7 +268,7 @@ void ClusterSim::take_calm_step() {
   if (std::ranges::any_of(calm_steps_, &Operation::is_busy)) {
     rested_at_ms_ = world_.scheduler.now() + kCalmWorkMs;
   } else if (world_.scheduler.now() >= rested_at_ms_ && why_not_whole(world_).empty()) {
-    world_.pick(calm_steps_)->act();
+    random_.pick(calm_steps_)->act();
   }
   world_.scheduler.after(50, [this] { take_calm_step(); });
 }

@@ -13,12 +13,14 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/cluster/client.h"
 #include "sim/cluster/operations/kinds.h"
+#include "sim/cluster/scenario.h"
 
 namespace sim {
 
@@ -26,9 +28,14 @@ struct RunOptions {
   PlantedFault fault = PlantedFault::kNone;
   bool trace = false;
   bool shows_log = false;
+  bool shows_events = false;
+  std::optional<Scenario> scenario;
   // Names of operations that are on, or off, whatever the seed says.
   std::set<std::string, std::less<>> with;
   std::set<std::string, std::less<>> without;
+
+  // Whether the caller has asked for certain operations.
+  bool is_directed() const { return scenario || !with.empty(); }
 };
 
 class ClusterSim {
@@ -40,11 +47,12 @@ class ClusterSim {
   // The first invariant that broke; empty if all held.
   std::string run();
   const Coverage& coverage() const { return world_.coverage; }
+  uint64_t digest() const { return world_.scheduler.digest().value(); }
 
  private:
   void add_nodes();
   void add_operations(const RunOptions& options);
-  bool is_turned_on(const OperationKind& kind, uint64_t fault_percent);
+  bool is_turned_on(const OperationKind& kind, uint64_t fault_percent, RandomStream& random) const;
   void add_clients();
 
   // False if the run is over.
@@ -61,6 +69,7 @@ class ClusterSim {
   void compare_everything();
 
   SimWorld world_;
+  RandomStream& random_ = world_.streams.of("cluster");
   LogWatch log_;
   SimDisks disks_{world_};
   NodeCheck check_{world_, disks_};

@@ -19,9 +19,9 @@ void Consumer::next() {
   if (leader == wire::kNoNode) return later(pause());
   const wire::Epoch epoch =
       image->topic(chosen->key.topic)->partition(chosen->key.index)->leader_epoch;
-  if (world_.chance(10)) return ask_for_latest(*chosen, leader, epoch);
+  if (random_.chance(10)) return ask_for_latest(*chosen, leader, epoch);
   // As a new consumer would. Older records come from the files, not from memory.
-  if (world_.chance(3)) go_to_start(*chosen);
+  if (random_.chance(3)) go_to_start(*chosen);
   if (epoch < positions_[chosen->key].leader_epoch) return later(pause());
   fetch(*chosen, leader, epoch);
 }
@@ -158,7 +158,7 @@ std::string OffsetCommitter::group_of(wire::Offset offset) const {
 void OffsetCommitter::next() {
   std::optional<wire::Offset> to_check;
   if (acknowledged_ == tried_) {
-    if (!is_checked_ && (is_winding_down() || world_.chance(30))) {
+    if (!is_checked_ && (is_winding_down() || random_.chance(30))) {
       to_check = acknowledged_;
     } else if (!is_winding_down()) {
       ++tried_;

@@ -26,9 +26,9 @@ std::vector<std::string> GroupMember::first_topics() const {
 void GroupMember::take_part(const cluster::metadata::MetadataImage& image) {
   const wire::NodeId coordinator = coordinator_of(image, cluster::groups::kOffsetsTopic, group_);
   if (coordinator == wire::kNoNode) return again();
-  if (epoch_ > 0 && !world_.is_healed && world_.chance(2)) {
+  if (epoch_ > 0 && !world_.is_healed && random_.chance(2)) {
     lose_partitions();
-    if (world_.chance(60)) {
+    if (random_.chance(60)) {
       ++leaves_;
       epoch_ = -1;
     } else {

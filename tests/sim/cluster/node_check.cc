@@ -54,7 +54,7 @@ void NodeCheck::look_at(SimNode& node) {
   }
   look_at_metadata(node, known);
   if (node.services().records.replicas == nullptr) return;
-  if (known.listed_image != node.services().image.get() ||
+  if (known.listed_image != node.services().image ||
       world_.scheduler.now() >= known.listed_ms + kListIntervalMs)
     list_replicas(node, known);
   // Reading one replica may complete the writes of another, whose records are then committed.
@@ -109,7 +109,7 @@ void NodeCheck::look_at_metadata(SimNode& node, Node& known) {
 
 void NodeCheck::list_replicas(SimNode& node, Node& known) {
   const cluster::metadata::MetadataImage& image = *node.services().image;
-  known.listed_image = &image;
+  known.listed_image = node.services().image;
   known.listed_ms = world_.scheduler.now();
   cluster::replica::ReplicaSet& replicas = *node.services().records.replicas;
   count_states(replicas, known);

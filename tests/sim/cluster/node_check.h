@@ -56,7 +56,7 @@ class NodeCheck {
     wire::Offset metadata_high_watermark = 0;
     std::map<PartitionKey, Replica> replicas;
     // When `replicas` was last matched with those of the node.
-    const cluster::metadata::MetadataImage* listed_image = nullptr;
+    cluster::metadata::ImagePtr listed_image;
     wire::DurationMs listed_ms = 0;
     std::vector<uint64_t> counted_states;
     cluster::metadata::ImagePtr first_image;  // with which this process ran

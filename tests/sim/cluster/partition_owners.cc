@@ -35,7 +35,7 @@ class PartitionOwner : public GroupMember {
       peers_->is_settled = are_owned(subscribed(*image));
     if (peers_->is_settled) return later(1);
     // It takes its time to revoke.
-    if (owned_ != assigned_ && world_.chance(40)) {
+    if (owned_ != assigned_ && random_.chance(40)) {
       ++revocations_;
       owned_ = assigned_;
     }
@@ -92,8 +92,8 @@ class ConsumerGroupMember final : public PartitionOwner {
  public:
   ConsumerGroupMember(SimWorld& world, int number, std::shared_ptr<OwnerGroup> peers)
       : PartitionOwner(world, number, "consumer", std::move(peers)),
-        assignor_(world.chance(50) ? "uniform" : "range"),
-        has_pattern_(world.chance(30)) {
+        assignor_(random_.chance(50) ? "uniform" : "range"),
+        has_pattern_(random_.chance(30)) {
     topics_.push_back(std::string(kPassingPrefix) + "0");
   }
 
@@ -205,7 +205,7 @@ class StreamsGroupMember final : public PartitionOwner {
 template <typename Member>
 void add_owners(SimWorld& world, Clients& clients) {
   const auto group = std::make_shared<OwnerGroup>();
-  for (uint64_t i = 2 + world.random.below(2); i > 0; --i)
+  for (uint64_t i = 2 + world.streams.of("group sizes").below(2); i > 0; --i)
     clients.push_back(std::make_unique<Member>(world, static_cast<int>(clients.size()), group));
 }
 

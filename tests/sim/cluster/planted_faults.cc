@@ -32,7 +32,7 @@ std::optional<cluster::PeerResponse> pretended_response(SimWorld& world,
                                                         const cluster::PeerRequest& request) {
   if (world.settings.fault != PlantedFault::kForgetsMarkers) return std::nullopt;
   const auto* const markers = std::get_if<wire::WriteTxnMarkersRequest>(&request);
-  if (markers == nullptr || !world.chance(20)) return std::nullopt;
+  if (markers == nullptr || !world.streams.of("planted fault").chance(20)) return std::nullopt;
   wire::WriteTxnMarkersResponse response;
   for (const auto& marker : markers->markers) {
     auto& told = response.markers.emplace_back();

@@ -34,8 +34,8 @@ void Producer::begin_batch(const ChosenPartition& chosen) {
   ProducedBatch& batch = batch_.emplace();
   batch.partition = chosen.key;
   batch.topic = chosen.topic;
-  for (uint64_t count = 1 + world_.random.below(3); count > 0; --count) add_record(batch, -1);
-  acks_ = !idempotent_ && world_.chance(20) ? int16_t{1} : int16_t{-1};
+  for (uint64_t count = 1 + random_.below(3); count > 0; --count) add_record(batch, -1);
+  acks_ = !idempotent_ && random_.chance(20) ? int16_t{1} : int16_t{-1};
   if (!idempotent_) return;
   batch.producer_id = producer_id_;
   batch.producer_epoch = producer_epoch_;

@@ -7,7 +7,7 @@
 namespace sim {
 
 cluster::metadata::ImagePtr Requester::metadata() const {
-  const size_t first = world_.random.below(world_.members.size());
+  const size_t first = random_.below(world_.members.size());
   for (size_t i = 0; i < world_.members.size(); ++i) {
     SimNode& node = *world_.members[(first + i) % world_.members.size()];
     if (node.is_running() && node.is_broker() && !node.is_paused()) return node.services().image;
@@ -16,7 +16,7 @@ cluster::metadata::ImagePtr Requester::metadata() const {
 }
 
 wire::NodeId Requester::any_broker() const {
-  const size_t first = world_.random.below(world_.members.size());
+  const size_t first = random_.below(world_.members.size());
   for (size_t i = 0; i < world_.members.size(); ++i) {
     const SimNode& node = *world_.members[(first + i) % world_.members.size()];
     if (node.is_running() && node.is_broker()) return node.id();
@@ -47,7 +47,7 @@ std::optional<ChosenPartition> Requester::choose_partition(
     const cluster::metadata::MetadataImage* image, bool (*accepts)(std::string_view topic),
     uint64_t favourite_percent) {
   if (image == nullptr) return std::nullopt;
-  const bool wants_favourite = world_.chance(favourite_percent);
+  const bool wants_favourite = random_.chance(favourite_percent);
   std::vector<const cluster::metadata::TopicImage*> topics;
   for (const auto& [id, topic] : image->topics().by_id()) {
     if (!accepts(topic->name) || topic->name == world_.reserved_topic) continue;
@@ -57,9 +57,8 @@ std::optional<ChosenPartition> Requester::choose_partition(
     if (is_wanted) break;
   }
   if (topics.empty()) return std::nullopt;
-  const auto& topic = *world_.pick(topics);
-  const auto index =
-      static_cast<wire::PartitionIndex>(world_.random.below(topic.partitions.size()));
+  const auto& topic = *random_.pick(topics);
+  const auto index = static_cast<wire::PartitionIndex>(random_.below(topic.partitions.size()));
   return ChosenPartition{{topic.id, index}, topic.name};
 }
 

@@ -31,7 +31,10 @@ struct CallOptions {
 class Requester {
  public:
   // `number`: its own among the requesters.  REQUIRES: world outlives this.
-  Requester(SimWorld& world, int number) : world_(world), number_(number) {}
+  Requester(SimWorld& world, int number)
+      : Requester(world, number, world.streams.of("client", number)) {}
+  Requester(SimWorld& world, int number, RandomStream& random)
+      : world_(world), number_(number), random_(random) {}
   virtual ~Requester() = default;
   Requester(const Requester&) = delete;
   Requester& operator=(const Requester&) = delete;
@@ -79,6 +82,7 @@ class Requester {
 
   SimWorld& world_;
   const int number_;
+  RandomStream& random_;
 
  private:
   struct PendingCall {

@@ -101,7 +101,7 @@ void ShareConsumer::next() {
   if (is_winding_down() && !ledger_->skipped.empty()) ledger_->skipped = find_skipped();
   if (ledger_->skipped.empty()) return later(1);
   if (epoch_ <= 0 || world_.scheduler.now() >= heartbeat_due_ms_) return take_part(*image);
-  if (!due_.empty() && world_.chance(40))
+  if (!due_.empty() && random_.chance(40))
     return send<wire::ShareAcknowledgeResponse>(due_at_, wire::ShareAcknowledgeRequest());
   fetch(*image);
 }
@@ -139,7 +139,7 @@ void ShareConsumer::heartbeat(wire::NodeId coordinator) {
 void ShareConsumer::lose_partitions() {
   assigned_.clear();
   // Sometimes no broker notices, and the locks expire.
-  while (!sessions_.empty() && world_.chance(80)) disconnect(sessions_.begin()->first);
+  while (!sessions_.empty() && random_.chance(80)) disconnect(sessions_.begin()->first);
   sessions_.clear();
   due_.clear();
 }
@@ -158,7 +158,7 @@ void ShareConsumer::disconnect(wire::NodeId id) {
 
 void ShareConsumer::fetch(const MetadataImage& image) {
   if (due_.empty() && assigned_.empty()) return again();
-  const wire::NodeId leader = due_.empty() ? leader_of(image, world_.pick(assigned_)) : due_at_;
+  const wire::NodeId leader = due_.empty() ? leader_of(image, random_.pick(assigned_)) : due_at_;
   if (leader == wire::kNoNode) return again();
   // A leader that has not read the group's configs would begin at the end.
   SimNode& node = *world_.node(leader);
@@ -166,8 +166,8 @@ void ShareConsumer::fetch(const MetadataImage& image) {
   wire::ShareFetchRequest request;
   request.max_wait_ms = 100;
   request.min_bytes = 1;
-  request.max_records = request.batch_size = static_cast<int32_t>(1 + world_.up_to(60));
-  request.share_acquire_mode = world_.chance(30) ? 1 : 0;
+  request.max_records = request.batch_size = static_cast<int32_t>(1 + random_.up_to(60));
+  request.share_acquire_mode = random_.chance(30) ? 1 : 0;
   for (const PartitionKey& key : assigned_) {
     if (due_.contains(key) || leader_of(image, key) != leader) continue;
     request.topics.emplace_back().topic_id = key.topic;
@@ -258,8 +258,8 @@ void ShareConsumer::take_records(const PartitionKey& key,
           std::ranges::any_of(entries, has_offset) && !log.is_compacted())
         world_.history.fail("{}: a share group gets the aborted offset {}", log.name(), offset);
       // Until its lock expires, the stored state has accepted records behind one that is not.
-      if (!world_.is_healed && range.delivery_count < 4 && world_.chance(2)) continue;
-      const uint64_t draw = world_.random.below(100);
+      if (!world_.is_healed && range.delivery_count < 4 && random_.chance(2)) continue;
+      const uint64_t draw = random_.below(100);
       due_[key][offset] = draw < 5 && range.delivery_count < 4 ? kRelease
                           : draw < 10                          ? kReject
                                                                : kAccept;
@@ -294,8 +294,9 @@ std::string ShareConsumer::find_skipped() {
 
 void add_share_group(SimWorld& world, Clients& clients) {
   const auto ledger = std::make_shared<ShareLedger>();
-  ledger->read_committed = world.chance(50);
-  for (uint64_t i = 1 + world.random.below(3); i > 0; --i)
+  RandomStream& random = world.streams.of("share group");
+  ledger->read_committed = random.chance(50);
+  for (uint64_t i = 1 + random.below(3); i > 0; --i)
     clients.push_back(
         std::make_unique<ShareConsumer>(world, static_cast<int>(clients.size()), ledger));
 }

@@ -86,6 +86,8 @@ uint64_t SimDisks::failed_reads(const SimNode& node) {
 
 wire::Status SimDisks::on_call(SimNode& node, Machine& machine, std::string_view operation,
                                const std::string& path) {
+  // SimNode records a write, with its bytes.
+  if (operation != "write") world_.record(node.address(), operation, path);
   if (node.is_shard_sync_a_fault() && is_forbidden_on_shard(node, operation, path))
     world_.history.fail("the shard of node {} waits for the disk: {} of {}", node.id(), operation,
                         path);

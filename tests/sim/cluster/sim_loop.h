@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "absl/container/flat_hash_map.h"
 #include "cluster/timers.h"
 #include "sim/scheduler.h"
 #include "wire/base/clock.h"
+#include "wire/base/iterable_map.h"
 #include "wire/base/random.h"
 
 namespace sim {
@@ -37,13 +37,14 @@ class SimClock final : public wire::Clock {
 // Timers, messages and disk work of one process at a time.  Outlives the processes; what one of them leaves is dropped by close().
 class SimLoop final : public cluster::Timers {
  public:
-  // REQUIRES: both outlive this.
-  SimLoop(Scheduler& scheduler, wire::Random& random) : scheduler_(scheduler), random_(random) {}
+  // REQUIRES: all outlive this.
+  SimLoop(Scheduler& scheduler, wire::Random& random, wire::Random& disk_random)
+      : scheduler_(scheduler), random_(random), disk_random_(disk_random) {}
 
   cluster::TimerId schedule(wire::DurationMs delay_ms, wire::Callback<void()> action) override {
     const cluster::TimerId id = ++last_id_;
     if (!open_) return id;
-    actions_.emplace(id, std::move(action));
+    actions_.try_emplace(id, std::move(action));
     // Configs say Long.MAX_VALUE for "never".
     constexpr wire::DurationMs kNeverMs = wire::DurationMs{1} << 50;
     scheduler_.after(std::clamp<wire::DurationMs>(delay_ms, 0, kNeverMs), [this, id] { fire(id); });
@@ -69,13 +70,13 @@ class SimLoop final : public cluster::Timers {
       ++turns_;
       return action();
     }
-    actions_.emplace(++last_id_, std::move(action));
+    actions_.try_emplace(++last_id_, std::move(action));
     frozen_.push_back(last_id_);
   }
 
   // How long a disk job takes to begin, or to report its end.
   wire::DurationMs disk_delay() {
-    return disk_ms_ == 0 ? 0 : static_cast<wire::DurationMs>(random_.below(disk_ms_ + 1));
+    return disk_ms_ == 0 ? 0 : static_cast<wire::DurationMs>(disk_random_.below(disk_ms_ + 1));
   }
   // Runs the `work` of a disk job.  Returns for how long the disk holds it up.
   wire::DurationMs do_disk_work(wire::Callback<void()> work) {
@@ -125,7 +126,8 @@ class SimLoop final : public cluster::Timers {
 
   Scheduler& scheduler_;
   wire::Random& random_;
-  absl::flat_hash_map<cluster::TimerId, wire::Callback<void()>> actions_;
+  wire::Random& disk_random_;
+  wire::IterableMap<cluster::TimerId, wire::Callback<void()>> actions_;
   std::vector<cluster::TimerId> frozen_;
   cluster::TimerId last_id_ = cluster::kNoTimer;
   uint64_t disk_ms_ = 0;

@@ -86,7 +86,7 @@ class StoreOfMachine final : public storage::KeyValueStore {
 }  // namespace
 
 SimMachine::SimMachine(SimWorld& world, SimNode& node)
-    : world_(world), node_(node), random_(world.random.next()) {
+    : world_(world), node_(node), random_(world.streams.of("process", node.address()).next()) {
   const SimSettings& settings = world.settings;
   if (settings.open_files_max == SIZE_MAX && settings.descriptors == SIZE_MAX) return;
   const std::shared_ptr<storage::FileSystem> unowned(std::shared_ptr<void>(), &node.files());

@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "wire/base/random.h"
+#include "sim/random_streams.h"
 #include "wire/base/types.h"
 
 namespace sim {
@@ -30,8 +30,8 @@ class SimNetwork {
     const wire::DurationMs* end() const { return after_ms.data() + count; }
   };
 
-  // REQUIRES: random outlives this.
-  explicit SimNetwork(wire::Random& random) : random_(random) {}
+  // REQUIRES: streams outlives this.
+  explicit SimNetwork(RandomStreams& streams) : streams_(streams) {}
 
   void set(const Odds& odds) { odds_ = odds; }
   const Odds& odds() const { return odds_; }
@@ -48,23 +48,22 @@ class SimNetwork {
       arrivals.count = 1;
       return arrivals;
     }
-    const size_t copies = chance(odds_.duplicate_percent) ? 2 : 1;
+    RandomStream& link = streams_.of_link(from, to);
+    const size_t copies = link.chance(odds_.duplicate_percent) ? 2 : 1;
     for (size_t copy = 0; copy < copies; ++copy) {
-      if (!connects(from, to) || chance(odds_.drop_percent)) continue;
-      arrivals.after_ms.at(arrivals.count++) = delay();
+      if (!connects(from, to) || link.chance(odds_.drop_percent)) continue;
+      arrivals.after_ms.at(arrivals.count++) = delay(link);
     }
     return arrivals;
   }
 
-  wire::DurationMs delay() {
-    const uint64_t most = chance(odds_.late_percent) ? odds_.late_ms : odds_.delay_ms;
-    return 1 + static_cast<wire::DurationMs>(random_.below(most));
+  wire::DurationMs delay(RandomStream& link) const {
+    const uint64_t most = link.chance(odds_.late_percent) ? odds_.late_ms : odds_.delay_ms;
+    return 1 + link.up_to(most);
   }
 
  private:
-  bool chance(uint64_t percent) { return percent > 0 && random_.below(100) < percent; }
-
-  wire::Random& random_;
+  RandomStreams& streams_;
   Odds odds_;
   std::set<std::pair<wire::NodeId, wire::NodeId>> cut_;
 };

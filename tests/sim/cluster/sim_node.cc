@@ -58,7 +58,9 @@ SimNode::SimNode(SimWorld& world, wire::NodeId id, bool is_controller, bool is_b
       is_broker_(is_broker),
       host_(advertised_host()),
       clock_(world.scheduler),
-      loop_(world.scheduler, world.random) {
+      disk_random_(world.streams.of("disk", address_)),
+      loop_(world.scheduler, world.streams.of("loop", address_),
+            world.streams.of("disk delays", address_)) {
   insert_disk();
 }
 
@@ -102,6 +104,10 @@ void SimNode::scrape_metrics() {
 
 void SimNode::insert_disk() {
   files_.emplace(clock_);
+  files_->observe_writes([this](const std::string& path, int64_t position, std::string_view bytes) {
+    world_.scheduler.digest().add(position);
+    world_.record(address_, "write", path, bytes);
+  });
   store_.wipe();
   is_formatted_ = false;
 }
@@ -139,7 +145,7 @@ wire::Status SimNode::format(Format how) {
   if (how == Format::kInitialControllers) options.initial_controllers = initial_controllers(world_);
   if (how == Format::kStandalone)
     options.initial_controllers = cluster::raft::VoterSet({voter_of(*this, {})});
-  const auto done = cluster::format_directories(*files_, options, world_.random, clock_.wall_ms());
+  const auto done = cluster::format_directories(*files_, options, disk_random_, clock_.wall_ms());
   if (!done.ok()) return done.error();
   is_formatted_ = true;
   return {};
@@ -253,7 +259,7 @@ void SimNode::stop(Stop how) {
   store_.stop();
   // Without its buffered rows the store is mostly empty, and the fault would take nothing.
   if (how == Stop::kPowerCut && world_.settings.fault == PlantedFault::kForgetsOffsets) {
-    store_.lose_row(world_.random);
+    store_.lose_row(disk_random_);
   } else {
     store_.lose_process();
   }
@@ -266,8 +272,8 @@ void SimNode::stop(Stop how) {
     heal_disk();
     return files_->resume();
   }
-  files_->tear_unsynced(world_.random.next());
-  store_.lose_power(world_.random);
+  files_->tear_unsynced(disk_random_.next());
+  store_.lose_power(disk_random_);
 }
 
 }  // namespace sim

@@ -144,6 +144,7 @@ class SimNode {
   std::string host_;
   cluster::config::Properties properties_;
   SimClock clock_;
+  RandomStream& disk_random_;
   SimLoop loop_;
   std::optional<storage::FaultyFileSystem> files_;  // never empty
   SimStore store_;

@@ -102,7 +102,8 @@ void SimPeers::tell_others(const std::function<void(SimPeers&)>& event) {
   for (const auto& other : world_.nodes) {
     if (other.get() == &node_ || !world_.network.connects(node_.address(), other->address()))
       continue;
-    world_.scheduler.after(world_.network.delay(), [to = other.get(), event] {
+    RandomStream& link = world_.streams.of_link(node_.address(), other->address());
+    world_.scheduler.after(world_.network.delay(link), [to = other.get(), event] {
       if (to->is_up()) to->arrive([to, event] { event(to->peers()); });
     });
   }
@@ -234,8 +235,7 @@ void SimPeers::transmit(const Message& message, wire::DurationMs longer_ms) {
                               arrivals.count == 1 && message.kind == ListenerKind::kBroker &&
                               message.key == ApiKey::kFetch;
   if (comes_late_too) {
-    arrivals.after_ms.at(arrivals.count++) =
-        200 + static_cast<wire::DurationMs>(world_.random.below(500));
+    arrivals.after_ms.at(arrivals.count++) = 200 + world_.streams.of("planted fault").up_to(500);
   }
   for (const wire::DurationMs delay : arrivals)
     world_.scheduler.after(delay + longer_ms,
@@ -258,6 +258,10 @@ void SimPeers::deliver(SimWorld& world, const Message& message) {
   }
   if (!message.to->is_up()) return send_back(world, message, Outcome::kRefused);
   message.to->arrive([message] { message.to->peers().receive(message); });
+}
+
+void SimPeers::on_frame(const char* kind, ApiKey key, const wire::Bytes& frame) {
+  world_.record(node_.address(), kind, wire::api_name(key), frame.view());
 }
 
 void SimPeers::receive(const Message& message) {

@@ -79,6 +79,7 @@ class SimPeers final : public server::PlainNetwork {
   void transmit(const Message& message, wire::DurationMs longer_ms);
   static void deliver(SimWorld& world, const Message& message);
   void receive(const Message& message);
+  void on_frame(const char* kind, wire::ApiKey key, const wire::Bytes& frame) override;
   static void send_back(SimWorld& world, const Message& message, Outcome outcome,
                         ListenerId listener = kNoListener, const wire::Bytes& response = {});
   void on_outcome(uint64_t number, Outcome outcome, ListenerId listener,

@@ -14,7 +14,8 @@ void Supervisor::start(SimNode& node) {
 }
 
 void Supervisor::start_within(SimNode& node, uint64_t most_ms) {
-  world_.scheduler.after(10 + world_.up_to(most_ms), [this, &node] { start(node); });
+  world_.scheduler.after(10 + world_.streams.of("supervisor", node.address()).up_to(most_ms),
+                         [this, &node] { start(node); });
 }
 
 void Supervisor::stop(SimNode& node, SimNode::Stop how) {
@@ -72,7 +73,8 @@ void Supervisor::on_exit(SimNode& node, const wire::Error* why) {
   if (why != nullptr && !process.may_always_exit && process.may_exit != node.incarnation() &&
       !is_told_of_write_back)
     world_.history.fail("node {} exits: {}", node.id(), why->detail);
-  world_.scheduler.after(100 + world_.up_to(400), [this, &node] { start(node); });
+  world_.scheduler.after(100 + world_.streams.of("supervisor", node.address()).up_to(400),
+                         [this, &node] { start(node); });
 }
 
 }  // namespace sim

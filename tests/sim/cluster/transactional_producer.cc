@@ -94,7 +94,7 @@ void TransactionalProducer::init() {
 
 // Who is to end looks once more whether all is as it was told.
 void TransactionalProducer::go_on(Step step) {
-  const bool looks = undecided_offset_ || is_winding_down() || world_.chance(30);
+  const bool looks = undecided_offset_ || is_winding_down() || random_.chance(30);
   step_ = step == Step::kBegin && looks ? Step::kLook : step;
   again();
 }
@@ -106,9 +106,9 @@ void TransactionalProducer::begin() {
   added_.clear();
   offsets_added_ = is_broken_ = false;
   offset_.reset();
-  if (world_.chance(60)) offset_ = next_offset_++;
-  batches_left_ = 1 + world_.random.below(3);
-  committing_ = world_.chance(70);
+  if (random_.chance(60)) offset_ = next_offset_++;
+  batches_left_ = 1 + random_.below(3);
+  committing_ = random_.chance(70);
   step_ = Step::kProduce;
   produce();
 }

@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -20,9 +21,9 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/sim_network.h"
 #include "sim/cluster/topics.h"
+#include "sim/random_streams.h"
 #include "sim/scheduler.h"
 #include "wire/api/alter_partition.h"
-#include "wire/base/random.h"
 
 namespace sim {
 
@@ -47,6 +48,7 @@ enum class PlantedFault : uint8_t {
 struct SimSettings {
   uint64_t seed = 1;
   bool trace = false;
+  bool shows_events = false;  // the trace has each message and each call to a disk
   PlantedFault fault = PlantedFault::kNone;
 
   int controllers = 1;
@@ -93,39 +95,39 @@ struct CutOffLeader {
 };
 
 struct SimWorld {
-  explicit SimWorld(const SimSettings& drawn) : settings(drawn), random(drawn.seed) {}
+  explicit SimWorld(const SimSettings& drawn) : settings(drawn), streams(drawn.seed) {}
 
-  bool chance(uint64_t percent) { return percent > 0 && random.below(100) < percent; }
-  // Below `limit`.
-  wire::DurationMs up_to(uint64_t limit) {
-    return static_cast<wire::DurationMs>(random.below(limit));
-  }
-  // REQUIRES: there is a choice.
-  template <typename Choices>
-  auto pick(const Choices& choices) {
-    return choices[random.below(std::size(choices))];
-  }
   // By address, which is the id of a member. Null if there is no such node.
   SimNode* node(wire::NodeId id) const {
     const auto at = static_cast<size_t>(id - 1);
     return id > 0 && at < nodes.size() ? nodes[at].get() : nullptr;
   }
 
-  // Allocates nothing that stays: a traced run is the same run.
+  // Adds a message or a call to a disk to the digest.
+  void record(wire::NodeId address, std::string_view what, std::string_view subject,
+              std::string_view bytes = {}) {
+    Digest& digest = scheduler.digest();
+    digest.add(address);
+    for (const std::string_view part : {what, subject, bytes}) digest.add(part);
+    if (settings.shows_events)
+      trace("  node {}: {} {}, {} bytes", address, what, subject, bytes.size());
+  }
+
   template <typename... Args>
   void trace(fmt::format_string<Args...> format, Args&&... args) const {
     if (!settings.trace) return;
     fmt::memory_buffer line;
-    fmt::format_to(std::back_inserter(line), "{:7} ", scheduler.now());
+    fmt::format_to(std::back_inserter(line), "{:7} {:016x} ", scheduler.now(),
+                   scheduler.digest().value());
     fmt::format_to(std::back_inserter(line), format, std::forward<Args>(args)...);
     line.push_back('\n');
     std::fwrite(line.data(), 1, line.size(), stdout);
   }
 
   SimSettings settings;
-  wire::SeededRandom random;
+  RandomStreams streams;
   Scheduler scheduler;
-  SimNetwork network{random};
+  SimNetwork network{streams};
   History history{scheduler};
   Coverage coverage;
   std::vector<std::unique_ptr<SimNode>> nodes;

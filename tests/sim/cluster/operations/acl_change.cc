@@ -25,7 +25,7 @@ class AclChange final : public Operation {
   void act() override {
     SimNode* const broker = running_broker();
     if (broker == nullptr) return;
-    if (world_.chance(70)) return try_as_guest(*broker);
+    if (random_.chance(70)) return try_as_guest(*broker);
     broker->services().image->acls().empty() ? grant(*broker) : revoke(*broker);
   }
 

@@ -10,16 +10,16 @@ class CleanStop final : public Operation {
   using Operation::Operation;
 
   void configure() override {
-    if (!world_.chance(25)) return;
+    if (!random_.chance(25)) return;
     for (SimNode* node : world_.members) node->properties()["controlled.shutdown.enable"] = "false";
   }
 
   void act() override {
-    SimNode* node = world_.chance(30) ? active_controller(world_) : nullptr;
+    SimNode* node = random_.chance(30) ? active_controller(world_) : nullptr;
     if (node == nullptr) node = &any_member();
     if (node->is_up()) return stop(*node);
     supervisor_.start(*node);
-    after(world_.up_to(100), [this, node] { stop(*node); });
+    after(random_.up_to(100), [this, node] { stop(*node); });
   }
 
  private:
@@ -28,7 +28,7 @@ class CleanStop final : public Operation {
   void stop(SimNode& node) {
     if (!node.is_up() || node.is_paused() || world_.is_healed) return;
     ++(node.is_broker() && !node.is_running() ? early_stops_ : stops_);
-    if (world_.chance(25)) scrape(node, node.incarnation(), kScrapesMax);
+    if (random_.chance(25)) scrape(node, node.incarnation(), kScrapesMax);
     node.shut_down();
   }
 
@@ -36,7 +36,7 @@ class CleanStop final : public Operation {
     if (left == 0 || !node.is_up() || node.is_paused() || node.incarnation() != incarnation) return;
     ++scrapes_;
     node.scrape_metrics();
-    after(1 + world_.up_to(10),
+    after(1 + random_.up_to(10),
           [this, &node, incarnation, left] { scrape(node, incarnation, left - 1); });
   }
 

@@ -10,7 +10,7 @@ class ClockJump final : public Operation {
 
   void act() override {
     SimNode& node = any_member();
-    const wire::DurationMs by = world_.up_to(1'200'000) - 600'000;
+    const wire::DurationMs by = random_.up_to(1'200'000) - 600'000;
     ++jumps_;
     world_.trace("the clock of node {} jumps by {} ms", node.id(), by);
     world_.has_clock_jumped = true;

@@ -17,7 +17,7 @@ class ConfigChange final : public Operation {
   void act() override {
     const auto image = metadata();
     if (image == nullptr) return;
-    if (world_.chance(25)) return change_brokers(*image);
+    if (random_.chance(25)) return change_brokers(*image);
     const auto chosen = choose_partition(
         image.get(), [](std::string_view topic) { return !is_internal(topic); }, 60);
     if (!chosen) return;
@@ -27,7 +27,7 @@ class ConfigChange final : public Operation {
         {"segment.index.bytes", "48"},     {"flush.messages", "1"},
         {"file.delete.delay.ms", "0"},     {"message.timestamp.type", "LogAppendTime"},
         {"compression.type", "snappy"},    {"preallocate", "true"}};
-    const auto [name, value] = world_.pick(kChanges);
+    const auto [name, value] = random_.pick(kChanges);
     const auto& configs = image->configs().topic(chosen->topic);
     const bool is_set = configs.contains(name) && configs.find(name)->second == value;
     alter_configs(chosen->topic,
@@ -41,7 +41,7 @@ class ConfigChange final : public Operation {
 
  private:
   void change_brokers(const cluster::metadata::MetadataImage& image) {
-    const char* const name = world_.chance(70) ? "num.replica.fetchers" : "log.cleaner.threads";
+    const char* const name = random_.chance(70) ? "num.replica.fetchers" : "log.cleaner.threads";
     const auto& configs = image.configs().cluster_default();
     const bool is_raised = configs.contains(name) && configs.find(name)->second == "2";
     alter_configs("", {{name, is_raised ? "1" : "2"}}, of_brokers_);

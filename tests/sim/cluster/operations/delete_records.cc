@@ -23,7 +23,7 @@ class DeleteRecords final : public Operation {
     if (leader == nullptr || log.end() <= log.highest_start) return;
     const auto count = static_cast<uint64_t>(log.end() - log.highest_start);
     const wire::Offset offset =
-        log.end() - world_.up_to(world_.chance(50) ? count : std::min<uint64_t>(count, 4));
+        log.end() - random_.up_to(random_.chance(50) ? count : std::min<uint64_t>(count, 4));
     wire::Offset& deletable = world_.history.deletable_below[log.name()];
     deletable = std::max(deletable, offset);
     send(*leader, *chosen, offset);

@@ -26,7 +26,7 @@ class DiskDamage final : public Operation {
                                     before = timeouts_](wire::NodeId leader) {
       return leader == id && timeouts_ > before;
     };
-    damage(*broker, world_.pick(disks_.log_directories()));
+    damage(*broker, random_.pick(disks_.log_directories()));
     for (SimNode* node : world_.members) supervisor_.start_within(*node, 1'000);
   }
 
@@ -47,7 +47,7 @@ class DiskDamage final : public Operation {
         logs.push_back(storage::join_path(directory, entry.name));
     }
     for (const std::string& log : logs) {
-      if (world_.chance(30)) cut_last_segment(files, log);
+      if (random_.chance(30)) cut_last_segment(files, log);
     }
   }
 
@@ -60,7 +60,7 @@ class DiskDamage final : public Operation {
     if (size == 0) return;
     // Frames begin at pages, and most are small.
     const auto page = static_cast<int64_t>(storage::kJournalPageBytes);
-    const int64_t position = world_.up_to(static_cast<uint64_t>(size)) / page * page;
+    const int64_t position = random_.up_to(static_cast<uint64_t>(size)) / page * page;
     world_.trace("{} loses its sector at {}", path, position);
     ++journals_;
     CHECK(file->write(position, wire::Bytes::adopt(std::string(kSectorBytes, '\0'))).ok());
@@ -73,7 +73,7 @@ class DiskDamage final : public Operation {
                                    [](const auto& entry) { return entry.name.ends_with(".log"); });
     if (last == entries->rend()) return;
     const auto file = *files.open(storage::join_path(log, last->name), storage::OpenMode::kUpdate);
-    const int64_t size = world_.up_to(static_cast<uint64_t>(*file->size()) + 1);
+    const int64_t size = random_.up_to(static_cast<uint64_t>(*file->size()) + 1);
     world_.trace("{}/{} is cut to {} bytes", log, last->name, size);
     ++segments_;
     CHECK(file->truncate(size).ok());

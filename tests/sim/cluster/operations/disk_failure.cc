@@ -16,15 +16,15 @@ class DiskFailure final : public DiskOutage {
     SimNode& node = any_member();
     if (!node.is_up() || supervisor_.hides_data_loss()) return;
     supervisor_.allow_exit(node);
-    if (world_.chance(30)) {
+    if (random_.chance(30)) {
       ++single_calls_;
       world_.trace("one call on a disk of node {} will fail", node.id());
-      node.fail_disk(1 + world_.up_to(40));
+      node.fail_disk(1 + random_.up_to(40));
     } else {
       break_directory(node);
     }
-    if (world_.chance(60)) return;
-    after(500 + world_.up_to(4'000), [this, &node, incarnation = node.incarnation()] {
+    if (random_.chance(60)) return;
+    after(500 + random_.up_to(4'000), [this, &node, incarnation = node.incarnation()] {
       if (node.incarnation() == incarnation && !world_.is_healed) node.shut_down();
     });
   }
@@ -38,12 +38,13 @@ class DiskFailure final : public DiskOutage {
     DiskFault fault;
     constexpr DiskFault::Kind kKinds[] = {DiskFault::Kind::kReadOnly, DiskFault::Kind::kDead,
                                           DiskFault::Kind::kFull};
-    fault.kind = world_.pick(kKinds);
-    fault.directory = world_.chance(90) && node.is_broker() ? world_.pick(disks_.log_directories())
-                                                            : disks_.metadata_directory();
+    fault.kind = random_.pick(kKinds);
+    fault.directory = random_.chance(90) && node.is_broker()
+                          ? random_.pick(disks_.log_directories())
+                          : disks_.metadata_directory();
     // A new partition, a move or a deletion is the first to notice.
     constexpr const char* kTriggers[] = {"", "", "mkdir", "mkdir", "rename", "fsync"};
-    fault.trigger = world_.pick(kTriggers);
+    fault.trigger = random_.pick(kTriggers);
     ++directories_;
     world_.trace("{} of node {} breaks at the next {} call", fault.directory, node.id(),
                  fault.trigger);

@@ -15,17 +15,17 @@ class DiskHang final : public Operation {
   void act() override {
     SimNode& node = any_member();
     ++hangs_;
-    hang(node,
-         node.is_broker() ? world_.pick(disks_.log_directories()) : disks_.metadata_directory(),
-         world_.scheduler.now() + 100 + world_.up_to(3'500));
+    const std::string directory =
+        node.is_broker() ? random_.pick(disks_.log_directories()) : disks_.metadata_directory();
+    hang(node, directory, world_.scheduler.now() + 100 + random_.up_to(3'500));
   }
 
   void heal() override {
     SimNode* const broker = running_broker();
     if (broker == nullptr || !world_.settings.syncs || world_.has_lasting_fault ||
-        world_.chance(50))
+        random_.chance(50))
       return;
-    directory_ = world_.pick(disks_.log_directories());
+    directory_ = random_.pick(disks_.log_directories());
     // Cold reads of the metadata log share the threads of its directory, and this voter may be needed.
     const bool may_stop_quorum = broker->is_controller() &&
                                  directory_ == disks_.metadata_directory() &&

@@ -14,7 +14,7 @@ class DiskMissing final : public DiskOutage {
 
   void act() override {
     SimNode* const broker = running_broker();
-    const std::string directory = world_.pick(disks_.log_directories());
+    const std::string directory = random_.pick(disks_.log_directories());
     // Where the controller does not know the directory of a replica, Kafka creates it anew, too.
     if (broker_ != nullptr || broker == nullptr || world_.settings.log_directories == 1 ||
         directory == disks_.metadata_directory() || supervisor_.hides_data_loss() ||
@@ -24,7 +24,7 @@ class DiskMissing final : public DiskOutage {
     directory_ = directory;
     supervisor_.stop(*broker, crash());
     supervisor_.allow_exits(*broker, true);
-    is_unmounted_ = world_.chance(50);
+    is_unmounted_ = random_.chance(50);
     world_.trace("{} of node {} is {}", directory, broker->id(),
                  is_unmounted_ ? "not mounted" : "dead");
     if (is_unmounted_) {
@@ -37,7 +37,7 @@ class DiskMissing final : public DiskOutage {
           {.kind = DiskFault::Kind::kDead, .directory = directory, .survives_restart = true});
     }
     supervisor_.start_within(*broker, 150);
-    after(500 + world_.up_to(3'000), [this] { heal(); });
+    after(500 + random_.up_to(3'000), [this] { heal(); });
   }
 
   void heal() override {

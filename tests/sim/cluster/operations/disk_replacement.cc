@@ -10,7 +10,7 @@ class DiskReplacement final : public Operation {
 
   void act() override {
     SimNode* const broker = running_broker();
-    const std::string directory = world_.pick(disks_.log_directories());
+    const std::string directory = random_.pick(disks_.log_directories());
     if (broker == nullptr || directory == disks_.metadata_directory() || !may_lose_disk(*broker))
       return;
     ++replacements_;

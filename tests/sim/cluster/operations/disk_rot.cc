@@ -30,7 +30,7 @@ class DiskRot final : public SegmentDamage {
     const size_t old_segments = log->segments().index_of(end);
     if (old_segments == 0) return;
     const SimDisks::Inspection inspection(disks_);
-    const storage::Segment& segment = log->segments()[world_.random.below(old_segments)];
+    const storage::Segment& segment = log->segments()[random_.below(old_segments)];
     const auto file =
         broker->files().open(segment.path(storage::kLogSuffix), storage::OpenMode::kUpdate);
     const bool is_checkpointed =
@@ -43,8 +43,8 @@ class DiskRot final : public SegmentDamage {
     begin_damage(*broker);
     broker->files().evict_all();
     // Otherwise its newest records are served from memory.
-    if (world_.chance(50)) supervisor_.restart(*broker);
-    after(world_.up_to(3'000), [this, broker] { watch(*broker); });
+    if (random_.chance(50)) supervisor_.restart(*broker);
+    after(random_.up_to(3'000), [this, broker] { watch(*broker); });
   }
 
  private:
@@ -52,18 +52,18 @@ class DiskRot final : public SegmentDamage {
 
   // False if a planned failure of the disk has come first.
   bool damage(storage::File& file, const storage::Segment& segment, bool spares_headers) {
-    int64_t position = world_.up_to(static_cast<uint64_t>(segment.size()));
+    int64_t position = random_.up_to(static_cast<uint64_t>(segment.size()));
     std::vector<uint8_t> bytes(1);
-    const bool clears_sector = world_.chance(30);
+    const bool clears_sector = random_.chance(30);
     if (clears_sector) {
       position -= position % kSectorBytes;
       bytes.resize(static_cast<size_t>(std::min(kSectorBytes, segment.size() - position)));
     } else {
       const int64_t batch = batch_at(file, position);
-      if (world_.chance(50)) position = batch + world_.up_to(kUncheckedHeaderBytes);
+      if (random_.chance(50)) position = batch + random_.up_to(kUncheckedHeaderBytes);
       if (spares_headers) position = std::max(position, batch + kUncheckedHeaderBytes);
       CHECK(file.read(position, bytes).ok());
-      bytes.front() ^= static_cast<uint8_t>(1U << world_.random.below(8));
+      bytes.front() ^= static_cast<uint8_t>(1U << random_.below(8));
     }
     if (!file.write(position, wire::Bytes::copy(bytes)).ok()) return false;
     (void)file.sync();

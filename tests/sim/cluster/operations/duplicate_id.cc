@@ -32,7 +32,7 @@ class DuplicateId final : public Operation {
                  original_->id());
     epoch_ = original_->services().image->broker(original_->id())->epoch;
     supervisor_.release(*duplicate_);
-    after(world_.up_to(500), [this] { restart_controller(); });
+    after(random_.up_to(500), [this] { restart_controller(); });
     after(kDurationMs, [this] { heal(); });
   }
   bool is_busy() const override { return is_busy_; }
@@ -56,7 +56,7 @@ class DuplicateId final : public Operation {
   void restart_controller() {
     SimNode* const controller = active_controller(world_);
     if (controller == nullptr || controller == original_) return;
-    world_.chance(50) ? supervisor_.restart(*controller) : controller->shut_down();
+    random_.chance(50) ? supervisor_.restart(*controller) : controller->shut_down();
   }
 
   SimNode* original_ = nullptr;

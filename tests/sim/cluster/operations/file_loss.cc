@@ -20,15 +20,15 @@ class FileLoss final : public Operation {
   void act() override {
     SimNode* const broker = running_broker();
     if (broker == nullptr || !may_lose_disk(*broker)) return;
-    index_ = static_cast<wire::PartitionIndex>(world_.up_to(2));
+    index_ = static_cast<wire::PartitionIndex>(random_.up_to(2));
     const storage::Log* const log = log_of(*broker);
     if (log == nullptr) return;
     const std::string folder = log->path();
     supervisor_.stop(*broker, SimNode::Stop::kKill);
     const SimDisks::Inspection inspection(disks_);
-    if (world_.chance(25)) {
+    if (random_.chance(25)) {
       raise_log_start(broker->files(), storage::parent_path(folder));
-    } else if (world_.chance(25)) {
+    } else if (random_.chance(25)) {
       damage_epochs(broker->files(), folder);
     } else if (lose_segment(broker->files(), folder)) {
       world_.rotten_node = broker->id();
@@ -55,12 +55,12 @@ class FileLoss final : public Operation {
   bool lose_segment(storage::FaultyFileSystem& files, const std::string& folder) {
     const auto manifest = stored_manifest(files, folder);
     if (!manifest || manifest->segments.size() < 2) return false;
-    const auto& lost = manifest->segments[world_.random.below(manifest->segments.size() - 1)];
+    const auto& lost = manifest->segments[random_.below(manifest->segments.size() - 1)];
     const auto path = [&](std::string_view suffix) {
       return storage::join_path(folder, storage::segment_file_name(lost.base_offset, suffix));
     };
     if (!files.remove(path(storage::kLogSuffix)).ok()) return false;
-    if (world_.chance(50)) {
+    if (random_.chance(50)) {
       for (const auto suffix : {storage::kOffsetIndexSuffix, storage::kTimeIndexSuffix,
                                 storage::kTransactionIndexSuffix}) {
         (void)files.remove(path(suffix));  // it may not exist
@@ -96,9 +96,9 @@ class FileLoss final : public Operation {
     const auto stored = storage::read_file(files, path);
     if (!stored || stored->empty()) return;
     std::string text(stored->view());
-    char& byte = text[world_.random.below(text.size())];
+    char& byte = text[random_.below(text.size())];
     // The low bits turn a digit into another one.
-    byte = static_cast<char>(byte ^ (1 << world_.random.below(4)));
+    byte = static_cast<char>(byte ^ (1 << random_.below(4)));
     const auto file = *files.open(path, storage::OpenMode::kUpdate);
     if (!file->write(0, wire::Bytes::adopt(std::move(text))).ok()) return;
     world_.trace("{} is damaged", path);

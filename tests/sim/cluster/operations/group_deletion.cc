@@ -18,8 +18,8 @@ class GroupDeletion final : public Operation {
   using Operation::Operation;
 
   void act() override {
-    if (!deleted_.empty()) look_up(world_.pick(deleted_));
-    if (world_.chance(50)) commit(fmt::format("passing-group-{}", groups_++));
+    if (!deleted_.empty()) look_up(random_.pick(deleted_));
+    if (random_.chance(50)) commit(fmt::format("passing-group-{}", groups_++));
   }
 
   std::string repair() override {
@@ -47,7 +47,7 @@ class GroupDeletion final : public Operation {
         [this, group](auto response) {
           if (response &&
               response->topics.at(0).partitions.at(0).error_code == wire::ErrorCode::kNone)
-            after(world_.up_to(3'000), [this, group] { remove(group); });
+            after(random_.up_to(3'000), [this, group] { remove(group); });
         },
         {.version = 9});
   }

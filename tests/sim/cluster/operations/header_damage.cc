@@ -26,7 +26,7 @@ class HeaderDamage final : public SegmentDamage {
     key_ = partition->key;
     folder_ = log->path();
     begin_damage(*broker);
-    if (world_.chance(50)) {
+    if (random_.chance(50)) {
       supervisor_.stop(*broker, crash());
     } else {
       broker->shut_down();
@@ -83,10 +83,10 @@ class HeaderDamage final : public SegmentDamage {
 
   // The low bits of these two give values that look right.
   int64_t choose_byte() {
-    if (world_.chance(60)) return world_.chance(50) ? kLastByteOfOffset : kLastByteOfEpoch;
+    if (random_.chance(60)) return random_.chance(50) ? kLastByteOfOffset : kLastByteOfEpoch;
     // Without syncs a recovery believes the other fields (decision 11).
-    const bool may_hit_any = world_.settings.syncs && world_.chance(50);
-    return world_.up_to(may_hit_any ? wire::kBatchHeaderSize : kUncheckedHeaderBytes);
+    const bool may_hit_any = world_.settings.syncs && random_.chance(50);
+    return random_.up_to(may_hit_any ? wire::kBatchHeaderSize : kUncheckedHeaderBytes);
   }
 
   // Then nothing shows the damage: see docs/operate/guarantees.md.
@@ -101,12 +101,12 @@ class HeaderDamage final : public SegmentDamage {
     const SimDisks::Inspection inspection(disks_);
     const std::vector<Batch> batches = list_batches(files);
     if (batches.empty()) return false;
-    const size_t choices = world_.chance(40) ? 1 : std::min<size_t>(kLastBatches, batches.size());
-    const size_t from_end = world_.random.below(choices);
+    const size_t choices = random_.chance(40) ? 1 : std::min<size_t>(kLastBatches, batches.size());
+    const size_t from_end = random_.below(choices);
     const size_t at = batches.size() - 1 - from_end;
     const Batch& batch = batches[at];
     const int64_t byte = choose_byte();
-    const int64_t bit = world_.up_to(world_.chance(50) ? 3 : 8);
+    const int64_t bit = random_.up_to(random_.chance(50) ? 3 : 8);
     const bool is_epoch = byte > kLastByteOfEpoch - 4 && byte <= kLastByteOfEpoch;
     if (is_epoch &&
         batch.entry.last_offset >= recovery_point(broker, storage::parent_path(folder_))) {

@@ -17,14 +17,14 @@ class IndexDamage final : public Operation {
   void act() override {
     SimNode* const broker = running_broker();
     if (broker == nullptr || supervisor_.hides_data_loss()) return;
-    const auto index = static_cast<wire::PartitionIndex>(world_.up_to(2));
+    const auto index = static_cast<wire::PartitionIndex>(random_.up_to(2));
     // Not a share of it, which would outlive the process.
     const auto* const partition =
         broker->services().records.replicas->find(kLastingTopic, index).get();
     if (partition == nullptr || partition->log() == nullptr) return;
     const std::string folder = partition->log()->path();
     supervisor_.stop(*broker, SimNode::Stop::kKill);
-    world_.chance(30) ? damage(broker->files(), folder) : falsify(broker->files(), folder);
+    random_.chance(30) ? damage(broker->files(), folder) : falsify(broker->files(), folder);
     supervisor_.start_within(*broker, 150);
   }
 
@@ -50,7 +50,7 @@ class IndexDamage final : public Operation {
     const auto manifest = stored_manifest(files, folder);
     if (!manifest) return;
     for (const storage::Manifest::Entry& segment : manifest->segments) {
-      if (segment.aborted.count == 0 || world_.chance(50)) continue;
+      if (segment.aborted.count == 0 || random_.chance(50)) continue;
       const std::string path = storage::join_path(
           folder,
           storage::segment_file_name(segment.base_offset, storage::kTransactionIndexSuffix));
@@ -59,7 +59,7 @@ class IndexDamage final : public Operation {
       world_.trace("{} is wrong", path);
       ++damages_;
       constexpr int64_t kInProducerId = 5;
-      const wire::Status status = world_.chance(50)
+      const wire::Status status = random_.chance(50)
                                       ? files.remove(path)
                                       : (*file)->write(kInProducerId, wire::Bytes::copy("?"));
       CHECK(status.ok());

@@ -8,19 +8,19 @@ class Kill final : public Operation {
  public:
   using Operation::Operation;
 
-  void configure() override { new_disk_percent_ = world_.chance(50) ? world_.random.below(81) : 0; }
+  void configure() override { new_disk_percent_ = random_.chance(50) ? random_.below(81) : 0; }
 
   void act() override {
     if (supervisor_.hides_data_loss()) return;
     const SimNode::Stop how = crash();
-    if (world_.chance(15)) {
+    if (random_.chance(15)) {
       ++all_;
       for (SimNode* node : world_.members) stop(*node, how);
       return;
     }
     SimNode& node = any_member();
     const bool loses_disk =
-        world_.chance(new_disk_percent_) && !node.is_controller() && may_lose_disk(node);
+        random_.chance(new_disk_percent_) && !node.is_controller() && may_lose_disk(node);
     stop(node, loses_disk ? SimNode::Stop::kNewDisk : how);
   }
 
@@ -32,7 +32,7 @@ class Kill final : public Operation {
                                          : disks_lost_);
     supervisor_.stop(node, how);
     // Half of them are back before anybody has missed them.
-    supervisor_.start_within(node, world_.chance(50) ? 150 : 2'500);
+    supervisor_.start_within(node, random_.chance(50) ? 150 : 2'500);
   }
 
   uint64_t new_disk_percent_ = 0;

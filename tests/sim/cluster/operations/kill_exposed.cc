@@ -11,7 +11,7 @@ class KillExposed final : public Operation {
 
   void begin() override {
     if (world_.is_healed) return;
-    if (world_.chance(percent_)) act();
+    if (random_.chance(percent_)) act();
     world_.exposed = wire::kNoNode;
     after(20, [this] { begin(); });
   }
@@ -19,7 +19,7 @@ class KillExposed final : public Operation {
   void act() override {
     SimNode* const node = world_.node(world_.exposed);
     if (node == nullptr) return;
-    after(world_.up_to(60), [this, node] {
+    after(random_.up_to(60), [this, node] {
       if (world_.is_healed || !node->is_up() || supervisor_.hides_data_loss()) return;
       ++kills_;
       supervisor_.stop(*node, crash());

@@ -23,13 +23,14 @@ bool moves_deleted_topics(const SimSettings& settings) {
 
 std::span<const OperationKind> operation_kinds() {
   using Use = OperationKind::Use;
+  constexpr bool kOwnTiming = true;
   static constexpr OperationKind kKinds[] = {
-      {"first-topics", make_first_topics, Use::kAlways, 0},
-      {"network-faults", make_network_faults, Use::kFault, 10},
+      {"first-topics", make_first_topics, Use::kAlways, 0, nullptr, kOwnTiming},
+      {"network-faults", make_network_faults, Use::kFault, 10, nullptr, kOwnTiming},
       {"leader-cut-off", make_leader_cut_off, Use::kFault, 20},
       {"kill", make_kill, Use::kFault, 12},
-      {"kill-exposed", make_kill_exposed, Use::kFault, 40},
-      {"lose-newcomer", make_lose_newcomer, Use::kFault, 20},
+      {"kill-exposed", make_kill_exposed, Use::kFault, 40, nullptr, kOwnTiming},
+      {"lose-newcomer", make_lose_newcomer, Use::kFault, 20, nullptr, kOwnTiming},
       {"clean-stop", make_clean_stop, Use::kFault, 8},
       {"pause", make_pause, Use::kFault, 8},
       {"clock-jump", make_clock_jump, Use::kFault, 5},
@@ -44,11 +45,11 @@ std::span<const OperationKind> operation_kinds() {
       {"index-damage", make_index_damage, Use::kFault, 5},
       {"metadata-damage", make_metadata_damage, Use::kFault, 3},
       {"write-back-failure", make_write_back_failure, Use::kFault, 4},
-      {"power-outage", make_power_outage, Use::kFault, 1},
+      {"power-outage", make_power_outage, Use::kFault, 1, nullptr, kOwnTiming},
       {"disk-missing", make_disk_missing, Use::kFault, 4},
       {"disk-replacement", make_disk_replacement, Use::kFault, 3},
       {"state-damage", make_state_damage, Use::kFault, 10},
-      {"broker-outage", make_broker_outage, Use::kFault, 1},
+      {"broker-outage", make_broker_outage, Use::kFault, 1, nullptr, kOwnTiming},
       {"topic-churn", make_topic_churn, Use::kStormyWork, 15, moves_deleted_topics},
       {"reassignment", make_reassignment, Use::kStormyWork, 15},
       {"replica-return", make_replica_return, Use::kRareWork, 40, loses_tombstones},

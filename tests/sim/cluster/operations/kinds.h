@@ -28,6 +28,8 @@ struct OperationKind {
   uint64_t percent_max = 0;
   // True for the few clusters in which it has most to show. There it is not left to chance.
   bool (*suits)(const SimSettings& settings) = nullptr;
+  // It waits for a situation or a phase, so a scenario cannot give it times.
+  bool has_own_timing = false;
 };
 
 std::span<const OperationKind> operation_kinds();

@@ -23,7 +23,7 @@ class LeaderCutOff final : public Operation {
       world_.network.cut(partition.leader, other->address());
       world_.network.cut(other->address(), partition.leader);
     }
-    after(world_.settings.session_timeout_ms + world_.up_to(2'000), [this] { heal(); });
+    after(world_.settings.session_timeout_ms + random_.up_to(2'000), [this] { heal(); });
   }
 
   void heal() override {

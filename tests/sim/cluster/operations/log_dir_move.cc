@@ -14,16 +14,16 @@ class LogDirMove final : public Operation {
   using Operation::Operation;
 
   void configure() override {
-    bytes_per_second_ = world_.chance(70) ? 20 + world_.up_to(1'000) : 0;
+    bytes_per_second_ = random_.chance(70) ? 20 + random_.up_to(1'000) : 0;
     for (SimNode* node : world_.members)
       node->properties()["alter.log.dirs.replication.quota.window.num"] =
-          world_.chance(50) ? "2" : "4";
+          random_.chance(50) ? "2" : "4";
   }
 
   void act() override {
     const auto image = metadata();
     // Such a move cannot end without the controller, so it lasts until the log is truncated.
-    const auto cut_off = world_.chance(70) ? world_.cut_off_leader : std::nullopt;
+    const auto cut_off = random_.chance(70) ? world_.cut_off_leader : std::nullopt;
     const auto chosen = cut_off ? cut_off->partition : any_partition(image.get());
     if (!chosen || world_.settings.log_directories == 1) return;
     if (image == nullptr || image->topic(chosen->key.topic) == nullptr ||
@@ -32,18 +32,18 @@ class LogDirMove final : public Operation {
     if (bytes_per_second_ > 0 && !image->configs().cluster_default().contains(kThrottle))
       alter_configs("", {{kThrottle, std::to_string(bytes_per_second_)}}, throttles_);
     const auto& partition = *image->topic(chosen->key.topic)->partition(chosen->key.index);
-    const bool of_leader = partition.has_leader() && world_.chance(40);
-    const wire::NodeId replica = of_leader ? partition.leader : world_.pick(partition.replicas);
+    const bool of_leader = partition.has_leader() && random_.chance(40);
+    const wire::NodeId replica = of_leader ? partition.leader : random_.pick(partition.replicas);
     SimNode& broker = *world_.node(cut_off ? cut_off->node : replica);
     const storage::Log* const log = online_log(broker, chosen->key);
     const std::string source = log != nullptr ? log->directory().path() : std::string();
-    const std::string target = world_.pick(disks_.log_directories());
+    const std::string target = random_.pick(disks_.log_directories());
     if (target == source) return;
     move(broker, *chosen, target, moves_);
     // Its log may have records then that no other replica has.
-    after(world_.up_to(500), [this, &broker] { world_.exposed = broker.address(); });
-    if (source.empty() || !world_.chance(30)) return;
-    after(world_.up_to(world_.chance(60) ? 40 : 2'000), [this, &broker, chosen, source] {
+    after(random_.up_to(500), [this, &broker] { world_.exposed = broker.address(); });
+    if (source.empty() || !random_.chance(30)) return;
+    after(random_.up_to(random_.chance(60) ? 40 : 2'000), [this, &broker, chosen, source] {
       if (!world_.is_healed) move(broker, *chosen, source, cancellations_);
     });
   }

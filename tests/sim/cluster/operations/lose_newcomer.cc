@@ -12,7 +12,7 @@ class LoseNewcomer final : public Operation {
 
   void begin() override {
     world_.delay_proposal = [this](SimNode& leader, const wire::AlterPartitionRequest& proposal) {
-      if (world_.is_healed || !world_.chance(percent_)) return wire::DurationMs{0};
+      if (world_.is_healed || !random_.chance(percent_)) return wire::DurationMs{0};
       leader_ = &leader;
       lost_ = world_.node(newcomer(*leader.services().image, proposal));
       if (!is_possible()) return wire::DurationMs{0};

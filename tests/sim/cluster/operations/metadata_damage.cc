@@ -24,7 +24,7 @@ class MetadataDamage final : public Operation {
     if (!place) return supervisor_.start_within(node, 150);
     std::vector<uint8_t> bytes(place->bytes.size());
     if (bytes.size() == 1)
-      bytes.front() = static_cast<uint8_t>(place->bytes.front() ^ (1U << world_.random.below(8)));
+      bytes.front() = static_cast<uint8_t>(place->bytes.front() ^ (1U << random_.below(8)));
     world_.trace("{} of node {} is damaged at byte {}", place->path, node.id(), place->position);
     ++damages_;
     write(node, *place, bytes);
@@ -63,10 +63,10 @@ class MetadataDamage final : public Operation {
     while (*scanner.next() && scanner.entry().last_offset < *marked)
       batches.push_back(scanner.entry());
     if (batches.empty()) return std::nullopt;
-    const storage::LogEntry batch = world_.pick(batches);
+    const storage::LogEntry batch = random_.pick(batches);
     place.position = batch.position + kCheckedFrom;
-    if (world_.chance(50)) {
-      place.position += world_.up_to(static_cast<uint64_t>(batch.size - kCheckedFrom));
+    if (random_.chance(50)) {
+      place.position += random_.up_to(static_cast<uint64_t>(batch.size - kCheckedFrom));
     } else {
       place.position -= place.position % kSectorBytes;
       place.bytes.resize(static_cast<size_t>(std::min(kSectorBytes, size - place.position)));

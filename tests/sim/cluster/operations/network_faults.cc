@@ -12,7 +12,7 @@ class NetworkFaults final : public Operation {
 
   void begin() override {
     const auto maybe = [this](uint64_t most) {
-      return world_.chance(50) ? world_.random.below(most + 1) : 0;
+      return random_.chance(50) ? random_.below(most + 1) : 0;
     };
     SimNetwork::Odds odds;
     odds.drop_percent = maybe(15);
@@ -20,21 +20,21 @@ class NetworkFaults final : public Operation {
     odds.delay_ms = 2 + maybe(40);
     odds.late_percent = maybe(8);
     world_.network.set(odds);
-    if (world_.chance(60)) Operation::begin();
+    if (random_.chance(60)) Operation::begin();
   }
 
   void act() override {
     world_.network.heal();
     const wire::NodeId isolated = any_member().address();
     const wire::NodeId other_end = any_member().address();
-    const uint64_t kind = world_.random.below(5);
+    const uint64_t kind = random_.below(5);
     for (const SimNode* from : world_.members) {
       for (const SimNode* to : world_.members) {
         const wire::NodeId a = from->address();
         const wire::NodeId b = to->address();
         const bool is_cut = (kind == 0 && (a == isolated) != (b == isolated)) ||  // one alone
                             (kind == 1 && a == isolated) ||                       // one unheard
-                            (kind == 2 && world_.chance(30)) ||
+                            (kind == 2 && random_.chance(30)) ||
                             (kind == 3 && std::minmax(a, b) == std::minmax(isolated, other_end));
         if (a != b && is_cut) world_.network.cut(a, b);
       }

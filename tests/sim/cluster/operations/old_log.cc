@@ -18,7 +18,7 @@ class OldLog final : public Operation {
   using Operation::Operation;
 
   void configure() override {
-    topic_ = world_.chance(50) ? "archive" : fmt::format("{}-archive", kCompactedTopic);
+    topic_ = random_.chance(50) ? "archive" : fmt::format("{}-archive", kCompactedTopic);
     world_.reserved_topic = topic_;
   }
 

@@ -16,7 +16,8 @@ namespace {
 using cluster::metadata::ConfigResourceType;
 
 // Segments end often, so that retention and compaction have work within seconds.
-std::map<std::string, std::string> configs_of(const std::string& topic, SimWorld& world) {
+std::map<std::string, std::string> configs_of(const std::string& topic, const SimWorld& world,
+                                              RandomStream& random) {
   std::map<std::string, std::string> configs;
   // The state of a share partition with many unacknowledged records is one batch, which must fit.
   const int64_t least_bytes = topic == kShareStateTopic ? 20'000 : 0;
@@ -31,8 +32,8 @@ std::map<std::string, std::string> configs_of(const std::string& topic, SimWorld
   }
   if (has_retention(topic)) {
     configs["segment.ms"] = "500";
-    configs[world.chance(50) ? "retention.ms" : "retention.bytes"] =
-        std::to_string(500 + world.up_to(3'000));
+    const char* const limit = random.chance(50) ? "retention.ms" : "retention.bytes";
+    configs[limit] = std::to_string(500 + random.up_to(3'000));
   }
   return configs;
 }
@@ -40,7 +41,7 @@ std::map<std::string, std::string> configs_of(const std::string& topic, SimWorld
 }  // namespace
 
 Operation::Operation(const OperationContext& context)
-    : Requester(context.world, context.number),
+    : Requester(context.world, context.number, context.random),
       supervisor_(context.supervisor),
       disks_(context.disks),
       check_(context.check),
@@ -48,9 +49,9 @@ Operation::Operation(const OperationContext& context)
       percent_(context.percent) {}
 
 void Operation::begin() {
-  after(50 + world_.up_to(101), [this] {
+  after(50 + random_.up_to(101), [this] {
     if (world_.is_healed) return;
-    if (world_.chance(percent_)) act();
+    if (random_.chance(percent_)) act();
     Operation::begin();
   });
 }
@@ -68,8 +69,8 @@ bool Operation::may_lose_disk(const SimNode& node) {
 }
 
 SimNode::Stop Operation::crash() {
-  return world_.chance(world_.settings.power_cut_percent) ? SimNode::Stop::kPowerCut
-                                                          : SimNode::Stop::kKill;
+  return random_.chance(world_.settings.power_cut_percent) ? SimNode::Stop::kPowerCut
+                                                           : SimNode::Stop::kKill;
 }
 
 void Operation::create_topic(const std::string& name, int32_t partitions, int replicas,
@@ -80,7 +81,7 @@ void Operation::create_topic(const std::string& name, int32_t partitions, int re
   topic.name = name;
   topic.num_partitions = partitions;
   topic.replication_factor = static_cast<int16_t>(replicas);
-  for (const auto& [config, value] : configs_of(name, world_))
+  for (const auto& [config, value] : configs_of(name, world_, random_))
     topic.configs.push_back({config, value});
   call<wire::CreateTopicsResponse>(
       any_broker(), std::move(request),

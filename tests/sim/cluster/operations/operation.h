@@ -33,6 +33,7 @@ struct OperationContext {
   SimDisks& disks;
   NodeCheck& check;
   LogWatch& log;
+  RandomStream& random;
   int number = 0;
   // How often it acts: so many percent of the ticks of 100 ms.
   uint64_t percent = 0;
@@ -62,7 +63,7 @@ class Operation : public Requester {
   using ConfigChanges = std::map<std::string, std::optional<std::string>>;
 
   uint64_t& counter(const std::string& name) { return world_.coverage.operation(name); }
-  SimNode& any_member() { return *world_.pick(world_.members); }
+  SimNode& any_member() { return *random_.pick(world_.members); }
   // Null if no broker runs.
   SimNode* running_broker() const { return world_.node(any_broker()); }
   // Of any topic, mostly of the favourite.

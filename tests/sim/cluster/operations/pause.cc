@@ -14,7 +14,7 @@ class Pause final : public Operation {
     ++pauses_;
     world_.trace("node {} is paused", node.id());
     node.pause();
-    after(50 + world_.up_to(3'000), [this, &node] {
+    after(50 + random_.up_to(3'000), [this, &node] {
       world_.trace("node {} goes on", node.id());
       node.resume();
     });

@@ -19,15 +19,15 @@ class Reassignment final : public Operation {
     if (!chosen || is_waiting_) return;
     const auto& partition = *image->topic(chosen->key.topic)->partition(chosen->key.index);
     if (partition.is_reassigning()) {
-      if (world_.chance(30)) send(*chosen, std::nullopt, cancellations_);
+      if (random_.chance(30)) send(*chosen, std::nullopt, cancellations_);
       return;
     }
     std::vector<wire::NodeId> before = std::exchange(former_[chosen->key], partition.replicas);
-    if (before.size() == partition.replicas.size() && world_.chance(50))
+    if (before.size() == partition.replicas.size() && random_.chance(50))
       return send(*chosen, std::move(before), returns_);
     std::vector<wire::NodeId> brokers;
     for (const auto& [id, broker] : image->cluster().brokers) {
-      if (broker->active()) brokers.insert(brokers.begin() + world_.up_to(brokers.size() + 1), id);
+      if (broker->active()) brokers.insert(brokers.begin() + random_.up_to(brokers.size() + 1), id);
     }
     if (brokers.size() < partition.replicas.size()) return;
     brokers.resize(partition.replicas.size());

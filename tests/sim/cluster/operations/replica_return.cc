@@ -25,12 +25,12 @@ class ReplicaReturn final : public Operation {
     if (spares.empty() || partition.is_reassigning()) return;
     // The first replica is the preferred leader.
     std::vector<wire::NodeId> home = partition.replicas;
-    std::swap(home.front(), home[world_.random.below(home.size())]);
+    std::swap(home.front(), home[random_.below(home.size())]);
     std::vector<wire::NodeId> away(home.begin() + 1, home.end());
-    away.push_back(world_.pick(spares));
+    away.push_back(random_.pick(spares));
     away_.insert(chosen->key);
     reassign(*chosen, std::move(away), [this, chosen = *chosen, home](bool /*succeeded*/) {
-      after(1'500 + world_.up_to(3'000), [this, chosen, home] { bring_back(chosen, home); });
+      after(1'500 + random_.up_to(3'000), [this, chosen, home] { bring_back(chosen, home); });
     });
   }
 

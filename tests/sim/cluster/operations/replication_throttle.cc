@@ -13,15 +13,15 @@ class ReplicationThrottle final : public Operation {
   }
 
   void act() override {
-    if (world_.chance(25)) {
+    if (random_.chance(25)) {
       repair();
       return;
     }
     const auto chosen = any_partition(metadata().get());
     if (!chosen) return;
-    const std::string side = world_.chance(50) ? "leader" : "follower";
+    const std::string side = random_.chance(50) ? "leader" : "follower";
     alter_configs(
-        "", {{side + ".replication.throttled.rate", std::to_string(100 + world_.up_to(3'000))}},
+        "", {{side + ".replication.throttled.rate", std::to_string(100 + random_.up_to(3'000))}},
         rates_);
     alter_configs(chosen->topic, {{side + ".replication.throttled.replicas", "*"}}, topics_);
   }

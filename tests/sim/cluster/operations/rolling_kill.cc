@@ -21,13 +21,14 @@ class RollingKill final : public Operation {
  private:
   void stop(bool is_second) {
     SimNode& victim = any_member();
-    wire::DurationMs down_ms = 10 + world_.up_to(1'000);
-    if (!is_second && world_.chance(25)) {
+    wire::DurationMs down_ms = 10 + random_.up_to(1'000);
+    if (!is_second && random_.chance(25)) {
       down_ms += world_.settings.session_timeout_ms;
       world_.trace("node {} is paused", victim.id());
       victim.pause();
     } else {
-      const bool loses_disk = world_.chance(30) && !victim.is_controller() && may_lose_disk(victim);
+      const bool loses_disk =
+          random_.chance(30) && !victim.is_controller() && may_lose_disk(victim);
       supervisor_.stop(victim, loses_disk ? SimNode::Stop::kNewDisk : SimNode::Stop::kKill);
     }
     after(down_ms, [this, &victim, is_second] {

@@ -15,7 +15,7 @@ class StateDamage final : public Operation {
     world_.trace("node {} loses the database of its coordinators", node.id());
     if (node.is_up()) {
       ++damages_;
-      node.store().damage(/*failing_calls=*/world_.random.below(4));
+      node.store().damage(/*failing_calls=*/random_.below(4));
     } else {
       ++deletions_;
       node.store().wipe();

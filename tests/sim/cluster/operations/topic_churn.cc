@@ -15,21 +15,21 @@ class TopicChurn final : public Operation {
   using Operation::Operation;
 
   void act() override {
-    const std::string name = fmt::format("{}{}", kPassingPrefix, world_.chance(70) ? 0 : 1);
+    const std::string name = fmt::format("{}{}", kPassingPrefix, random_.chance(70) ? 0 : 1);
     const auto image = metadata();
     if (image == nullptr) return;
     const auto topic = image->topic(name);
     if (topic == nullptr) return create(name, creations_);
-    if (SimNode* const broker = moving_broker(name); broker != nullptr && world_.chance(70))
+    if (SimNode* const broker = moving_broker(name); broker != nullptr && random_.chance(70))
       return remove_during_outage(*topic, *broker);
-    if (world_.chance(15) && topic->partitions.size() < 3) return add_partition(*topic);
+    if (random_.chance(15) && topic->partitions.size() < 3) return add_partition(*topic);
     // Half of them live long enough for other operations.
-    if (world_.chance(50)) remove(*topic);
+    if (random_.chance(50)) remove(*topic);
   }
 
  private:
   void create(const std::string& name, uint64_t& created) {
-    create_topic(name, world_.chance(60) ? 1 : 2, world_.settings.replication_factor(),
+    create_topic(name, random_.chance(60) ? 1 : 2, world_.settings.replication_factor(),
                  [&created](bool succeeded) { created += succeeded ? 1 : 0; });
   }
 
@@ -43,7 +43,7 @@ class TopicChurn final : public Operation {
         any_broker(), std::move(request), [this, name = topic.name](auto response) {
           if (!response || response->responses.at(0).error_code != wire::ErrorCode::kNone) return;
           ++deletions_;
-          if (!world_.is_healed && world_.chance(60)) create(name, recreations_);
+          if (!world_.is_healed && random_.chance(60)) create(name, recreations_);
         });
   }
 

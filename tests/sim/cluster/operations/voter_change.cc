@@ -23,18 +23,18 @@ class VoterChange final : public Operation {
       all_servers_ += (all_servers_.empty() ? "" : ",") + server_of(*node);
     }
     for (const auto& node : world_.nodes) node->properties()[kServers] = all_servers_;
-    if (world_.chance(30)) return format(*controllers_.front(), SimNode::Format::kStandalone);
+    if (random_.chance(30)) return format(*controllers_.front(), SimNode::Format::kStandalone);
     for (SimNode* node : controllers_) format(*node, SimNode::Format::kInitialControllers);
   }
 
   void act() override {
     SimNode* const leader = active_controller(world_);
     if (leader == nullptr || is_waiting_) return;
-    SimNode& node = *world_.pick(controllers_);
+    SimNode& node = *random_.pick(controllers_);
     if (!is_voter(*leader, node)) return bring_back(*leader, node);
     const size_t voters = leader->services().quorum.raft->voters().size();
     if (voters < 2 || !is_steady(*leader)) return;
-    if (voters >= 3 && world_.chance(50)) return replace_disk(node);
+    if (voters >= 3 && random_.chance(50)) return replace_disk(node);
     remove(*leader, node.id());
   }
 
@@ -84,7 +84,7 @@ class VoterChange final : public Operation {
     ++replacements_;
     supervisor_.stop(node, SimNode::Stop::kNewDisk);
     // As on the node that the quorum began with. It must wait until the operator corrects that.
-    if (world_.chance(40)) {
+    if (random_.chance(40)) {
       node.properties()[kServers] = server_of(node);
       after(1'500, [this, &node] {
         node.properties()[kServers] = all_servers_;

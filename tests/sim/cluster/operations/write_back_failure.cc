@@ -17,9 +17,9 @@ class WriteBackFailure final : public Operation {
     supervisor_.allow_exit(*broker);
     supervisor_.note_failed_write_back(*broker);
     broker->files().fail_write_back();
-    after(world_.up_to(50), [this, broker] {
+    after(random_.up_to(50), [this, broker] {
       supervisor_.restart(*broker);
-      after(400 + world_.up_to(1'500), [this, broker] { cut_power(*broker); });
+      after(400 + random_.up_to(1'500), [this, broker] { cut_power(*broker); });
     });
   }
 

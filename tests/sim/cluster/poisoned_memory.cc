@@ -1,4 +1,4 @@
-#include "sim/cluster/steady_memory.h"
+#include "sim/cluster/poisoned_memory.h"
 
 #include <algorithm>
 #include <array>
@@ -10,8 +10,6 @@
 #include <new>
 
 #include <sys/mman.h>
-#include <sys/personality.h>
-#include <unistd.h>
 
 #include "wire/base/check.h"
 
@@ -21,7 +19,6 @@
 
 namespace {
 
-constexpr uintptr_t kBase = uintptr_t{1} << 44;
 constexpr size_t kRangeBytes = size_t{1} << 36;
 // Multiples of 16 up to 1 KiB, then powers of two.
 constexpr size_t kStep = 16;
@@ -41,6 +38,7 @@ struct Range {
 };
 
 [[maybe_unused]] bool begun = false;
+[[maybe_unused]] uintptr_t ranges_base = 0;
 [[maybe_unused]] std::array<Range, kRanges> ranges;
 
 [[maybe_unused]] size_t range_of(size_t size) {
@@ -52,32 +50,24 @@ struct Range {
   return range < kSteps ? (range + 1) * kStep : size_t{1} << (range - kSteps + kFirstPower);
 }
 
-[[maybe_unused]] bool is_steady(const void* at) {
+[[maybe_unused]] bool is_in_ranges(const void* at) {
   const auto address = reinterpret_cast<uintptr_t>(at);
-  return address >= kBase && address < kBase + kRanges * kRangeBytes;
+  return begun && address >= ranges_base && address < ranges_base + kRanges * kRangeBytes;
 }
 
 }  // namespace
 
 namespace sim {
 
-void begin_steady_memory() {
+void begin_poisoned_memory() {
 #ifndef HAS_OWN_NEW
-  void* const base = reinterpret_cast<void*>(kBase);
-  const void* const mapped =
-      mmap(base, kRanges * kRangeBytes, PROT_READ | PROT_WRITE,
-           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE, -1, 0);
-  CHECK(mapped == base);
-  for (size_t i = 0; i < kRanges; ++i) ranges.at(i) = {nullptr, kBase + i * kRangeBytes};
+  const void* const mapped = mmap(nullptr, kRanges * kRangeBytes, PROT_READ | PROT_WRITE,
+                                  MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  CHECK(mapped != MAP_FAILED);
+  ranges_base = reinterpret_cast<uintptr_t>(mapped);
+  for (size_t i = 0; i < kRanges; ++i) ranges.at(i) = {nullptr, ranges_base + i * kRangeBytes};
   begun = true;
 #endif
-}
-
-void fix_addresses(char** argv) {
-  const int present = personality(0xffffffff);
-  if (present == -1 || (present & ADDR_NO_RANDOMIZE) != 0) return;
-  if (personality(static_cast<unsigned long>(present) | ADDR_NO_RANDOMIZE) == -1) return;
-  execv("/proc/self/exe", argv);
 }
 
 }  // namespace sim
@@ -104,9 +94,9 @@ void* operator new(size_t size) {
 }
 
 void operator delete(void* block) noexcept {
-  if (!is_steady(block)) return std::free(block);
+  if (!is_in_ranges(block)) return std::free(block);
   const auto address = reinterpret_cast<uintptr_t>(block);
-  const size_t index = (address - kBase) / kRangeBytes;
+  const size_t index = (address - ranges_base) / kRangeBytes;
   // A use after this ends in a crash soon, without a sanitizer, too.
   std::memset(block, kPoison, std::min(block_size(index), kPoisonedBytesMax));
   Range& range = ranges[index];
