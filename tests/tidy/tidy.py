@@ -43,6 +43,12 @@ EXCEPTIONS = {
     'throwing': {
         'cmd/api/topics/startup_topics.cc': 'it reads back a number that std::to_string wrote',
     },
+    'address order': {
+        'wire/base/hash_map.h': 'it hides the order of the tables',
+        'wire/base/iterable_map.h': 'it never walks its index',
+        'cmd/schema/': 'its tables serve lookups within one schema, and no simulation runs it',
+        'cmd/registry/': 'its tables serve lookups, and no simulation runs it',
+    },
     'file length': {},
     'function length': {},
 }
@@ -308,6 +314,40 @@ def rule_clocks(tree):
 def rule_random(tree):
     """Randomness below cmd comes through wire::Random."""
     return found(tree, 'random', r'\bs?rand\s*\(|std::random_device|std::mt19937\w*', 'take a wire::Random', LEVELS[:3])
+
+
+SIMULATED = (*LEVELS, 'tests/sim', 'tests/node', 'tests/storage/faulty')
+
+
+def rule_address_order(tree: Tree) -> Iterator[str]:
+    """A seed of the simulation is the same run in every build, so the order of a container may not depend on addresses."""
+    by_pointer = r'\b(?:std::(?:unordered_)?(?:multi)?(?:map|set)|absl::btree_\w+|PersistentMap)<[^,>]*(?:\*|_ptr<|Ptr\b)'
+    return found(tree, 'address order', rf'\babsl::(?:flat|node)_hash_(?:map|set)\b|{by_pointer}',
+                 'its order depends on addresses; use wire::HashMap, wire::HashSet or wire::IterableMap', SIMULATED)
+
+
+DRAW = re.compile(r'\b\w*random_?(?:\.|->)(?:next|below|chance|up_to|pick)\(|\bUuid::random\(')
+
+
+def rule_draw_order(tree: Tree) -> Iterator[str]:
+    """g++ and clang evaluate the arguments of a call in opposite orders, so only one of them may draw a random number."""
+    for path in tree.cpp(*SIMULATED):
+        code = tree.code(path)
+        for draw in DRAW.finditer(code):
+            # Follows the statement from this draw outwards, and looks for a draw in a later argument.
+            depth, is_later, has_second = 0, False, False
+            for at in range(draw.start(), len(code)):
+                if code[at] in ';{}':
+                    break
+                depth += (code[at] == '(') - (code[at] == ')')
+                if depth < 0 and has_second:
+                    number = code.count('\n', 0, draw.start()) + 1
+                    yield f'{path}:{number}: two arguments of one call draw random numbers; draw one into a variable first'
+                    break
+                if depth < 0:
+                    depth, is_later = 0, False
+                is_later = is_later or (depth == 0 and code[at] == ',')
+                has_second = has_second or (is_later and DRAW.match(code, at) is not None)
 
 
 def rule_threads(tree):

@@ -25,6 +25,20 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('levels', 'cluster/a.cc', '#include "wire/reader.h"\n#include "cluster/timers.h"\n')
         self.allowed('levels', 'tests/wire/a.cc', '#include "cmd/server/runtime/shard.h"\n')
 
+    def test_no_order_depends_on_addresses(self) -> None:
+        for line in ('absl::flat_hash_map<int, int> a;', 'std::map<const Log*, int> a;', 'std::set<std::shared_ptr<Log>> a;',
+                     'std::unordered_set<Log*> a;'):
+            self.planted('address order', 'storage/a.h', line)
+            self.planted('address order', 'tests/sim/a.h', line)
+        self.allowed('address order', 'storage/a.h', 'std::map<int, Log*> a; wire::IterableMap<Log*, int> b;')
+
+    def test_one_argument_of_a_call_draws(self) -> None:
+        self.planted('draw order', 'storage/a.cc', 'f(random.next(), random.next());')
+        self.planted('draw order', 'tests/sim/a.cc', 'f(g(random_.pick(a)),\n 1 + random_.up_to(3));')
+        for line in ('Uuid id{random.next(), random.next()};', 'random.below(random.chance(5) ? 1 : 2);',
+                     'if (random.chance(5)) f(a, random.next());', 'after(random.up_to(5), [&] { random.next(); });'):
+            self.allowed('draw order', 'tests/sim/a.cc', line)
+
     def test_includes_between_folders_run_one_way(self) -> None:
         self.planted('folder order', 'cluster/config/a.h', '#include "cluster/controller/decision.h"\n')
         self.planted('folder order', 'cluster/timers.h', '#include "cluster/metadata/image.h"\n')
