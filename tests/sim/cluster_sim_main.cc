@@ -62,7 +62,11 @@ struct Arguments {
 constexpr size_t kTraceLines = 200;
 constexpr uint64_t kSeedsForCoverage = 500;
 // A seed that takes longer spins without letting simulated time pass.
+#ifdef __OPTIMIZE__
 constexpr unsigned kProcessorSecondsMax = 60;
+#else
+constexpr unsigned kProcessorSecondsMax = 600;
+#endif
 // A child reports each counter in a line: this, the count, a space, and the name.
 constexpr std::string_view kCountPrefix = "reached ";
 constexpr std::string_view kDigestPrefix = "digest ";
@@ -214,6 +218,7 @@ int run(const Arguments& arguments) {
     }
     if (arguments.keeps_going) {
       ++failures;
+      progress.add_failure();
       tell(arguments, child.seed, lines);
       continue;
     }

@@ -28,6 +28,7 @@ class Progress {
     }
     std::fflush(stdout);
   }
+  void add_failure() { ++done_; }
   void print_total() const {
     if (done_ > 1) fmt::print("digest of all seeds: {:016x}\n", all_.value());
   }

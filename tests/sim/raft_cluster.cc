@@ -45,7 +45,7 @@ RaftCluster::RaftCluster(const RaftSimOptions& options)
     : options_(options), streams_(options.seed) {
   RandomStream& random = streams_.of("settings");
   constexpr uint64_t kVoterCounts[] = {1, 3, 3, 3, 5};
-  const uint64_t voters = kVoterCounts[random.below(5)];
+  const uint64_t voters = options.kills_leaders ? 3 : kVoterCounts[random.below(5)];
   const uint64_t observers = random.below(3);
   dynamic_ = random.chance(50);
   fetch_bytes_ = random.chance(50) ? 4096 : 150;
@@ -61,6 +61,11 @@ RaftCluster::RaftCluster(const RaftSimOptions& options)
   odds_.resign_percent = maybe(5);
   odds_.voters_percent = dynamic_ ? maybe(30) : 0;
   odds_.snapshot_percent = maybe(20);
+  if (options.kills_leaders) {
+    odds_ = Odds{};
+    // Followers get the records of earlier epochs before those of the leader's own.
+    fetch_bytes_ = 150;
+  }
 
   std::vector<raft::Voter> initial;
   for (uint64_t i = 0; i < voters + observers; ++i) {
@@ -298,6 +303,7 @@ void RaftCluster::perform_queued(Node& node) {
 }
 
 void RaftCluster::perform(Node& node, raft::Actions actions) {
+  if (options_.kills_leaders) kill_leader_after(node, actions);
   if (actions.truncate_to) {
     trace(fmt::format("node {} truncates to {}", node.id, *actions.truncate_to));
     ++node.log_generation;

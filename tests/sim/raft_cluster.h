@@ -33,6 +33,8 @@ struct RaftSimOptions {
   PlantedBug bug = PlantedBug::kNone;
   bool trace = false;
   bool shows_events = false;  // the trace is whole, and has each message and append
+  // Figure 8 of the Raft paper: three voters, whose leader is killed after an append or a commit.
+  bool kills_leaders = false;
 };
 
 struct RaftSimResult {
@@ -117,6 +119,8 @@ class RaftCluster {
 
   void workload();
   void nemesis();
+  void kill_leader_after(Node& node, const raft::Actions& actions);
+  void start_later(const Node& node);
   void propose();
   void change_voters();
   void take_snapshot(Node& node);

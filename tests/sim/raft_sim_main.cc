@@ -1,6 +1,6 @@
 // raft_sim: the metadata quorum under a seeded storm.
 //
-//   raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--events] [--digests] [--keep-going] [--bug=NAME]
+//   raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--events] [--digests] [--keep-going] [--kill-leaders] [--bug=NAME]
 //
 // Prints the first seed that breaks a property, what it broke, and the last lines of its trace.
 #include <cstdio>
@@ -66,6 +66,7 @@ int run(const Series& series, sim::RaftSimOptions options) {
     fmt::print("seed {}: {}\n", options.seed, result.failure);
     if (stops) return 1;
     ++failures;
+    progress.add_failure();
   }
   progress.print_total();
   fmt::print("{} seeds, {} events, {:.1f} s: {}\n", series.seeds, events, progress.seconds(),
@@ -98,6 +99,8 @@ int main(int argc, char** argv) {
       options.trace = true;
     } else if (argument == "--events") {
       options.trace = options.shows_events = true;
+    } else if (argument == "--kill-leaders") {
+      options.kills_leaders = true;
     } else if (argument == "--digests") {
       series.prints_digests = true;
     } else if (argument == "--keep-going") {
@@ -116,7 +119,7 @@ int main(int argc, char** argv) {
     } else {
       std::fprintf(stderr,
                    "usage: raft_sim [--seeds=N] [--seed=FIRST] [--trace] [--events] [--digests] "
-                   "[--keep-going] [--bug=NAME]\n");
+                   "[--keep-going] [--kill-leaders] [--bug=NAME]\n");
       return 2;
     }
   }

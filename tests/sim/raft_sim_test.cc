@@ -31,6 +31,12 @@ TEST_F(RaftSim, PropertiesHoldUnderFaultsAndTheQuorumRecovers) {
   }
 }
 
+TEST_F(RaftSim, PropertiesHoldWhileLeadersAreKilled) {
+  for (uint64_t seed = 1; seed <= 50; ++seed)
+    ASSERT_EQ(simulate_raft({.seed = seed, .kills_leaders = true}).failure, "")
+        << "raft_sim --kill-leaders --seed=" << seed;
+}
+
 TEST_F(RaftSim, TheSameSeedGivesTheSameTrace) {
   for (uint64_t seed : {uint64_t{3}, uint64_t{17}, uint64_t{42}}) {
     const RaftSimResult first = simulate_raft(RaftSimOptions{.seed = seed, .trace = true});
@@ -79,8 +85,11 @@ class PlantedRaftBug : public ::testing::TestWithParam<PlantedBug> {};
 
 TEST_P(PlantedRaftBug, IsFound) {
   wire::log::set_level(wire::log::Level::kOff);
+  // Random faults seldom show this bug.
+  const bool kills_leaders = GetParam() == PlantedBug::kCommitEarlierEpoch;
   for (uint64_t seed = 1; seed <= kSeedsToFindABug; ++seed) {
-    const std::string failure = simulate_raft({.seed = seed, .bug = GetParam()}).failure;
+    const std::string failure =
+        simulate_raft({.seed = seed, .bug = GetParam(), .kills_leaders = kills_leaders}).failure;
     if (::testing::Value(failure, ::testing::ContainsRegex(failure_of(GetParam())))) {
       RecordProperty("seeds", static_cast<int>(seed));
       return;

@@ -38,6 +38,22 @@ void RaftCluster::propose() {
   }
 }
 
+void RaftCluster::start_later(const Node& node) {
+  scheduler_.after(1 + fault_random_.up_to(500), [this, id = node.id] {
+    Node& back = nodes_[static_cast<size_t>(id - 1)];
+    if (back.core == nullptr) start(back);
+  });
+}
+
+void RaftCluster::kill_leader_after(Node& node, const raft::Actions& actions) {
+  if (healed_ || !node.core->is_leader()) return;
+  if (!actions.commit_to && (actions.append.empty() || !fault_random_.chance(40))) return;
+  later(node, 0, [this](Node& self) {
+    stop(self, /*power_cut=*/false);
+    start_later(self);
+  });
+}
+
 void RaftCluster::nemesis() {
   if (healed_) return;
   scheduler_.after(20, [this] { nemesis(); });
@@ -50,10 +66,7 @@ void RaftCluster::nemesis() {
       if (!all && static_cast<uint64_t>(node.id - 1) != victim) continue;
       if (node.core == nullptr) continue;
       stop(node, power_cut);
-      scheduler_.after(1 + fault_random_.up_to(500), [this, id = node.id] {
-        Node& back = nodes_[static_cast<size_t>(id - 1)];
-        if (back.core == nullptr) start(back);
-      });
+      start_later(node);
     }
   }
   if (fault_random_.chance(odds_.partition_percent)) {

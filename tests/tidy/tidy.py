@@ -321,7 +321,7 @@ SIMULATED = (*LEVELS, 'tests/sim', 'tests/node', 'tests/storage/faulty')
 
 def rule_address_order(tree: Tree) -> Iterator[str]:
     """A seed of the simulation is the same run in every build, so the order of a container may not depend on addresses."""
-    by_pointer = r'\b(?:std::(?:unordered_)?(?:multi)?(?:map|set)|absl::btree_\w+|PersistentMap)<[^,>]*(?:\*|_ptr<|Ptr\b)'
+    by_pointer = r'\b(?:std::(?:unordered_)?(?:multi)?(?:map|set)|absl::btree_\w+|PersistentMap)<[^,>(]*(?:\*|_ptr<|Ptr\b)'
     return found(tree, 'address order', rf'\babsl::(?:flat|node)_hash_(?:map|set)\b|{by_pointer}',
                  'its order depends on addresses; use wire::HashMap, wire::HashSet or wire::IterableMap', SIMULATED)
 

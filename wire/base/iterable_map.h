@@ -114,6 +114,11 @@ class IterableMap {
     CHECK(found != end());
     return found->second;
   }
+  const Value& at(const Key& key) const {
+    const const_iterator found = find(key);
+    CHECK(found != end());
+    return found->second;
+  }
   Value& operator[](const Key& key) { return try_emplace(key).first->second; }
 
   template <typename K, typename... Args>
