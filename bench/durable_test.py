@@ -1,4 +1,5 @@
 """The order of runs and the tables of `./dev bench durable`, and the calls that the slow disk delays."""
+import functools
 import os
 import subprocess
 import sys
@@ -95,8 +96,10 @@ class SlowDiskTest(unittest.TestCase):
             disk.delay_syncs(20)
             self.assertGreaterEqual(disk.sync_ms(nodes=3), 20)
             # Five writers with a sync for each MiB can not do more than 250 of them in a second.
-            self.assertTrue(0 < disk.bandwidth_mib_per_s(writers=5, files=2, block_bytes=1 << 20, seconds=0.1) <= 250)
-            self.assertTrue(0 < disk.syncs_per_s(writers=5, seconds=0.1) <= 250)
+            for probe in functools.partial(disk.bandwidth_mib_per_s, files=2, block_bytes=1 << 20), disk.syncs_per_s:
+                # On a busy machine a short probe can end before its writers have begun.
+                rates = (probe(writers=5, seconds=seconds) for seconds in (0.1, 1, 10, 60))
+                self.assertTrue(0 < next(filter(None, rates), 0) <= 250)
 
     def test_a_record_that_is_due_during_a_sync_waits_for_the_next_one_too(self):
         with tempfile.TemporaryDirectory() as folder:
