@@ -32,8 +32,11 @@ std::vector<Request> golden_requests(api::ListenerKind kind, size_t per_version_
   }
   std::map<std::pair<int16_t, int16_t>, size_t> taken;
   std::vector<Request> found;
-  for (const char* file : {"kafka-4.4.0.jsonl.gz", "kafka-3.9.2.jsonl.gz"}) {
-    for (const nlohmann::json& vector : golden::read_lines(file)) {
+  // Parsed once: that takes longer than most of the tests.
+  static const std::array kFiles = {golden::read_lines("kafka-4.4.0.jsonl.gz"),
+                                    golden::read_lines("kafka-3.9.2.jsonl.gz")};
+  for (const auto& file : kFiles) {
+    for (const nlohmann::json& vector : file) {
       const auto message = requests.find(vector["message"].get<std::string>());
       if (message == requests.end()) continue;
       const int16_t key = message->second->key;

@@ -266,7 +266,8 @@ class LogWorkload final : public CrashWorkload {
       ASSERT_LE(log.log_start_offset(), expected.acknowledged.begin()->first);
       ASSERT_GT(log.log_end_offset(), expected.acknowledged.rbegin()->first);
     }
-    for (const auto& [offset, text] : read_all(log)) {
+    const auto there = read_all(log);
+    for (const auto& [offset, text] : there) {
       const auto possible = expected.possible.find(offset);
       ASSERT_NE(possible, expected.possible.end()) << "invented at " << offset << ": " << text;
       EXPECT_TRUE(possible->second.contains(text)) << "invented at " << offset << ": " << text;
@@ -275,7 +276,6 @@ class LogWorkload final : public CrashWorkload {
         EXPECT_EQ(text, acknowledged->second) << "at " << offset;
       }
     }
-    const auto there = read_all(log);
     for (const auto& [offset, text] : expected.acknowledged) {
       EXPECT_TRUE(there.contains(offset)) << "lost " << offset;
     }

@@ -35,11 +35,12 @@ const json& golden() {
 // The rules of MakeBatches.Field.
 std::optional<std::string> field(const json& node) {
   if (node.is_null()) return std::nullopt;
+  const bool is_random = node[0] == "random";
   const int seed = node[1];
   std::string out(node[2].get<size_t>(), '\0');
   uint64_t state = static_cast<uint64_t>(seed);
   for (size_t i = 0; i < out.size(); ++i) {
-    if (node[0] == "random") {
+    if (is_random) {
       state = state * 6364136223846793005 + 1442695040888963407;
       out[i] = static_cast<char>(state >> 33);
     } else {

@@ -74,7 +74,7 @@ class SecurityReading : public ::testing::Test {
                       {kOwnOauth + "sasl.jaas.config", kOauthModule + ";"}};
   }
   static Properties tls() {
-    return node("SSL") + Properties{{"ssl.keystore.location", test_store("broker.p12")},
+    return node("SSL") + Properties{{"ssl.keystore.location", test_store("quick.p12")},
                                     {"ssl.keystore.password", "secret3"},
                                     {"ssl.truststore.location", test_store("ca.pem")}};
   }
