@@ -10,6 +10,7 @@
 
 #include "cmd/client/client.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/malformed/allocations.h"
 #include "tests/malformed/malformed_requests.h"
@@ -46,6 +47,7 @@ class Caller {
     if (socket_ < 0) connect();
     const std::string framed = with_size(frame);
     (void)::send(socket_, framed.data(), framed.size(), MSG_NOSIGNAL);
+    if (is_pending()) return end(), Outcome::kWaiting;
     uint32_t size = 0;
     const Outcome outcome = receive(reinterpret_cast<char*>(&size), sizeof size);
     if (outcome != Outcome::kAnswered) return end(), outcome;
@@ -65,10 +67,24 @@ class Caller {
         << std::strerror(errno);
   }
 
+  bool is_readable_within(int limit_ms) const {
+    pollfd poll{socket_, POLLIN, 0};
+    return ::poll(&poll, 1, limit_ms) > 0;
+  }
+
+  // Silence alone may mean that the machine is busy.  The broker has had its turn when it has served
+  // a client that came later.
+  bool is_pending() const {
+    if (is_readable_within(kAnswerWaitMs)) return false;
+    const auto later =
+        client::BrokerConnection::open({"127.0.0.1", port_}, {}, client::test_caller());
+    EXPECT_TRUE(later.ok()) << later.error().detail;
+    return !is_readable_within(0);
+  }
+
   Outcome receive(char* to, size_t size) {
     while (size > 0) {
-      pollfd poll{socket_, POLLIN, 0};
-      if (::poll(&poll, 1, kAnswerWaitMs) == 0) return Outcome::kWaiting;
+      if (!is_readable_within(kPatienceOfTestMs)) return Outcome::kWaiting;
       const ssize_t got = ::recv(socket_, to, size, 0);
       if (got <= 0) return Outcome::kClosed;
       to += got;

@@ -128,8 +128,9 @@ class FakeCluster {
 
 std::unique_ptr<Client> connect(const std::string& bootstrap,
                                 wire::DurationMs api_timeout_ms = 60'000) {
+  static Caller caller(test_hooks(), manual_time());
   auto client = Client::connect(
-      ConnectOptions{.bootstrap = bootstrap, .api_timeout_ms = api_timeout_ms}, test_caller());
+      ConnectOptions{.bootstrap = bootstrap, .api_timeout_ms = api_timeout_ms}, caller);
   EXPECT_TRUE(client.ok()) << client.error().detail;
   return *std::move(client);
 }
@@ -277,7 +278,8 @@ struct ScriptedCaller {
   std::atomic<Cancellation> cancellation = Cancellation::kNone;
   std::vector<std::string> warnings;
   Caller caller{{.cancellation = [this] { return cancellation.load(); },
-                 .warn = [this](const std::string& text) { warnings.push_back(text); }}};
+                 .warn = [this](const std::string& text) { warnings.push_back(text); }},
+                manual_time()};
 };
 
 TEST(ClientCaller, AnImmediateCancellationEndsTheWaitForAResponse) {

@@ -3,6 +3,7 @@
 
 #include <cstdio>
 #include <fstream>
+#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -38,12 +39,15 @@ wire::Result<std::unique_ptr<BrokerConnection>> open(const FakeSaslNode& node,
 }
 
 TEST(ClientSession, LogsInAgainOnItsConnectionAfterARequestThatOutlastsTheSession) {
-  FakeSaslNode node({.session_ms = 5, .is_slow = true});
-  const auto connection = open(node, anna());
+  Caller caller(test_hooks(), manual_time());
+  FakeSaslNode node({.session_ms = 5, .take_time = caller.time().sleep});
+  const auto connection =
+      BrokerConnection::open({"127.0.0.1", node.port()}, {.security = anna()}, caller);
   ASSERT_TRUE(connection.ok()) << connection.error().detail;
-  for (int i = 0; i < 2; ++i)
+  for (int i = 0; i < 3; ++i)
     EXPECT_TRUE((*connection)->call<wire::MetadataResponse>(wire::MetadataRequest()).ok());
-  EXPECT_GE(node.attempts().size(), 2U);
+  EXPECT_EQ(node.attempts().size(), 3U);
+  EXPECT_GT(caller.time().monotonic_ms(), 1'000) << "a broker takes one re-authentication a second";
   EXPECT_EQ(node.connections(), 1);
 }
 

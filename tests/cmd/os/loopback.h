@@ -9,6 +9,7 @@
 
 #include "cmd/os/dial.h"
 #include "cmd/os/listen.h"
+#include "tests/cmd/eventually.h"
 
 namespace os {
 
@@ -30,8 +31,6 @@ inline Endpoint endpoint_of(int socket) {
 }
 
 // Only a test that fails waits so long.
-constexpr int kPatienceOfTestMs = 30'000;
-
 inline bool becomes_ready(int descriptor, short events, int limit_ms = kPatienceOfTestMs) {
   pollfd polled{.fd = descriptor, .events = events, .revents = 0};
   return ::poll(&polled, 1, limit_ms) == 1;

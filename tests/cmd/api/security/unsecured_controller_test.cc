@@ -3,7 +3,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -16,6 +15,7 @@
 #include "cmd/client/client.h"
 #include "tests/cmd/api/unused_slot.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/add_raft_voter.h"
 #include "wire/api/alter_client_quotas.h"
@@ -135,13 +135,12 @@ TEST_F(UnsecuredController, StoresOnlyAclChangesThatAreForwarded) {
 
   // The client gets the right, and gives it away through the broker.
   const auto delete_while = [&](ErrorCode code) {
-    for (int attempt = 0; attempt < 20'000; ++attempt) {
-      const ErrorCode last =
-          error_at<wire::DeleteAclsResponse>(broker_->port(), deletion_of_all_acls());
-      if (last != code) return last;
-      std::this_thread::yield();
-    }
-    return code;
+    ErrorCode last = code;
+    EXPECT_TRUE(eventually([&] {
+      last = error_at<wire::DeleteAclsResponse>(broker_->port(), deletion_of_all_acls());
+      return last != code;
+    }));
+    return last;
   };
   EXPECT_EQ(delete_while(ErrorCode::kClusterAuthorizationFailed), ErrorCode::kNone);
   EXPECT_EQ(delete_while(ErrorCode::kNone), ErrorCode::kClusterAuthorizationFailed);

@@ -1,11 +1,10 @@
 // Share sessions at a whole broker, over sockets.
-#include <chrono>
-#include <thread>
 
 #include <gtest/gtest.h>
 
 #include "cmd/client/client.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/share_fetch.h"
 
@@ -33,11 +32,8 @@ TEST(ShareConnection, EndsItsSessionWhenItCloses) {
     EXPECT_EQ(error_of_share_fetch(**observer, 7), ErrorCode::kInvalidShareSessionEpoch);
 
     member->reset();
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-    while (error_of_share_fetch(**observer, 7) != ErrorCode::kShareSessionNotFound) {
-      ASSERT_TRUE(std::chrono::steady_clock::now() < deadline);
-      std::this_thread::yield();
-    }
+    EXPECT_TRUE(eventually(
+        [&] { return error_of_share_fetch(**observer, 7) == ErrorCode::kShareSessionNotFound; }));
   }
 }
 

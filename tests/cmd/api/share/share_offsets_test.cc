@@ -1,9 +1,7 @@
 // Share groups on a whole broker: the way from the handlers through both coordinators, and the guards.
 
-#include <chrono>
 #include <memory>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -13,6 +11,7 @@
 #include "cmd/client/client.h"
 #include "tests/cmd/api/topic_acl.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "wire/api/create_topics.h"
 #include "wire/api/find_coordinator.h"
@@ -59,14 +58,6 @@ class ShareOffsetsTest : public ::testing::Test {
     auto response = client_->any().call<Response>(request);
     EXPECT_TRUE(response.ok()) << response.error().detail;
     return response.ok() ? std::move(*response) : Response();
-  }
-  static bool eventually(wire::Callback<bool()> holds) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!holds()) {
-      if (std::chrono::steady_clock::now() > deadline) return false;
-      std::this_thread::yield();
-    }
-    return true;
   }
   // From then on only another user has rights to it.
   void reserve(int8_t resource_type, const std::string& name) {

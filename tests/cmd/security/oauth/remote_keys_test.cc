@@ -2,7 +2,7 @@
 #include "cmd/security/oauth/remote_keys.h"
 
 #include <atomic>
-#include <chrono>
+#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,6 +12,7 @@
 
 #include "cmd/os/text_file.h"
 #include "cmd/tls/tls_stream.h"
+#include "tests/cmd/eventually.h"
 #include "tests/source_folder.h"
 
 namespace security {
@@ -87,11 +88,6 @@ class RemoteKeysTest : public testing::Test {
         *tls::TlsContext::for_client(settings, os::read_bytes),
         KeySchedule::Options{.refresh_ms = 3'600'000, .backoff_ms = 1, .backoff_max_ms = 10});
   }
-  static void wait_until(const std::function<bool()>& holds) {
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (!holds() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-    EXPECT_TRUE(holds());
-  }
 
   std::shared_ptr<const tls::TlsContext> server_;
   const int listener_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -117,10 +113,10 @@ TEST_F(RemoteKeysTest, AreFetchedForAnUnknownKeyAndStayWhileTheServerIsWrong) {
   ASSERT_TRUE(keys->open().ok());
   respond("HTTP/1.1 503 Service Unavailable\r\n\r\n");
   keys->ask_for("second");
-  wait_until([&] { return served_ > 3; });
+  EXPECT_TRUE(eventually([&] { return served_ > 3; }));
   EXPECT_TRUE(keys->newest()->may_know("first"));
   respond_with(keys_named("second"));
-  wait_until([&] { return keys->newest()->may_know("second"); });
+  EXPECT_TRUE(eventually([&] { return keys->newest()->may_know("second"); }));
   EXPECT_FALSE(keys->newest()->may_know("first"));
 }
 

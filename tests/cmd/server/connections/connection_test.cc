@@ -1,9 +1,8 @@
 // Connections over real loopback sockets, with the broker's loop turned by the test: on that loop, and on two of their own.
+#include <functional>
 #include <list>
-#include <thread>
 
 #include <gtest/gtest.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,6 +10,8 @@
 #include "cmd/server/connections/client_connections.h"
 #include "cmd/server/connections/listener.h"
 #include "tests/cmd/server/net/socket_client.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 #include "wire/api/api_versions.h"
 #include "wire/control/request_header.h"
 #include "wire/control/response_header.h"
@@ -77,19 +78,17 @@ class ConnectionTest : public testing::TestWithParam<size_t> {
       EXPECT_EQ(client.receive_correlation_id(), 1);
     }
   }
-  // Turns until it holds; false if it does not for seconds.
-  template <typename Condition>
-  bool eventually(Condition holds) {
-    for (int turns = 0; turns < 5'000; ++turns) {
-      shard_.run_once(false);
-      if (holds()) return true;
-      if (turns >= 100) ::poll(nullptr, 0, 1);
-    }
-    return false;
+  // For a chain of timeouts, of which each begins when a shard has noticed the one before.
+  bool sweep_until(const std::function<bool()>& holds) {
+    return run_until(shard_, [&] {
+      clock_.advance(ConnectionLimits().sweep_interval_ms);
+      return holds();
+    });
   }
   size_t count() const { return connections_->count(); }
 
-  Shard shard_;
+  ManualShardClock clock_;
+  Shard shard_{&clock_};
   api::Services services_;
   std::optional<ClientConnections> connections_;
   std::unique_ptr<Listener> listener_;
@@ -138,7 +137,7 @@ TEST_P(ConnectionTest, AnswersPipelinedRequestsInOrderBeyondTheInFlightLimit) {
   for (int32_t i = 0; i < 500; ++i) requests += api_versions_request(0, i);
   client.send(requests);
   for (int32_t i = 0; i < 500; ++i) ASSERT_EQ(client.receive_correlation_id(), i);
-  EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->request_memory() == 0; }));
 }
 
 TEST_P(ConnectionTest, AClientThatWaitsForNothingIsNotSentAway) {
@@ -148,6 +147,7 @@ TEST_P(ConnectionTest, AClientThatWaitsForNothingIsNotSentAway) {
     client.send(api_versions_request(0, id));
     EXPECT_EQ(client.receive_correlation_id(), id);
     connections_->close_waiting();
+    let_all_shards_read();
   }
 }
 
@@ -160,7 +160,7 @@ TEST_P(ConnectionTest, ServesClientsThatQueueUpForTheirTurn) {
     clients.emplace_back(shard_, listener_->port());
     turn(1);
   }
-  ASSERT_TRUE(eventually([&] { return count() == clients.size(); }));
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == clients.size(); }));
   std::string requests;
   for (int32_t i = 0; i < kRequests; ++i) requests += api_versions_request(3, i);
   for (Client& client : clients) client.send(requests);
@@ -172,21 +172,21 @@ TEST_P(ConnectionTest, ServesClientsThatQueueUpForTheirTurn) {
   for (Client& client : clients) {
     for (int32_t i = 0; i < kRequests; ++i) ASSERT_EQ(client.receive_correlation_id(), i);
   }
-  EXPECT_TRUE(eventually([&] { return count() == clients.size(); }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == clients.size(); }));
 }
 
 TEST_P(ConnectionTest, GoesOnWhenAClientThatDidNotReadReadsAgain) {
   start({.in_flight_requests_max = 1'000'000, .in_flight_bytes_max = 64 * 1024});
   Client client = connect();
   const int32_t sent = pipeline_without_reading(client);
-  EXPECT_TRUE(eventually([&] { return connections_->response_memory() >= 60 * 1024; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->response_memory() >= 60 * 1024; }));
   turn(50);
   // Answers that are under way from the broker's shard when the limit is reached come, too.
   if (GetParam() == 1) {
     EXPECT_LE(connections_->response_memory(), 70u * 1024);
   }
   for (int32_t i = 0; i < sent; ++i) ASSERT_EQ(client.receive_correlation_id(), i);
-  EXPECT_TRUE(eventually([&] { return connections_->response_memory() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->response_memory() == 0; }));
 }
 
 TEST_P(ConnectionTest, UnreadAnswersCannotUseUpMemoryForOthers) {
@@ -203,17 +203,18 @@ TEST_P(ConnectionTest, UnreadAnswersCannotUseUpMemoryForOthers) {
     ASSERT_EQ(client.receive_correlation_id(), i);
   }
   hostile.clear();
-  EXPECT_TRUE(eventually([&] { return connections_->response_memory() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->response_memory() == 0; }));
 }
 
 TEST_P(ConnectionTest, LeavesNoWorkOnTheBrokersShardAtItsEnd) {
   start();
   Client client = connect();
-  ASSERT_TRUE(eventually([&] { return count() == 1; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 1; }));
   const std::string request = api_versions_request(3, 7);
   client.send(request);
   // With several shards, the request is read and sent to the broker's shard, which does not turn.
-  while (GetParam() > 1 && connections_->bytes_in() < request.size()) std::this_thread::yield();
+  ASSERT_TRUE(
+      eventually([&] { return GetParam() == 1 || connections_->bytes_in() == request.size(); }));
   listener_.reset();
   connections_->close_all();
   EXPECT_EQ(count(), 0U);
@@ -245,7 +246,7 @@ TEST_P(ConnectionTest, ClosesOnWhatIsNotKafka) {
     EXPECT_TRUE(client.closed_by_broker());
   }
   EXPECT_EQ(connections_->refused(), 5u);
-  EXPECT_TRUE(eventually([&] { return count() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 0; }));
 }
 
 TEST_P(ConnectionTest, AnswersHttpInItsOwnWords) {
@@ -261,7 +262,7 @@ TEST_P(ConnectionTest, RefusesAnUnknownKeyBeforeItsBodyArrives) {
   Client client = connect();
   client.send(big_endian(50'000'000) + std::string("\x7F\x00\x00\x00", 4));
   EXPECT_TRUE(client.closed_by_broker());
-  EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->request_memory() == 0; }));
 }
 
 TEST_P(ConnectionTest, ADeclaredSizeCostsNothing) {
@@ -269,7 +270,7 @@ TEST_P(ConnectionTest, ADeclaredSizeCostsNothing) {
   Client client = connect();
   client.send(big_endian(100 * 1024 * 1024) + std::string("\x00\x12\x00\x03", 4) +
               std::string(100, 'x'));
-  ASSERT_TRUE(eventually([&] { return connections_->bytes_in() == 108; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return connections_->bytes_in() == 108; }));
   EXPECT_EQ(connections_->count(), 1u);
   EXPECT_LE(connections_->request_memory(), 64u * 1024);
 }
@@ -283,7 +284,7 @@ TEST_P(ConnectionTest, IncompleteRequestsCannotUseUpMemoryForOthers) {
                          std::string(60'000, 'x'));
     turn(2);
   }
-  ASSERT_TRUE(eventually([&] { return connections_->accepted() == 200; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return connections_->accepted() == 200; }));
   Client client = connect();
   client.send(api_versions_request(0, 5));
   EXPECT_EQ(client.receive_correlation_id(), 5);
@@ -308,7 +309,7 @@ TEST_P(ConnectionTest, LargeRequestsThatComeTogetherAllArrive) {
   const std::string request = large_request(7, kSize);
   // A piece of each in turn; who has to wait takes no more for a while.
   std::vector<size_t> sent(kClients, 0);
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(run_until(shard_, [&] {
     bool is_done = true;
     for (size_t i = 0; i < kClients; ++i) {
       const std::string_view rest = std::string_view(request).substr(sent[i]);
@@ -318,13 +319,12 @@ TEST_P(ConnectionTest, LargeRequestsThatComeTogetherAllArrive) {
     return is_done;
   }));
   for (const auto& client : clients) EXPECT_EQ(client->receive_correlation_id(), 7);
-  EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->request_memory() == 0; }));
   EXPECT_EQ(connections_->refused(), 0u);
 }
 
 TEST_P(ConnectionTest, WhoSendsNothingOfWhatItAnnouncedLosesItsPlaceToOthers) {
-  ConnectionLimits limits{.request_memory_max = 256 * 1024, .sweep_interval_ms = 1};
-  start(limits);
+  start({.idle_ms_max = -1, .request_memory_max = 256 * 1024});
   std::vector<std::unique_ptr<Client>> silent;
   for (int i = 0; i < 5; ++i) {
     silent.push_back(std::make_unique<Client>(shard_, listener_->port()));
@@ -336,10 +336,9 @@ TEST_P(ConnectionTest, WhoSendsNothingOfWhatItAnnouncedLosesItsPlaceToOthers) {
   const std::string request = large_request(7, 500 * 1024);
   size_t sent = client.try_to_send(request);
   let_all_shards_read();
-  // Only now that the client is last in the queue: on a busy machine it stalls that long, too.
-  limits.stalled_when_short_ms_max = 50;
-  connections_->set_limits(limits);
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_EQ(connections_->refused(), 0U);
+  ASSERT_TRUE(sweep_until([&] { return connections_->refused() == silent.size(); }));
+  EXPECT_TRUE(run_until(shard_, [&] {
     sent += client.try_to_send(std::string_view(request).substr(sent));
     return sent == request.size();
   }));
@@ -348,6 +347,8 @@ TEST_P(ConnectionTest, WhoSendsNothingOfWhatItAnnouncedLosesItsPlaceToOthers) {
 
 TEST_P(ConnectionTest, WhoHasJustBegunARequestKeepsItsConnectionWhileOthersWait) {
   start({.request_memory_max = 256 * 1024, .sweep_interval_ms = 1});
+  // A time of progress that was never set must look old.
+  clock_.advance(ConnectionLimits().stalled_when_short_ms_max);
   std::vector<std::unique_ptr<Client>> waiting;
   for (int i = 0; i < 5; ++i) {
     waiting.push_back(std::make_unique<Client>(shard_, listener_->port()));
@@ -360,17 +361,15 @@ TEST_P(ConnectionTest, WhoHasJustBegunARequestKeepsItsConnectionWhileOthersWait)
   for (int32_t id = 2; id < 4; ++id) {
     const std::string request = large_request(id, 20'000);
     client.send(request.substr(0, 1'000));
-    for (int i = 0; i < 10; ++i) {  // sweeps
-      turn(5);
-      ::poll(nullptr, 0, 1);
-    }
+    let_all_shards_read();
+    for (int sweeps = 0; sweeps < 10; ++sweeps) clock_.advance(1);
     client.send(request.substr(1'000));
     EXPECT_EQ(client.receive_correlation_id(), id);
   }
 }
 
 TEST_P(ConnectionTest, MissesThoseWhoWaitForMemoryAndAreGone) {
-  start({.request_memory_max = 256 * 1024, .stalled_when_short_ms_max = 5, .sweep_interval_ms = 1});
+  start({.idle_ms_max = -1, .request_memory_max = 256 * 1024});
   std::vector<std::unique_ptr<Client>> hostile;
   for (int i = 0; i < 5; ++i) {
     hostile.push_back(std::make_unique<Client>(shard_, listener_->port()));
@@ -378,10 +377,10 @@ TEST_P(ConnectionTest, MissesThoseWhoWaitForMemoryAndAreGone) {
                          std::string(60'000, 'x'));
     turn(2);
   }
-  turn(50);
+  let_all_shards_read();
   hostile.clear();
-  EXPECT_TRUE(eventually([&] { return count() == 0; }));
-  EXPECT_TRUE(eventually([&] { return connections_->request_memory() == 0; }));
+  EXPECT_TRUE(sweep_until([&] { return count() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return connections_->request_memory() == 0; }));
 }
 
 TEST_P(ConnectionTest, ClientsWaitForAPlaceInTheOrderInWhichTheyCame) {
@@ -406,7 +405,7 @@ TEST_P(ConnectionTest, ALimitThatIsRaisedLetsThoseInWhoWait) {
   ConnectionLimits limits{.of_listener = {{"PLAINTEXT", {.connections_max = 1}}}};
   start(limits);
   Client first = connect();
-  ASSERT_TRUE(eventually([&] { return count() == 1; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 1; }));
   Client second = connect();
   second.send(api_versions_request(0, 2));
   turn(50);
@@ -420,31 +419,36 @@ TEST_P(ConnectionTest, ALimitThatIsLoweredClosesTheLeastRecentlyUsed) {
   start();
   Client first = connect();
   Client second = connect();
-  ASSERT_TRUE(eventually([&] { return count() == 2; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 2; }));
   connections_->set_limits({.connections_max = 1});
-  EXPECT_TRUE(eventually([&] { return count() == 1; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 1; }));
 }
 
 TEST_P(ConnectionTest, WhoNeverSentARequestMakesRoomInTheEnd) {
-  start({.connections_max = 1, .silent_ms_max = 5});
+  start({.connections_max = 1, .silent_ms_max = 5'000, .idle_ms_max = -1});
   Client silent = connect();
-  ASSERT_TRUE(eventually([&] { return count() == 1; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 1; }));
   Client client = connect();
   client.send(api_versions_request(0, 2));
+  ASSERT_TRUE(sweep_until([&] { return silent.is_readable(); }));
+  EXPECT_GE(clock_.monotonic_ms(), 5'000);
   EXPECT_EQ(client.receive_correlation_id(), 2);
   EXPECT_TRUE(silent.closed_by_broker());
 }
 
 TEST_P(ConnectionTest, ClientsComeNoFasterThanTheCreationRate) {
   start({.creation_rate_max = 20, .rate_windows = {.count = 2, .length_ms = 50}});
-  const int64_t begin_ns = shard_.clock().precise_ns();
   std::vector<std::unique_ptr<Client>> clients;
   for (int32_t id = 0; id < 5; ++id) {
     clients.push_back(std::make_unique<Client>(shard_, listener_->port()));
     clients.back()->send(api_versions_request(0, id));
+    ASSERT_TRUE(run_until(shard_, [&] {
+      clock_.advance(1);
+      return count() == clients.size();
+    }));
     EXPECT_EQ(clients.back()->receive_correlation_id(), id);
   }
-  EXPECT_GT(shard_.clock().precise_ns() - begin_ns, 50'000'000);
+  EXPECT_GT(clock_.monotonic_ms(), 50);
 }
 
 TEST_P(ConnectionTest, LimitsTheConnectionsOfOneAddress) {
@@ -453,16 +457,17 @@ TEST_P(ConnectionTest, LimitsTheConnectionsOfOneAddress) {
   turn();
   Client second = connect();
   EXPECT_TRUE(second.closed_by_broker());
-  EXPECT_TRUE(eventually([&] { return count() == 1; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 1; }));
 }
 
 TEST_P(ConnectionTest, ClosesTheIdle) {
-  // From the start: the config is read-only, and a sweep that is already planned keeps its time.
-  start({.idle_ms_max = 1, .sweep_interval_ms = 1});
+  start({.idle_ms_max = 100, .sweep_interval_ms = 1});
   Client client = connect();
-  // Not count(): the connection may come and go within one turn.
-  ASSERT_TRUE(eventually([&] { return connections_->accepted() == 1; }));
-  ASSERT_TRUE(eventually([&] { return count() == 0; }));
+  let_all_shards_read();
+  clock_.advance(99);
+  EXPECT_FALSE(client.is_readable());
+  clock_.advance(1);
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 0; }));
   EXPECT_TRUE(client.closed_by_broker());
   EXPECT_EQ(connections_->refused(), 0u);
 }
@@ -471,9 +476,10 @@ TEST_P(ConnectionTest, ClosesAClientThatStopsInTheMiddleOfARequest) {
   start({.sweep_interval_ms = 1});
   Client client = connect();
   client.send(big_endian(50) + std::string("\x00\x12\x00\x03", 4));
-  ASSERT_TRUE(eventually([&] { return connections_->bytes_in() == 8; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return connections_->bytes_in() == 8; }));
   connections_->set_limits({.idle_ms_max = 5, .sweep_interval_ms = 1});
-  ASSERT_TRUE(eventually([&] { return count() == 0; }));
+  clock_.advance(5);
+  ASSERT_TRUE(run_until(shard_, [&] { return count() == 0; }));
   EXPECT_TRUE(client.closed_by_broker());
   EXPECT_EQ(connections_->refused(), 1u);
 }
@@ -489,8 +495,6 @@ TEST_P(ConnectionTest, DoesNotHearAClientThatIsOverItsQuotaForAWhile) {
   services_.clients.quotas = &quotas;
   start();
   Client client = connect();
-  // Before the request: on a busy machine the response is read well after the throttle has begun.
-  const int64_t sent_ns = shard_.clock().precise_ns();
   client.send(api_versions_request(1, 1));
   const auto answer = client.receive();
   ASSERT_TRUE(answer.has_value());
@@ -501,9 +505,11 @@ TEST_P(ConnectionTest, DoesNotHearAClientThatIsOverItsQuotaForAWhile) {
   response.decode(reader, 1);
   EXPECT_EQ(response.throttle_time_ms, kWindowMs);
   client.send(api_versions_request(1, 2));
+  clock_.advance(kWindowMs - 1);
+  let_all_shards_read();
+  EXPECT_FALSE(client.is_readable());
+  clock_.advance(1);
   EXPECT_EQ(client.receive_correlation_id(), 2);
-  // The shard's clock may be a turn behind.
-  EXPECT_GT(shard_.clock().precise_ns() - sent_ns, (kWindowMs - 10) * 1'000'000);
 }
 
 TEST_P(ConnectionTest, NoticesAResetBehindData) {
@@ -514,7 +520,7 @@ TEST_P(ConnectionTest, NoticesAResetBehindData) {
     turn();
     client.send(big_endian(50) + std::string("\x00\x12\x00\x03", 4));
   }
-  EXPECT_TRUE(eventually([&] { return count() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 0; }));
 }
 
 TEST_P(ConnectionTest, NoticesAResetWhileItsResponsesAreNotRead) {
@@ -524,7 +530,7 @@ TEST_P(ConnectionTest, NoticesAResetWhileItsResponsesAreNotRead) {
     client.reset_at_end();
     pipeline_without_reading(client);
   }
-  EXPECT_TRUE(eventually([&] { return count() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 0; }));
 }
 
 TEST_P(ConnectionTest, AnswersAClientThatSendsNoMore) {
@@ -535,17 +541,17 @@ TEST_P(ConnectionTest, AnswersAClientThatSendsNoMore) {
   EXPECT_EQ(client.receive_correlation_id(), 1);
   EXPECT_EQ(client.receive_correlation_id(), 2);
   EXPECT_TRUE(client.closed_by_broker());
-  EXPECT_TRUE(eventually([&] { return count() == 0; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return count() == 0; }));
 }
 
 TEST_P(ConnectionTest, DrainsWhatWasTaken) {
   start();
   Client client = connect();
   client.send(api_versions_request(0, 1));
-  ASSERT_TRUE(eventually([&] { return connections_->bytes_in() > 0; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return connections_->bytes_in() > 0; }));
   bool drained = false;
   connections_->drain([&] { drained = true; });
-  EXPECT_TRUE(eventually([&] { return drained; }));
+  EXPECT_TRUE(run_until(shard_, [&] { return drained; }));
   client.send(api_versions_request(0, 2));
   turn(5);
   EXPECT_EQ(client.receive_correlation_id(), 1);
@@ -560,7 +566,7 @@ TEST_P(ConnectionTest, ClosesWithRequestsUnderWay) {
     for (int32_t id = 0; id < 100; ++id) requests += api_versions_request(0, id);
     clients.back()->send(requests);
   }
-  ASSERT_TRUE(eventually([&] { return connections_->bytes_in() > 0; }));
+  ASSERT_TRUE(run_until(shard_, [&] { return connections_->bytes_in() > 0; }));
   connections_->close_all();
   turn();
   EXPECT_EQ(connections_->request_memory(), 0u);

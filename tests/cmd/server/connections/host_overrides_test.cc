@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cmd/server/runtime/shard.h"
+#include "tests/cmd/server/runtime/run_until.h"
 
 namespace server {
 namespace {
@@ -26,11 +27,7 @@ TEST(HostOverrides, ANameStaysResolvedWhenOtherLimitsChange) {
   // In capitals, it is looked up in the hosts file.
   limits.connections_max_of_address = {{"LOCALHOST", 3}};
   HostOverrides overrides(shard, limits);
-  bool is_late = false;
-  const auto timer = shard.schedule(10'000, [&] { is_late = true; });
-  while (limits.connections_max_of_address.empty() && !is_late) shard.run_once(/*wait=*/true);
-  ASSERT_FALSE(is_late);
-  shard.cancel(timer);
+  ASSERT_TRUE(run_until(shard, [&] { return !limits.connections_max_of_address.empty(); }));
   limits.connections_max_of_address = {{"LOCALHOST", 4}};
   overrides.update();
   EXPECT_THAT(limits.connections_max_of_address, testing::Contains(Pair("127.0.0.1", 4U)));

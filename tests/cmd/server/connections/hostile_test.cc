@@ -12,6 +12,7 @@
 
 #include "cmd/client/client.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/sanitized.h"
 #include "wire/api/fetch.h"
@@ -76,7 +77,7 @@ class HostileTest : public testing::Test {
     (void)::send(socket, bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
   }
   static void expect_closed(int socket) {
-    const timeval patience{.tv_sec = 5, .tv_usec = 0};
+    const timeval patience{.tv_sec = kPatienceOfTestMs / 1'000, .tv_usec = 0};
     setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     char byte = 0;
     EXPECT_EQ(::recv(socket, &byte, 1, 0), 0);

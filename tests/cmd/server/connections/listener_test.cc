@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cmd/server/runtime/shard.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/net/socket_client.h"
 
 namespace server {
@@ -83,7 +84,7 @@ TEST(ListenerTest, SocketsThatAnotherLoopAcceptsHaveKeepAlive) {
   ASSERT_TRUE(listening.ok());
   const SocketClient client(shard, (*listener)->port());
   pollfd readable{.fd = *listening, .events = POLLIN, .revents = 0};
-  ASSERT_EQ(::poll(&readable, 1, 10'000), 1);
+  ASSERT_EQ(::poll(&readable, 1, kPatienceOfTestMs), 1);
   const int accepted = ::accept(*listening, nullptr, nullptr);
   EXPECT_EQ(keep_alive_of(accepted), "on");
   ::close(accepted);

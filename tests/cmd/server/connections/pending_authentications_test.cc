@@ -1,10 +1,10 @@
 // Clients of a listener with TLS, over real loopback sockets, while others do not come to the end of their hand-shake.
-#include <atomic>
-#include <thread>
+#include <cerrno>
+#include <functional>
 
 #include <arpa/inet.h>
+#include <fcntl.h>
 #include <gtest/gtest.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,6 +13,8 @@
 #include "cmd/server/connections/client_connections.h"
 #include "cmd/server/connections/listener.h"
 #include "cmd/tls/tls_stream.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 #include "tests/source_folder.h"
 
 namespace server {
@@ -58,14 +60,13 @@ class PendingAuthenticationsTest : public testing::Test {
     constexpr std::string_view kBeginning("\x16\x03\x01\x02\x00\x01", 6);
     EXPECT_EQ(::send(connect(), kBeginning.data(), kBeginning.size(), 0), 6);
   }
-  template <typename Condition>
-  bool eventually(Condition holds) {
-    for (int turns = 0; turns < 5'000; ++turns) {
-      shard_.run_once(false);
-      if (holds()) return true;
-      if (turns >= 100) ::poll(nullptr, 0, 1);
-    }
-    return false;
+  // A turn takes 1 ms, because timers begin the hand-shakes.  The clock stops well before the timeout of
+  // logins, which would close every connection.
+  bool advance_until(const std::function<bool()>& holds) {
+    return run_until(shard_, [&] {
+      if (clock_.monotonic_ms() < 5'000) clock_.advance(1);
+      return holds();
+    });
   }
   // Whether a client comes to the end of it.
   bool shake_hands() {
@@ -74,18 +75,19 @@ class PendingAuthenticationsTest : public testing::Test {
     const auto tls = tls::TlsContext::for_client(settings, os::read_bytes);
     EXPECT_TRUE(tls.ok());
     const int socket = connect();
-    std::atomic<int> result = -1;
-    std::thread client([&] {
-      tls::TlsStream stream(*tls, socket, tls::TlsStream::Side::kClient, "localhost");
-      result = stream.shake_hands() ? 1 : 0;
-    });
-    const bool is_over = eventually([&] { return result >= 0; });
-    if (!is_over) ::shutdown(socket, SHUT_RDWR);
-    client.join();
-    return is_over && result == 1;
+    // On the shard's thread, so that the client keeps pace with the clock.
+    EXPECT_EQ(::fcntl(socket, F_SETFL, O_NONBLOCK), 0);
+    tls::TlsStream stream(*tls, socket, tls::TlsStream::Side::kClient, "localhost");
+    bool is_done = false;
+    EXPECT_TRUE(advance_until([&] {
+      is_done = stream.shake_hands();
+      return is_done || errno != EAGAIN;
+    }));
+    return is_done;
   }
 
-  Shard shard_;
+  ManualShardClock clock_;
+  Shard shard_{&clock_};
   api::Services services_;
   std::optional<ClientConnections> connections_;
   std::unique_ptr<Listener> listener_;
@@ -95,9 +97,9 @@ class PendingAuthenticationsTest : public testing::Test {
 TEST_F(PendingAuthenticationsTest, UnfinishedOnesMakeRoomForOthers) {
   start({.authentications_max = 2, .authentication_when_short_ms_max = 20});
   for (int i = 0; i < 4; ++i) begin_hand_shake();
-  ASSERT_TRUE(eventually([&] { return connections_->count() == 4; }));
+  ASSERT_TRUE(advance_until([&] { return connections_->count() == 4; }));
   EXPECT_TRUE(shake_hands());
-  EXPECT_TRUE(eventually([&] { return connections_->refused() >= 1; }));
+  EXPECT_TRUE(advance_until([&] { return connections_->refused() >= 1; }));
 }
 
 TEST_F(PendingAuthenticationsTest, UnfinishedOnesMayTakeTheirTimeWhenNobodyWaits) {
@@ -111,14 +113,14 @@ TEST_F(PendingAuthenticationsTest, ThoseWhoWaitAndLeaveAreForgotten) {
   start({.authentications_max = 1, .authentication_when_short_ms_max = 60'000});
   begin_hand_shake();
   begin_hand_shake();
-  ASSERT_TRUE(eventually([&] { return connections_->count() == 2; }));
+  ASSERT_TRUE(advance_until([&] { return connections_->count() == 2; }));
   for (const int socket : sockets_) {
     const linger reset{.l_onoff = 1, .l_linger = 0};
     setsockopt(socket, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
     ::close(socket);
   }
   sockets_.clear();
-  EXPECT_TRUE(eventually([&] { return connections_->count() == 0; }));
+  EXPECT_TRUE(advance_until([&] { return connections_->count() == 0; }));
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "cmd/api/request_metrics.h"
 #include "cmd/server/connections/connections.h"
+#include "tests/cmd/server/runtime/run_until.h"
 #include "wire/api/api_versions.h"
 #include "wire/frame.h"
 
@@ -87,17 +88,18 @@ TEST_F(RequestHopTest, ServesNoMoreWhileAnswersHaveNotArrived) {
     while (sent < kRequests && ask()) ++sent;
     turn(connections_shard_);
   }
+  ASSERT_TRUE(
+      run_until(broker_shard_, [&] { return answered_bytes() >= RequestHop::kUnderWayMax; }));
   turn(broker_shard_);
-  EXPECT_GE(answered_bytes(), RequestHop::kUnderWayMax);
   EXPECT_LE(answered_bytes(), RequestHop::kUnderWayMax + 1024);
   EXPECT_LT(asked(), sent);
 
   size_t read = 0;
-  for (int round = 0; round < 1'000 && read_all(read) < answered_bytes() + (sent - asked());
-       ++round) {
+  EXPECT_TRUE(eventually([&] {
     turn(connections_shard_);
     turn(broker_shard_);
-  }
+    return read_all(read) >= answered_bytes() && asked() >= sent;
+  }));
   EXPECT_EQ(asked(), sent);
   EXPECT_EQ(read, answered_bytes());
 }

@@ -14,6 +14,7 @@
 #include "cmd/client/client.h"
 #include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/server/node/broker_thread.h"
+#include "tests/cmd/server/runtime/run_until.h"
 #include "wire/api/metadata.h"
 
 namespace server {
@@ -36,7 +37,9 @@ int connect_to_http(uint16_t port) {
 
 class HttpServerTest : public testing::Test {
  protected:
-  void start(size_t connections_max = 32, wire::DurationMs timeout_ms = 15'000) {
+  static constexpr wire::DurationMs kNeverMs = 3'600'000;
+
+  void start(size_t connections_max = 32, wire::DurationMs timeout_ms = kNeverMs) {
     start_with({.connections_max = connections_max, .timeout_ms = timeout_ms});
   }
   void start_with(const http::ServerOptions& limits) {
@@ -80,7 +83,7 @@ class HttpServerTest : public testing::Test {
     return text;
   }
   void wait_for_later() {
-    while (later_.empty()) shard_.run_once(true);
+    ASSERT_TRUE(run_until(shard_, [this] { return !later_.empty(); }));
   }
   // The status of the response, after which the server must close the connection.
   std::string refusal_of(const std::string& bytes) {
@@ -91,7 +94,7 @@ class HttpServerTest : public testing::Test {
     return response.size() < 12 ? response : response.substr(9, 3);
   }
 
-  static constexpr std::chrono::seconds kLongest{20};
+  static constexpr std::chrono::milliseconds kLongest{kPatienceOfTestMs};
 
   Shard shard_;
   std::vector<http::ServerRequest> requests_;
@@ -111,7 +114,7 @@ TEST_F(HttpServerTest, AnswersOneRequestAfterTheOtherOnAConnection) {
 }
 
 TEST_F(HttpServerTest, WithoutKeepAliveClosesAfterOneResponse) {
-  start_with({.keeps_alive = false});
+  start_with({.timeout_ms = kNeverMs, .keeps_alive = false});
   const int socket = client();
   send(socket, "GET /a HTTP/1.1\r\n\r\n");
   const std::string answer = receive(socket);
@@ -206,18 +209,23 @@ TEST_F(HttpServerTest, ClosesWhoSendsNoWholeRequestInTime) {
 
 TEST_F(HttpServerTest, ClosesWhoDoesNotReadTheResponse) {
   start(1, 100);
-  send(client(), "GET /later HTTP/1.1\r\n\r\n");
-  wait_for_later();
+  // The request has the same real timeout, which a client on a busy machine can miss.
+  ASSERT_TRUE(eventually([&] {
+    constexpr std::string_view kRequest = "GET /later HTTP/1.1\r\n\r\n";
+    pollfd closed{client(), POLLIN, 0};
+    ::send(closed.fd, kRequest.data(), kRequest.size(), MSG_NOSIGNAL);
+    EXPECT_TRUE(run_until(shard_, [&] { return !later_.empty() || ::poll(&closed, 1, 0) > 0; }));
+    return !later_.empty();
+  }));
   later_.front()({.body = {std::string(size_t{32} << 20, 'x')}});
   // Its place is free again.
-  std::string response;
-  for (int i = 0; i < 400 && !response.starts_with("HTTP/1.1 200 "); ++i) {
-    ::poll(nullptr, 0, 25);
-    const int socket = client();
+  EXPECT_TRUE(eventually([&] {
+    const int socket = connect_to_http(server_->port());
     ::send(socket, "GET / HTTP/1.0\r\n\r\n", 18, MSG_NOSIGNAL);
-    response = receive(socket);
-  }
-  EXPECT_THAT(response, StartsWith("HTTP/1.1 200 "));
+    const std::string response = receive(socket);
+    ::close(socket);
+    return response.starts_with("HTTP/1.1 200 ");
+  }));
 }
 
 TEST_F(HttpServerTest, WritesALargeResponseOfManyPieces) {
@@ -317,7 +325,7 @@ TEST_F(HttpServerTest, DropsRequestsAndRepliesWhenItIsClosed) {
   send(queued, "GET /a HTTP/1.1\r\n\r\n");
   // The shard stands still; the server's thread does not.
   pollfd refused{client(), POLLIN, 0};
-  ASSERT_EQ(::poll(&refused, 1, 20'000), 1);
+  ASSERT_EQ(::poll(&refused, 1, kPatienceOfTestMs), 1);
   server_.reset();
   later_.front()(http::plain_response(200, "too late"));
   EXPECT_EQ(receive(waiting), "|");

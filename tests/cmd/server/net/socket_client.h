@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "cmd/server/runtime/shard.h"
+#include "tests/cmd/server/runtime/run_until.h"
 #include "wire/base/bytes.h"
 #include "wire/reader.h"
 
@@ -53,6 +54,11 @@ class SocketClient {
     if (!body) return std::nullopt;
     return wire::Bytes::copy(*body);
   }
+  // Whether bytes or the end of the connection have arrived at the socket.
+  bool is_readable() const {
+    pollfd wanted{socket_, POLLIN, 0};
+    return ::poll(&wanted, 1, 0) > 0;
+  }
   // Sends no more, and still reads.
   void shut_down() { ::shutdown(socket_, SHUT_WR); }
   // The connection will end with a reset, as after a crash.
@@ -80,11 +86,7 @@ class SocketClient {
  private:
   std::optional<std::string> read(size_t size) {
     while (buffer_.size() < size) {
-      for (int turns = 0; turns < 2'000; ++turns) {
-        shard_.run_once(false);
-        pollfd wanted{socket_, POLLIN, 0};
-        if (::poll(&wanted, 1, turns < 100 ? 0 : 1) > 0) break;
-      }
+      if (!run_until(shard_, [this] { return is_readable(); })) return std::nullopt;
       char piece[65536];
       const ssize_t got = ::recv(socket_, piece, sizeof(piece), MSG_DONTWAIT);
       if (got == 0 || (got < 0 && errno == ECONNRESET)) end_seen_ = true;

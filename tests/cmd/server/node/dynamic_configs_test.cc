@@ -1,10 +1,8 @@
 // Every row of the config table that claims a dynamic effect has it in a running node, and after a restart.
-#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <set>
-#include <thread>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -23,6 +21,7 @@
 #include "cmd/tls/new_authority.h"
 #include "storage/manager/log_directories.h"
 #include "tests/cmd/client/test_caller.h"
+#include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
 #include "tests/source_folder.h"
 #include "wire/api/metadata.h"
@@ -280,7 +279,7 @@ std::vector<Change> changes_of_tls() {
                                 {own + "keystore.certificate.chain", other.broker_chain}};
   const Properties client_key = {{own + "keystore.location", store_path("client.pem")}};
   const Properties trusts_other = {{own + "client.auth", "required"},
-                                   {own + "truststore.location", store_path("broker.p12")},
+                                   {own + "truststore.location", store_path("quick.p12")},
                                    {own + "truststore.password", "secret3"}};
   const Probe shows_broker = [](const Node& node) {
     const auto& listeners = sockets_of(node).keys();
@@ -451,7 +450,7 @@ class DynamicConfigs : public ::testing::Test {
                        {"advertised.listeners", "PLAINTEXT://127.0.0.1:0,SECURE://127.0.0.1:0"},
                        {"listener.security.protocol.map", kProtocols},
                        {"inter.broker.listener.name", "SECURE"},
-                       {"ssl.keystore.location", store_path("broker.p12")},
+                       {"ssl.keystore.location", store_path("quick.p12")},
                        {"ssl.keystore.password", "secret3"},
                        {"ssl.truststore.location", store_path("ca.pem")},
                        {"ssl.allow.dn.changes", "true"},
@@ -476,12 +475,7 @@ class DynamicConfigs : public ::testing::Test {
 
   // Another thread applies some changes, and no request tells when.
   static bool becomes_true(BrokerThread& broker, const Probe& probe) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (!broker.inspect(probe)) {
-      if (std::chrono::steady_clock::now() > deadline) return false;
-      std::this_thread::yield();
-    }
-    return true;
+    return eventually([&] { return broker.inspect(probe); });
   }
 
   void expect_effect(const Change& change, const Properties& properties,

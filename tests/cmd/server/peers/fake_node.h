@@ -46,6 +46,8 @@ class FakeNode {
 
   uint16_t port() const { return port_; }
   int connections() const { return connections_; }
+  // The requests to which `respond` has returned no bytes.
+  int ignored_requests() const { return ignored_requests_; }
   // As the end of its process: the port is refused from here on.
   void stop() {
     if (!thread_.joinable()) return;
@@ -100,6 +102,7 @@ class FakeNode {
       EXPECT_TRUE(wire::read_request_header(reader, header));
       const auto response = respond_(header, reader);
       if (!response) break;
+      if (response->empty()) ++ignored_requests_;
       for (const wire::Bytes& chunk : *response) {
         if (::send(client, chunk.data(), chunk.size(), MSG_NOSIGNAL) < 0) break;
       }
@@ -115,6 +118,7 @@ class FakeNode {
   int socket_ = -1;
   uint16_t port_ = 0;
   std::atomic<int> connections_ = 0;
+  std::atomic<int> ignored_requests_ = 0;
   std::thread thread_;
 };
 

@@ -3,11 +3,10 @@
 #pragma once
 
 #include <algorithm>
-#include <chrono>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cmd/security/sasl/sasl_server.h"
@@ -25,8 +24,8 @@ class FakeSaslNode {
     std::vector<std::string> offered = {"PLAIN"};
     std::string mechanism_of_anna = "PLAIN";  // her password is "secret"
     wire::DurationMs session_ms = 0;
-    // Each response takes longer than a session.
-    bool is_slow = false;
+    // Advances the client's clock.  If it is set, each response takes longer than a session.
+    std::function<void(wire::DurationMs)> take_time = nullptr;
   };
 
   explicit FakeSaslNode(Options options) : options_(std::move(options)) {}
@@ -58,8 +57,8 @@ class FakeSaslNode {
       return FakeNode::frame(header, response);
     }
     if (!has_session_) return std::nullopt;
-    if (options_.is_slow) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(options_.session_ms + 2));
+    if (options_.take_time) {
+      options_.take_time(options_.session_ms + 2);
       has_session_ = false;
     }
     return key == wire::ApiKey::kVote ? FakeNode::frame(header, wire::VoteResponse())

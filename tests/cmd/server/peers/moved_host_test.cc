@@ -6,6 +6,8 @@
 #include "cmd/server/peers/peer_transport.h"
 #include "tests/cmd/server/peers/fake_names.h"
 #include "tests/cmd/server/peers/fake_node.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 
 namespace server {
 namespace {
@@ -19,7 +21,8 @@ TEST(MovedHost, IsLookedUpAgainWhenItsConnectionIsLost) {
       return FakeNode::versions(header, wire::ApiKey::kVote, 0, 2);
     return FakeNode::frame(header, wire::VoteResponse());
   };
-  Shard shard;
+  ManualShardClock clock;
+  Shard shard(&clock);
   LocalTransport local(shard, 1);
   PeerAddresses addresses("PLAINTEXT");
   wire::SeededRandom random(1);
@@ -28,12 +31,11 @@ TEST(MovedHost, IsLookedUpAgainWhenItsConnectionIsLost) {
   PeerTransport transport(shard, local, addresses, random, options);
   const auto ask = [&] {
     std::optional<bool> is_answered;
-    transport.send(cluster::controller_peer(2), wire::VoteRequest(), [&](const auto& result) {
-      is_answered = result.ok();
-      shard.stop();
-    });
-    while (!is_answered) shard.run();
-    return *is_answered;
+    transport.send(cluster::controller_peer(2), wire::VoteRequest(),
+                   [&](const auto& result) { is_answered = result.ok(); });
+    EXPECT_TRUE(run_until(shard, [&] { return is_answered.has_value(); }));
+    clock.advance(2 * options.channel.reconnect_backoff_ms);
+    return is_answered.value();
   };
 
   define_host_name(kMovingHost, {"127.0.0.1"});

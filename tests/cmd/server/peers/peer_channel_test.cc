@@ -1,6 +1,7 @@
 // Which connection a request takes, and what the next one does after a failure.
 #include "cmd/server/peers/peer_channel.h"
 
+#include <algorithm>
 #include <future>
 #include <mutex>
 #include <set>
@@ -10,6 +11,8 @@
 
 #include "tests/cmd/server/peers/fake_names.h"
 #include "tests/cmd/server/peers/fake_node.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 
 namespace server {
 namespace {
@@ -25,6 +28,7 @@ class FailingNode {
               host, port) {}
 
   uint16_t port() const { return node_.port(); }
+  int ignored_requests() const { return node_.ignored_requests(); }
   void set(Mode mode) {
     const std::lock_guard lock(mutex_);
     mode_ = mode;
@@ -88,26 +92,28 @@ class PeerChannelTest : public testing::Test {
   static constexpr wire::DurationMs kLongMs = 20'000;
   static constexpr wire::DurationMs kShortMs = 100;
 
-  PeerChannelTest() { options_.connection.handshake_timeout_ms = 3 * kLongMs; }
-
   void know(const FailingNode& node, std::string host = "127.0.0.1") {
     addresses_.learn_controller(2, {std::move(host), node.port()});
   }
   Outcome send(cluster::PeerRequest request, wire::DurationMs timeout_ms = kLongMs) {
     auto outcome = std::make_shared<std::optional<bool>>();
-    shard_.update_clock();
-    channel_.send(std::move(request), timeout_ms, [this, outcome](const auto& result) {
-      *outcome = result.ok();
-      shard_.stop();
-    });
+    channel_.send(std::move(request), timeout_ms,
+                  [outcome](const auto& result) { *outcome = result.ok(); });
     return outcome;
   }
   bool await(const Outcome& outcome) {
-    while (!outcome->has_value()) shard_.run();
-    return **outcome;
+    EXPECT_TRUE(run_until(shard_, [&] { return outcome->has_value(); }));
+    return outcome->value_or(false);
   }
-  bool ask(cluster::PeerRequest request, wire::DurationMs timeout_ms = kLongMs) {
-    return await(send(std::move(request), timeout_ms));
+  bool ask(cluster::PeerRequest request) { return await(send(std::move(request))); }
+  // The time is up when the node has ignored the request, or the ApiVersions before it.
+  void expect_timeout(const FailingNode& node, cluster::PeerRequest request) {
+    const int ignored = node.ignored_requests();
+    const Outcome outcome = send(std::move(request), kShortMs);
+    EXPECT_TRUE(run_until(shard_, [&] { return node.ignored_requests() > ignored; }));
+    EXPECT_FALSE(outcome->has_value());
+    clock_.advance(kShortMs);
+    EXPECT_FALSE(await(outcome));
   }
   // The first address of the node's name fails in this way.
   void expect_second_address_after(Mode mode) {
@@ -115,26 +121,33 @@ class PeerChannelTest : public testing::Test {
     FailingNode second(Mode::kServes, "127.0.0.2", first.port());
     define_host_name("two.test", {"127.0.0.1", "127.0.0.2"});
     know(first, "two.test");
-    const bool is_silent = mode == Mode::kSilent || mode == Mode::kSilentAfterVersions;
-    ask(wire::VoteRequest(), is_silent ? 5 * kShortMs : kLongMs);
+    if (mode == Mode::kSilent || mode == Mode::kSilentAfterVersions) {
+      expect_timeout(first, wire::VoteRequest());
+    } else {
+      ask(wire::VoteRequest());
+      clock_.advance(options_.reconnect_backoff_ms);
+    }
     EXPECT_TRUE(ask(wire::VoteRequest()));
     EXPECT_TRUE(ask(wire::FetchRequest()));
     EXPECT_EQ(second.apis().size(), 2U);
   }
 
   // Whether a node is reached again when a timeout is followed by a lookup that fails.
-  bool reconnects_despite(std::function<int()> lookup_error) {
+  bool reconnects_despite(std::function<int()> lookup_error, wire::DurationMs lookup_ms = 0) {
     FailingNode node;
     define_host_name("one.test", {"127.0.0.1"});
     know(node, "one.test");
     EXPECT_TRUE(ask(wire::VoteRequest()));
     fail_host_name("one.test", std::move(lookup_error));
     node.forget_connections();
-    EXPECT_FALSE(ask(wire::VoteRequest(), 1));
-    return ask(wire::BrokerHeartbeatRequest());
+    expect_timeout(node, wire::VoteRequest());
+    const Outcome outcome = send(wire::BrokerHeartbeatRequest());
+    clock_.advance(lookup_ms);
+    return await(outcome);
   }
 
-  Shard shard_;
+  ManualShardClock clock_;
+  Shard shard_{&clock_};
   BufferPool buffers_;
   PeerAddresses addresses_{"PLAINTEXT"};
   wire::SeededRandom random_{1};
@@ -171,20 +184,26 @@ TEST_F(PeerChannelTest, ProduceRequestsGoOnAfterTheirThrottleTime) {
   FailingNode node;
   know(node);
   node.throttle_producers(5);
-  for (int i = 0; i < 3; ++i) EXPECT_TRUE(ask(wire::ProduceRequest()));
+  EXPECT_TRUE(ask(wire::ProduceRequest()));
+  for (int i = 0; i < 2; ++i) {
+    const Outcome held = send(wire::ProduceRequest());
+    clock_.advance(5);
+    EXPECT_TRUE(await(held));
+  }
 }
 
 TEST_F(PeerChannelTest, OneTimeoutEndsAllIdleConnections) {
   FailingNode node;
   know(node);
-  while (node.apis().size() < 2) {
+  // A connection that has served a request is ready, and so counts as idle afterwards.
+  while (std::ranges::count(node.apis(), std::set{wire::ApiKey::kVote}) < 2) {
     const Outcome first = send(wire::VoteRequest());
     EXPECT_TRUE(ask(wire::VoteRequest()));
-    EXPECT_TRUE(await(first));
+    ASSERT_TRUE(await(first));
   }
   EXPECT_TRUE(ask(wire::BrokerHeartbeatRequest()));
   node.forget_connections();
-  EXPECT_FALSE(ask(wire::VoteRequest(), kShortMs));
+  expect_timeout(node, wire::VoteRequest());
   EXPECT_TRUE(ask(wire::VoteRequest()));
   EXPECT_TRUE(ask(wire::BrokerHeartbeatRequest()));
 }
@@ -192,29 +211,27 @@ TEST_F(PeerChannelTest, OneTimeoutEndsAllIdleConnections) {
 TEST_F(PeerChannelTest, TheNextHeartbeatDoesNotWaitForAConnectionThatNeverBecameReady) {
   FailingNode node(Mode::kSilent);
   know(node);
-  while (node.apis().empty()) EXPECT_FALSE(ask(wire::BrokerHeartbeatRequest(), kShortMs));
+  expect_timeout(node, wire::BrokerHeartbeatRequest());
   node.set(Mode::kServes);
   EXPECT_TRUE(ask(wire::BrokerHeartbeatRequest()));
 }
 
 TEST_F(PeerChannelTest, UsesTheLastAddressWhileTheResolverFails) {
-  options_.lookup_patience_ms = 2 * kLongMs;
   EXPECT_TRUE(reconnects_despite([] { return EAI_AGAIN; }));
 }
 
 TEST_F(PeerChannelTest, UsesTheLastAddressWhileTheResolverHangs) {
-  options_.lookup_patience_ms = 5;
   std::promise<void> release;
-  EXPECT_TRUE(reconnects_despite([released = release.get_future().share()] {
+  const auto hang = [released = release.get_future().share()] {
     released.wait();
     return EAI_AGAIN;
-  }));
+  };
+  EXPECT_TRUE(reconnects_despite(hang, options_.lookup_patience_ms));
   release.set_value();
 }
 
 // Another pod may have it by now.
 TEST_F(PeerChannelTest, ForgetsTheAddressOfANameThatIsGone) {
-  options_.lookup_patience_ms = 2 * kLongMs;
   EXPECT_FALSE(reconnects_despite([] { return EAI_NONAME; }));
 }
 

@@ -1,6 +1,7 @@
 // Logins between nodes, what is logged about failures, and the properties of connections.
 #include "cmd/server/peers/peer_login.h"
 
+#include <atomic>
 #include <future>
 
 #include <gmock/gmock.h>
@@ -9,6 +10,8 @@
 #include "cmd/server/peers/peer_status.h"
 #include "cmd/server/peers/peer_transport.h"
 #include "tests/cmd/server/peers/fake_sasl_node.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 
 namespace server {
 namespace {
@@ -24,23 +27,31 @@ class PeerLoginTest : public testing::Test {
     security_->login = *security::ClientLogin::make(
         mechanism, module, [](const std::string&) { return std::nullopt; }, nullptr);
   }
-  // Empty if the node has responded.
-  std::string failure_at(uint16_t port) {
+  void send_to(uint16_t port) {
     addresses_.learn_controller(2, {"127.0.0.1", port});
     options_.self = 1;
     options_.security = [this](cluster::PeerRole) { return security_; };
     if (!transport_) transport_.emplace(shard_, local_, addresses_, random_, options_);
-    std::string failure;
+    failure_.reset();
     transport_->send(cluster::controller_peer(2), wire::VoteRequest(),
                      [&](const wire::Result<cluster::PeerResponse>& result) {
-                       if (!result.ok()) failure = result.error().detail;
-                       shard_.stop();
+                       failure_ = result.ok() ? "" : result.error().detail;
                      });
-    shard_.run();
-    return failure;
+  }
+  // Empty if the node has responded.  Lets the backoff after a failure pass.
+  std::string await_failure() {
+    EXPECT_TRUE(run_until(shard_, [this] { return failure_.has_value(); }));
+    if (failure_ != "") clock_.advance(options_.channel.login_backoff_ms);
+    return failure_.value_or("the request is still pending");
+  }
+  std::string failure_at(uint16_t port) {
+    send_to(port);
+    return await_failure();
   }
 
-  Shard shard_;
+  std::optional<std::string> failure_;
+  ManualShardClock clock_;
+  Shard shard_{&clock_};
   LocalTransport local_{shard_, 1};
   PeerAddresses addresses_{"PLAINTEXT"};
   wire::SeededRandom random_{1};
@@ -54,7 +65,7 @@ TEST_F(PeerLoginTest, LogsInAgainAfterARequestThatOutlastsTheSession) {
   FakeSaslNode node({.offered = {"SCRAM-SHA-256"},
                      .mechanism_of_anna = "SCRAM-SHA-256",
                      .session_ms = 5,
-                     .is_slow = true});
+                     .take_time = [this](wire::DurationMs ms) { clock_.advance(ms); }});
   log_in_by("SCRAM-SHA-256", "secret");
   for (int i = 0; i < 3; ++i) EXPECT_EQ(failure_at(node.port()), "");
   EXPECT_EQ(node.attempts().size(), 3U);
@@ -76,32 +87,42 @@ class StuckLogin final : public security::ClientLogin {
   explicit StuckLogin(std::shared_future<void> released)
       : ClientLogin("OAUTHBEARER"), released_(std::move(released)) {}
   wire::Result<std::unique_ptr<security::SaslClient>> begin(const std::string&) const override {
+    has_begun_ = true;
     released_.wait();
     return security::login_failure("the provider is down");
   }
+  bool has_begun() const { return has_begun_; }
 
  private:
+  mutable std::atomic<bool> has_begun_ = false;
   const std::shared_future<void> released_;
 };
 
 TEST_F(PeerLoginTest, ALoginThatWaitsDoesNotBlockTheShard) {
   FakeSaslNode node({});
   std::promise<void> release;
-  security_->login = std::make_shared<StuckLogin>(release.get_future().share());
+  const auto login = std::make_shared<StuckLogin>(release.get_future().share());
+  security_->login = login;
   options_.timeouts.quorum_ms = 20;
-  EXPECT_THAT(failure_at(node.port()), HasSubstr("no response within 20 ms"));
+  send_to(node.port());
+  EXPECT_TRUE(run_until(shard_, [&] { return login->has_begun(); }));
+  clock_.advance(20);
+  EXPECT_THAT(await_failure(), HasSubstr("no response within 20 ms"));
   transport_.reset();
   release.set_value();
 }
 
 TEST_F(PeerLoginTest, TheSetupTimeoutDoublesUpToItsLimit) {
   FakeNode silent([](const auto&, auto&) { return std::optional(std::vector<wire::Bytes>()); });
-  // Both, as the config sets them: on a busy machine the time may be up before the handshake.
-  options_.channel.connection.connect_timeout_ms = 10;
   options_.channel.connection.handshake_timeout_ms = 10;
   options_.channel.connection.setup_timeout_max_ms = 30;
-  for (const char* const time : {" within 10 ms", " within 20 ms", " within 30 ms"})
-    EXPECT_THAT(failure_at(silent.port()), HasSubstr(time));
+  for (const int timeout_ms : {10, 20, 30}) {
+    const int ignored = silent.ignored_requests();
+    send_to(silent.port());
+    ASSERT_TRUE(run_until(shard_, [&] { return silent.ignored_requests() > ignored; }));
+    clock_.advance(timeout_ms);
+    EXPECT_THAT(await_failure(), HasSubstr(" within " + std::to_string(timeout_ms) + " ms"));
+  }
 }
 
 PeerChannelOptions options_with(cluster::config::Properties properties) {

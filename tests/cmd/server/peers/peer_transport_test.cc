@@ -6,6 +6,8 @@
 #include <gtest/gtest.h>
 
 #include "tests/cmd/server/peers/fake_node.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
+#include "tests/cmd/server/runtime/run_until.h"
 
 namespace server {
 namespace {
@@ -26,10 +28,8 @@ class PeerTransportTest : public testing::Test {
   PeerTransport& transport() {
     if (!transport_) {
       transport_.emplace(shard_, local_, addresses_, random_, options_);
-      transport_->on_lost([this](Peer peer, PeerLoss loss) {
-        lost_.emplace_back(peer.node, loss);
-        shard_.stop();
-      });
+      transport_->on_lost(
+          [this](Peer peer, PeerLoss loss) { lost_.emplace_back(peer.node, loss); });
     }
     return *transport_;
   }
@@ -40,24 +40,23 @@ class PeerTransportTest : public testing::Test {
   std::shared_ptr<std::optional<wire::Result<PeerResponse>>> send(wire::NodeId node,
                                                                   cluster::PeerRequest request) {
     auto place = std::make_shared<std::optional<wire::Result<PeerResponse>>>();
-    transport().send(controller_peer(node), std::move(request),
-                     [this, place](wire::Result<PeerResponse> result) {
-                       shard_.stop();
-                       place->emplace(std::move(result));
-                     });
+    transport().send(
+        controller_peer(node), std::move(request),
+        [place](wire::Result<PeerResponse> result) { place->emplace(std::move(result)); });
     EXPECT_FALSE(place->has_value());
     return place;
   }
   wire::Result<PeerResponse> await(
       const std::shared_ptr<std::optional<wire::Result<PeerResponse>>>& place) {
-    while (!place->has_value()) shard_.run();
-    return **place;
+    EXPECT_TRUE(run_until(shard_, [&] { return place->has_value(); }));
+    return place->value();
   }
   wire::Result<PeerResponse> ask(wire::NodeId node, cluster::PeerRequest request) {
     return await(send(node, std::move(request)));
   }
 
-  Shard shard_;
+  ManualShardClock clock_;
+  Shard shard_{&clock_};
   LocalTransport local_{shard_, 1};
   PeerAddresses addresses_{"PLAINTEXT"};
   wire::SeededRandom random_{1};
@@ -130,7 +129,7 @@ TEST_F(PeerTransportTest, AProcessThatIsGoneIsKnownAtOnce) {
   know(2, node.port());
   EXPECT_TRUE(is_granted(ask(2, wire::VoteRequest())));
   node.stop();
-  while (lost_.empty()) shard_.run();
+  ASSERT_TRUE(run_until(shard_, [&] { return !lost_.empty(); }));
   EXPECT_EQ(lost_.back(), std::pair(2, PeerLoss::kClosed));
   const auto first = send(2, wire::VoteRequest());
   const auto second = send(2, wire::FetchRequest());
@@ -161,6 +160,7 @@ TEST_F(PeerTransportTest, AConnectionThatReachesAnotherVoterIsNotUsedAgain) {
   });
   know(2, node.port());
   EXPECT_FALSE(is_granted(ask(2, wire::VoteRequest())));
+  clock_.advance(options_.channel.reconnect_backoff_ms);
   for (int i = 0; i < 2; ++i) EXPECT_TRUE(is_granted(ask(2, wire::VoteRequest())));
   EXPECT_EQ(node.connections(), 2);
 }
@@ -210,13 +210,16 @@ TEST_F(PeerTransportTest, AResponseThatDoesNotComeInTimeEndsItsConnection) {
     return serve(header, reader);
   });
   know(2, node.port());
-  const auto late = ask(2, wire::VoteRequest());
+  const auto asked = send(2, wire::VoteRequest());
+  EXPECT_TRUE(run_until(shard_, [&] { return votes == 1; }));
+  clock_.advance(20);
+  const auto late = await(asked);
   EXPECT_EQ(late.error().code, ErrorCode::kNetworkException);
   EXPECT_THAT(late.error().detail, testing::HasSubstr("no response within 20 ms"));
   over.set_value();
-  EXPECT_LE(node.connections(), 1);  // its thread may not have accepted it yet
+  EXPECT_EQ(node.connections(), 1);
   // Silence is no end.
-  EXPECT_THAT(lost_, testing::Each(std::pair(2, PeerLoss::kTimedOut)));
+  EXPECT_THAT(lost_, testing::ElementsAre(std::pair(2, PeerLoss::kTimedOut)));
 }
 
 TEST_F(PeerTransportTest, ASilentControllerIsNotWaitedForWhenAnotherIsActive) {
@@ -230,7 +233,7 @@ TEST_F(PeerTransportTest, ASilentControllerIsNotWaitedForWhenAnotherIsActive) {
   know(2, node.port());
   transport().on_leader_change({.leader_id = 2, .epoch = 1});
   const auto asked = send(2, wire::VoteRequest());
-  while (node.connections() == 0) shard_.run_once(true);
+  EXPECT_TRUE(run_until(shard_, [&] { return node.connections() > 0; }));
   transport().on_leader_change({.leader_id = wire::kNoNode, .epoch = 2});
   EXPECT_FALSE(asked->has_value());
   transport().on_leader_change({.leader_id = 3, .epoch = 2});
@@ -298,7 +301,7 @@ class PeerShardTest : public PeerTransportTest {
                      });
   }
   void await_results(size_t count) {
-    while (results_.size() < count) shard_.run_once(true);
+    EXPECT_TRUE(run_until(shard_, [&] { return results_.size() >= count; }));
   }
   static FakeNode::Respond broker() {
     return [](const wire::RequestHeader& header, wire::Reader&) {
@@ -316,7 +319,7 @@ TEST_F(PeerShardTest, ResponsesAndLossesArriveOnTheFirstShard) {
   await_results(3);
   EXPECT_EQ(results_, std::vector<bool>(3, true));
   node.reset();
-  while (lost_.size() < 3) shard_.run_once(true);
+  ASSERT_TRUE(run_until(shard_, [&] { return lost_.size() >= 3; }));
   ask_broker(2, port);
   await_results(4);
   EXPECT_FALSE(results_.back());

@@ -8,7 +8,9 @@
 #include <gtest/gtest.h>
 
 #include "cmd/server/runtime/disk_pool.h"
+#include "cmd/server/runtime/shard_thread.h"
 #include "cmd/server/runtime/timer_queue.h"
+#include "tests/cmd/server/runtime/manual_shard_clock.h"
 
 namespace server {
 namespace {
@@ -125,6 +127,35 @@ TEST(Shard, FiresTimersAndLetsThemBeCancelled) {
   shard.cancel(cancelled);
   shard.run();
   EXPECT_THAT(fired, ElementsAre(0, 1, 3));
+}
+
+TEST(Shard, TimersFollowAnExternalClockAndNotRealTime) {
+  ManualShardClock clock;
+  Shard shard(&clock);
+  std::vector<int> fired;
+  shard.schedule(1, [&] { fired.push_back(1); });
+  shard.schedule(3'600'000, [&] { fired.push_back(2); });
+  for (const auto end_ms = shard.loop_time_ms() + 3; shard.loop_time_ms() < end_ms;)
+    shard.run_once(false);
+  EXPECT_THAT(fired, IsEmpty());
+  clock.advance(3'599'999);
+  EXPECT_THAT(fired, ElementsAre(1));
+  clock.advance(1);
+  EXPECT_THAT(fired, ElementsAre(1, 2));
+}
+
+TEST(ShardThread, FollowsTheExternalClockOfTheFirstShard) {
+  ManualShardClock clock;
+  const Shard first(&clock);
+  bool fired_on_its_thread = false;
+  const auto thread = ShardThread::start(first, "second");
+  ASSERT_NE(thread, nullptr);
+  Shard& second = thread->shard();
+  second.post(
+      [&] { second.schedule(3'600'000, [&] { fired_on_its_thread = second.on_own_thread(); }); });
+  clock.advance(0);  // waits until the timer is set
+  clock.advance(3'600'000);
+  EXPECT_TRUE(fired_on_its_thread);
 }
 
 TEST(Shard, CancelsATimerOfNoDelay) {
