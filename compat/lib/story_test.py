@@ -1,7 +1,9 @@
 """The story's checks see what they are for: each planted fault is found, and a sound run passes."""
+import functools
 import os
 import tempfile
 import unittest
+from unittest import mock
 
 import story
 
@@ -17,6 +19,8 @@ class ReadConsumer:
 
 
 class Checks(unittest.TestCase):
+    # Each test has the same 20,000 tweets, and making them takes most of its time.
+    @mock.patch.object(story, 'tweet', functools.lru_cache(maxsize=None)(story.tweet))
     def setUp(self):
         self.folder = tempfile.TemporaryDirectory()
         client = story.Client('planted', '1', ['none'], False, 20000, '4.4.0', None)
