@@ -37,19 +37,21 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog='./dev check', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('names', nargs='*', metavar='NAME', help='a check, an area, or gate')
     parser.add_argument('--all', action='store_true', help='every check, with the results recorded for a release')
+    parser.add_argument('--release', action='store_true', help='only the named part of the release check; another machine may run the rest')
     parser.add_argument('--list', action='store_true', help='show the checks and their last results, and run none')
     start = parser.add_mutually_exclusive_group()
-    start.add_argument('--resume', action='store_true', help='leave out what has passed, also on other code; the default with --all')
-    start.add_argument('--again', action='store_true', help='forget the earlier results; the default without --all')
+    start.add_argument('--resume', action='store_true', help='leave out what has passed, also on other code; the default for a release')
+    start.add_argument('--again', action='store_true', help='forget the earlier results; the default otherwise')
     parser.add_argument('--fail-fast', action='store_true', help='stop at the first failure')
-    parser.add_argument('--doc', action='store_true', help="write the suites' results to compat/results.tsv and the manual, as --all does")
+    parser.add_argument('--doc', action='store_true', help="write the results of suites, except short forms, to compat/results.tsv and the manual")
     parser.add_argument('--jobs', type=int, default=max(2, min(len(os.sched_getaffinity(0)), 6)), metavar='N',
                         help='how many checks that wait run at a time (%(default)s); with 1 each check runs alone')
     arguments = parser.parse_intermixed_args()
     if arguments.jobs < 1:
         parser.error(f'--jobs is {arguments.jobs}; it must be at least 1')
-    if not (arguments.names or arguments.all) and (arguments.resume or arguments.again or arguments.fail_fast or arguments.doc):
+    if not (arguments.names or arguments.all) and (arguments.resume or arguments.again or arguments.fail_fast or arguments.doc or arguments.release):
         parser.error('name a check, an area or gate, or give --all')
+    arguments.release |= arguments.all
     return arguments
 
 
@@ -131,12 +133,16 @@ def choose(checks: Sequence[Check], arguments: argparse.Namespace, record: Recor
         raise UsageError(f"BROKER is '{BROKER}'; it must be odradek or apache")
     if BROKER != 'odradek' and (ours := [check.name for check in chosen if check.apache != 'yes']):
         raise UsageError(f'BROKER is {BROKER}, and these run only on Odradek: {" ".join(ours)}. Unset BROKER, or choose other checks')
-    if arguments.all and (changes := changed_code()):
-        raise UsageError(f'the results of --all belong to a commit, and these changes are in none. Commit or stash them:\n{changes}')
-    if arguments.again or not (arguments.resume or arguments.all):
+    if arguments.release and (changes := changed_code()):
+        raise UsageError(f'the results of a release belong to a commit, and these changes are in none. Commit or stash them:\n{changes}')
+    if arguments.again or not (arguments.resume or arguments.release):
         record.forget(chosen)
         return without_short_forms(chosen)
-    pending = record.pending(chosen, select(checks, [GATE, *arguments.names]) if arguments.all else ())
+    if arguments.all and record.rows and not record.knows_this_commit() and not named:
+        raise UsageError(f'the code has changed since {record.rows[-1].commit}. Name the areas that the change touches, or gate; --again starts over')
+    if arguments.release:
+        record.require_on_this_commit(select(checks, [GATE, *arguments.names]) if arguments.all else named)
+    pending = record.pending(chosen)
     earlier = [row for check in without_short_forms(chosen) if check not in pending and (row := record.last(check))]
     for commit in dict.fromkeys(row.commit for row in earlier):
         print(f'passed before, on {commit}:', *(row.name for row in earlier if row.commit == commit))
@@ -144,11 +150,11 @@ def choose(checks: Sequence[Check], arguments: argparse.Namespace, record: Recor
 
 
 def run(checks: Sequence[Check], arguments: argparse.Namespace) -> bool:
-    record = open_record(arguments.all)
+    record = open_record(arguments.release)
     pending = choose(checks, arguments, record)
 
     def keep(check: Check, outcome: Outcome) -> None:
-        if (arguments.all or arguments.doc) and check.apache and check in without_short_forms(checks):
+        if (arguments.release or arguments.doc) and check.apache and check in without_short_forms(checks):
             document(check, outcome, record.version)
         if check in pending:
             record.add(check, outcome.seconds, outcome.result)
@@ -166,11 +172,13 @@ def run(checks: Sequence[Check], arguments: argparse.Namespace) -> bool:
 def main() -> int:
     arguments, checks = parse_arguments(), read_checks()
     if arguments.list:
-        list_checks(select(checks, arguments.names) or checks, open_record(arguments.all))
+        list_checks(select(checks, arguments.names) or checks, open_record(arguments.release))
         return 0
     if not (arguments.names or arguments.all):
         list_areas(checks, arguments.jobs)
         return 0
+    if arguments.release:
+        os.environ.setdefault('ODRADEK_WERROR', 'ON')  # as in the gate, whose objects ccache then finds
     LOGS.mkdir(parents=True, exist_ok=True)
     with (LOGS / 'lock').open('w') as lock:
         try:

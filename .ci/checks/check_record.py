@@ -8,6 +8,7 @@ from typing import NamedTuple
 from check_runner import PASSED
 from check_table import Check, data_lines, without_short_forms
 
+DUE = 'due'
 HEADER = '# Written by ./dev check, in the order of the runs.\n# check\tversion\tcommit\tseconds\tresult\n'
 
 
@@ -31,6 +32,7 @@ class Record:
         self.path.write_text(HEADER + ''.join('\t'.join(row) + '\n' for row in self.rows), encoding='utf-8')
 
     def add(self, check: Check, seconds: float, result: str) -> None:
+        self.rows = [row for row in self.rows if (row.name, row.result) != (check.name, DUE)]
         self.rows.append(Row(check.name, self.version, self.commit, f'{seconds:.0f}', result))
         self.save()
 
@@ -43,9 +45,14 @@ class Record:
         """The result of a long form also counts for its short form."""
         return next((row for row in reversed(self.rows) if row.name in (check.name, check.long_name)), None)
 
-    def pending(self, checks: Sequence[Check], on_this_commit: Sequence[Check] = ()) -> list[Check]:
-        """Those of `checks` that have not passed. For `on_this_commit`, a result of another commit does not count."""
-        def has_passed(check: Check) -> bool:
-            row = self.last(check)
-            return row is not None and row.result == PASSED and (row.commit == self.commit or check not in on_this_commit)
-        return without_short_forms([check for check in checks if not has_passed(check)])
+    def knows_this_commit(self) -> bool:
+        return any(row.commit == self.commit for row in self.rows)
+
+    def require_on_this_commit(self, checks: Sequence[Check]) -> None:
+        """Written down, so that a run which resumes an interrupted one repeats these checks, too."""
+        for check in without_short_forms(checks):
+            if (row := self.last(check)) and row.commit != self.commit:
+                self.add(check, 0, DUE)
+
+    def pending(self, checks: Sequence[Check]) -> list[Check]:
+        return without_short_forms([check for check in checks if not ((row := self.last(check)) and row.result == PASSED)])

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import os
 import re
 import signal
@@ -65,9 +66,11 @@ def may_start(check: Check, running: Sequence[Check], jobs: int) -> bool:
 
 
 def in_starting_order(checks: Sequence[Check]) -> list[Check]:
-    """The longest suites begin first, so that none is left at the end."""
-    def rank(check: Check) -> int:
-        return 1 if check.runs is Runs.ALONE else -sum(each.seconds for each in checks if each.suite == check.suite)
+    """Of the suites that wait the longest begin first, so that none is left at the end. Short busy checks report first."""
+    def rank(check: Check) -> float:
+        if check.runs is Runs.WAITS:
+            return -sum(each.seconds for each in checks if each.suite == check.suite)
+        return math.inf if check.runs is Runs.ALONE else check.seconds
     return sorted(checks, key=rank)
 
 

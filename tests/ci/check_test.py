@@ -161,13 +161,20 @@ class Commands(unittest.TestCase):
         self.write('fix.cc', '')
         self.assertEqual(self.run_command('./dev check --all access'), (2, ''))
         fix = self.commit()
-        self.assertEqual(self.run_command('./dev check --all access'), (0, 'unit disk login times'))
+        self.assertEqual(self.run_command('./dev check --all'), (2, ''))
+        self.write('build/unit.sh', 'rm build/unit.sh; false')
+        self.assertEqual(self.run_command('./dev check --all access --fail-fast'), (1, 'unit'))
+        self.assertEqual(self.run_command('./dev check --all'), (0, 'unit disk login times'))
         rows = [line.split('\t') for line in (self.root / '.ci/release-check.tsv').read_text().splitlines()]
         self.assertEqual([row[2] for row in rows if row[0] == 'login'], [self.first, fix])
 
         self.write('CMakeLists.txt', 'project(odradek VERSION 1.1.0 LANGUAGES CXX)')
         self.commit()
         self.assertEqual(self.run_command('./dev check --all'), (0, 'unit disk:long login times'))
+
+    def test_a_part_of_the_release_check_counts_for_the_whole(self):
+        self.assertEqual(self.run_command('./dev check --release storage'), (0, 'disk:long'))
+        self.assertEqual(self.run_command('./dev check --all'), (0, 'unit login times'))
 
     def test_a_signal_ends_the_running_check_and_the_next_run_resumes(self):
         self.write('build/disk.sh', 'echo $$ >build/pid; kill $PPID; exec sleep 600')

@@ -1,5 +1,6 @@
 """Ports, folders and processes of a test. No process outlives the test."""
 import fcntl
+import functools
 import os
 import random
 import re
@@ -7,6 +8,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import IO, Any, NoReturn
@@ -20,16 +22,23 @@ class BrokerError(Exception):
     """A node or a cluster did not do what the test expects."""
 
 
+@functools.lru_cache(maxsize=None)
+def _port_locks() -> int:
+    return os.open(os.path.join(tempfile.gettempdir(), f'odradek-ports-{os.getuid()}.lock'), os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+
+
 def free_ports(count: int) -> list[int]:
-    """Never returns a port twice, because a node that is not running still owns its ports.
+    """Never returns a port twice, because a node that is not running still owns its ports. Nor does another test get it meanwhile.
 
     The ports are below the ephemeral range, so that a client cannot take the port of a node that is down.
     """
     ports: list[int] = []
+    locks = _port_locks()
     while len(ports) < count:
         port = random.randrange(15000, 32000)
         with socket.socket() as probe:
             try:
+                fcntl.lockf(locks, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, port)
                 probe.bind(('127.0.0.1', port))
             except OSError:
                 continue

@@ -125,7 +125,7 @@ public class Transactions {
     Thread.sleep(3000);
     attempt("late commit", late::commitTransaction);
     late.close(Duration.ZERO);
-    try (KafkaProducer<String, String> next = producer("late", 1000)) {
+    try (KafkaProducer<String, String> next = producer("late", 60000)) {
       attempt("next of the late", () -> {
         next.initTransactions();
         next.beginTransaction();

@@ -71,7 +71,7 @@ def timeout():
     send(late, 'late-')
     time.sleep(3)
     attempt('late commit', late.commit_transaction)
-    after = producer('late', 1000)
+    after = producer('late')
     attempt('next of the late', after.init_transactions, after.begin_transaction, lambda: send(after, 'committed-after-late-'),
             after.commit_transaction)
 
