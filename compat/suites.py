@@ -15,7 +15,7 @@ import suite_results  # noqa: E402
 def listing(checks, results):
     for check in checks:
         ours, theirs = (results.get((check.command, broker)) for broker in ('odradek', 'apache'))
-        yield '%-5s %-20s %-58s %s' % ('ci' if check.in_gate else 'long', check.suite, check.command, ', '.join(
+        yield '%-5s %-20s %-58s %s' % ('gate' if check.in_gate else 'long', check.suite, check.command, ', '.join(
             '%s %d of %d in %d s' % (who, one.passed, one.passed + one.failed, one.seconds) for who, one in (('Odradek', ours), ('Apache', theirs)) if one))
 
 

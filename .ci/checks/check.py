@@ -13,6 +13,7 @@ import argparse
 import fcntl
 import os
 import re
+import signal
 import subprocess
 import sys
 import time
@@ -65,7 +66,12 @@ def changed_code() -> str:
 
 def open_record(is_release: bool) -> Record:
     version = re.findall(r'project\(odradek VERSION (\S+)', (ROOT / 'CMakeLists.txt').read_text())[0]
-    commit = git('log', '-1', '--format=%H', '--', *CODE)[:8] + ('+changes' if changed_code() else '')
+    if (ROOT / '.git').exists():
+        commit = git('log', '-1', '--format=%H', '--', *CODE)[:8] + ('+changes' if changed_code() else '')
+    elif is_release:
+        raise UsageError(f'the results of a release belong to a commit, and {ROOT} has no .git. Use a clone')
+    else:
+        commit = version
     return Record(ROOT / RELEASE_RECORD if is_release else LOGS / f'{BROKER}.tsv', version, commit)
 
 
@@ -78,6 +84,7 @@ def list_areas(checks: Sequence[Check], jobs: int) -> None:
 
 
 def list_checks(checks: Sequence[Check], record: Record) -> None:
+    print(f'{"check":<28} {"area":<17} {"usual":>6}  {"last result":<26} command')
     for check in checks:
         row = record.last(check)
         result = f'{row.result} on {row.commit}' if row else 'not run'
@@ -161,7 +168,7 @@ def run(checks: Sequence[Check], arguments: argparse.Namespace) -> bool:
 
     runner = Runner(LOGS, arguments.jobs, arguments.fail_fast, keep)
     runner.stop_on_signals()
-    runner.say(f'{len(pending)} to run on {record.commit}; the usual time is {clock_time(usual_seconds(pending, arguments.jobs))} after the build')
+    runner.say(f'{len(pending)} to run on the code of {record.commit}; the usual time is {clock_time(usual_seconds(pending, arguments.jobs))}, without building')
     for is_first in (True, False):
         part = [check for check in pending if (check.runs is Runs.FIRST) == is_first]
         if part and not runner.must_stop() and prepare(part, runner):
@@ -172,7 +179,9 @@ def run(checks: Sequence[Check], arguments: argparse.Namespace) -> bool:
 def main() -> int:
     arguments, checks = parse_arguments(), read_checks()
     if arguments.list:
-        list_checks(select(checks, arguments.names) or checks, open_record(arguments.release))
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # ends quietly in a pipe to head
+        named = select(checks, arguments.names)
+        list_checks(checks if arguments.all or not named else named, open_record(arguments.release))
         return 0
     if not (arguments.names or arguments.all):
         list_areas(checks, arguments.jobs)

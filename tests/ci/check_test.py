@@ -49,6 +49,12 @@ class Table(unittest.TestCase):
         self.assertLess(len(lines), 24)
         self.assertLessEqual(max(map(len, lines)), 80)
 
+    def test_asking_for_help_removes_nothing(self):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (root / 'build').mkdir()
+        self.assertIn('remove build/', subprocess.check_output([shutil.copy(ROOT / 'dev', root), 'clean', '--help'], text=True))
+        self.assertTrue((root / 'build').exists())
+
 
 class Schedule(unittest.TestCase):
     def rounds(self, *checks, jobs=2):
