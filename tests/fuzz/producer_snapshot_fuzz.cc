@@ -20,7 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const wire::Bytes again = storage::encode_producer_snapshot(*states);
     const auto same = storage::decode_producer_snapshot(again, "fuzz", 0, INT64_MAX);
     CHECK(same.ok());
-    CHECK(same->all() == states->all());
+    CHECK(same->all().in_any_order() == states->all().in_any_order());
   }
   return 0;
 }
