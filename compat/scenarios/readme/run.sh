@@ -53,6 +53,17 @@ timeout 60 java -cp "$libs/*:$work" RoundTrip >"$work/scala.out" 2>"$work/scala.
 same Scala "$(awk '{ print $3, $5 }' "$work/scala.out" | sort | tr '\n' ,)" \
   "$(for n in 0 1 2 3 4 5 6 7 8 9; do echo "user-$((n % 3)) $n"; done | sort | tr '\n' ,)"
 
+# The test in Scala, with the artifact for the JVM.
+source compat/lib/jvm_packages.sh
+jvm_packages
+scalatest=$(compat/lib/jars.sh scalatest org.scalatest:scalatest-funsuite_2.13:3.2.19)
+class_path=$odradek_jars$(printf '%s:' "$libs"/*.jar "$scalatest"/*.jar)$work
+awk '$0 == "```scala example" { on = 1; next } /^```/ { on = 0 } on' README.md >"$work/TweetsSuite.scala"
+"${jvm[@]}" -cp "$compiler/*" scala.tools.nsc.Main -cp "$class_path" -d "$work" "$work/TweetsSuite.scala"
+XDG_CACHE_HOME=$work timeout 120 "${jvm[@]}" -cp "$class_path" org.scalatest.tools.Runner -oW -s TweetsSuite >"$work/scalatest.out" 2>&1 ||
+  { tail -50 "$work/scalatest.out"; exit 1; }
+same ScalaTest "$(grep -o 'succeeded [0-9]*, failed [0-9]*' "$work/scalatest.out")" "succeeded 2, failed 0"
+
 # The command line.
 block "sh cli" | sed "s/localhost:/127.0.0.1:/g" >"$work/cli.sh"
 (PATH=$PWD/build/release:$PATH ODRADEK_BOOTSTRAP=127.0.0.1:$port timeout 60 bash -e "$work/cli.sh") >"$work/cli.out" 2>"$work/cli.log"
@@ -86,4 +97,4 @@ kill "$(child_of "$(child_of "$broker")")"
 code=0; wait "$broker" || code=$?
 trap - EXIT
 same "its end on SIGTERM" "$code" 0
-echo "11 passed, 0 failed"
+echo "12 passed, 0 failed"
