@@ -12,8 +12,6 @@ namespace {
 constexpr wire::DurationMs kResultLifetimeMs = 6'000;
 // Appends hide other changes of a file.
 constexpr wire::DurationMs kGrownFileResultLifetimeMs = 3'000;
-// For a fetch that has waited for the checks of other partitions.  Its response is checked again.
-constexpr wire::DurationMs kAwaitedResultLifetimeMs = 30'000;
 constexpr wire::DurationMs kDoubtLifetimeMs = 3'000;
 // So many checks in a row may lose their pages before they are used.
 constexpr int kWastedChecksMax = 3;
@@ -58,7 +56,7 @@ bool BacklogReader::sweep() {
   const wire::TimestampMs now = now_ms();
   std::erase_if(results_, [&](const auto& each) {
     return each.first <= segments_.start_offset ||
-           now - each.second.checked_ms >= kAwaitedResultLifetimeMs;
+           now - each.second.checked_ms >= kResultLifetimeMs;
   });
   std::erase_if(doubts_, [&](const auto& each) { return now >= each.second; });
   const bool has_unsent_parts = evictions_.use_count() > 1;
@@ -90,7 +88,7 @@ const BacklogReader::Result* BacklogReader::find(wire::Offset offset, const Read
        each = results_.erase(each)) {
     const Result& result = each->second;
     const wire::DurationMs age_ms = now_ms() - result.checked_ms;
-    if (age_ms >= (request.has_waited ? kAwaitedResultLifetimeMs : kResultLifetimeMs)) continue;
+    if (age_ms >= kResultLifetimeMs) continue;
     const FileChange change = result.range().file_change();
     const bool is_fresh = request.has_waited || age_ms < kGrownFileResultLifetimeMs;
     if (change == FileChange::kNone || (change == FileChange::kUnknown && is_fresh)) return &result;

@@ -288,6 +288,15 @@ TEST_P(BacklogReaderTest, ACheckExpiresSoonerIfTheFileGrows) {
   EXPECT_TRUE(must_wait(from(0, 1)));
 }
 
+TEST_P(BacklogReaderTest, ACheckAlsoExpiresForAFetchThatHasWaited) {
+  fill(without_gaps(4));
+  ReadRequest request = from(0);
+  ASSERT_TRUE(fetch(request).ok());
+  clock_.advance(6'000);
+  request.has_waited = true;
+  EXPECT_TRUE(must_wait(request));
+}
+
 TEST_P(BacklogReaderTest, AReaderDoesNotRunAfterAppends) {
   fill(without_gaps(4));
   ReadRequest request = from(0);
