@@ -49,6 +49,9 @@ struct ConnectionInfo {
   std::string client_software_name;  // from ApiVersions v3+ (KIP-511)
   std::string client_software_version;
   std::string first_client_id;  // for the console; empty without it
+  // Why the broker has closed the connection.  The connection's shard writes it before it reports
+  // the close, so read it only if is_closed.
+  std::string close_reason = {};
 };
 
 struct RequestContext {

@@ -76,6 +76,7 @@ namespace api {
 class AccessControl;
 class AddressWatch;
 class BrokerConfigCheck;
+class ClientRecorder;
 class ClientRegistry;
 class ConversionMemory;
 class Faults;
@@ -139,9 +140,10 @@ struct Services {
         logins_of;
     // Changed by set_interceptor() (cmd/api/intercept/interceptor.h).
     bool is_intercepted = false;
-    Interceptor* interceptors[3] = {};
+    Interceptor* interceptors[4] = {};
     std::shared_ptr<Interceptor> other_release;  // null without odradek.as.version
     Faults* faults = nullptr;                    // null without an HTTP port
+    ClientRecorder* recorder = nullptr;          // null while recording is off
   };
 
   wire::NodeId node_id = wire::kNoNode;

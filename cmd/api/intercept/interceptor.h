@@ -1,7 +1,7 @@
-// The one hook in the request path.  The tap, the emulation of other releases and faults stand
-// between dispatch() and the handlers, which know nothing of them.
+// The one hook in the request path.  The recorder, the tap, the emulation of other releases and
+// faults stand between dispatch() and the handlers, which know nothing of them.
 //
-//   dispatch() -> tap -> versions -> faults -> login, quotas, guard, handler
+//   dispatch() -> recorder -> tap -> versions -> faults -> login, quotas, guard, handler
 //
 // While no interceptor is set, a request pays one branch.  All of it runs on the handlers' shard.
 #pragma once
@@ -42,7 +42,7 @@ struct Intercepted {
 
 class Interceptor {
  public:
-  enum Stage : uint8_t { kTap, kVersions, kFaults };
+  enum Stage : uint8_t { kRecorder, kTap, kVersions, kFaults };
 
   // Before it returns, it calls request.pass_on(), or takes over the duty to fill or fail the slot.
   // Requests cannot be passed on later, so those of a connection keep their order.
