@@ -83,7 +83,9 @@ class Faults;
 class Forwarding;
 class ImageWatch;
 class Interceptor;
+class MemberWatch;
 class ProduceMemory;
+class RefusalLog;
 class RequestMetrics;
 class TestClock;
 class TopicCreator;
@@ -100,11 +102,14 @@ struct Services {
     int32_t fetch_max_bytes = 57671680;             // fetch.max.bytes
     bool selects_by_rack = false;                   // replica.selector.class
     ConversionMemory* conversion_memory = nullptr;  // of Fetch v0-v3
+    std::shared_ptr<RefusalLog> refusal_log;        // null: refused records are not logged
   };
 
   // The coordinators of groups and transactions: of the role `broker`.
   struct Coordinators {
     cluster::groups::GroupCoordinator* groups = nullptr;
+    // Null unless the console, hints or the removal of disconnected members are on.
+    std::shared_ptr<MemberWatch> member_watch;
     cluster::transactions::TransactionCoordinator* transactions = nullptr;
     cluster::share_state::ShareCoordinator* share = nullptr;
     // To the share coordinator of any broker.

@@ -25,6 +25,9 @@ constexpr ConfigDef kOdradekRows[] = {
      Effect::kYes,
      "The topics of odradek.create.topics are created when so many brokers are unfenced, so that "
      "their partitions are spread over all of them."},
+    {"odradek.seed.dir", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "A folder of topics and records that the cluster loads once, and after each reset. The broker "
+     "is ready when they are there. The option --seed sets it."},
     {"odradek.internal.topics.wait.ms", Type::kLong, "-1", at_least(-1), Update::kReadOnly,
      Effect::kYes,
      "How long after the start of the last broker the topics of offsets and transactions wait for "
@@ -42,6 +45,14 @@ constexpr ConfigDef kOdradekRows[] = {
      Effect::kYes,
      "Whether a node that is alone raises group.version, share.version and streams.version at its "
      "start to the levels that a new cluster with its metadata.version has."},
+    {"odradek.group.remove.disconnected.members", Type::kBoolean, "false", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Whether a join removes the group's dynamic members that have no connection and have missed a "
+     "heartbeat. If false, the group waits for their session timeout, as with Apache Kafka."},
+    {"odradek.log.hints", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether the broker also warns of what is normal in production but surprises a developer: a "
+     "group that waits for a member, records that retention has deleted, a missing topic, too few "
+     "in-sync replicas. odradek dev and odradek up set it."},
     {"odradek.advertised.host", Type::kString, kNull, valid(Valid::Kind::kNotEmpty),
      Update::kReadOnly, Effect::kYes,
      "What clients outside call the machine that publishes this container's ports; they are told "
@@ -106,6 +117,10 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.test.faults", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether the HTTP port accepts faults and taps (odradek fault, odradek tap). They make "
      "requests fail, and show the requests of all clients. odradek dev and odradek up set it."},
+    {"odradek.test.report.dir", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "If set, the broker records from its start which APIs its clients use and which errors they "
+     "get (odradek report), and saves that in this existing directory, so that it survives a "
+     "restart. The option --report of odradek dev, up and run sets it."},
     {"odradek.as.version", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "The release of Apache Kafka whose APIs, versions, features and defaults clients get, such as "
      "2.8. For tests of applications. If empty, nothing is hidden."},
