@@ -28,6 +28,8 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.seed.dir", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "A folder of topics and records that the cluster loads once, and after each reset. The broker "
      "is ready when they are there. The option --seed sets it."},
+    {"odradek.seed.state", Type::kString, "", any(), Update::kClusterWide, Effect::kYes,
+     "Set by the brokers: how far the seed of odradek.seed.dir is loaded."},
     {"odradek.internal.topics.wait.ms", Type::kLong, "-1", at_least(-1), Update::kReadOnly,
      Effect::kYes,
      "How long after the start of the last broker the topics of offsets and transactions wait for "
@@ -65,6 +67,9 @@ constexpr ConfigDef kOdradekRows[] = {
      "loopback address or container name is told an address that it can reach, unless the listener "
      "has TLS. A listener on loopback in a container listens on every address, but not in a pod, "
      "in the host's network, or on a node with TLS, logins or ACLs. true: there, too."},
+    {"odradek.loopback.ipv6", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
+     "Whether the listeners for clients, the HTTP port and the schema registry also listen on ::1 "
+     "if they are on 127.0.0.1. odradek dev and odradek up set it."},
     {"odradek.http.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "HOST:PORT of /healthz, /readyz and /metrics (Prometheus) over HTTP; port 0: any free one. If "
      "empty, there is none. These paths ask for no login: give it an address that only the "
