@@ -20,7 +20,10 @@ class CatchingSlot final : public ResponseSlot {
 
   void fill() override { finish(false, {}); }
   void fail(std::string_view reason) override { finish(true, reason); }
-  void note_errors(const ErrorCounts& errors) override { outer_.note_errors(errors); }
+  void note_errors(const ErrorCounts& errors) override {
+    errors_ = errors;
+    outer_.note_errors(errors);
+  }
 
  private:
   void finish(bool has_failed, std::string_view reason) {
@@ -29,12 +32,13 @@ class CatchingSlot final : public ResponseSlot {
     outer_.set_throttle_ms(throttle_ms_);
     outer_.set_reservation(std::move(reservation_));
     outer_.set_login_step(login_step_, std::move(login_failure_));
-    done_({outer_, std::move(response_), has_failed, std::string(reason)});
+    done_({outer_, std::move(response_), has_failed, std::string(reason), std::move(errors_)});
     delete this;
   }
 
   ResponseSlot& outer_;
   wire::Callback<void(Outcome)> done_;
+  ErrorCounts errors_;
 };
 
 }  // namespace
@@ -46,6 +50,10 @@ bool Intercepted::is_internal() const {
   constexpr std::string_view kNode = "odradek-";
   return client_id.size() > kNode.size() && client_id.starts_with(kNode) &&
          client_id.find_first_not_of("0123456789", kNode.size()) == std::string::npos;
+}
+
+bool Intercepted::is_of_own_command() const {
+  return client_id == "odradek-cli" || client_id == "odradek-doctor";
 }
 
 void Intercepted::pass_on(ResponseSlot& slot) {

@@ -12,12 +12,13 @@
 #include <string_view>
 
 #include "cmd/api/request_context.h"
+#include "cmd/api/response_errors.h"
 #include "wire/base/bytes.h"
 #include "wire/base/callback.h"
 
 namespace api {
 
-// The client id of `odradek fault`, `tap`, `clock` and `reset`.
+// The client id of `odradek fault`, `tap`, `report`, `clock` and `reset`.
 inline constexpr std::string_view kControlClientId = "odradek-control";
 
 // A request on its way to its handler.  Valid during Interceptor::take() only.
@@ -36,6 +37,8 @@ struct Intercepted {
   wire::Bytes body() const { return frame.slice(body_position); }
   // Whether a node, the console or a command that controls tests has sent it, and no application.
   bool is_internal() const;
+  // Whether another command of `odradek` has sent it.  The tools with Kafka's names do not count.
+  bool is_of_own_command() const;
   // Gives the request to the next interceptor, or to its handler.
   void pass_on(ResponseSlot& slot);
 };
@@ -60,7 +63,8 @@ struct Outcome {
   ResponseSlot& slot;    // the one that the interceptor has got
   wire::Writer message;  // header and body; empty for a Produce with acks=0
   bool has_failed = false;
-  std::string failure;  // why the connection is to be closed
+  std::string failure;      // why the connection is to be closed
+  ErrorCounts errors = {};  // as last given to ResponseSlot::note_errors()
 
   // Fills or fails the slot.
   void deliver();

@@ -38,6 +38,7 @@ class Login {
     return step_ != Step::kDone ? key != wire::ApiKey::kApiVersions || step_ == Step::kAuthenticate
                                 : key == wire::ApiKey::kSaslHandshake && expires_at_ms_.has_value();
   }
+  bool has_begun() const { return step_ != Step::kStart; }
   bool is_done() const { return step_ == Step::kDone; }
   // The client has to log in again, and has not.
   bool has_expired(const wire::Clock& clock) const {
