@@ -182,6 +182,33 @@ wire::Result<SaslMechanism> read_mechanism(const Endpoint& endpoint, const std::
   return mechanism;
 }
 
+// The general sasl.enabled.mechanisms covers all listeners, also where only some are set up for
+// OAuth or Kerberos.  Apache Kafka starts then, and admits unsigned tokens on the other listeners.
+// `properties`: in the scope of the mechanism.
+bool is_for_other_listeners(const Endpoint& endpoint, const std::string& mechanism,
+                            const ListenerProperties& properties, const JaasFile& file) {
+  constexpr std::string_view kKeys = "sasl.oauthbearer.jwks.endpoint.url";
+  const bool is_oauth = mechanism == "OAUTHBEARER";
+  if (!is_oauth && mechanism != "GSSAPI") return false;
+  if (properties.find_own("sasl.enabled.mechanisms") ||
+      properties.find_most_specific("sasl.jaas.config") ||
+      properties.find_most_specific("sasl.server.callback.handler.class") ||
+      (is_oauth && properties.find(kKeys))) {
+    return false;
+  }
+  const auto has_its_module = [&](const std::vector<LoginModule>& modules) {
+    const auto selected = select_login(mechanism, modules);
+    return selected.ok() && selected->has_value();
+  };
+  const auto login = find_login(endpoint, mechanism, properties, file);
+  if (!login.ok() || (*login && has_its_module({**login}))) return false;
+  return properties.name_for_any_listener(wire::to_lower(mechanism) + ".sasl.jaas.config") ||
+         (is_oauth && properties.name_for_any_listener(kKeys)) ||
+         std::any_of(file.begin(), file.end(), [&](const auto& context) {
+           return context.first.ends_with("KafkaServer") && has_its_module(context.second);
+         });
+}
+
 wire::Result<SaslSettings> read_sasl(const Endpoint& endpoint, const ListenerProperties& properties,
                                      const SecurityInputs& inputs,
                                      std::vector<std::string>& warnings) {
@@ -190,6 +217,7 @@ wire::Result<SaslSettings> read_sasl(const Endpoint& endpoint, const ListenerPro
       static_cast<size_t>(to_long(properties.get("sasl.server.max.receive.size")));
   settings.failure_delay_ms = to_long(properties.get("connection.failed.authentication.delay.ms"));
   const std::string enabled = properties.get("sasl.enabled.mechanisms");
+  std::optional<wire::Error> left_out;
   for (const std::string& name : split_list(enabled)) {
     if (!is_sasl_mechanism(name)) {
       warnings.push_back(fmt::format(
@@ -198,11 +226,20 @@ wire::Result<SaslSettings> read_sasl(const Endpoint& endpoint, const ListenerPro
           endpoint.listener, name));
       continue;
     }
-    auto mechanism =
-        read_mechanism(endpoint, name, properties.of_mechanism(name), inputs, warnings);
-    if (!mechanism.ok()) return mechanism.error();
-    settings.mechanisms.push_back(*std::move(mechanism));
+    const ListenerProperties scoped = properties.of_mechanism(name);
+    auto mechanism = read_mechanism(endpoint, name, scoped, inputs, warnings);
+    if (mechanism.ok()) {
+      settings.mechanisms.push_back(*std::move(mechanism));
+      continue;
+    }
+    if (!is_for_other_listeners(endpoint, name, scoped, inputs.jaas)) return mechanism.error();
+    left_out = mechanism.error();
+    warnings.push_back(fmt::format(
+        "listener {} does not offer {}, which is set up only for other listeners: "
+        "{}sasl.enabled.mechanisms chooses its mechanisms",
+        endpoint.listener, name, cluster::config::prefix_of_listener(endpoint.listener)));
   }
+  if (settings.mechanisms.empty() && left_out) return *std::move(left_out);
   if (settings.mechanisms.empty()) {
     return invalid_config(fmt::format(
         "listener {} has no mechanism that this version knows (sasl.enabled.mechanisms={}): take "

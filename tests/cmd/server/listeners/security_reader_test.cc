@@ -192,6 +192,36 @@ TEST_F(SecurityReading, NeverFallsBackToUnsignedTokens) {
             "");
 }
 
+TEST_F(SecurityReading, OffersOauthOnlyOnTheListenersThatAreSetUpForIt) {
+  const std::string plain = "KafkaServer { " + kPlainModule + " user_node=secret; };";
+  const Properties both =
+      node("SASL_PLAINTEXT") +
+      Properties{{"listener.security.protocol.map",
+                  "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT,CLIENT:SASL_PLAINTEXT"},
+                 {"sasl.enabled.mechanisms", "OAUTHBEARER,PLAIN"},
+                 {"odradek.jaas.file", write("plain.conf", plain)}};
+  const std::string module = kOauthModule + " unsecuredLoginStringClaim_sub=node;";
+  const Properties setups = {
+      {kOwnOauth + "sasl.jaas.config", module},
+      {kOwnOauth + kKeysUrl, keys_url()},
+      {"odradek.jaas.file", write("both.conf", plain + "client.KafkaServer { " + module + " };")}};
+  for (const auto& setup : setups) {
+    ASSERT_EQ(start(both, {setup}), "") << setup.first;
+    EXPECT_NE(client().security->sasl->find("OAUTHBEARER"), nullptr);
+    const auto controller = snapshot_.find("CONTROLLER")->security->sasl;
+    EXPECT_EQ(controller->find("OAUTHBEARER"), nullptr);
+    EXPECT_NE(controller->find("PLAIN"), nullptr);
+    // The listener asks for it by name, or would have no mechanism.
+    EXPECT_THAT(
+        start(both,
+              {setup, {"listener.name.controller.sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER"}}),
+        HasSubstr("listener CONTROLLER, OAUTHBEARER"));
+    EXPECT_THAT(start(both, {setup, {"sasl.enabled.mechanisms", "OAUTHBEARER"}}),
+                HasSubstr("listener CONTROLLER, OAUTHBEARER"));
+  }
+  EXPECT_THAT(start(both), HasSubstr("no keys"));
+}
+
 TEST_F(SecurityReading, StopsForAJavaClassThatWouldDecideAboutAccess) {
   for (const std::string& name :
        {kOwn + "principal.builder.class",
