@@ -55,8 +55,7 @@ bool Fault::may_strike(const Intercepted& request) const {
     return false;
   if (!client_id.empty()) return client_id == request.client_id;
   // Of the commands, only `odradek produce` and `odradek consume` stand in for an application.
-  if (request.client_id == "odradek-cli" || request.client_id == "odradek-doctor" ||
-      request.client_id == "healthcheck")
+  if (request.is_of_own_command() || request.client_id == "healthcheck")
     return api == wire::ApiKey::kProduce || api == wire::ApiKey::kFetch;
   return !request.is_internal();
 }

@@ -6,6 +6,7 @@
 #include "cmd/api/api_table.h"
 #include "cmd/api/client_registry.h"
 #include "cmd/api/dispatch.h"
+#include "cmd/api/intercept/report/client_recorder.h"
 #include "cmd/api/security/login.h"
 #include "wire/control/request_header.h"
 
@@ -20,10 +21,7 @@ class CatchingSlot final : public ResponseSlot {
 
   void fill() override { finish(false, {}); }
   void fail(std::string_view reason) override { finish(true, reason); }
-  void note_errors(const ErrorCounts& errors) override {
-    errors_ = errors;
-    outer_.note_errors(errors);
-  }
+  void note_errors(const ErrorCounts& errors) override { errors_ = errors; }
 
  private:
   void finish(bool has_failed, std::string_view reason) {
@@ -74,6 +72,7 @@ void set_interceptor(Services& services, Interceptor::Stage stage, Interceptor* 
 
 void Outcome::deliver() {
   if (has_failed) return slot.fail(failure);
+  if (!errors.empty()) slot.note_errors(errors);
   for (const wire::Bytes& chunk : message.chunks()) slot.response().write_raw(chunk);
   slot.fill();
 }
@@ -86,6 +85,8 @@ void intercept(Services& services, ConnectionInfo& connection, wire::Bytes&& fra
                ResponseSlot& slot) {
   // A bare token is no request.  What has no valid header, dispatch_to_handler() refuses.
   const bool is_token = connection.login != nullptr && connection.login->awaits_token(frame);
+  if (is_token && !connection.login->has_begun() && services.clients.recorder != nullptr)
+    services.clients.recorder->on_token_without_handshake(connection);
   const ApiRow* const row =
       is_token ? nullptr : find_api(wire::load_big_endian<int16_t>(frame.data()), connection.kind);
   if (row == nullptr) return dispatch_to_handler(services, connection, std::move(frame), slot);

@@ -18,6 +18,12 @@ tree::Value empty_response(wire::ApiKey key, int16_t version) {
   return tree::make_struct(tree::schema_of(key, tree::Side::kResponse), version);
 }
 
+void count_error_codes(const tree::Value& value, ErrorCounts& errors) {
+  if (value.field->kind == wire::FieldKind::kError)
+    errors.add(static_cast<wire::ErrorCode>(value.number));
+  for (const tree::Value& item : value.items) count_error_codes(item, errors);
+}
+
 bool is_about_partitions(wire::ErrorCode code) {
   using enum wire::ErrorCode;
   return code == kUnstableOffsetCommit || code == kUnknownTopicOrPartition ||
@@ -118,9 +124,9 @@ void Strike::change_outcome(Outcome& outcome) const {
     return;
   }
   if (served_ != Served::kAll) tree::add_entries(failed_, version, response);
-  ErrorCounts errors;
-  for (size_t left = error_.put_into(response); left > 0; --left) errors.add(error_.code);
-  if (!errors.empty()) outcome.slot.note_errors(errors);
+  error_.put_into(response);
+  outcome.errors = {};
+  count_error_codes(response, outcome.errors);
   outcome.message = wire::Writer();
   encode_response_header(outcome.message, key_, version, correlation_id_);
   tree::encode(key_, version, response, outcome.message);
@@ -139,6 +145,9 @@ bool leave_fetch_session(Intercepted& request, tree::Value& body, ResponseSlot& 
       static_cast<int16_t>(wire::ErrorCode::kInvalidFetchSessionEpoch);
   encode_response_header(slot.response(), request.key, request.version, request.correlation_id);
   tree::encode(request.key, request.version, response, slot.response());
+  ErrorCounts errors;
+  errors.add(wire::ErrorCode::kInvalidFetchSessionEpoch);
+  slot.note_errors(errors);
   slot.fill();
   return false;
 }

@@ -85,7 +85,8 @@ wire::Result<ControlPort> port_of_broker(client::Client& client, wire::NodeId id
   if (!found.ok() && !has_controls) {
     return refuse(
         "has no controls for tests: start it with `odradek dev --test`, or set "
-        "odradek.test.faults=true (fault, tap) or odradek.test.control=true (clock, reset)");
+        "odradek.test.faults=true (fault, tap, report) or odradek.test.control=true (clock, "
+        "reset)");
   }
   if (found.ok() && *found == cluster_id && port.node_id == id) return port;
   return refuse(fmt::format(

@@ -13,9 +13,12 @@
 #include "cmd/api/api_table.h"
 #include "cmd/api/intercept/faults.h"
 #include "cmd/api/intercept/message_text.h"
+#include "cmd/api/intercept/report/client_recorder.h"
+#include "cmd/api/intercept/report/report_json.h"
 #include "cmd/api/intercept/taps.h"
 #include "cmd/console/json.h"
 #include "cmd/console/routes.h"
+#include "storage/fs/posix_file_system.h"
 #include "wire/base/spelling.h"
 #include "wire/base/text.h"
 
@@ -24,6 +27,7 @@ namespace {
 
 constexpr std::string_view kFaultsPath = "/api/v1/faults";
 constexpr std::string_view kTapPath = "/api/v1/tap";
+constexpr std::string_view kReportPath = "/api/v1/report";
 constexpr size_t kFaultTextBytesMax = 1024;
 constexpr size_t kFaultIdBytesMax = 64;
 constexpr int64_t kTapWaitMaxMs = 5'000;
@@ -60,6 +64,11 @@ class ControlBody {
     if (number >= min && number <= max) return number;
     reject(fmt::format("{} takes a whole number from {} to {}", name, min, max));
     return absent;
+  }
+
+  void require(const char* name) {
+    if (body_.ok() && (!body_->contains(name) || (*body_)[name].is_null()))
+      reject(fmt::format("{} is missing", name));
   }
 
   bool flag(const char* name) {
@@ -283,9 +292,44 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
   });
 }
 
+http::ServerResponse serve_report(api::ClientRecorder& recorder, const api::Services& services,
+                                  const http::ServerRequest& request) {
+  if (request.path != kReportPath) return error_response(404, "NOT_FOUND", "there is no such path");
+  if (request.method == "POST") {
+    ControlBody body(request);
+    body.require("recording");
+    const bool records = body.flag("recording");
+    if (auto status = body.status(); !status.ok()) return error_response(status.error());
+    records ? recorder.start() : recorder.stop();
+  } else if (request.method != "GET" && request.method != "DELETE") {
+    return error_response(405, "METHOD_NOT_ALLOWED",
+                          "GET reads, POST turns recording on or off, DELETE clears");
+  } else if (!request.query.empty() || !request.body.empty()) {
+    return error_response(400, "INVALID_REQUEST", "GET and DELETE take no parameters");
+  } else if (request.method == "DELETE") {
+    recorder.clear();
+  }
+  api::report::Report report = recorder.report();
+  // The other brokers count as not read, until a command merges their reports with this one.
+  if (services.image != nullptr) {
+    for (const auto& broker : services.image->cluster().brokers)
+      report.brokers.try_emplace(broker.first);
+  }
+  return json_response(report_json(report));
+}
+
+wire::Status record_if_configured(api::ClientRecorder& recorder,
+                                  const cluster::config::BrokerConfig& config) {
+  const std::string directory(config.get_string(api::report::kDirectoryConfig));
+  if (directory.empty() || !config.is_broker()) return {};
+  recorder.start();
+  // Not the node's file system, which may be in memory.
+  return recorder.save_in(std::make_shared<storage::PosixFileSystem>(), directory);
+}
+
 }  // namespace
 
-void add_intercept_routes(Routes& routes, api::Services& services) {
+wire::Status add_intercept_routes(Routes& routes, api::Services& services) {
   using Reply = wire::Reply<http::ServerResponse>;
   constexpr std::string_view kConfig = "odradek.test.faults";
   constexpr std::string_view kOption = "`odradek dev` or `odradek up`";
@@ -303,6 +347,13 @@ void add_intercept_routes(Routes& routes, api::Services& services) {
                               const http::ServerRequest& request, Reply reply) {
                 serve_tap(*taps, request, std::move(reply));
               }});
+  const auto recorder = std::make_shared<api::ClientRecorder>(services);
+  routes.add({.path = kReportPath,
+              .config = kConfig,
+              .option = kOption,
+              .on_shard = [&services, recorder](const http::ServerRequest& request, Reply reply) {
+                reply(serve_report(*recorder, services, request));
+              }});
   // Only the controls need it.
   constexpr std::string_view kControl = "odradek.test.control";
   routes.add({.path = "/api/v1/node",
@@ -319,6 +370,7 @@ void add_intercept_routes(Routes& routes, api::Services& services) {
                 }
                 reply(json_response(json.take()));
               }});
+  return record_if_configured(*recorder, *services.config);
 }
 
 }  // namespace console

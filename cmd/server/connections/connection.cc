@@ -63,6 +63,7 @@ std::string Connection::peer() const {
 void Connection::refuse(std::string_view reason) {
   if (closing_) return;
   owner_.log_refusal(*this, reason);
+  info_->close_reason = reason;
   close();
 }
 

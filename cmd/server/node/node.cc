@@ -200,7 +200,7 @@ wire::Status Node::open_http() {
   routes_ = std::make_unique<console::Routes>(
       services_, std::move(metrics),
       [this](console::Readiness wanted) { return why_not_ready(wanted); });
-  console::add_intercept_routes(*routes_, services_);
+  if (auto added = console::add_intercept_routes(*routes_, services_); !added.ok()) return added;
   console::add_test_control(*routes_, services_);
   return network_->open_http(*routes_);
 }
