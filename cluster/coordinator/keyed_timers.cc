@@ -74,4 +74,15 @@ bool KeyedTimers::has_due() const {
   return false;
 }
 
+std::optional<wire::DurationMs> KeyedTimers::left_ms(std::string_view name) const {
+  const auto found = entries_.find(name);
+  if (found == entries_.end()) return std::nullopt;
+  return std::max<wire::DurationMs>(found->second.deadline_ms - clock_.monotonic_ms(), 0);
+}
+
+void KeyedTimers::expire(std::string_view name) {
+  const auto found = entries_.find(name);
+  if (found != entries_.end()) schedule(name, 0, std::move(found->second.action));
+}
+
 }  // namespace cluster::coordinator

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -37,6 +38,10 @@ class KeyedTimers {
   // Whether an action is about to be called.
   bool has_due() const;
   bool is_scheduled(std::string_view name) const { return entries_.contains(name); }
+  // Nothing if the name is not scheduled.
+  std::optional<wire::DurationMs> left_ms(std::string_view name) const;
+  // Moves its deadline to now, if it is scheduled.
+  void expire(std::string_view name);
 
  private:
   struct Entry {

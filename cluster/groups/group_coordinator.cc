@@ -9,6 +9,7 @@
 #include "cluster/groups/cluster_metadata.h"
 #include "cluster/groups/group_records.h"
 #include "cluster/groups/group_shard.h"
+#include "cluster/groups/member_status.h"
 #include "wire/base/iterable_map.h"
 #include "wire/base/log.h"
 #include "wire/base/utf8.h"
@@ -295,6 +296,21 @@ void GroupCoordinator::delete_offsets(wire::OffsetDeleteRequest request, const R
     response.error_code = found.error;
   }
   reply(std::move(response));
+}
+
+std::vector<MemberStatus> GroupCoordinator::member_statuses(std::string_view group_id) {
+  GroupShard* const shard = shard_for(group_id).shard;
+  return shard == nullptr ? std::vector<MemberStatus>() : shard->member_statuses(group_id);
+}
+
+bool GroupCoordinator::has_session(std::string_view group_id, std::string_view member_id) {
+  GroupShard* const shard = shard_for(group_id).shard;
+  return shard != nullptr && shard->has_session(group_id, member_id);
+}
+
+void GroupCoordinator::expire_session(std::string_view group_id, std::string_view member_id) {
+  if (GroupShard* const shard = shard_for(group_id).shard)
+    shard->expire_session(group_id, member_id);
 }
 
 }  // namespace cluster::groups

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/groups/group.h"
 #include "wire/base/callback.h"
@@ -43,6 +44,7 @@ class GroupRows;
 class GroupTable;
 struct GroupOptions;
 struct GroupPorts;
+struct MemberStatus;
 
 // Who sent a request, as members remember it.
 struct RequestIdentity {
@@ -88,6 +90,10 @@ class GroupProtocol {
   virtual void prepare_delete(Group&, wire::Callback<void(wire::ErrorCode)> done) {
     done(wire::ErrorCode::kNone);
   }
+
+  virtual std::vector<MemberStatus> member_statuses(const Group& group) const = 0;
+  // The name of the timer that ends the member's session.
+  virtual std::string session_timer(const Group& group, std::string_view member_id) const = 0;
 
   // Requests of the classic protocol.  By default they are refused.  A join of an empty consumer or
   // streams group does not arrive here: it replaces the group.

@@ -6,6 +6,7 @@
 
 #include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_records.h"
+#include "cluster/groups/member_status.h"
 #include "wire/base/text.h"
 
 namespace cluster::groups {
@@ -146,6 +147,26 @@ ErrorCode GroupShard::heartbeat(const wire::HeartbeatRequest& request) {
   Group* group = groups_.find(request.group_id);
   if (group == nullptr) return runtime_.if_intact(ErrorCode::kUnknownMemberId);
   return groups_.protocol_of(*group).heartbeat(*group, request);
+}
+
+std::vector<MemberStatus> GroupShard::member_statuses(std::string_view group_id) {
+  const coordinator::Outbox::Turn turn(outbox_);
+  const Group* group = groups_.find_in_use(group_id);
+  if (group == nullptr) return {};
+  return groups_.protocol_of(*group).member_statuses(*group);
+}
+
+bool GroupShard::has_session(std::string_view group_id, std::string_view member_id) {
+  const coordinator::Outbox::Turn turn(outbox_);
+  const Group* group = groups_.find(group_id);
+  return group != nullptr &&
+         timers_.is_scheduled(groups_.protocol_of(*group).session_timer(*group, member_id));
+}
+
+void GroupShard::expire_session(std::string_view group_id, std::string_view member_id) {
+  const coordinator::Outbox::Turn turn(outbox_);
+  if (const Group* group = groups_.find_in_use(group_id))
+    timers_.expire(groups_.protocol_of(*group).session_timer(*group, member_id));
 }
 
 void GroupShard::leave(const wire::LeaveGroupRequest& request,

@@ -67,6 +67,9 @@ class GroupShard {
                       wire::Reply<wire::OffsetDeleteResponse> reply);
   wire::DescribeGroupsResponse::DescribedGroup describe(const std::string& group_id,
                                                         int16_t api_version);
+  std::vector<MemberStatus> member_statuses(std::string_view group_id);
+  bool has_session(std::string_view group_id, std::string_view member_id);
+  void expire_session(std::string_view group_id, std::string_view member_id);
   // Adds groups to the response while `budget` lasts.  True when it has added the last.
   bool list(const wire::ListGroupsRequest& request, GroupTable::IdSearch& search, int& budget,
             wire::ListGroupsResponse& response) const;

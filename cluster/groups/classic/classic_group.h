@@ -97,6 +97,7 @@ class ClassicGroup final : public Group {
   bool is_pending_join(std::string_view member_id) const {
     return pending_join_.contains(member_id);
   }
+  const std::set<std::string, std::less<>>& pending_join() const { return pending_join_; }
   // Members that were told of the generation and have not asked for their assignment yet.
   std::set<std::string, std::less<>>& pending_sync() { return pending_sync_; }
 

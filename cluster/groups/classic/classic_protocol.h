@@ -50,6 +50,8 @@ class ClassicProtocol final : public GroupProtocol {
   // Its members' timers end, too.
   void on_dropped(Group& group, wire::ErrorCode error) override;
   void on_commit(Group& group, std::string_view member_id) override;
+  std::vector<MemberStatus> member_statuses(const Group& group) const override;
+  std::string session_timer(const Group& group, std::string_view member_id) const override;
 
   // A join that makes the group.  REQUIRES: there is none, or it may be replaced.
   void join_new_group(const wire::JoinGroupRequest& request, const RequestIdentity& identity,

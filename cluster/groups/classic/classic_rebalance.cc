@@ -5,6 +5,7 @@
 
 #include "cluster/groups/classic/classic_protocol.h"
 #include "cluster/groups/group_records.h"
+#include "cluster/groups/member_status.h"
 #include "wire/base/log.h"
 
 namespace cluster::groups {
@@ -17,9 +18,6 @@ std::string join_timer(const ClassicGroup& group) {
 }
 std::string sync_timer(const ClassicGroup& group) {
   return "sync " + group.group_id();
-}
-std::string session_timer(const ClassicGroup& group, std::string_view member_id) {
-  return "session " + group.group_id() + '\0' + std::string(member_id);
 }
 
 wire::JoinGroupResponse unknown_member() {
@@ -263,6 +261,40 @@ void ClassicProtocol::end_session(const ClassicGroup& group, std::string_view me
 void ClassicProtocol::note_alive(ClassicGroup& group, std::string_view member_id) {
   const ClassicMember* member = group.member(member_id);
   if (member != nullptr) start_session(group, *member, member->session_timeout_ms);
+}
+
+std::string ClassicProtocol::session_timer(const Group& group, std::string_view member_id) const {
+  return "session " + group.group_id() + '\0' + std::string(member_id);
+}
+
+std::vector<MemberStatus> ClassicProtocol::member_statuses(const Group& shown) const {
+  const auto& group = static_cast<const ClassicGroup&>(shown);
+  const bool awaits_joins = group.is_in(ClassicState::kPreparingRebalance) &&
+                            group.previous_state() != ClassicState::kEmpty;
+  const bool awaits_leader = group.is_in(ClassicState::kCompletingRebalance);
+  const Countdown rebalance{
+      group.rebalance_timeout_ms(),
+      parts_.timers.left_ms(awaits_leader ? sync_timer(group) : join_timer(group))};
+  std::vector<MemberStatus> statuses;
+  for (const auto& [id, member] : group.members()) {
+    const bool is_pending = member.is_awaiting_join() || member.awaiting_sync.has_value();
+    const bool is_awaited = !is_pending && (awaits_joins || (awaits_leader && group.is_leader(id)));
+    statuses.push_back(
+        {.id = id,
+         .client_id = member.client_id,
+         .client_host = member.client_host,
+         .is_static = member.is_static(),
+         .has_pending_request = is_pending,
+         .session = {member.session_timeout_ms, parts_.timers.left_ms(session_timer(group, id))},
+         .rebalance = is_awaited ? rebalance : Countdown()});
+  }
+  // The group has only the ids of these, but a rebalance waits for them, too (KIP-394).
+  for (const std::string& id : group.pending_join()) {
+    statuses.push_back({.id = id,
+                        .session = {.left_ms = parts_.timers.left_ms(session_timer(group, id))},
+                        .rebalance = awaits_joins ? rebalance : Countdown()});
+  }
+  return statuses;
 }
 
 }  // namespace cluster::groups

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/groups/consumer/consumer_protocol.h"
+#include "cluster/groups/member_status.h"
 
 namespace cluster::groups::consumer {
 namespace {
@@ -71,6 +72,21 @@ DescribeResponse::DescribedGroup ConsumerProtocol::describe(const std::string& g
   }
   described.group_id = group_id;
   return described;
+}
+
+std::vector<MemberStatus> ConsumerProtocol::member_statuses(const Group& group) const {
+  std::vector<MemberStatus> statuses;
+  for (const auto& [id, member] : static_cast<const ConsumerGroup&>(group).members()) {
+    MemberStatus& status = statuses.emplace_back(status_of(group, id));
+    status.client_id = member.metadata->client_id;
+    status.client_host = member.metadata->client_host;
+    status.is_static = member.metadata->instance_id.has_value();
+    status.rebalance.timeout_ms = member.metadata->rebalance_timeout_ms;
+    if (!member.is_classic()) continue;
+    status.heartbeat_interval_ms = 0;
+    status.session.timeout_ms = member.metadata->classic_member_metadata->session_timeout_ms;
+  }
+  return statuses;
 }
 
 }  // namespace cluster::groups::consumer

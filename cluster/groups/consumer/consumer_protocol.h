@@ -49,6 +49,7 @@ class ConsumerProtocol final : public HeartbeatProtocol {
 
   std::unique_ptr<Group> restore(const GroupRows& rows) const override;
   void on_restored(Group& group) override;
+  std::vector<MemberStatus> member_statuses(const Group& group) const override;
 
   // The requests of members that use the classic protocol.
   void join(Group& group, const wire::JoinGroupRequest& request, const RequestIdentity& identity,

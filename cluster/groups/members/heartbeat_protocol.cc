@@ -2,6 +2,7 @@
 
 #include "cluster/coordinator/keyed_timers.h"
 #include "cluster/groups/group_coordinator.h"
+#include "cluster/groups/member_status.h"
 #include "storage/disk_executor.h"
 
 namespace cluster::groups {
@@ -31,6 +32,19 @@ HeartbeatProtocol::~HeartbeatProtocol() {
 Group* HeartbeatProtocol::own_group(std::string_view group_id) {
   Group* group = parts_.groups.find_in_use(group_id);
   return group != nullptr && group->type() == type_ ? group : nullptr;
+}
+
+std::string HeartbeatProtocol::session_timer(const Group& group, std::string_view member_id) const {
+  return member_timer(kSessionTimer, group, member_id);
+}
+
+MemberStatus HeartbeatProtocol::status_of(const Group& group, const std::string& member_id) const {
+  const MemberConfig& config = member_config(group.group_id());
+  MemberStatus status{.id = member_id, .heartbeat_interval_ms = config.heartbeat_interval_ms};
+  status.session = {config.session_timeout_ms,
+                    parts_.timers.left_ms(session_timer(group, member_id))};
+  status.rebalance.left_ms = parts_.timers.left_ms(member_timer(kRebalanceTimer, group, member_id));
+  return status;
 }
 
 void HeartbeatProtocol::start_session(const Group& group, const std::string& member_id,

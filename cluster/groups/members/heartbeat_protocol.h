@@ -31,6 +31,9 @@ inline constexpr int32_t kLeaveEpoch = -1;
 inline constexpr int32_t kStaticLeaveEpoch = -2;
 
 class HeartbeatProtocol : public GroupProtocol {
+ public:
+  std::string session_timer(const Group& group, std::string_view member_id) const override;
+
  protected:
   HeartbeatProtocol(GroupType type, const ShardParts& parts);
   ~HeartbeatProtocol() override;
@@ -39,6 +42,9 @@ class HeartbeatProtocol : public GroupProtocol {
   virtual void on_session_timeout(Group& group, const std::string& member_id) = 0;
   virtual void on_rebalance_timeout(Group&, const std::string& /*member_id*/,
                                     int32_t /*member_epoch*/) {}
+
+  // With the member's id, its session, and what is left of its rebalance timeout.
+  MemberStatus status_of(const Group& group, const std::string& member_id) const;
 
   // Each starts its timer, or moves its deadline.
   void start_session(const Group& group, const std::string& member_id, int32_t timeout_ms);

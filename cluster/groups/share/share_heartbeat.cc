@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/groups/assignment/assignors.h"
+#include "cluster/groups/member_status.h"
 #include "cluster/groups/share/share_protocol.h"
 #include "wire/base/log.h"
 
@@ -249,6 +250,16 @@ wire::ShareGroupDescribeResponse::DescribedGroup ShareProtocol::describe(
   }
   described.group_id = group_id;
   return described;
+}
+
+std::vector<MemberStatus> ShareProtocol::member_statuses(const Group& group) const {
+  std::vector<MemberStatus> statuses;
+  for (const auto& [id, member] : static_cast<const ShareGroup&>(group).members) {
+    MemberStatus& status = statuses.emplace_back(status_of(group, id));
+    status.client_id = member.metadata.client_id;
+    status.client_host = member.metadata.client_host;
+  }
+  return statuses;
 }
 
 }  // namespace cluster::groups::share

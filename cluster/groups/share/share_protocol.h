@@ -54,6 +54,7 @@ class ShareProtocol final : public HeartbeatProtocol {
 
   std::unique_ptr<Group> restore(const GroupRows& rows) const override;
   void on_restored(Group& group) override;
+  std::vector<MemberStatus> member_statuses(const Group& group) const override;
   void on_dropped(Group& group, wire::ErrorCode error) override;
   void on_topics_deleted(std::span<const DeletedTopic> topics) override;
   void prepare_delete(Group& group, wire::Callback<void(wire::ErrorCode)> done) override;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "cluster/groups/member_status.h"
 #include "cluster/groups/streams/streams_protocol.h"
 #include "cluster/groups/streams/task_ids.h"
 
@@ -109,6 +110,18 @@ void StreamsProtocol::describe(Description::DescribedGroup& described) {
     described.error_code = wire::ErrorCode::kGroupIdNotFound;
     described.error_message = "Group " + id + (exists ? " is not a streams group." : " not found.");
   }
+}
+
+std::vector<MemberStatus> StreamsProtocol::member_statuses(const Group& group) const {
+  std::vector<MemberStatus> statuses;
+  for (const auto& [id, member] : static_cast<const StreamsGroup&>(group).members) {
+    MemberStatus& status = statuses.emplace_back(status_of(group, id));
+    status.client_id = member.metadata.client_id;
+    status.client_host = member.metadata.client_host;
+    status.is_static = member.metadata.instance_id.has_value();
+    status.rebalance.timeout_ms = member.metadata.rebalance_timeout_ms;
+  }
+  return statuses;
 }
 
 }  // namespace cluster::groups::streams

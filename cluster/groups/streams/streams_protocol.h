@@ -43,6 +43,7 @@ class StreamsProtocol final : public HeartbeatProtocol {
 
   std::unique_ptr<Group> restore(const GroupRows& rows) const override;
   void on_restored(Group& group) override;
+  std::vector<MemberStatus> member_statuses(const Group& group) const override;
   void on_dropped(Group& group, wire::ErrorCode error) override;
 
  private:
