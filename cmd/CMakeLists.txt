@@ -7,7 +7,7 @@ target_link_libraries(cmd PUBLIC cluster
 
 # Ninja starts the batches in this order.  The long ones come first, so that no core waits at the end.
 add_batch(cmd node api/records api/groups api/discovery api/transactions api/access)
-add_batch(cmd small api/cluster api/configs api/intercept api/quorum api/security api/telemetry api/topics)
+add_batch(cmd small api/cluster api/configs api/hints api/intercept api/quorum api/security api/telemetry api/topics)
 add_batch(cmd node api)
 add_batch(cmd small server/node server/listeners)
 add_batch(cmd node server)

@@ -29,6 +29,7 @@
 #include "cmd/os/listen.h"
 #include "cmd/os/worker_thread.h"
 #include "cmd/tls/tls_stream.h"
+#include "wire/base/limited_log.h"
 #include "wire/base/log.h"
 
 namespace http {
@@ -80,6 +81,14 @@ status refusal_of(beast::error_code error, const RequestParser& parser, std::str
     return status::http_version_not_supported;
   }
   return status::bad_request;
+}
+
+// Who has begun a connection with these bytes, if they are a Kafka client's; else null.
+const char* kafka_client_in(std::string_view first_bytes) {
+  // The size of a first request is below 64 KiB.
+  if (first_bytes.starts_with(std::string_view("\0\0", 2))) return "a Kafka client";
+  if (first_bytes.starts_with("\x16\x03")) return "a Kafka client with TLS, or an https:// client,";
+  return nullptr;
 }
 
 // The status for a valid request that this server does not serve.
@@ -184,6 +193,7 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
   // A Reply has only the id: no other thread may own a socket of context_.
   std::map<uint64_t, std::shared_ptr<Connection>> connections_;
   uint64_t last_id_ = 0;
+  wire::log::LineLimit wrong_port_limit_{"Kafka clients on an HTTP port"};
   std::thread thread_;
 };
 
@@ -298,11 +308,26 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         }));
   }
 
+  // Such a client takes "HTTP" for the size of a response, and reports a timeout or a lack of memory.
+  void warn_of_kafka_client(std::string_view first_bytes) {
+    const char* const who = kafka_client_in(first_bytes);
+    if (who == nullptr) return;
+    const std::string host = os::peer_address(socket_.native_handle()).ip.text();
+    const auto now_ms =
+        std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+    if (!loop_.wrong_port_limit_.admits(host + who, now_ms)) return;
+    wire::log::warn(
+        "{} on {} has connected to port {}, which speaks HTTP. bootstrap.servers needs the port "
+        "of a Kafka listener, by default 9092",
+        who, host, os::local_address(socket_.native_handle()).port);
+  }
+
   void on_parsed(beast::error_code error) {
     if (error) {
-      const auto unparsed = received_.cdata();
-      return refuse(refusal_of(error, *parser_,
-                               {static_cast<const char*>(unparsed.data()), unparsed.size()}));
+      const std::string_view unparsed(static_cast<const char*>(received_.cdata().data()),
+                                      received_.size());
+      if (parsed_bytes_ == 0) warn_of_kafka_client(unparsed);
+      return refuse(refusal_of(error, *parser_, unparsed));
     }
     if (const auto refusal = refusal_of(*parser_)) return refuse(*refusal);
     keeps_alive_ = loop_.options_.keeps_alive && parser_->keep_alive();

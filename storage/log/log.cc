@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "storage/log/retention.h"
+#include "storage/log/retention_hint.h"
 #include "wire/base/elapsed.h"
 #include "wire/base/log.h"
 
@@ -134,6 +135,7 @@ wire::Result<size_t> Log::apply_retention() {
     if (auto status = segments_.delete_files(segments_[i]); !status)
       return folder_.fail(status.error());
   }
+  hint_at_retention(folder_, log_start_offset(), base);
   segments_.erase(0, *count);
   segments_.start_offset = std::max(log_start_offset(), base);
   epochs_.truncate_from_start(log_start_offset());

@@ -16,6 +16,13 @@ bool AccessControl::allows(const Question& question, Audit audit) {
 void AccessControl::log_denial(const Question& question) {
   constexpr int kLinesPerSecond = 20;
   const wire::DurationMs now_ms = clock_.monotonic_ms();
+  // An operator's log is an audit trail.  A developer needs each denial once.
+  if (wire::log::wants_hints()) {
+    const std::string subject = fmt::format(
+        "{} {} {} {}", wire::log::printable(question.subject.principal),
+        name_of(question.operation), name_of(question.type), wire::log::printable(question.name));
+    if (!hint_limit_.admits(subject, now_ms)) return;
+  }
   if (now_ms - second_ms_ >= 1'000) {
     if (unsaid_ > 0) wire::log::warn("{} more requests were denied", std::exchange(unsaid_, 0));
     second_ms_ = now_ms;

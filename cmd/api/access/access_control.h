@@ -9,6 +9,7 @@
 #include "cluster/security/authorizer.h"
 #include "wire/api_key.h"
 #include "wire/base/clock.h"
+#include "wire/base/limited_log.h"
 
 namespace api {
 
@@ -45,6 +46,7 @@ class AccessControl {
   wire::DurationMs second_ms_ = 0;
   int lines_ = 0;
   uint64_t unsaid_ = 0;
+  wire::log::LineLimit hint_limit_{"denied requests"};
 };
 
 }  // namespace api

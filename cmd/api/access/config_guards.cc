@@ -6,6 +6,7 @@
 #include "cluster/metadata/configs.h"
 #include "cmd/api/authorized_operations.h"
 #include "cmd/api/configs/config_changes.h"
+#include "cmd/api/hints/describe_waits.h"
 
 namespace api {
 namespace {
@@ -114,7 +115,10 @@ Ruling<wire::DescribeConfigsResponse> guard(const Access& access,
     return {};
   }
   auto denied = take_out(request.resources, [&](const auto& resource) {
-    return may(access, Operation::kDescribeConfigs, resource);
+    // The members of a group are no configs.
+    return may(access,
+               asks_for_waits(resource) ? Operation::kDescribe : Operation::kDescribeConfigs,
+               resource);
   });
   if (denied.empty()) return {};
   return amend<wire::DescribeConfigsResponse>([denied = std::move(denied)](auto& response) {

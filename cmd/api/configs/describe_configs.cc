@@ -9,6 +9,7 @@
 #include "cluster/metadata/image.h"
 #include "cmd/api/configs/handlers.h"
 #include "cmd/api/description.h"
+#include "cmd/api/hints/describe_waits.h"
 
 namespace api {
 namespace {
@@ -61,6 +62,7 @@ void handle_describe_configs(RequestContext& context, wire::DescribeConfigsReque
     response.results.push_back(
         cluster::config::describe_resource(resource, options, *services.config, *services.image));
     show_http_port(services.http_port, response);
+    if (asks_for_waits(resource)) describe_waits(services, response.results.back());
     return kResourceMicros + response.results.back().configs.size();
   };
   describe_each(services, std::move(request.resources), std::move(reply), describe);

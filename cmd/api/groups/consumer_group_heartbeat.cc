@@ -10,6 +10,7 @@
 #include "cmd/api/access/access.h"
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/hints/member_watch.h"
 
 namespace api {
 namespace {
@@ -44,6 +45,8 @@ void handle_consumer_group_heartbeat(RequestContext& context,
     refusal.error_message = valid.error().detail;
     return reply(std::move(refusal));
   }
+  if (const auto& watch = context.services.coordinators.member_watch)
+    watch->on_group_heartbeat(context.connection, request, reply);
   auto* protocol = groups.protocol_for<ConsumerProtocol>(
       request.group_id, GroupCoordinator::Access::kWrite, refusal.error_code);
   if (protocol == nullptr) return reply(std::move(refusal));

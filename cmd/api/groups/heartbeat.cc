@@ -2,15 +2,17 @@
 #include <utility>
 
 #include "cluster/groups/group_coordinator.h"
-#include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/hints/member_watch.h"
 
 namespace api {
 
 void handle_heartbeat(RequestContext& context, wire::HeartbeatRequest request,
                       wire::Reply<wire::HeartbeatResponse> reply) {
-  context.services.coordinators.groups->heartbeat(std::move(request), group_identity(context),
-                                                  std::move(reply));
+  if (const auto& watch = context.services.coordinators.member_watch)
+    watch->on_heartbeat(context.connection, request.group_id, request.member_id);
+  // The coordinator keeps the identity of the join.
+  context.services.coordinators.groups->heartbeat(std::move(request), {}, std::move(reply));
 }
 
 }  // namespace api

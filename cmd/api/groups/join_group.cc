@@ -6,11 +6,14 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/hints/member_watch.h"
 
 namespace api {
 
 void handle_join_group(RequestContext& context, wire::JoinGroupRequest request,
                        wire::Reply<wire::JoinGroupResponse> reply) {
+  if (const auto& watch = context.services.coordinators.member_watch)
+    watch->on_join(context.connection, request.group_id, reply);
   // v0 has one timeout for both.
   if (context.api_version == 0) request.rebalance_timeout_ms = request.session_timeout_ms;
   // v7: no protocol is null; before, the field could only be empty.

@@ -1,6 +1,7 @@
 #include "cmd/api/records/pending_produce.h"
 
 #include "cluster/metadata/image.h"
+#include "cmd/api/hints/refusal_log.h"
 #include "cmd/api/leader_hint.h"
 #include "wire/base/clock.h"
 
@@ -55,6 +56,15 @@ AppendOutcome refused_with(ErrorCode error) {
   AppendOutcome outcome;
   outcome.error = error;
   return outcome;
+}
+
+[[gnu::cold, gnu::noinline]] void log_refused_append(
+    const Services& services, const wire::ProduceResponse::TopicProduceResponse& topic,
+    size_t partition, const AppendOutcome& outcome) {
+  if (services.records.refusal_log == nullptr) return;
+  services.records.refusal_log->note_refused(
+      topic.name, topic.partition_responses[partition].index, outcome.error,
+      outcome.record_errors.empty() ? outcome.message : outcome.record_errors.front().message);
 }
 
 }  // namespace
@@ -131,6 +141,7 @@ ErrorCode PendingProduce::error_of_order(const PendingAppend& what,
 }
 
 void PendingProduce::refuse(size_t topic, size_t partition, ErrorCode error) {
+  log_refused_append(*services_, response_.responses[topic], partition, refused_with(error));
   fill_in(topic, partition, refused_with(error));
 }
 
@@ -138,8 +149,10 @@ void PendingProduce::complete(size_t append, AppendOutcome&& outcome) {
   const PendingAppend& what = appends_[append];
   if (what.duplicate_entry_error != ErrorCode::kNone)
     outcome = refused_with(what.duplicate_entry_error);
-  if (outcome.error != ErrorCode::kNone)
+  if (outcome.error != ErrorCode::kNone) {
     note_refused(what.topic, what.index, what.batch, outcome.error);
+    log_refused_append(*services_, response_.responses[what.topic], what.index, outcome);
+  }
   fill_in(what.topic, what.index, std::move(outcome));
   complete_one();
 }
@@ -149,6 +162,7 @@ void PendingProduce::refuse_unverified(size_t append, ErrorCode error, Transacti
   if (what.duplicate_entry_error != ErrorCode::kNone) return complete(append, {});
   // With the leader, for the client to go to.
   if (error == ErrorCode::kNotLeaderOrFollower) return complete(append, refused_with(error));
+  log_refused_append(*services_, response_.responses[what.topic], what.index, refused_with(error));
   auto& entry = response_.responses[what.topic].partition_responses[what.index];
   const bool is_concurrent = error == ErrorCode::kConcurrentTransactions;
   entry.error_code = error;

@@ -8,6 +8,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/access/access.h"
+#include "cmd/api/hints/refusal_log.h"
 #include "wire/records/produced_batch.h"
 #include "wire/records/record_batch.h"
 
@@ -87,8 +88,14 @@ std::optional<wire::ProduceResponse> refuse_at_sight(const RequestContext& conte
                                                      const wire::ProduceRequest& request,
                                                      const TransactionalBatches& transactional) {
   if (transactional.corrupt) {
-    return refuse_all(request, ErrorCode::kCorruptMessage,
-                      "The records do not begin with a batch.");
+    constexpr const char* kReason = "The records do not begin with a batch.";
+    if (const auto& log = context.services.records.refusal_log) {
+      const TopicData& topic = request.topic_data.front();
+      const auto known = context.services.image->topic(topic.topic_id);
+      log->note_refused(known ? known->name : topic.name, topic.partition_data.front().index,
+                        ErrorCode::kCorruptMessage, kReason);
+    }
+    return refuse_all(request, ErrorCode::kCorruptMessage, kReason);
   }
   if (transactional.any && (!request.transactional_id ||
                             !Access(context).may(Operation::kWrite, ResourceType::kTransactionalId,

@@ -8,6 +8,7 @@
 
 #include "cluster/groups/share/share_protocol.h"
 #include "cmd/api/groups/group_identity.h"
+#include "cmd/api/hints/member_watch.h"
 #include "cmd/api/share/group_handlers.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
@@ -41,6 +42,8 @@ void handle_share_group_heartbeat(RequestContext& context, wire::ShareGroupHeart
   using cluster::groups::GroupCoordinator;
   using cluster::groups::share::ShareProtocol;
   GroupCoordinator& groups = *context.services.coordinators.groups;
+  if (const auto& watch = context.services.coordinators.member_watch)
+    watch->on_group_heartbeat(context.connection, request, reply);
   wire::ShareGroupHeartbeatResponse refusal;
   if (!groups.metadata().admits(ShareProtocol::kType)) {
     refusal.error_code = wire::ErrorCode::kUnsupportedVersion;

@@ -4,6 +4,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/streams/streams_protocol.h"
 #include "cmd/api/groups/group_identity.h"
+#include "cmd/api/hints/member_watch.h"
 #include "cmd/api/streams/streams_handlers.h"
 #include "cmd/api/streams/streams_topics.h"
 
@@ -27,6 +28,8 @@ void handle_streams_group_heartbeat(RequestContext& context,
     refusal.error_message = checked.error().detail;
     return reply(std::move(refusal));
   }
+  if (const auto& watch = services.coordinators.member_watch)
+    watch->on_group_heartbeat(context.connection, request, reply);
   auto* protocol = coordinator.protocol_for<groups::streams::StreamsProtocol>(
       request.group_id, groups::GroupCoordinator::Access::kWrite, refusal.error_code);
   if (protocol == nullptr) return reply(std::move(refusal));

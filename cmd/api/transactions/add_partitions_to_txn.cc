@@ -9,8 +9,10 @@
 
 #include "cluster/metadata/image.h"
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/api/hints/refusal_log.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/transactions/coordinator_errors.h"
+#include "cmd/api/transactions/forgotten_topics.h"
 #include "cmd/api/transactions/handlers.h"
 
 namespace api {
@@ -67,6 +69,20 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
   std::erase_if(refused.topic_results,
                 [](const auto& topic) { return topic.results_by_partition.empty(); });
   return refused;
+}
+
+// The producer repeats its request, and sends no records, until these partitions exist.
+[[gnu::cold]] void note_unknown_partitions(RequestContext& context,
+                                           const TransactionCoordinator::AddResult& refused) {
+  std::vector<std::string> names;
+  for (const auto& topic : refused.topic_results) {
+    names.push_back(topic.name);
+    const auto& log = context.services.records.refusal_log;
+    if (log == nullptr) continue;
+    for (const auto& partition : topic.results_by_partition)
+      log->note_refused(topic.name, partition.partition_index, partition.partition_error_code);
+  }
+  create_forgotten_topics(context, std::move(names));
 }
 
 // Gathers the results of the transactions of one request; responds with the last one.
@@ -131,6 +147,7 @@ void handle_add_partitions_to_txn(RequestContext& context, wire::AddPartitionsTo
                                                     std::move(reply));
   for (auto& transaction : transactions) {
     if (auto refused = refuse_partitions(*image, version, transaction)) {
+      if (version < kAddBatchVersion) note_unknown_partitions(context, *refused);
       results->add(std::move(*refused));
       continue;
     }

@@ -12,6 +12,7 @@
 #include "cluster/replica/produce/transaction_verifier.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/api/groups/unknown_partitions.h"
+#include "cmd/api/transactions/forgotten_topics.h"
 #include "cmd/api/transactions/handlers.h"
 
 namespace api {
@@ -85,6 +86,7 @@ void handle_txn_offset_commit(RequestContext& context, TxnOffsetCommitRequest re
   constexpr int16_t kTopicIdVersion = 6;
   auto refused = resolve_topics<TxnOffsetCommitResponse::TxnOffsetCommitResponseTopic>(
       request.topics, *context.services.image, context.api_version >= kTopicIdVersion);
+  for (const auto& topic : refused) create_forgotten_topics(context, {topic.name});
   if (request.topics.empty()) {
     TxnOffsetCommitResponse response;
     add_unknown_partitions(response.topics, std::move(refused));

@@ -1,4 +1,4 @@
-// `odradek group`: list, describe, members, reset-offsets, delete, delete-offsets.
+// `odradek group`: list, describe, members, remove-member, reset-offsets, delete, delete-offsets.
 #include <algorithm>
 #include <cstdio>
 #include <set>
@@ -7,11 +7,14 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/admin/offsets_file.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/output.h"
+#include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/cli/verbs.h"
+#include "cmd/client/admin/group_members.h"
 #include "cmd/client/admin/groups.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/reset_plan.h"
@@ -30,6 +33,7 @@ struct GroupOptions {
   Surface surface;
   std::string group;
   std::vector<std::string> groups;
+  std::vector<std::string> members;
   std::vector<std::string> topics;
   std::string to;
   std::string type;
@@ -78,6 +82,15 @@ std::set<client::TopicPartition> partitions_of_group(const client::GroupDescript
   return partitions;
 }
 
+// The offsets are worth showing without these.
+std::vector<client::MemberWait> waits_or_warning(client::Client& client,
+                                                 const client::GroupDescription& group) {
+  auto waits = member_waits(client, group);
+  if (waits.ok()) return *std::move(waits);
+  warn_once("cannot tell whether the group waits for a member: " + waits.error().detail);
+  return {};
+}
+
 int describe_members(client::Client& client, const GroupOptions& options) {
   const auto group = describe_group(client, options.group);
   if (!group.ok()) return fail(group.error());
@@ -107,13 +120,18 @@ int describe_members(client::Client& client, const GroupOptions& options) {
                cell("lag"), member.empty() ? "-" : member});
     rows.push_back(std::move(row));
   }
+  const auto waits = waits_or_warning(client, *group);
   if (options.surface.json()) {
+    Json awaited = Json::array();
+    for (const client::MemberWait& wait : waits)
+      awaited.push_back({{"member", wait.member_id}, {"text", wait.text}});
     print_json({{"group", group->id},
                 {"type", group->type},
                 {"state", group->state},
                 {"assignor", group->assignor},
                 {"coordinator", group->coordinator},
                 {"members", group->members.size()},
+                {"waits_for", std::move(awaited)},
                 {"offsets", std::move(rows)}});
     return kDone;
   }
@@ -122,6 +140,9 @@ int describe_members(client::Client& client, const GroupOptions& options) {
               group->assignor.empty() ? "none" : group->assignor.c_str(), group->members.size(),
               group->members.size() == 1 ? "" : "s", group->type.c_str());
   table.print();
+  for (const client::MemberWait& wait : waits)
+    print_output("\n{}", api::tree::escape_controls(wait.text));
+  if (!waits.empty()) print_output("\n`odradek group remove-member GROUP MEMBER` ends the wait.\n");
   return kDone;
 }
 
@@ -148,6 +169,48 @@ int members(client::Client& client, const GroupOptions& options) {
     table.print();
   }
   return kDone;
+}
+
+// An unknown name is taken for a member id: a description lacks the members that are still joining.
+wire::Result<std::string> member_id_for(const client::GroupDescription& group,
+                                        const std::string& name) {
+  using Member = client::GroupMember;
+  for (const auto field : {&Member::id, &Member::instance_id, &Member::client_id}) {
+    std::vector<std::string> ids;
+    for (const Member& member : group.members) {
+      if (member.*field == name) ids.push_back(member.id);
+    }
+    if (ids.empty()) continue;
+    if (ids.size() == 1) return ids.front();
+    return client::wrong(fmt::format("{} members have the client id \"{}\". Name one of them: {}",
+                                     ids.size(), name,
+                                     api::tree::escape_controls(wire::join(ids, ", "))));
+  }
+  return name;
+}
+
+int remove_members(client::Client& client, const GroupOptions& options) {
+  const auto group = describe_group(client, options.group);
+  if (!group.ok()) return fail(group.error());
+  std::set<std::string> ids;
+  for (const std::string& name : options.members) {
+    const auto id = member_id_for(*group, name);
+    if (!id.ok()) return fail(id.error());
+    ids.insert(*id);
+  }
+  int exit_code = kDone;
+  Json removed = Json::array();
+  for (const std::string& id : ids) {
+    if (const wire::Status status = remove_member(client, *group, id); !status.ok()) {
+      exit_code =
+          fail(wire::Error{status.error().code, api::tree::escape_controls(status.error().detail)});
+      continue;
+    }
+    removed.push_back(id);
+    if (!options.surface.json()) print_output("removed {}\n", api::tree::escape_controls(id));
+  }
+  if (options.surface.json()) print_json({{"group", group->id}, {"removed", std::move(removed)}});
+  return exit_code;
 }
 
 wire::Result<client::ResetTarget> target_at_group(client::Client& client, const std::string& id) {
@@ -358,6 +421,16 @@ Examples:
   add_name(*verbs.add("members", "Show the members and what they hold",
                       "  odradek group members analytics\n", members),
            options);
+  auto* removal = verbs.add("remove-member",
+                            "End the wait for a consumer that has stopped without close(). One "
+                            "that still runs joins again",
+                            "  odradek group remove-member analytics worker-1\n", remove_members);
+  add_name(*removal, options);
+  removal
+      ->add_option("member", options.members,
+                   "Member ids, as `group members` shows them; or instance ids, or client ids that "
+                   "only one member has")
+      ->required();
   auto* reset =
       verbs.add("reset-offsets", "Set where a group without members goes on",
                 "  odradek group reset-offsets analytics --to start --dry-run\n"

@@ -32,6 +32,7 @@ constexpr ConsolePath kConsolePaths[] = {
     {.path = "/api/v1/produce", .post = post_record},
     {.path = "/api/v1/groups", .get = get_groups},
     {.path = "/api/v1/group", .get = get_group, .remove = remove_group},
+    {.path = "/api/v1/group/member", .remove = remove_group_member},
     {.path = "/api/v1/group/reset", .post = post_reset},
     {.path = "/api/v1/transactions", .get = get_transactions},
     {.path = "/api/v1/transactions/abort", .post = post_abort},

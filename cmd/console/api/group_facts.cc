@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/admin/group_members.h"
 #include "cmd/console/api/record_scan.h"
 
 namespace console {
@@ -98,6 +99,30 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
                          : ", latest, skips what is already written"),
          topic.name});
   }
+}
+
+void check_deleted(const client::TopicDescription& topic, const Extents& extents,
+                   std::vector<Finding>& findings) {
+  for (const client::PartitionState& partition : topic.partitions) {
+    const Extent& extent = extents.at({topic.name, partition.index});
+    if (extent.start < 0 || extent.start != extent.end) return;
+  }
+  findings.push_back(
+      {"deleted_records",
+       fmt::format(
+           "All records of \"{}\" have been deleted, by retention or on request. A record expires "
+           "when its timestamp is older than the topic's retention.ms.",
+           topic.name),
+       topic.name});
+}
+
+// If the coordinator has just gone, there is no finding.
+void check_waits(client::Client& client, const client::GroupDescription& group,
+                 std::vector<Finding>& findings) {
+  const auto waits = client::member_waits(client, group);
+  if (!waits.ok()) return;
+  for (const client::MemberWait& wait : *waits)
+    findings.push_back({.kind = "awaited_member", .text = wait.text, .member = wait.member_id});
 }
 
 // Markers and aborted records have offsets, so a group that has read everything may still lag.  If
@@ -215,11 +240,16 @@ std::vector<Finding> findings_of(client::Client& client, const GroupFacts& group
                                  const Extents& extents,
                                  const std::vector<std::string>& all_topics) {
   std::vector<Finding> findings;
+  check_waits(client, group.description, findings);
   check_members(group.description, findings);
   for (const client::TopicDescription& topic : topics) {
     if (findings.size() >= kFindingsMax) break;
     if (topic.error == wire::ErrorCode::kTopicAuthorizationFailed) continue;
-    if (!has_had_records(topic, extents)) findings.push_back(wrong_name(group, topic, all_topics));
+    if (has_had_records(topic, extents)) {
+      check_deleted(topic, extents, findings);
+    } else {
+      findings.push_back(wrong_name(group, topic, all_topics));
+    }
     check_offsets(group, topic, extents, findings);
   }
   check_lag(client, group, extents, findings);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "cmd/client/admin/group_members.h"
 #include "cmd/client/admin/reset_plan.h"
 #include "cmd/client/records/reader.h"
 #include "cmd/console/api/group_facts.h"
@@ -252,6 +253,18 @@ http::ServerResponse remove_group(Call& call, History&) {
   if (!outcome.ok()) return error_response(outcome.error());
   if (!outcome->ok()) return error_response({outcome->code, outcome->message});
   return json_response(JsonWriter().object().field("id", id).take());
+}
+
+http::ServerResponse remove_group_member(Call& call, History&) {
+  const std::string id = call.required("id");
+  const std::string member = call.required("member");
+  call.allow_only({"id", "member"});
+  if (!call.status.ok()) return error_response(call.status.error());
+  const auto group = client::describe_group(call.client, id);
+  if (!group.ok()) return error_response(group.error());
+  const wire::Status removed = client::remove_member(call.client, *group, member);
+  if (!removed.ok()) return error_response(removed.error());
+  return json_response(JsonWriter().object().field("id", id).field("member", member).take());
 }
 
 }  // namespace console

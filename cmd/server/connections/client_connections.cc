@@ -11,6 +11,7 @@
 #include "cluster/telemetry/client_instances.h"
 #include "cmd/api/address_watch.h"
 #include "cmd/api/client_registry.h"
+#include "cmd/api/hints/member_watch.h"
 #include "cmd/api/security/login.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/server/connections/acceptor.h"
@@ -153,6 +154,8 @@ void ClientConnections::closed(const api::ConnectionInfo& info) {
     services_.clients.telemetry->on_connection_closed(info.id);
   if (services_.records.share_sessions != nullptr)
     services_.records.share_sessions->on_connection_closed(info.id);
+  if (services_.coordinators.member_watch != nullptr)
+    services_.coordinators.member_watch->on_connection_closed(info.id);
 }
 
 void ClientConnections::drain(wire::Callback<void()> done) {

@@ -16,6 +16,8 @@
 #include "cluster/replica/replica_set.h"
 #include "cluster/share/dead_letter_writer.h"
 #include "cluster/share/share_sessions.h"
+#include "cmd/api/hints/member_watch.h"
+#include "cmd/api/hints/refusal_log.h"
 #include "cmd/api/test_clock.h"
 #include "cmd/api/topics/topic_creator.h"
 #include "cmd/api/transactions/producer_ids.h"
@@ -23,6 +25,7 @@
 #include "cmd/server/peers/local_transport.h"
 #include "storage/directory/boot_mark.h"
 #include "storage/manager/log_directories.h"
+#include "wire/base/limited_log.h"
 
 namespace server {
 namespace {
@@ -76,6 +79,20 @@ bool has_followers(const cluster::metadata::TopicsImage& topics, wire::NodeId le
   return false;
 }
 
+void add_hints(api::Services& services) {
+  const auto& config = *services.config;
+  const api::MemberWatch::Options options{
+      .logs_waits = config.get_bool("odradek.log.hints"),
+      .removes_disconnected = config.get_bool("odradek.group.remove.disconnected.members")};
+  wire::log::set_hints(options.logs_waits);
+  services.records.refusal_log = std::make_shared<api::RefusalLog>(services);
+  if (options.logs_waits || options.removes_disconnected ||
+      config.get_bool("odradek.http.console")) {
+    services.coordinators.member_watch = std::make_shared<api::MemberWatch>(
+        *services.clock, *services.timers, *services.coordinators.groups, options);
+  }
+}
+
 }  // namespace
 
 NodeBroker::NodeBroker(Ports ports)
@@ -115,6 +132,7 @@ NodeBroker::~NodeBroker() {
   ports_.local_transport.serve_brokers(nullptr);
   ports_.storage.directories().on_directory_failed([](storage::LogDirectory&) {});
   services_.coordinators = {};
+  services_.records.refusal_log = nullptr;
   services_.records.replicas = nullptr;
   services_.records.transaction_verifier = nullptr;
   services_.records.fetch_sessions = nullptr;
@@ -163,6 +181,7 @@ void NodeBroker::start_replicas() {
   watch_directories();
   make_transaction_verifier();
   make_coordinators();
+  add_hints(services_);
   make_share_sessions();
   fetch_sessions_ = std::make_unique<replica::FetchSessionCache>(
       static_cast<size_t>(config_.get_int("max.incremental.fetch.session.cache.slots")), clock_,

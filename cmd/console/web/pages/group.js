@@ -5,7 +5,7 @@ import { count, digits, sentence, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
 import { badge, empty, heading, list, loaded, muted, pagedTable, recordHref, stats, topicLink } from '../widgets.js';
-import { deleteGroup, offsetTitle, resetOffsets } from './group_dialogs.js';
+import { deleteGroup, offsetTitle, removeMember, resetOffsets } from './group_dialogs.js';
 import { stateBadge } from './groups.js';
 import { lagChart } from './lag_chart.js';
 
@@ -15,6 +15,8 @@ const MAX_FINDINGS = 8;
 const FINDINGS = new Map([
     ['missing_topic', { title: 'The topic does not exist', isCalm: false }],
     ['empty_topic', { title: 'The topic has no records', isCalm: false }],
+    ['deleted_records', { title: 'The records have been deleted', isCalm: false }],
+    ['awaited_member', { title: 'The group waits for a member', isCalm: false }],
     ['no_leader', { title: 'A partition has no leader', isCalm: false }],
     ['out_of_range', { title: 'The committed offset is out of range', isCalm: false }],
     ['idle_member', { title: 'A member has no partition', isCalm: false }],
@@ -41,7 +43,7 @@ export function groupPage(page) {
     return () => html`
         ${heading(html`${text(id)} ${group.data ? stateBadge(group.data.state) : nothing}`, group.data && actions(group.data), html`<a href="#/groups">Groups</a>`)}
         ${loaded(group, (data) => html`
-            ${findingsView(data, (topic) => resetOffsets(group, data, topic))}
+            ${findingsView(data, (topic) => resetOffsets(group, data, topic), (member) => removeMember(group, data, member))}
             ${stats([
                 ['Lag', count(data.lag)], ['Members', count(data.members.length)], ['Type', data.type],
                 ['Assignor', text(data.assignor || '–')], ['Coordinator', data.coordinator === null ? '–' : `node ${data.coordinator}`],
@@ -51,11 +53,12 @@ export function groupPage(page) {
             <h2>Offsets</h2>${offsetsView(page, data)}`)}`;
 }
 
-/** @param {Group} group @param {(topic: string) => void} reset */
-function findingsView({ findings }, reset) {
+/** @param {Group} group @param {(topic: string) => void} reset @param {(member: string) => void} remove */
+function findingsView({ findings }, reset, remove) {
     if (!findings.length) return nothing;
     /** @param {Finding} finding */
-    function remedy({ kind, topic, similar }) {
+    function remedy({ kind, topic, member, similar }) {
+        if (kind === 'awaited_member' && member) return html`<button @click=${() => remove(member)}>Remove member…</button>`;
         if (similar) return html`<a class="button" href=${href('topic', { name: similar })}>Open ${text(similar, 40)}</a>`;
         if (kind === 'open_transaction') return html`<a class="button" href="#/transactions">Show transactions</a>`;
         if (['at_end', 'no_offset', 'out_of_range'].includes(kind)) return html`<button @click=${() => reset(topic ?? '')}>${kind === 'at_end' ? 'Read again…' : 'Set the offsets…'}</button>`;

@@ -33,6 +33,23 @@ export function deleteGroup(group) {
     });
 }
 
+/** @param {Resource<Group>} live @param {Group} group @param {string} member its id */
+export function removeMember(live, group, member) {
+    const name = group.members.find(({ id }) => id === member)?.client_id || member;
+    openDialog({
+        title: html`Remove ${text(name)} from ${text(group.id)}?`,
+        body: () => html`
+            <p>The other members get the partitions of <code>${text(member)}</code>, and read again what it has not committed.
+            If its consumer still runs, it joins again.</p>`,
+        action: () => ({ label: 'Remove member', danger: true }),
+        async submit() {
+            await remove('group/member', { id: group.id, member });
+            toast(html`Removed ${text(name)}.`);
+            live.refresh();
+        },
+    });
+}
+
 /** The parameter "to". @param {Record<string, string>} fields */
 function targetOf({ to, number, time }) {
     if (to === 'time') return `@${new Date(time).getTime()}`;
