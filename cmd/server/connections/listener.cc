@@ -13,6 +13,7 @@
 
 #include "cmd/os/ip_address.h"
 #include "cmd/os/listen.h"
+#include "cmd/os/reserved_ports.h"
 #include "cmd/os/resolve.h"
 #include "cmd/os/socket_io.h"
 #include "cmd/server/net/host_name_wait.h"
@@ -118,29 +119,56 @@ wire::Status check_port_is_free(const std::string& name, const std::string& host
 }
 
 wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOptions options) {
-  const auto socket = bind_socket(options, &shard.clock());
+  ListenerOptions wanted = options;
+  os::ReservedPorts reserved;
+  if (options.has_ipv6_loopback && options.port == 0) {
+    // A port that is free on 127.0.0.1 may be in use on ::1.
+    const auto port = reserved.add();
+    if (!port.ok()) return port.error();
+    wanted.port = *port;
+  }
+  const auto socket = bind_socket(wanted, &shard.clock());
   if (!socket.ok()) return socket.error();
   const os::SocketAddress bound = os::local_address(*socket);
-  return std::unique_ptr<Listener>(
+  std::unique_ptr<Listener> listener(
       new Listener(shard, std::move(options), *socket, bound.ip.text(), bound.port));
+  if (wanted.has_ipv6_loopback && listener->address() == "127.0.0.1") listener->add_ipv6_loopback();
+  return listener;
+}
+
+// The listener works without it, so no failure here stops a node.
+void Listener::add_ipv6_loopback() {
+  ListenerOptions options = options_;
+  options.host = "::1";
+  options.port = port_;
+  if (const auto socket = bind_socket(options, nullptr); socket.ok()) {
+    sockets_.push_back(*socket);
+    return;
+  }
+  const bool has_ipv6 = check_port_is_free(options.name, options.host, 0).ok();
+  if (!has_ipv6) return;
+  wire::log::warn(
+      "listener {0}: another program has [::1]:{1}, and clients of localhost:{1} may reach that. "
+      "Give them 127.0.0.1:{1}, or stop that program",
+      options.name, port_);
 }
 
 Listener::Listener(Shard& shard, ListenerOptions options, int socket, std::string address,
                    uint16_t port)
     : shard_(shard),
       options_(std::move(options)),
-      socket_(socket),
+      sockets_{socket},
       address_(std::move(address)),
       port_(port) {}
 
 Listener::~Listener() {
   shard_.cancel(resume_timer_);
-  if (poll_ != nullptr) {
-    uv_poll_stop(poll_);
-    uv_close(reinterpret_cast<uv_handle_t*>(poll_),
+  for (uv_poll_t* const each : polls_) {
+    uv_poll_stop(each);
+    uv_close(reinterpret_cast<uv_handle_t*>(each),
              [](uv_handle_t* handle) { delete reinterpret_cast<uv_poll_t*>(handle); });
   }
-  ::close(socket_);
+  for (const int socket : sockets_) ::close(socket);
 }
 
 wire::Status Listener::accept_from(ClientConnections& connections) {
@@ -149,42 +177,53 @@ wire::Status Listener::accept_from(ClientConnections& connections) {
 }
 
 wire::Status Listener::accept_to(wire::Callback<void(int socket)> take) {
-  // Two that share an address may both bind to it, but not both listen.
-  if (::listen(socket_, options_.backlog) != 0) return cannot_listen(options_, errno);
+  for (const int socket : sockets_) {
+    // Two that share an address may both bind to it, but not both listen.
+    if (::listen(socket, options_.backlog) != 0) return cannot_listen(options_, errno);
+  }
   take_ = std::move(take);
-  poll_ = new uv_poll_t;
-  poll_->data = this;
-  CHECK(uv_poll_init(shard_.loop(), poll_, socket_) == 0);
+  for (const int socket : sockets_) {
+    uv_poll_t* const added = polls_.emplace_back(new uv_poll_t);
+    added->data = this;
+    CHECK(uv_poll_init(shard_.loop(), added, socket) == 0);
+  }
   poll();
   return {};
 }
 
-wire::Result<int> Listener::listen_elsewhere() {
-  if (::listen(socket_, options_.backlog) != 0) return cannot_listen(options_, errno);
-  const int copy = ::fcntl(socket_, F_DUPFD_CLOEXEC, 0);
-  if (copy < 0) return cannot_listen(options_, errno);
-  return copy;
+wire::Status Listener::listen_elsewhere(wire::Callback<wire::Status(int socket)> take) {
+  for (const int socket : sockets_) {
+    if (::listen(socket, options_.backlog) != 0) return cannot_listen(options_, errno);
+    const int copy = ::fcntl(socket, F_DUPFD_CLOEXEC, 0);
+    if (copy < 0) return cannot_listen(options_, errno);
+    if (auto taken = take(copy); !taken.ok()) return taken;
+  }
+  return {};
 }
 
 void Listener::poll() {
-  uv_poll_start(poll_, UV_READABLE, [](uv_poll_t* handle, int, int) {
-    static_cast<Listener*>(handle->data)->accept_waiting();
-  });
+  for (uv_poll_t* const each : polls_) {
+    uv_poll_start(each, UV_READABLE, [](uv_poll_t* handle, int, int) {
+      int socket = -1;
+      CHECK(uv_fileno(reinterpret_cast<uv_handle_t*>(handle), &socket) == 0);
+      static_cast<Listener*>(handle->data)->accept_waiting(socket);
+    });
+  }
 }
 
 void Listener::pause() {
   if (std::exchange(paused_, true)) return;
-  uv_poll_stop(poll_);
+  for (uv_poll_t* const each : polls_) uv_poll_stop(each);
 }
 
 void Listener::resume() {
   if (std::exchange(paused_, false)) poll();
 }
 
-void Listener::accept_waiting() {
+void Listener::accept_waiting(int socket) {
   for (int i = 0; i < kAcceptsPerTurn && !paused_; ++i) {
     os::IpAddress peer;
-    const int accepted = os::accept_client(socket_, &peer);
+    const int accepted = os::accept_client(socket, &peer);
     if (accepted >= 0) {
       if (options_.congestion_control.empty()) spare_loopback(accepted, peer);
       take_(accepted);

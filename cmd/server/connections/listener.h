@@ -1,9 +1,10 @@
-// A listening socket of one shard.
+// A listening port of one shard.
 #pragma once
 
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <uv.h>
 
@@ -25,6 +26,8 @@ struct ListenerOptions {
   std::string setting = "listeners";  // where host and port were said
   // Null: PLAINTEXT.
   std::shared_ptr<const security::ListenerSecurity> security = nullptr;
+  // odradek.loopback.ipv6: on 127.0.0.1 it also listens on ::1, if the machine has that.
+  bool has_ipv6_loopback = false;
 };
 
 // The address of a listener's host, in numbers.  Blocks on the name server.
@@ -48,9 +51,9 @@ class Listener {
   void resume();
   // Hands each accepted socket, which does not block, to `take`.
   wire::Status accept_to(wire::Callback<void(int socket)> take);
-  // Listens, and returns a copy of the socket for another event loop.  The caller closes it.
-  wire::Result<int> listen_elsewhere();
-  bool is_listening() const { return poll_ != nullptr; }
+  // Listens, and hands `take` a copy of each socket, for another event loop.  `take` closes it.
+  wire::Status listen_elsewhere(wire::Callback<wire::Status(int socket)> take);
+  bool is_listening() const { return !polls_.empty(); }
   const ListenerOptions& options() const { return options_; }
   // For clients that come from now on.
   void secure(std::shared_ptr<const security::ListenerSecurity> security) {
@@ -64,16 +67,17 @@ class Listener {
  private:
   Listener(Shard& shard, ListenerOptions options, int socket, std::string address, uint16_t port);
   void poll();
-  void accept_waiting();
+  void add_ipv6_loopback();
+  void accept_waiting(int socket);
   void wait_for_descriptors();
 
   Shard& shard_;
   ListenerOptions options_;
-  const int socket_;
+  std::vector<int> sockets_;  // that of address_, and perhaps that of ::1
   const std::string address_;
   const uint16_t port_;
   wire::Callback<void(int socket)> take_;
-  uv_poll_t* poll_ = nullptr;  // lives until libuv has closed it
+  std::vector<uv_poll_t*> polls_;  // each lives until libuv has closed it
   bool paused_ = false;
   cluster::TimerId resume_timer_ = cluster::kNoTimer;
   std::unique_ptr<Acceptor> acceptor_;  // null: accept_to() was called

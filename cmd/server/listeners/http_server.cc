@@ -17,14 +17,17 @@ wire::Status HttpServer::open() {
   options.host = options_.host;
   options.port = options_.port;
   options.setting = options_.setting;
+  options.has_ipv6_loopback = options_.has_ipv6_loopback;
   const auto listener = Listener::open(shard_, std::move(options));
   if (!listener.ok()) return listener.error();
   address_ = (*listener)->address();
   port_ = (*listener)->port();
-  const auto socket = (*listener)->listen_elsewhere();
-  if (!socket.ok()) return socket.error();
+  return (*listener)->listen_elsewhere([this](int socket) { return serve(socket); });
+}
+
+wire::Status HttpServer::serve(int socket) {
   auto started = http::Server::start(
-      *socket, options_.limits,
+      socket, options_.limits,
       [&shard = shard_, weak = std::weak_ptr(handler_)](http::ServerRequest request,
                                                         wire::Reply<http::ServerResponse> reply) {
         shard.post([weak, request = std::move(request), reply = std::move(reply)]() mutable {
@@ -32,7 +35,7 @@ wire::Status HttpServer::open() {
         });
       });
   if (!started.ok()) return started.error();
-  server_ = *std::move(started);
+  servers_.push_back(*std::move(started));
   return {};
 }
 

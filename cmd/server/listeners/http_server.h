@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "cmd/http/server.h"
 #include "cmd/server/runtime/shard.h"
@@ -21,6 +22,7 @@ struct HttpOptions {
   uint16_t port = 0;  // 0: any that is free
   http::ServerOptions limits = {};
   const char* setting = "odradek.http.listener";
+  bool has_ipv6_loopback = false;  // as in ListenerOptions; each address has the limits for itself
 };
 
 class HttpServer {
@@ -42,12 +44,14 @@ class HttpServer {
   const char* scheme() const { return options_.limits.keys ? "https" : "http"; }
 
  private:
+  wire::Status serve(int socket);
+
   Shard& shard_;
   const HttpOptions options_;
   const std::shared_ptr<const Handler> handler_;  // requests in the shard's inbox may outlive it
   std::string address_;
   uint16_t port_ = 0;
-  std::unique_ptr<http::Server> server_;
+  std::vector<std::unique_ptr<http::Server>> servers_;  // one for each address
 };
 
 }  // namespace server

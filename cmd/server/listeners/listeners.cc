@@ -172,6 +172,8 @@ ListenerOptions Listeners::options_of(const SecuredListener& secured) const {
   options.security = secured.security;
   options.backlog = std::max(config_.get_int("socket.listen.backlog.size"), kBacklogMin);
   options.congestion_control = config_.get_string("odradek.tcp.congestion.control");
+  options.has_ipv6_loopback =
+      options.kind == api::ListenerKind::kBroker && config_.get_bool("odradek.loopback.ipv6");
   if (!is_hidden(endpoint)) return options;
   if (const std::string_view why = why_on_loopback(); !why.empty()) {
     wire::log::info(

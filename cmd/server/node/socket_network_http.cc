@@ -72,6 +72,7 @@ wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address
                                                       const char* tls_setting) {
   const auto where = cluster::config::parse_host_and_port(address).value();
   HttpOptions options{.host = where.host, .port = where.port};
+  options.has_ipv6_loopback = config_.get_bool("odradek.loopback.ipv6");
   options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
   const std::string listener = wire::to_upper(config_.get_string(tls_setting));
   if (listener.empty()) return options;

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 
+#include "cmd/os/reserved_ports.h"
 #include "tests/cmd/os/loopback.h"
 
 namespace os {
@@ -30,9 +31,21 @@ TEST(Listen, FailsOnAPortThatIsTaken) {
   EXPECT_EQ(second, -1);
 }
 
-TEST(Listen, FreePortsDiffer) {
-  const std::vector<uint16_t> ports = free_loopback_ports(5);
-  EXPECT_EQ(std::set<uint16_t>(ports.begin(), ports.end()).size(), 5U);
+TEST(Listen, ReservedPortsDiffer) {
+  ReservedPorts reserved;
+  std::set<uint16_t> ports;
+  // Among so many that were only free a moment ago, two would be the same.
+  for (int i = 0; i < 500; ++i) ports.insert(*reserved.add());
+  EXPECT_EQ(ports.size(), 500U);
+}
+
+TEST(Listen, TakesAReservedPortAgainAndAgain) {
+  ReservedPorts reserved;
+  const uint16_t port = *reserved.add();
+  for (int start = 0; start < 2; ++start) {
+    EXPECT_EQ(dial(loopback_at(port), {.block_ms = kPatienceOfTestMs}).error, ECONNREFUSED);
+    EXPECT_GE(ClosedAtEnd(listen_on(loopback_at(port), 1)).fd, 0);
+  }
 }
 
 }  // namespace

@@ -80,15 +80,19 @@ TEST(ListenerTest, SocketsThatAnotherLoopAcceptsHaveKeepAlive) {
   Shard shard;
   const auto listener = Listener::open(shard, {.host = "127.0.0.1"});
   ASSERT_TRUE(listener.ok());
-  const auto listening = (*listener)->listen_elsewhere();
-  ASSERT_TRUE(listening.ok());
+  int listening = -1;
+  const auto keep = [&](int socket) {
+    listening = socket;
+    return wire::Status();
+  };
+  ASSERT_TRUE((*listener)->listen_elsewhere(keep).ok());
   const SocketClient client(shard, (*listener)->port());
-  pollfd readable{.fd = *listening, .events = POLLIN, .revents = 0};
+  pollfd readable{.fd = listening, .events = POLLIN, .revents = 0};
   ASSERT_EQ(::poll(&readable, 1, kPatienceOfTestMs), 1);
-  const int accepted = ::accept(*listening, nullptr, nullptr);
+  const int accepted = ::accept(listening, nullptr, nullptr);
   EXPECT_EQ(keep_alive_of(accepted), "on");
   ::close(accepted);
-  ::close(*listening);
+  ::close(listening);
 }
 
 TEST(ListenerTest, CongestionControlCanBeSaid) {

@@ -1,0 +1,24 @@
+#include "cmd/os/reserved_ports.h"
+
+#include <cerrno>
+#include <cstring>
+#include <string>
+#include <utility>
+
+#include <sys/socket.h>
+
+#include "cmd/os/listen.h"
+
+namespace os {
+
+wire::Result<uint16_t> ReservedPorts::add() {
+  Endpoint where = every_address(0);
+  Descriptor socket(open_listener(where));
+  if (!socket.is_open() || ::bind(socket.get(), where.get(), where.size()) != 0) {
+    return wire::Error{wire::ErrorCode::kUnknownServerError,
+                       std::string("cannot get a free port: ") + std::strerror(errno)};
+  }
+  return local_address(sockets_.emplace_back(std::move(socket)).get()).port;
+}
+
+}  // namespace os
