@@ -18,8 +18,10 @@
 #include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/broker/dev_checks.h"
+#include "cmd/cli/broker/git_ignore.h"
 #include "cmd/cli/broker/run_broker.h"
 #include "cmd/cli/broker/secure_dev.h"
+#include "cmd/cli/broker/taken_ports.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/os/ip_address.h"
@@ -65,6 +67,9 @@ Properties dev_defaults(const std::string& data, bool memory) {
       {"odradek.shards", "1"},
       {"odradek.test.faults", "true"},
       {"odradek.http.console", "true"},
+      {"odradek.log.hints", "true"},
+      // On many machines localhost is ::1 first.
+      {"odradek.loopback.ipv6", "true"},
       // Not 0: kafka-python 3.0 stops for good where its first join is answered before it knows the
       // topic's partitions (compat/clients/kafka-python/FINDINGS.md).
       {"group.initial.rebalance.delay.ms", "100"},
@@ -112,12 +117,50 @@ void add_registry(const DevOptions& options, uint16_t port, Properties& properti
   if (options.secure) properties["odradek.schema.registry.tls.listener"] = "SASL_SSL";
 }
 
-wire::Status choose_release(const DevOptions& options, Properties& properties) {
+wire::Status apply_dev_options(const DevOptions& options, Properties& properties) {
+  if (options.remove_disconnected_members)
+    properties["odradek.group.remove.disconnected.members"] = "true";
+  if (!options.seed.empty()) {
+    std::error_code error;
+    properties["odradek.seed.dir"] = std::filesystem::absolute(options.seed, error);
+    if (error)
+      return cluster::config::invalid_config("--seed " + options.seed + ": " + error.message());
+  }
   if (options.as_version.empty()) return {};
   const auto release = cluster::config::find_release(options.as_version);
   if (!release.ok()) return release.error();
   properties[std::string(cluster::config::kAsVersion)] = options.as_version;
   return {};
+}
+
+uint16_t usual_http_port(const DevOptions& options) {
+  constexpr int kFirstEphemeralPort = 32'768;
+  const int port = options.port + (kDevHttpPort - kKafkaPort);
+  // A project's console keeps its address.  The brokers of tests must not take each other's ports.
+  const bool is_of_project = !options.memory && !options.test && options.port != 0;
+  const bool is_fixed = options.port == kKafkaPort || is_of_project;
+  return is_fixed && port < kFirstEphemeralPort ? static_cast<uint16_t>(port) : 0;
+}
+
+bool can_take_http_port(uint16_t port) {
+  if (port == 0) return false;
+  if (server::check_port_is_free("HTTP", "127.0.0.1", port).ok()) return true;
+  wire::log::warn(
+      "port {} is in use by {}, so the console, health and metrics get a free one; "
+      "odradek.http.listener chooses it",
+      port, other_odradek_on(port).value_or("another program"));
+  return false;
+}
+
+int with_report(DevOptions options, const std::function<int(const DevOptions&)>& run) {
+  if (!options.report.is_wanted()) return run(options);
+  const auto report = RunReport::begin(options.report);
+  if (!report.ok()) return fail(report.error().detail);
+  options.settings.push_back((*report)->setting());
+  const int exit_code = run(options);
+  const wire::Status printed = (*report)->print();
+  const int report_code = printed.ok() ? kDone : fail(printed.error().detail);
+  return exit_code != kDone ? exit_code : report_code;
 }
 
 wire::Result<DevSecrets> dev_secrets(const DevOptions& options) {
@@ -223,19 +266,6 @@ wire::Status complete_dev_listeners(const Properties& settings, bool is_secure, 
   return {};
 }
 
-// Metrics are no reason not to start.  The start prints the port.
-std::string dev_http_listener(const DevOptions& options, uint16_t port) {
-  if (options.port != kKafkaPort) {
-    port = 0;
-  } else if (!server::check_port_is_free("HTTP", "127.0.0.1", port).ok()) {
-    wire::log::warn(
-        "port {} is in use, so health and metrics get a free one; odradek.http.listener chooses it",
-        port);
-    port = 0;
-  }
-  return fmt::format("127.0.0.1:{}", port);
-}
-
 // For the advice of --secure.
 std::string secure_address(const cluster::config::BrokerConfig& config) {
   const auto* endpoint = cluster::config::find_listener(config.advertised_listeners(), "SASL_SSL");
@@ -263,9 +293,10 @@ wire::Result<Properties> dev_properties(const DevOptions& options, const DevSecr
   if (!settings.ok()) return settings.error();
   Properties properties = lone_broker_defaults(options);
   if (options.test) properties.merge(test_defaults());
-  if (auto chosen = choose_release(options, properties); !chosen.ok()) return chosen.error();
+  if (auto applied = apply_dev_options(options, properties); !applied.ok()) return applied.error();
   if (!settings->contains("odradek.http.listener"))
-    properties["odradek.http.listener"] = dev_http_listener(options, http_port);
+    properties["odradek.http.listener"] =
+        fmt::format("127.0.0.1:{}", can_take_http_port(http_port) ? http_port : 0);
   if (options.registry_ports.size() > 1)
     return cluster::config::invalid_config("--schema-registry takes one port for one broker");
   if (!options.registry_ports.empty())
@@ -284,14 +315,18 @@ wire::Result<Properties> dev_properties(const DevOptions& options, const DevSecr
 int dev(const DevOptions& options) {
   server::ignore_closed_pipes();
   if (auto set = set_log_level(options.log_level); !set.ok()) return fail(set.error().detail);
+  if (!options.memory) keep_out_of_git(options.data);
   std::optional<DevSecrets> secrets;
   if (options.secure) {
     auto kept = dev_secrets(options);
     if (!kept.ok()) return fail(kept.error().detail);
     secrets = *std::move(kept);
   }
-  auto properties = dev_properties(options, secrets ? &*secrets : nullptr);
+  auto properties =
+      dev_properties(options, secrets ? &*secrets : nullptr, usual_http_port(options));
   if (!properties.ok()) return fail(properties.error().detail);
+  if (auto checked = check_no_odradek_has_ports(*properties); !checked.ok())
+    return fail(checked.error().detail);
   BrokerRun run{.parents = options.parents,
                 .first_topics = options.strict ? FirstTopics::kRequired : FirstTopics::kBackground,
                 .is_for_tests = options.test};
@@ -334,7 +369,8 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
       .add_option("--as-version", options.as_version,
                   "Give clients the APIs, features and defaults of this release of Apache Kafka: "
                   "0.10.0 to 4.4")
-      ->type_name("RELEASE");
+      ->type_name("RELEASE")
+      ->envname(kAsVersionVariable);
   command
       .add_option(
           "--schema-registry", options.registry_ports,
@@ -347,6 +383,15 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
       ->default_str("8081")
       // `up --schema-registry 3` would be one broker.
       ->check(CLI::IsMember({0}) | CLI::Range(80, UINT16_MAX));
+  command
+      .add_option("--seed", options.seed,
+                  "Start with the topics and records of this folder: files such as orders.json, "
+                  "or what `odradek export` wrote")
+      ->check(CLI::ExistingDirectory);
+  command.add_flag("--remove-disconnected-members", options.remove_disconnected_members,
+                   "When a consumer joins a group, remove the members whose clients have closed "
+                   "their connections. Apache Kafka waits for their session timeout");
+  add_report_options(command, options.report);
   command.add_option("--set", options.settings, "key=value, over the defaults; may be given again")
       ->take_all();
   command.add_option("--log-level", options.log_level, "trace, debug, info, warn, error or off")
@@ -357,13 +402,13 @@ void add_dev(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
       "dev", "Run a broker for a laptop or a test: loopback, no setup, no waiting");
   command->footer(R"(
-Differs from `serve` in: listeners on 127.0.0.1 (the controller's on any free port), log.dirs and
-odradek.state.dir under --data, odradek.durability=relaxed, odradek.advertised.rescue=auto,
-odradek.http.listener=127.0.0.1:9644 (any free port if that is in use, or if --port is not 9092),
-odradek.http.console=true (the web console on that port, if that is on loopback),
-odradek.shards=1, group.initial.rebalance.delay.ms=100, one replica of internal topics.
-Each can be set back with
---set. Listeners that you set replace that of --port; the controller's is added to them.
+Differs from `serve` in: listeners on 127.0.0.1 and ::1 (the controller's on any free port),
+log.dirs and odradek.state.dir under --data, odradek.durability=relaxed, odradek.log.hints=true,
+odradek.advertised.rescue=auto, odradek.http.listener=127.0.0.1:9644 (another port if that is in
+use, or if --port is not 9092), odradek.http.console=true (the web console on that port, if that is
+on loopback), odradek.shards=1, group.initial.rebalance.delay.ms=100, one replica of internal topics.
+Each can be set back with --set. Listeners that you set replace that of --port; the controller's is
+added to them.
 
 Examples:
   odradek dev
@@ -376,7 +421,10 @@ Examples:
 )");
   auto options = std::make_shared<DevOptions>();
   add_dev_options(*command, *options);
-  command->callback([options, &exit_code] { exit_code = dev(*options); });
+  command->callback([options, &exit_code] {
+    const wire::Status cleared = clear_report_file(options->report);
+    exit_code = cleared.ok() ? with_report(*options, dev) : fail(cleared.error().detail);
+  });
 }
 
 }  // namespace cli

@@ -1,7 +1,8 @@
-// A broker for a laptop or a test: what `odradek dev` and `odradek up` have in common.
+// A broker for a laptop or a test: what `odradek dev`, `up` and `run` have in common.
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,7 @@
 
 #include "cluster/config/sources/properties.h"
 #include "cmd/cli/broker/secure_dev.h"
+#include "cmd/cli/control/run_report.h"
 #include "wire/base/result.h"
 
 namespace CLI {
@@ -19,6 +21,8 @@ namespace cli {
 
 inline constexpr uint16_t kKafkaPort = 9092;
 inline constexpr uint16_t kDevHttpPort = 9644;
+// The default of --as-version.  `odradek run` sets it, so that the brokers of fixtures follow a matrix.
+inline constexpr const char* kAsVersionVariable = "ODRADEK_AS_VERSION";
 
 struct DevOptions {
   uint16_t port = kKafkaPort;
@@ -27,6 +31,9 @@ struct DevOptions {
   bool secure = false;
   bool strict = false;
   bool test = false;
+  bool remove_disconnected_members = false;
+  std::string seed;
+  ReportOptions report;
   std::vector<pid_t> parents;
   std::vector<std::string> settings;  // --set
   std::string as_version;
@@ -49,15 +56,22 @@ wire::Status apply_settings(const cluster::config::Properties& settings,
 // For --schema-registry.
 void add_registry(const DevOptions& options, uint16_t port,
                   cluster::config::Properties& properties);
-// For --as-version; fails for an unknown release.
-wire::Status choose_release(const DevOptions& options, cluster::config::Properties& properties);
+// For --as-version, --seed and --remove-disconnected-members; fails for an unknown release.
+wire::Status apply_dev_options(const DevOptions& options, cluster::config::Properties& properties);
+// The HTTP port that goes with --port; 0 for any.
+uint16_t usual_http_port(const DevOptions& options);
+// False for 0.  Warns if the port is in use: metrics are no reason not to start.
+bool can_take_http_port(uint16_t port);
 // For --secure: beside the data, or in the directory for temporary files.
 wire::Result<DevSecrets> dev_secrets(const DevOptions& options);
 
-// The properties of `dev`.  `secrets` is null without --secure.
+// The properties of `dev`.  `secrets` is null without --secure.  `http_port` is taken if it is free.
 wire::Result<cluster::config::Properties> dev_properties(const DevOptions& options,
                                                          const DevSecrets* secrets,
-                                                         uint16_t http_port = kDevHttpPort);
+                                                         uint16_t http_port);
+// Calls `run`, which starts and ends the nodes, and returns its exit code.  For --report it gives them
+// the setting that they need, and prints the report afterwards.
+int with_report(DevOptions options, const std::function<int(const DevOptions&)>& run);
 // One broker; returns the exit code.
 int dev(const DevOptions& options);
 

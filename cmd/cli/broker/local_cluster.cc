@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cmd/cli/broker/taken_ports.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/surface.h"
 #include "cmd/os/child_process.h"
@@ -77,8 +78,9 @@ int64_t supervisor_now_ms() {
 
 }  // namespace
 
-LocalCluster::LocalCluster(std::vector<LocalNode> nodes, uint16_t port, BrokerRun run)
-    : port_(port), run_(std::move(run)) {
+LocalCluster::LocalCluster(std::vector<LocalNode> nodes, uint16_t port, BrokerRun run,
+                           Supervision supervision)
+    : port_(port), run_(std::move(run)), supervision_(std::move(supervision)) {
   for (LocalNode& node : nodes) processes_.emplace_back().node = std::move(node);
   for (const pid_t parent : run_.parents) parent_starts_.push_back(os::process_start(parent));
 }
@@ -97,6 +99,10 @@ void LocalCluster::close_descriptors() {
 }
 
 wire::Status LocalCluster::open() {
+  for (const Process& process : processes_) {
+    if (auto checked = check_no_odradek_has_ports(process.node.properties); !checked.ok())
+      return checked;
+  }
   const sigset_t set = stop_and_child_signals();
   sigprocmask(SIG_BLOCK, &set, nullptr);
   signals_ = os::open_signal_queue(set);
@@ -213,7 +219,8 @@ void LocalCluster::pass_on_output(Process& process) {
     const std::string line = process.line.substr(begin, end - begin);
     constexpr std::string_view kFatal = "error: ";
     if (line.starts_with(kFatal)) process.error = line.substr(kFatal.size());
-    if (is_stopping_ && exit_code_ == kDone) continue;  // they miss each other
+    // Nodes that stop one after the other warn of each other's absence.
+    if (is_stopping_ && exit_code_ == kDone && !supervision_.is_disposable) continue;
     std::fprintf(stderr, "node %d: %s\n", process.node.id, line.c_str());
   }
   process.line.erase(0, begin);
@@ -236,7 +243,8 @@ void LocalCluster::take_signals() {
     if (*signal == SIGCHLD) {
       take_ended();
     } else if (!is_stopping_) {
-      stop_all(SIGTERM);
+      take_ended();  // a node that has just died must not count as stopped
+      stop_all(supervision_.is_disposable ? SIGKILL : SIGTERM);
     } else if (*signal != SIGHUP) {
       // Somebody does not want to wait.  A terminal that closes may send two SIGHUP.
       stop_all(SIGKILL);
@@ -267,6 +275,8 @@ void LocalCluster::on_ended(Process& process, int status) {
   process.end = fmt::format("node {} has ended ({})", process.node.id, describe_exit(status));
   if (before == State::kEnding) return;
   std::fprintf(stderr, "%s\n", process.end.c_str());
+  if (has_started_ && before == State::kServing && supervision_.when_node_is_lost)
+    supervision_.when_node_is_lost(process.end);
   // Whoever has ended or started a node by command will want to start it again.
   if (has_started_ && before != State::kServing) process.was_told_to_end = true;
   const bool is_abandoned = std::all_of(processes_.begin(), processes_.end(), [](const auto& each) {

@@ -1,4 +1,4 @@
-// A cluster on this machine, a process for each node, for `odradek up`.
+// A cluster on this machine, a process for each node, for `odradek up` and `odradek run`.
 //
 // The supervisor forks, so it has one thread and waits in poll().  Its nodes end with it, however it
 // ends.  Other processes of the same user control them through a socket that is named after the port
@@ -27,10 +27,18 @@ struct LocalNode {
   cluster::config::Properties later_properties;  // of the others
 };
 
+struct Supervision {
+  // Nothing of the nodes outlasts them, so the end of the cluster kills them at once.
+  bool is_disposable = false;
+  // A node that served has ended without a command.  The text says how.
+  std::function<void(const std::string&)> when_node_is_lost = {};
+};
+
 class LocalCluster {
  public:
   // `run` is about the whole cluster: its `when_ready` is called once, when all nodes have started.
-  LocalCluster(std::vector<LocalNode> nodes, uint16_t port, BrokerRun run);
+  LocalCluster(std::vector<LocalNode> nodes, uint16_t port, BrokerRun run,
+               Supervision supervision = {});
   ~LocalCluster();
   LocalCluster(const LocalCluster&) = delete;
   LocalCluster& operator=(const LocalCluster&) = delete;
@@ -96,6 +104,7 @@ class LocalCluster {
   std::vector<Process> processes_;  // never resized
   const uint16_t port_;
   const BrokerRun run_;
+  const Supervision supervision_;
   std::vector<std::optional<std::string>> parent_starts_;
   std::vector<PendingCommand> commands_;
   int signals_ = -1;

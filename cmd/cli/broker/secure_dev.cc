@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cmd/cli/broker/properties_text.h"
 #include "cmd/os/network_facts.h"
 #include "cmd/os/text_file.h"
 #include "cmd/tls/new_authority.h"
@@ -19,7 +20,6 @@
 namespace cli {
 namespace {
 
-constexpr const char* kUser = "dev";
 constexpr size_t kPasswordBytes = 15;
 
 wire::Error cannot_write(const std::string& path, const char* reason) {
@@ -110,7 +110,7 @@ void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& no
   const std::string login = fmt::format(
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"{0}\" "
       "password=\"{1}\" user_{0}=\"{1}\";",
-      kUser, secrets.password);
+      kDevUser, secrets.password);
   const std::string listeners = replaced(node["listeners"], "PLAINTEXT://", "SASL_SSL://");
   for (const auto& [name, value] : std::initializer_list<std::pair<const char*, std::string>>{
            {"listeners", listeners},
@@ -128,6 +128,22 @@ void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& no
        }) {
     node.insert_or_assign(name, value);
   }
+}
+
+wire::Result<std::string> write_client_config(const DevSecrets& secrets) {
+  std::string path =
+      std::filesystem::path(secrets.authority_path).replace_filename("client.properties");
+  const std::string text = format_properties({
+      {"security.protocol", "SASL_SSL"},
+      {"ssl.truststore.type", "PEM"},
+      {"ssl.truststore.location", secrets.authority_path},
+      {"sasl.mechanism", "PLAIN"},
+      {"sasl.jaas.config", fmt::format("org.apache.kafka.common.security.plain.PlainLoginModule "
+                                       "required username=\"{}\" password=\"{}\";",
+                                       kDevUser, secrets.password)},
+  });
+  if (auto written = write_private(path, text); !written.ok()) return written.error();
+  return path;
 }
 
 std::string client_advice(const DevSecrets& secrets, const std::string& bootstrap) {
@@ -154,7 +170,7 @@ odradek's commands
   export ODRADEK_USER={1} ODRADEK_PASSWORD={2} ODRADEK_CA='{3}'
 
 )",
-      bootstrap, kUser, secrets.password, secrets.authority_path);
+      bootstrap, kDevUser, secrets.password, secrets.authority_path);
 }
 
 }  // namespace cli

@@ -8,6 +8,8 @@
 
 namespace cli {
 
+inline constexpr const char* kDevUser = "dev";
+
 // A user, and a broker's certificate with the authority that signed it.
 struct DevSecrets {
   std::string authority_path;
@@ -22,6 +24,9 @@ wire::Result<DevSecrets> keep_dev_secrets(const std::string& directory);
 // Makes both listeners SASL_SSL.  Nodes log in to each other as the clients' user, so ACLs work with
 // super.users=User:dev.
 void secure_listeners(const DevSecrets& secrets, cluster::config::Properties& node);
+
+// Writes the properties for Java clients and Kafka's tools beside the keys, and returns the file's path.
+wire::Result<std::string> write_client_config(const DevSecrets& secrets);
 
 // Configs for clients, to be printed.
 std::string client_advice(const DevSecrets& secrets, const std::string& bootstrap);

@@ -10,6 +10,7 @@ import traceback
 from collections.abc import Callable
 
 import harness
+import machines
 
 PROGRAM = harness.Odradek.program
 SECONDS = 60
@@ -129,10 +130,66 @@ def a_cluster_without_running_nodes_ends_with_its_parent() -> None:
     assert cluster.wait(SECONDS) == 0
 
 
+def git_ignores_the_data_and_nothing_else() -> None:
+    os.makedirs('project/of-0.2.0/state')
+    os.makedirs('project/mixed/src')
+    subprocess.run(['git', 'init', '-q', 'project'], check=True)
+    for brokers, data in ('1', 'new'), ('2', 'cluster'), ('1', 'of-0.2.0'), ('1', 'mixed'):
+        start(PROGRAM, 'up', brokers, '--port', '0', '--data', f'project/{data}')
+    assert subprocess.check_output(['git', '-C', 'project', 'status', '--porcelain'], text=True) == '?? mixed/\n'
+
+
+def all_ports_are_on_both_addresses_of_loopback() -> None:
+    try:
+        other = socket.create_server(('::1', harness.free_ports(1)[0]), family=socket.AF_INET6)
+    except OSError:
+        print('NOT RUN: this machine has no ::1')
+        return
+    with other:
+        port = other.getsockname()[1]
+        assert f'another program has [::1]:{port}' in start(PROGRAM, 'dev', '--memory', '--port', str(port))[1]
+    for brokers in '1', '2':
+        _, log = start(PROGRAM, 'up', brokers, '--memory', '--port', '0', '--schema-registry', '0')
+        for port in re.findall(r'(?:PLAINTEXT on|node \d ) \S+:(\d+)', log):
+            odradek('topic', 'list', '-b', f'[::1]:{port}')
+        odradek('fault', 'list', '--url', 'http://[::1]:' + re.findall(r'Console on \S+:(\d+)', log)[0])
+        odradek('schema', 'list', '--schema-registry', 'http://[::1]:' + re.findall(r'registry on \S+:(\d+)', log)[0])
+
+
+def a_machine_without_ipv6_gets_no_warning() -> None:
+    if not machines.are_possible():
+        return
+    script = 'ip link set lo up; ip -6 address flush dev lo; exec "$0" run --log-level warn -- "$0" topic list'
+    assert subprocess.check_output(['unshare', '--net', 'sh', '-ec', script, PROGRAM], stderr=subprocess.STDOUT, timeout=SECONDS) == b''
+
+
+def a_taken_port_names_the_other_odradek() -> None:
+    port, http, second = map(str, harness.free_ports(3))
+    first, _ = start(PROGRAM, 'dev', '--port', port, '--data', 'shop', '--set', f'odradek.http.listener=127.0.0.1:{http}')
+    owner = f'in use by another Odradek (pid {first.pid}, data in {os.getcwd()}/shop/logs)'
+    for words in (f'dev --port {port}', f'up 2 --memory --ports {second},{port}', f'run --port {port} -- true',
+                  f'dev --port 0 --set odradek.http.listener=localhost:{http}'):
+        assert owner in odradek(*words.split(), code=1), words
+    cluster, log = start(PROGRAM, 'up', '2', '--memory', '--port', '0')
+    assert f'(pid {cluster.pid}, data in memory)' in odradek('dev', '--port', re.findall(r'node 2  \S+:(\d+)', log)[0], code=1)
+
+
+def dev_and_up_report_when_they_stop() -> None:
+    for number, words in enumerate((['dev'], ['up', '2'])):
+        process, log = start(PROGRAM, *words, '--memory', '--port', '0', '--report-file', f'{number}.md')
+        odradek('topic', 'list', '-X', 'client.id=billing', '-b', re.findall(r'(?:PLAINTEXT on|node 1 ) (\S+\d)', log)[0])
+        process.terminate()
+        assert process.wait(SECONDS) == 0
+        with open(f'{number}.md') as report:
+            assert 'billing' in report.read()
+
+
 CHECKS: list[Callable[[], None]] = [
     a_closed_pipe_ends_no_broker, sighup_stops_a_broker_cleanly_unless_under_nohup, dev_takes_other_listeners,
     up_refuses_settings_that_nodes_cannot_share, up_names_what_is_wrong_with_its_options, first_topics_are_spread_over_all_brokers,
-    a_cluster_comes_back_from_an_outage, a_cluster_without_running_nodes_ends_with_its_parent]
+    a_cluster_comes_back_from_an_outage, a_cluster_without_running_nodes_ends_with_its_parent, git_ignores_the_data_and_nothing_else,
+    all_ports_are_on_both_addresses_of_loopback, a_machine_without_ipv6_gets_no_warning, a_taken_port_names_the_other_odradek,
+    dev_and_up_report_when_they_stop]
 
 
 def main() -> int:

@@ -104,6 +104,27 @@ TEST(DevProperties, TakeAnotherHttpPortIfTheUsualOneIsInUse) {
   EXPECT_EQ(dev_value(name, dev_with({}), port), usual);
 }
 
+TEST(DevProperties, GiveOnlyAProjectAFixedHttpPort) {
+  DevOptions options;
+  EXPECT_EQ(usual_http_port(options), 9644);
+  for (const int port : {0, 40'000, 65'535, 19'092}) {
+    options.port = static_cast<uint16_t>(port);
+    EXPECT_EQ(usual_http_port(options), port == 19'092 ? 19'644 : 0) << port;
+  }
+  options.test = true;
+  EXPECT_EQ(usual_http_port(options), 0);
+}
+
+TEST(DevProperties, HaveTheSeedAndTheRemovalOfMembers) {
+  const char* const removal = "odradek.group.remove.disconnected.members";
+  DevOptions options;
+  EXPECT_EQ(dev_value(removal, options), "false");
+  options.remove_disconnected_members = true;
+  options.seed = "seed";
+  EXPECT_EQ(dev_value(removal, options), "true");
+  EXPECT_THAT(dev_value("odradek.seed.dir", options), testing::MatchesRegex("/.*seed"));
+}
+
 TEST(DevProperties, RefuseMistakesOnlyIfStrict) {
   const std::pair<const char*, const char*> mistakes[] = {
       {"num.partitons=3", "did you mean num.partitions?"},

@@ -1,0 +1,55 @@
+// The ports and properties of the nodes that `odradek up` and `odradek run` start.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+#include "cmd/cli/broker/dev.h"
+#include "cmd/cli/broker/local_cluster.h"
+#include "cmd/os/reserved_ports.h"
+#include "wire/base/result.h"
+
+namespace cli {
+
+// Set for the command of `odradek run`: the default of --port for `odradek up kill` and its like.
+inline constexpr const char* kRunPortVariable = "ODRADEK_RUN_PORT";
+
+struct UpOptions {
+  DevOptions broker;
+  int brokers = 1;
+  int controllers = 0;          // 0: up to three
+  std::vector<uint16_t> ports;  // of the brokers; empty: from --port on
+
+  bool is_single_node() const { return brokers == 1 && controllers <= 1; }
+};
+
+// Those of add_dev_options(), too.  `brokers` is the name of the option or argument for their number.
+void add_cluster_options(CLI::App& command, const char* brokers, UpOptions& options);
+// Checks --ports, and makes the first of them --port.
+wire::Status settle_ports(UpOptions& options);
+
+// Nodes 1 to `brokers` are brokers, 1 to `controllers` controllers.
+struct ClusterLayout {
+  int brokers = 0;
+  int controllers = 0;
+  std::vector<uint16_t> client_ports;
+  std::vector<uint16_t> controller_ports;
+  std::vector<uint16_t> http_ports;  // of the brokers
+  std::vector<uint16_t> registry_ports;
+
+  int nodes() const { return std::max(brokers, controllers); }
+};
+
+// `reserved` holds the free ports that are chosen: keep it while the nodes run.
+wire::Result<ClusterLayout> lay_out_cluster(const UpOptions& options, os::ReservedPorts& reserved);
+// Also formats the nodes' directories.  `secrets` is null without --secure.
+wire::Result<std::vector<LocalNode>> plan_nodes(const UpOptions& options,
+                                                const ClusterLayout& layout,
+                                                const DevSecrets* secrets);
+// The broker of `odradek dev`, as a node that can be killed and started again.
+wire::Result<LocalNode> plan_single_node(const DevOptions& options, const DevSecrets* secrets);
+
+FirstTopics first_topics_rule(const UpOptions& options, const cluster::config::Properties& node);
+
+}  // namespace cli
