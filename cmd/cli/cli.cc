@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cmd/cli/broker/own_broker.h"
+#include "cmd/cli/command_words.h"
 #include "cmd/cli/container/container_commands.h"
 #include "cmd/cli/list_options.h"
 #include "cmd/cli/suggestion.h"
@@ -23,6 +24,7 @@ constexpr const char* kExamples = R"(
 Examples:
   odradek dev                            # a broker on 127.0.0.1:9092, data in ./odradek-data
   odradek dev --memory --port 0          # one for a test: nothing on the disk, any free port
+  odradek run -- ./test.sh               # a test suite, with a broker of its own
   odradek serve -c server.properties     # a broker with Apache Kafka's properties
   odradek topic create letters -p 3      # a topic of three partitions
   echo 'key:hello' | odradek produce tweets -K :
@@ -48,6 +50,7 @@ struct Command {
 constexpr std::array kCommands = {
     Command{"dev", add_dev},
     Command{"up", add_up},
+    Command{"run", add_run},
     Command{"serve", add_serve},
     Command{"storage", add_storage},
     Command{"config", add_config},
@@ -63,6 +66,7 @@ constexpr std::array kCommands = {
     Command{"acl", add_acl},
     Command{"fault", add_fault},
     Command{"tap", add_tap},
+    Command{"report", add_report},
     Command{"clock", add_clock},
     Command{"reset", add_reset},
     Command{"perf", add_perf},
@@ -79,15 +83,28 @@ constexpr std::array kCommands = {
 // What the program says of a command line that it does not understand.
 int refuse(const CLI::App& app, const CLI::ParseError& error,
            const std::vector<std::string>& words) {
-  if (const auto meant = suggestion(app, words)) {
+  const auto end_of_options = std::find(words.begin(), words.end(), "--");
+  if (const auto meant = suggestion(app, {words.begin(), end_of_options})) {
     std::fprintf(stderr, "error: %s\n", meant->c_str());
     return kWrongUsage;
   }
   return app.exit(error) == 0 ? kDone : kWrongUsage;
 }
 
+// --report is a flag, so that `up --report 3` has three brokers.  People also write `--report json`.
+std::vector<std::string> attach_report_format(std::vector<std::string> words) {
+  const auto flag = std::find(words.begin(), words.end(), "--report");
+  if (words.end() - flag < 2) return words;
+  if (flag[1] == "text" || flag[1] == "json" || flag[1] == "markdown") {
+    *flag += "=" + flag[1];
+    words.erase(flag + 1);
+  }
+  return words;
+}
+
 void parse_words(CLI::App& app, const std::vector<std::string>& words) {
-  std::vector<std::string> separated = separate_list_options(app, words);
+  std::vector<std::string> separated =
+      separate_list_options(app, attach_report_format(take_command_words(app, words)));
   std::reverse(separated.begin(), separated.end());  // CLI11 takes them from the end
   app.parse(std::move(separated));
 }

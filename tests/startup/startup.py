@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """How long a broker takes to be of use: on an empty directory, again with 150 partitions of records, again with 1,000,000 committed
-offsets; after a clean stop and after kill -9.
+offsets; after a clean stop and after kill -9. And how much time `odradek run` adds to a command.
 
   startup.py [--offsets N] [MEASUREMENT...]
 
@@ -9,6 +9,7 @@ limit, for a fault may not show itself each time.  Closing line: `N passed, N fa
 """
 import argparse
 import os
+import subprocess
 import sys
 import time
 
@@ -21,6 +22,7 @@ HOME = os.path.join(ROOT, 'build', 'startup')
 FIRST_PRODUCE_MS_MAX = 60
 RESTART_MS_MAX = 500
 FIRST_OFFSET_FETCH_MS_MAX = 100
+RUN_MS_MAX = 200
 EMPTY_STARTS = 9
 RESTARTS = 3
 TOPICS, PARTITIONS_OF_A_TOPIC = 3, 50
@@ -127,7 +129,18 @@ def offsets(count):
     broker.end(cleanly=True)
 
 
-MEASUREMENTS = {'first_produce': first_produce, 'restart': restart, 'offsets': offsets}
+def run(_):
+    """From the start of `odradek run` to its end, with a command that does nothing."""
+    for options in ([], ['--report'], ['--brokers', '3']):
+        times = []
+        for _ in range(EMPTY_STARTS):
+            begun = time.monotonic()
+            subprocess.run([Broker.program, 'run', *options, '--', 'true'], check=True, stdout=subprocess.PIPE, timeout=60)
+            times.append(time.monotonic() - begun)
+        yield ' '.join(['odradek run', *options, '-- true']), times, RUN_MS_MAX
+
+
+MEASUREMENTS = {'first_produce': first_produce, 'restart': restart, 'offsets': offsets, 'run': run}
 
 
 def main():

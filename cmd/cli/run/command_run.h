@@ -1,0 +1,29 @@
+// One run of a command: starts the brokers, then the command, and ends them in the opposite order.
+//
+// It runs in the worker (guard.h), and waits in poll() for signals, children and the brokers' log.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cmd/cli/broker/cluster_plan.h"
+#include "cmd/cli/run/guard.h"
+
+namespace cli {
+
+struct RunOptions {
+  UpOptions cluster;
+  std::vector<std::string> assignments;  // --env
+  std::vector<std::string> command;      // not empty
+  bool shows_log = false;                // as it comes, and not only after a failure
+};
+
+struct RunOutcome {
+  int exit_code = 0;
+  std::string result;  // for the table of a matrix
+};
+
+// Prints the reason of any failure that is not the command's.
+RunOutcome run_with_brokers(const RunOptions& options, WorkerSignals& signals);
+
+}  // namespace cli

@@ -1,0 +1,163 @@
+// `odradek run`: a command with brokers of its own, once for each release.
+#include <chrono>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/core.h>
+
+#include "cluster/config/releases.h"
+#include "cmd/cli/broker/broker_options.h"
+#include "cmd/cli/cli.h"
+#include "cmd/cli/command_words.h"
+#include "cmd/cli/run/command_run.h"
+#include "cmd/cli/run/guard.h"
+#include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/output.h"
+#include "cmd/cli/terminal/print.h"
+#include "wire/base/text.h"
+
+namespace cli {
+namespace {
+
+constexpr const char* kRunFooter = R"(
+The brokers are those of `dev` and `up`, on free ports. Without --data they run with --memory and
+--test. Their warnings are shown if the command fails. The exit code is the command's; of several
+releases, that of the first which failed.
+
+The command gets these variables. With --env it gets the same values under any other name.
+  {bootstrap}      ODRADEK_BOOTSTRAP, KAFKA_BOOTSTRAP_SERVERS
+  {host} {port}    of the first broker; {protocol} is its security.protocol
+  {release}        ODRADEK_RELEASE
+  {http}           ODRADEK_HTTP, of the first broker
+  {http_urls}      ODRADEK_HTTP_URLS, of all
+  {registry}       ODRADEK_SCHEMA_REGISTRY, SCHEMA_REGISTRY_URL; with --schema-registry
+  {user} {password} {ca} {client_config}
+                   ODRADEK_USER, ODRADEK_PASSWORD, ODRADEK_CA, ODRADEK_CLIENT_CONFIG; with --secure
+Within the command, `odradek topic`, `fault`, `reset`, `up kill` and the others act on these
+brokers. For tests that have localhost:9092 in their code, give --port 9092.
+
+Examples:
+  odradek run -- ./test.sh
+  odradek run --brokers 3 --env 'BROKERS={bootstrap}' -- ./test.sh
+  odradek run --as-version 2.8,3.9,4.4 --report -- ./test.sh
+  odradek run -- sh -c 'echo hello | odradek produce letters && odradek topic list'
+)";
+
+// All are checked before the first run, which may take long.
+wire::Result<std::vector<std::string>> releases_of_matrix(const std::string& list) {
+  std::vector<std::string> releases;
+  for (const std::string& entry : wire::split(list, ',')) {
+    const auto known = cluster::config::find_release(releases.emplace_back(wire::trim(entry)));
+    if (!known.ok()) return client::wrong(known.error().detail);
+  }
+  return releases;
+}
+
+RunOutcome run_and_report(RunOptions options, WorkerSignals& signals) {
+  RunOutcome outcome;
+  const int exit_code = with_report(options.cluster.broker, [&](const DevOptions& broker) {
+    options.cluster.broker = broker;
+    outcome = run_with_brokers(options, signals);
+    return outcome.exit_code;
+  });
+  std::fflush(stdout);
+  return exit_code == outcome.exit_code ? outcome : RunOutcome{exit_code, "no report"};
+}
+
+// It prints to the standard error, because the standard output is the command's.
+int run_matrix(const RunOptions& options, const std::vector<std::string>& releases,
+               WorkerSignals& signals) {
+  Table table({"RELEASE", "RESULT", "EXIT CODE", "TIME"});
+  int exit_code = kDone;
+  for (size_t i = 0; i < releases.size(); ++i) {
+    const std::string& release = releases[i];
+    if (signals.stop_signal() != 0) {
+      table.add({release, "not run", "-", "-"});
+      continue;
+    }
+    print_error("odradek run: as Apache Kafka {} ({} of {})\n", release, i + 1, releases.size());
+    RunOptions one = options;
+    one.cluster.broker.as_version = release;
+    one.cluster.broker.data += "/" + release;
+    const auto started = std::chrono::steady_clock::now();
+    const RunOutcome outcome = run_and_report(one, signals);
+    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - started;
+    if (signals.is_abandoned()) return outcome.exit_code;
+    table.add({release, outcome.result, std::to_string(outcome.exit_code),
+               fmt::format("{:.1f} s", took.count())});
+    if (exit_code == kDone) exit_code = outcome.exit_code;
+  }
+  print_error("\n{}", table.text());
+  return signals.stop_signal() != 0 ? kSignalExitBase + signals.stop_signal() : exit_code;
+}
+
+// A --set wins over an option, and the command would not get what the option has promised.
+wire::Status check_run_settings(const CLI::App& command, const DevOptions& broker) {
+  const auto settings = parse_settings(broker.settings);
+  if (!settings.ok()) return settings.error();
+  for (const auto& [option, property] :
+       {std::pair("--as-version", "odradek.as.version"), std::pair("--port", "listeners")}) {
+    if (command.count(option) > 0 && settings->contains(property))
+      return client::wrong(
+          fmt::format("--set {} would replace {}: give only one of them", property, option));
+  }
+  return {};
+}
+
+int run_parsed(const CLI::App& command, RunOptions options) {
+  DevOptions& broker = options.cluster.broker;
+  options.command = command_words(command);
+  options.shows_log = command.count("--log-level") > 0;
+  if (command.count("--data") == 0) broker.memory = broker.test = true;
+  const auto releases = command.count("--as-version") > 0 ? releases_of_matrix(broker.as_version)
+                                                          : std::vector<std::string>();
+  if (!releases.ok()) return fail(releases.error());
+  wire::Status status = set_log_level(broker.log_level);
+  if (status.ok()) status = settle_ports(options.cluster);
+  if (status.ok()) status = check_run_settings(command, broker);
+  if (status.ok()) status = clear_report_file(broker.report);
+  if (!status.ok()) return fail(status.error());
+  return run_guarded(broker.parents, [&](WorkerSignals& signals) {
+    return releases->size() > 1 ? run_matrix(options, *releases, signals)
+                                : run_and_report(options, signals).exit_code;
+  });
+}
+
+}  // namespace
+
+void add_run(CLI::App& app, int& exit_code) {
+  auto* command =
+      app.add_subcommand("run", "Run a command, such as a test suite, with a broker of its own");
+  command->footer(kRunFooter);
+  auto options = std::make_shared<RunOptions>();
+  options->cluster.broker.port = 0;
+  options->cluster.broker.data.clear();
+  add_command_words(*command, "The command and its arguments, behind --");
+  command
+      ->add_option("--env", options->assignments,
+                   "A variable for the command, such as BROKERS={bootstrap}; may be given again")
+      ->type_name("NAME=VALUE")
+      ->take_all();
+  add_cluster_options(*command, "--brokers", options->cluster);
+  command->get_option("--data")
+      ->description("Keep the data in this directory; with several releases, in a folder for each")
+      ->check(
+          [](const std::string& path) { return std::string(path.empty() ? "it is empty" : ""); });
+  command->get_option("--as-version")
+      ->description(
+          "Run the command once with each of these releases of Apache Kafka: 0.10.0 to 4.4")
+      ->type_name("RELEASE,...");
+  command->get_option("--schema-registry")
+      ->description("Also run a schema registry, on a free port or this one")
+      ->default_str("0");
+  command->get_option("--log-level")
+      ->description("Show the brokers' log as it comes: trace, debug, info, warn, error or off")
+      ->default_str("");
+  command->callback([command, options, &exit_code] { exit_code = run_parsed(*command, *options); });
+}
+
+}  // namespace cli

@@ -1,0 +1,50 @@
+#include "cmd/cli/run/command_environment.h"
+
+#include <gmock/gmock.h>
+
+namespace cli {
+namespace {
+
+RunFacts facts_of_plain_run() {
+  RunFacts facts;
+  facts.bootstrap = "a:1,a:2";
+  facts.host = "a";
+  facts.port = "1";
+  return facts;
+}
+
+std::string filled_or_error(std::string_view text) {
+  const auto filled = fill_placeholders(text, facts_of_plain_run());
+  return filled.ok() ? *filled : filled.error().detail;
+}
+
+TEST(RunPlaceholders, AreReplacedAndOtherBracesStay) {
+  EXPECT_EQ(filled_or_error("kafka://{host}:{port}"), "kafka://a:1");
+  EXPECT_EQ(filled_or_error(R"({"k":{"port":{port}}})"), R"({"k":{"port":1}})");
+  EXPECT_EQ(filled_or_error("{{port}} {} {port {"), "{port} {} {port {");
+}
+
+TEST(RunPlaceholders, AreRefusedIfUnknownOrWithoutValue) {
+  EXPECT_THAT(filled_or_error("{Bootstrap}"), testing::HasSubstr("It has {bootstrap}, {host}"));
+  EXPECT_EQ(filled_or_error("{registry}"), "--env: {registry} needs --schema-registry");
+}
+
+TEST(RunEnvironment, DropsTheVariablesOfAnotherCluster) {
+  const auto environment = command_environment(
+      {{"ODRADEK_PASSWORD", "p"}, {"ODRADEK_SCHEMA_REGISTRY", "r"}, {"LANG", "C"}},
+      facts_of_plain_run(), {"OPTS=-Dport={port}", "KAFKA_BOOTSTRAP_SERVERS="});
+  const CommandEnvironment expected = {{"LANG", "C"},
+                                       {"OPTS", "-Dport=1"},
+                                       {"KAFKA_BOOTSTRAP_SERVERS", ""},
+                                       {"ODRADEK_BOOTSTRAP", "a:1,a:2"},
+                                       {"ODRADEK_RUN_PORT", "1"}};
+  EXPECT_EQ(*environment, expected);
+}
+
+TEST(RunEnvironment, NeedsANameAndAValue) {
+  for (const char* assignment : {"", "NAME", "=1"})
+    EXPECT_FALSE(command_environment({}, facts_of_plain_run(), {assignment}).ok()) << assignment;
+}
+
+}  // namespace
+}  // namespace cli
