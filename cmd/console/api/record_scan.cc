@@ -31,6 +31,9 @@ constexpr size_t kHitsMax = 5'000;  // of all partitions, before the merge
 constexpr size_t kHitBytesMax = size_t{32} << 20;
 constexpr size_t kHeadersShownMax = 50;
 constexpr size_t kHeaderBytesShownMax = 256;
+// A larger record is cut even if the caller asks for whole ones.
+constexpr size_t kWholeRecordBytesMax = size_t{64} << 20;
+constexpr size_t kWholeRecordHeadersMax = 10'000;
 
 struct Hit {
   wire::Offset offset = 0;
@@ -144,13 +147,11 @@ bool matches(const client::FetchedRecord& fetched, const ScanOptions& options) {
   return has(record.key) || has(record.value) || has(key) || has(decoded_text(decodings.value));
 }
 
-Hit hit_of(const client::FetchedRecord& fetched, const ScanOptions& options) {
+void write_cut_record(JsonWriter& json, const client::FetchedRecord& fetched,
+                      const ScanOptions& options) {
   const size_t limit = options.value_bytes;
   const Decodings decodings(fetched, options);
   const wire::RecordView& record = fetched.record;
-  JsonWriter json;
-  json.object().field("partition", fetched.partition.partition).field("offset", record.offset);
-  json.known("timestamp", record.timestamp);
   write_bytes(json, "key", record.key, limit, decodings.key);
   write_bytes(json, "value", record.value, limit, decodings.value);
   json.field("header_count", record.headers.size()).array("headers");
@@ -159,6 +160,38 @@ Hit hit_of(const client::FetchedRecord& fetched, const ScanOptions& options) {
     if (record.headers[i].key.size() > kHeaderBytesShownMax) json.field("key_cut", true);
     write_bytes(json, "value", record.headers[i].value, std::min(limit, kHeaderBytesShownMax));
     json.end();
+  }
+  json.end();
+}
+
+// Always in base64, because the escapes of JSON make text up to six times as long.
+void write_whole_record(JsonWriter& json, const wire::RecordView& record) {
+  const auto write = [&](std::string_view name, std::optional<std::string_view> bytes) {
+    if (!bytes) return void(json.key(name).null());
+    json.object(name).field("size", bytes->size());
+    json.field("base64", wire::encode_base64(*bytes)).end();
+  };
+  write("key", record.key);
+  write("value", record.value);
+  json.field("header_count", record.headers.size()).array("headers");
+  for (const wire::RecordHeader& header : record.headers) {
+    json.object().field("key", header.key);
+    write("value", header.value);
+    json.end();
+  }
+  json.end();
+}
+
+Hit hit_of(const client::FetchedRecord& fetched, const ScanOptions& options) {
+  const wire::RecordView& record = fetched.record;
+  JsonWriter json;
+  json.object().field("partition", fetched.partition.partition).field("offset", record.offset);
+  json.known("timestamp", record.timestamp);
+  if (options.is_whole && record.size <= kWholeRecordBytesMax &&
+      record.headers.size() <= kWholeRecordHeadersMax) {
+    write_whole_record(json, record);
+  } else {
+    write_cut_record(json, fetched, options);
   }
   const bool is_transactional = fetched.batch != nullptr && fetched.batch->is_transactional();
   return {record.offset, record.timestamp, json.take(),

@@ -24,6 +24,7 @@ struct ScanOptions {
   bool is_backwards = false;
   size_t limit = 50;
   size_t value_bytes = 4096;  // keys and values are cut to this
+  bool is_whole = false;      // only a huge record is cut
   client::Isolation isolation = client::Isolation::kReadUncommitted;
   std::optional<std::string> key = {};
   std::string text = {};                       // in lower case

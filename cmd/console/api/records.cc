@@ -9,6 +9,8 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "cluster/config/broker_config.h"
+#include "cmd/api/services.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/records/producer.h"
 #include "cmd/console/api/handlers.h"
@@ -29,8 +31,12 @@ constexpr int32_t kOneRecordMs = 4'000;
 ScanOptions scan_options(Call& call) {
   ScanOptions options;
   options.value_bytes = static_cast<size_t>(call.integer("value_bytes", 4096, 1, kValueBytesMax));
-  options.limit = std::min(static_cast<size_t>(call.integer("limit", 50, 1, kRecordsPerStepMax)),
-                           kShownBytesMax / options.value_bytes);
+  options.is_whole = call.boolean("whole", false);
+  if (options.is_whole && call.boolean("decode", false))
+    call.reject("give only one of whole and decode");
+  options.limit = static_cast<size_t>(call.integer("limit", 50, 1, kRecordsPerStepMax));
+  if (!options.is_whole)
+    options.limit = std::min(options.limit, kShownBytesMax / options.value_bytes);
   options.wait_ms = static_cast<int32_t>(call.integer("wait_ms", 0, 0, kLiveWaitMsMax));
   options.key = call.find("key");
   if (options.key == "") options.key.reset();  // an empty field of a form
@@ -97,9 +103,9 @@ wire::Status encode_by_schema(Call& call, const std::string& name,
 
 // A record without a value deletes its key in a compacted topic, so a slip must not make one.
 void check_record_parameters(Call& call) {
-  constexpr std::string_view kNames[] = {"topic",      "partition",   "key",
-                                         "key_base64", "value",       "value_base64",
-                                         "headers",    "key_subject", "value_subject"};
+  constexpr std::string_view kNames[] = {
+      "topic",   "partition",   "key",           "key_base64", "value",       "value_base64",
+      "headers", "key_subject", "value_subject", "timestamp",  "create_topic"};
   int values = 0;
   const auto check = [&](const std::string& name) {
     if (std::count(std::begin(kNames), std::end(kNames), name) == 0)
@@ -112,16 +118,45 @@ void check_record_parameters(Call& call) {
     call.reject("give one of value and value_base64; a value of null is a tombstone");
 }
 
+// False if the header is malformed.
+bool read_record_header(const nlohmann::ordered_json& header, client::OutgoingRecord& record) {
+  const auto key = header.find("key");
+  const bool is_encoded = header.contains("value_base64");
+  const auto value = header.find(is_encoded ? "value_base64" : "value");
+  if (key == header.end() || !key->is_string() || value == header.end()) return false;
+  if (is_encoded && header.contains("value")) return false;
+  auto& added = record.headers.emplace_back(key->get_ref<const std::string&>(), std::nullopt);
+  if (!value->is_string()) return value->is_null() && !is_encoded;
+  const auto& text = value->get_ref<const std::string&>();
+  added.second = is_encoded ? wire::decode_base64(text) : text;
+  return added.second.has_value();
+}
+
 void read_headers(Call& call, client::OutgoingRecord& record) {
   const auto headers = call.body.find("headers");
   if (headers == call.body.end() || headers->is_null()) return;
   if (!headers->is_array()) return call.reject("headers must be a list");
   for (const auto& header : *headers) {
-    const auto& value = header.at("value");
-    auto& added =
-        record.headers.emplace_back(header.at("key").get_ref<const std::string&>(), std::nullopt);
-    if (!value.is_null()) added.second = value.get_ref<const std::string&>();
+    if (!read_record_header(header, record))
+      return call.reject("a header needs a key, and one of value (text or null) and value_base64");
   }
+}
+
+// The producer would create a topic that is misspelt, or wait for one that the broker does not create.
+wire::Status check_topic_to_write(Call& call, const std::string& topic, wire::PartitionIndex index,
+                                  bool may_create) {
+  const auto found = find_partitions(call.client, topic, may_create ? -1 : index);
+  if (found.ok()) return {};
+  if (!may_create || found.error().code != wire::ErrorCode::kUnknownTopicOrPartition)
+    return found.error();
+  bool creates_topics = true;
+  call.on_shard([&](api::Services& services) {
+    creates_topics = services.config->get_bool("auto.create.topics.enable");
+  });
+  if (creates_topics) return {};
+  return wire::Error{
+      found.error().code,
+      found.error().detail + " Create it first: auto.create.topics.enable is false."};
 }
 
 }  // namespace
@@ -208,16 +243,17 @@ http::ServerResponse post_record(Call& call, History&) {
   options.topic = call.required("topic");
   client::OutgoingRecord record;
   record.partition = static_cast<wire::PartitionIndex>(call.integer("partition", -1, 0, INT32_MAX));
+  record.timestamp = call.integer("timestamp", wire::kNoTimestamp, 0, INT64_MAX);
+  const bool may_create = call.boolean("create_topic", false);
   record.key = bytes_to_write(call, "key");
   record.value = bytes_to_write(call, "value");
   read_headers(call, record);
   check_record_parameters(call);
   if (call.status.ok()) call.status = encode_by_schema(call, "key", record.key);
   if (call.status.ok()) call.status = encode_by_schema(call, "value", record.value);
+  if (call.status.ok())
+    call.status = check_topic_to_write(call, options.topic, record.partition, may_create);
   if (!call.status.ok()) return error_response(call.status.error());
-  // A producer would create a topic that is misspelt.
-  const auto partitions = find_partitions(call.client, options.topic, record.partition);
-  if (!partitions.ok()) return error_response(partitions.error());
   JsonWriter json;
   options.delivery_timeout_ms = options.timeout_ms = kOneRecordMs;
   options.is_idempotent = true;
