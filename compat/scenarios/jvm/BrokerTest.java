@@ -16,14 +16,18 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -86,6 +90,27 @@ class BrokerTest {
                 assertEquals("[]", new String(subjects.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
+    }
+
+    @Nested
+    @OdradekTest(seed = "compat/scenarios/fixtures/seed")
+    class WithSeed {
+        @RepeatedTest(2)
+        void eachTestBeginsWithIt(Broker broker) {
+            assertEquals(List.of("{\"id\":1}", "{\"id\":2}"), stored(broker));
+            broker.records().send("orders", "more");
+        }
+    }
+
+    @Test
+    void aClusterLoadsASeedAndABadOneNamesItsLine(@TempDir Path seed) throws Exception {
+        Files.writeString(seed.resolve("orders.jsonl"), "{}\n");
+        try (Cluster cluster = Cluster.builder(3).seed(seed).start()) {
+            assertEquals(List.of("{}"), stored(cluster));
+            Files.writeString(seed.resolve("orders.jsonl"), "{}\n{oops}\n");
+            assertFails("orders.jsonl, line 2", cluster::reset);
+        }
+        assertFails("orders.jsonl, line 2", () -> Broker.builder().seed(seed).start());
     }
 
     @Test

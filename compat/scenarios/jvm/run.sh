@@ -25,7 +25,8 @@ core() { run_junit compat/scenarios/jvm/BrokerTest.java; }
 spring() {
   # Maven takes a release that it has seen for unchanged.
   rm -rf ~/.m2/repository/io/odradek
-  cp compat/scenarios/jvm/KitTest.java "$outside/spring/src/test/java/example"
+  cp -r compat/scenarios/fixtures/seed "$outside/spring"
+  cp compat/scenarios/jvm/{Kit,Seed}Test.java "$outside/spring/src/test/java/example"
   in_copy_of spring mvn -B test
   # Spring Boot 3 has no starter for Kafka, and its @EmbeddedKafka needs Apache's broker.
   rm -r "$outside/spring/target" "$outside"/spring/src/test/java/example/{EmbeddedKafka,Kit}Test.java

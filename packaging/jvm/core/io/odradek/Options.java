@@ -1,5 +1,6 @@
 package io.odradek;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ public abstract class Options<B extends Options<B>> {
     final Map<String, String> settings = new LinkedHashMap<>();
     boolean isSecure;
     boolean hasRegistry;
+    Path seed;
     private boolean isStrict = true;
     private String logLevel = "info";
     private String release;
@@ -37,6 +39,17 @@ public abstract class Options<B extends Options<B>> {
     public B settings(Map<String, ?> settings) {
         settings.forEach(this::set);
         return self();
+    }
+
+    /** A folder with the data that it has at the start and after a reset. A relative path begins at the working directory. */
+    public B seed(Path folder) {
+        if (folder.toString().isEmpty()) throw new IllegalArgumentException("the seed is empty: give it the path of a folder, or leave it out");
+        seed = folder.toAbsolutePath();
+        return self();
+    }
+
+    public B seed(String folder) {
+        return seed(Path.of(folder));
     }
 
     /** With TLS and a login, which {@link Odradek#clientProperties} has. */
@@ -74,6 +87,7 @@ public abstract class Options<B extends Options<B>> {
         if (isSecure) flags.add("--secure");
         if (isStrict) flags.add("--strict");
         if (release != null) flags.addAll(List.of("--as-version", release));
+        if (seed != null) flags.addAll(List.of("--seed", seed.toString()));
         return flags;
     }
 }

@@ -90,7 +90,7 @@ final class Ports {
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(TIMEOUT_MS);
+        connection.setReadTimeout(address.getPath().endsWith("/reset") ? (int) Program.SEED_TIMEOUT.toMillis() : TIMEOUT_MS);
         // Java would send a request again whose kept connection has ended, also one that has taken effect.
         connection.setRequestProperty("Connection", "close");
         if (authorization != null) connection.setRequestProperty("Authorization", authorization);

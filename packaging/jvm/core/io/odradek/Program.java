@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 
 /** The process of a broker or a cluster, with its directory and its log. It ends with this JVM. */
 final class Program {
+    static final Duration SEED_TIMEOUT = Duration.ofMinutes(10); // for a start or a reset that loads a seed
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int LOG_LINES = 100;
@@ -31,6 +32,7 @@ final class Program {
     private final boolean isSecure;
     private final boolean hasRegistry;
     private final boolean prefersMemory;
+    private final Duration startTimeout;
     private Process process;
     private Path home; // has the data and the log, from the first start until close()
     private String greeting; // of the last start that has served since the home was made
@@ -42,6 +44,7 @@ final class Program {
         this.isSecure = options.isSecure;
         this.hasRegistry = options.hasRegistry;
         this.prefersMemory = prefersMemory;
+        this.startTimeout = options.seed == null ? START_TIMEOUT : SEED_TIMEOUT;
     }
 
     Map<String, String> settings() {
@@ -101,7 +104,7 @@ final class Program {
     }
 
     private String awaitServing(long offset) {
-        Waits.until(START_TIMEOUT, 2, () -> !runs() || isGreeting(logFrom(offset)));
+        Waits.until(startTimeout, 2, () -> !runs() || isGreeting(logFrom(offset)));
         boolean hasEnded = !runs(); // before the read, so that the last lines count
         String said = logFrom(offset);
         if (hasEnded) {
@@ -109,7 +112,7 @@ final class Program {
             throw new OdradekException("Odradek did not start: " + (problems.isEmpty() ? "exit code " + process.exitValue() : lastLines(problems)));
         }
         if (isGreeting(said)) return said;
-        throw new OdradekException("Odradek did not start within " + START_TIMEOUT.toSeconds() + " s: " + lastLines(said));
+        throw new OdradekException("Odradek did not start within " + startTimeout.toSeconds() + " s: " + lastLines(said));
     }
 
     private boolean isGreeting(String said) {

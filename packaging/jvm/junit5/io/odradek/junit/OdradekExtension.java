@@ -106,6 +106,7 @@ final class OdradekExtension implements BeforeAllCallback, BeforeEachCallback, A
             if (parts.length < 2) throw new ExtensionConfigurationException("the setting \"" + setting + "\" has no \"=\": write name=value");
             builder.set(parts[0].trim(), parts[1].trim());
         }
+        if (!options.seed().isEmpty()) builder.seed(options.seed());
         if (options.secure()) builder.secure();
         if (options.schemaRegistry()) builder.schemaRegistry();
         if (!options.asVersion().isEmpty()) builder.asVersion(options.asVersion());

@@ -33,6 +33,9 @@ public @interface OdradekTest {
     /** {@code name[:partitions[:replicas[:cleanup.policy]]]} */
     String[] topics() default {};
 
+    /** A folder with the data that it has at the start and after a reset, such as "src/test/resources/seed". */
+    String seed() default "";
+
     /** Broker properties, as {@code name=value}. */
     String[] settings() default {};
 

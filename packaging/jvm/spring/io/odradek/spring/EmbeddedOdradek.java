@@ -28,6 +28,9 @@ public @interface EmbeddedOdradek {
     /** They may have placeholders, as {@link #brokerProperties} may. */
     String[] topics() default {};
 
+    /** A folder with the data that it has at the start and after a reset, such as "src/test/resources/seed". It may have placeholders. */
+    String seed() default "";
+
     /** As {@code name=value}. */
     String[] brokerProperties() default {};
 

@@ -25,6 +25,7 @@ class OdradekCustomizerFactory implements ContextCustomizerFactory {
             String[] topics = Stream.of(options.topics()).map(environment::resolvePlaceholders).toArray(String[]::new);
             OdradekKafkaBroker broker = new OdradekKafkaBroker(options.count(), options.partitions(), topics);
             if (options.ports().length > 0) broker.kafkaPorts(options.ports());
+            if (!options.seed().isEmpty()) broker.seed(environment.resolvePlaceholders(options.seed()));
             for (String property : options.brokerProperties()) {
                 String[] parts = environment.resolvePlaceholders(property).split("=", 2);
                 if (parts.length < 2) throw new IllegalArgumentException("the broker property \"" + property + "\" has no \"=\": write name=value");

@@ -39,6 +39,7 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
     private final Set<String> topics = new LinkedHashSet<>();
     private final Map<String, String> properties = new LinkedHashMap<>();
     private int[] ports;
+    private String seed;
     private String brokerListProperty = "spring.kafka.bootstrap-servers";
     private int adminTimeoutSeconds = DEFAULT_ADMIN_TIMEOUT;
     private Odradek odradek; // while it runs
@@ -56,6 +57,13 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
     public Odradek odradek() {
         if (odradek == null) throw new IllegalStateException(BROKER_NEEDED);
         return odradek;
+    }
+
+    /** A folder with the data that it has at the start and after a reset. */
+    public OdradekKafkaBroker seed(String folder) {
+        if (odradek != null) throw new IllegalStateException("the broker runs already: give it the seed before it starts");
+        seed = folder;
+        return this;
     }
 
     /** Starts it, and sets no system property. */
@@ -221,6 +229,7 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
             builder.set(PROTOCOLS, "EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL");
         }
         for (String topic : topics) builder.topics(topic + ":" + partitions + ":" + count);
+        if (seed != null) builder.seed(seed);
         return builder.strict(false);
     }
 
