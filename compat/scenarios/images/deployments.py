@@ -80,8 +80,24 @@ def command_that_edits_a_mounted_file(image: str, folder: pathlib.Path) -> None:
     assert {'num.partitions=3', 'node.id=5', 'message.max.bytes=7777'} <= set(printed.splitlines()), printed
 
 
+def seed_that_is_loaded_once(image: str, folder: pathlib.Path) -> None:
+    seed = folder / 'seed'
+    seed.mkdir()
+    (seed / 'orders.json').write_text('[\n  {"id": 1},\n  {"id": 2}\n]\n')
+    options = ('-v', f'{seed}:/seed:ro', '-e', 'KAFKA_ODRADEK_SEED_DIR=/seed')
+    podman('volume', 'rm', '-f', NAME)
+    for _ in range(2):
+        replace_container(image, *options, '-v', NAME + ':/var/lib/kafka/data')
+        inside('/usr/lib/odradek/healthcheck')
+        records = inside('odradek', 'consume', 'orders', '-o', 'start', '-e')
+        assert [line for line in records.splitlines() if line.startswith('{')] == ['{"id":1}', '{"id":2}'], records
+    (seed / 'refunds.jsonl').write_text('{"id": 1}\n{"id": oops}\n')
+    refused = podman('run', '--rm', '--network', 'none', *options, image)
+    assert refused.returncode == 1 and 'refunds.jsonl, line 2' in refused.stdout, refused.stdout
+
+
 CHECKS: tuple[Callable[[str, pathlib.Path], None], ...] = (
-    volume_with_any_user_and_a_read_only_root, mounted_file_with_logins, command_that_edits_a_mounted_file)
+    volume_with_any_user_and_a_read_only_root, mounted_file_with_logins, command_that_edits_a_mounted_file, seed_that_is_loaded_once)
 
 
 def passes(image: str, folder: str) -> bool:
