@@ -1,4 +1,4 @@
-# Sourced: pytest, confluent-kafka, kafka-python and the package `odradek` from its sources, around $ODRADEK or the release build.
+# Sourced: pytest, confluent-kafka, kafka-python, aiokafka and the package `odradek` from its sources, around $ODRADEK or the release build.
 #
 #   run_pytest ARGUMENT...
 source "$(dirname "${BASH_SOURCE[0]}")/venv.sh"
@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/venv.sh"
 ODRADEK=$(realpath "${ODRADEK:-build/release/odradek}")
 export ODRADEK
 
-pytest_venv=(fixtures confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2)  # a caller may name another
+pytest_venv=(fixtures-async confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2 aiokafka==0.14.0 pytest-xdist==3.8.0)  # a caller may name another
 
 run_pytest() (
   venv "${pytest_venv[@]}"

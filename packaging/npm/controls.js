@@ -2,6 +2,8 @@
 'use strict'
 const crypto = require('crypto')
 const http = require('http')
+const { UNITS, countOf, isObject, millisecondsOf, refuse, taking } = require('./arguments')
+const { recordsOf } = require('./records')
 
 // Taken now, because a test may replace the timers with fakes.
 const { setTimeout } = require('timers')
@@ -9,19 +11,17 @@ const now = Date.now
 
 const HTTP_SECONDS = 30
 const ELECTION_SECONDS = 15
-const UNITS = { days: 86400000, hours: 3600000, minutes: 60000, seconds: 1000, milliseconds: 1 }
+const SEED_SECONDS = 600 // for a start or a reset that loads a seed
 
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
 // The broker refuses names that it does not know.
 const inSnakeCase = options => Object.fromEntries(
   Object.entries(options).map(([name, value]) => [name.replace(/[A-Z]/g, letter => '_' + letter.toLowerCase()), value]))
 
-function millisecondsOf (duration) {
-  if (typeof duration === 'number') return Math.round(duration)
-  return Math.round(Object.entries(duration).reduce((sum, [unit, count]) => {
-    if (!(unit in UNITS)) throw new TypeError(`a duration has no ${unit}; it has ${Object.keys(UNITS).join(', ')}`)
-    return sum + count * UNITS[unit]
-  }, 0))
+// JSON leaves a function out, and writes NaN and Infinity as null, which the broker takes for an absent option.  That is right only for `times: Infinity`.
+function checkedForJson (name, value) {
+  const isLost = typeof value === 'number' ? !Number.isFinite(value) : ['function', 'symbol'].includes(typeof value)
+  return isLost && !(name === 'times' && value === Infinity) ? refuse(name, 'a string, a finite number or a boolean', value) : value
 }
 
 // `running` returns a Map of the brokers' HTTP addresses by node, and `login` the { user, password }, if there is one.
@@ -40,23 +40,26 @@ function controlsOf (running, down, login) {
   }
 
   const call = (node, method, path, body) => new Promise((resolve, reject) => {
-    // NaN would become null, which the broker takes for no limit.
-    const text = body ? JSON.stringify(body, (_, value) => Number.isNaN(value) ? 'NaN' : value) : ''
+    const text = body ? JSON.stringify(body, checkedForJson) : ''
+    const seconds = path === 'reset' ? SEED_SECONDS : HTTP_SECONDS
     const request = http.request(`http://${running().get(node)}/api/v1/${path}`, {
       method,
       agent: false,
       auth: login() && `${login().user}:${login().password}`,
-      timeout: HTTP_SECONDS * 1000,
+      timeout: seconds * 1000,
       headers: { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }
     }, response => {
       const chunks = []
       response.on('data', chunk => chunks.push(chunk)).on('error', reject).on('end', () => {
         const content = Buffer.concat(chunks).toString()
         const parsed = content.startsWith('{') ? JSON.parse(content) : { error: '', message: content }
+        if (response.statusCode === 413 && !parsed.error) {
+          parsed.message = `the request has ${text.length} bytes, which is more than the HTTP port takes: use a Kafka client`
+        }
         response.statusCode === 200 ? resolve(parsed) : reject(Object.assign(new Error(parsed.message), { code: parsed.error }))
       })
     })
-    request.on('timeout', () => request.destroy(new Error(`timed out after ${HTTP_SECONDS} s`)))
+    request.on('timeout', () => request.destroy(new Error(`timed out after ${seconds} s`)))
     request.on('error', error => reject(new Error(`node ${node} does not respond to ${method} ${path}: ${error.message}`)))
     request.end(text)
   })
@@ -66,7 +69,9 @@ function controlsOf (running, down, login) {
   // Resolves to undefined if the node does not run, or has forgotten what the path names.
   const callIfThere = async (node, method, path) => running().has(node) ? call(node, method, path).catch(unless(/NOT_FOUND$/)) : undefined
 
-  async function fail (api, { node, ...options } = {}) {
+  async function fail (api, given = {}) {
+    if (!isObject(given) || 'id' in given || 'api' in given) refuse('fail', "an API and options such as { error: 'NOT_COORDINATOR' }", given)
+    const { node, ...options } = given
     const id = crypto.randomBytes(6).toString('hex')
     const reached = nodes(node)
     if (node === undefined) warnOfDownNodes('it does not get the fault')
@@ -95,8 +100,9 @@ function controlsOf (running, down, login) {
         throw new Error(`the fault has struck at least ${count} times, but the nodes ${[...unknown].join(', ')} are down or have forgotten it. ` +
           'Read the count before a stop, a reset or faults.clear()')
       },
-      async wait (times = 1, timeoutMs = 10000) {
-        for (const deadline = now() + timeoutMs; await knownCount() < times; await sleep(10)) {
+      async wait (times = 1, timeout = 10000) {
+        countOf('wait', times)
+        for (const deadline = now() + millisecondsOf(timeout); await knownCount() < times; await sleep(10)) {
           if (now() > deadline) throw new Error(`the fault has struck ${await fault.struck()} times, not ${times}`)
         }
       },
@@ -152,7 +158,9 @@ function controlsOf (running, down, login) {
     throw new Error(`reset: none of the brokers has been the active controller for ${ELECTION_SECONDS} s`)
   }
 
-  async function tap ({ api, ...filter } = {}) {
+  async function tap (given = {}) {
+    if (!isObject(given)) refuse('tap', "a filter such as { api: 'produce' }", given)
+    const { api, ...filter } = given
     const paths = new Map()
     const body = { api: api && String(api), idle_ms: UNITS.hours, ...inSnakeCase(filter) }
     for (const node of nodes()) paths.set(node, `tap/${(await call(node, 'POST', 'tap', body)).id}`)
@@ -177,17 +185,24 @@ function controlsOf (running, down, login) {
       }
       return [...seen].sort((one, other) => one.time - other.time)
     }
-    const only = direction => async () => (await events()).filter(event => event.direction === direction)
+    const only = direction => taking(0, `${direction}s`, async () => (await events()).filter(event => event.direction === direction))
     const close = async () => {
       await read()
       for (const [node, path] of paths) await callIfThere(node, 'DELETE', path)
       paths.clear()
     }
     taps.push(close)
-    return { events, requests: only('request'), responses: only('response'), close }
+    return { events: taking(0, 'events', events), requests: only('request'), responses: only('response'), close }
   }
 
-  return { faults: { fail, clear }, clock: { advance }, reset, emptyTopics, tap }
+  return {
+    ...recordsOf(async (path, body) => call(nodes()[0], 'POST', path, body)),
+    faults: { fail: taking(2, 'fail', fail), clear: taking(0, 'faults.clear', clear) },
+    clock: { advance: taking(1, 'advance', advance) },
+    reset: taking(0, 'reset', reset),
+    emptyTopics: taking(0, 'emptyTopics', emptyTopics),
+    tap: taking(1, 'tap', tap)
+  }
 }
 
-module.exports = { controlsOf }
+module.exports = { SEED_SECONDS, controlsOf }

@@ -1,18 +1,20 @@
-// The types of index.js and controls.js.
+// The types of the package.
 
 type Setting = string | number | boolean
 
 export interface Options {
-  /** They exist when the start resolves: `name[:partitions[:replicas[:cleanup.policy]]]`. */
-  topics?: string | string[]
+  /** They exist when the start resolves: `name[:partitions[:replicas[:cleanup.policy]]]`, or `{ name: partitions }`. */
+  topics?: string | string[] | Set<string> | Record<string, number | string | null> | Map<string, number | string | null>
+  /** A folder with the data that it has at the start and after a reset: a path, or a file URL. */
+  seed?: string | { href: string, protocol: string }
   /** Broker properties, over those of `odradek dev`. */
-  settings?: Record<string, Setting | Setting[]>
+  settings?: Record<string, Setting | Setting[]> | Map<string, Setting | Setting[]>
   /** With TLS and a login. */
   secure?: boolean
   /** By default an unknown property, or a topic that cannot be created, fails the start. */
   strict?: boolean
   logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'off'
-  /** The release of Apache Kafka that it acts as, such as '2.8'. */
+  /** The release of Apache Kafka that it acts as, such as '2.8'. Inside `odradek run --as-version`, that one by default. */
   asVersion?: string
   /** With a schema registry, at `schemaRegistryUrl`. */
   schemaRegistry?: boolean
@@ -50,7 +52,7 @@ export interface FaultOptions extends Filter {
 export interface Fault {
   /** Rejects if a broker is down, or has forgotten the fault before `clear`. */
   struck (): Promise<number>
-  wait (times?: number, timeoutMs?: number): Promise<void>
+  wait (times?: number, timeout?: Duration): Promise<void>
   /** Resolves to how often it has struck; undefined if that is not known. */
   clear (): Promise<number | undefined>
 }
@@ -76,6 +78,33 @@ export interface Tap {
 /** A number is milliseconds. */
 export type Duration = number | Partial<Record<'days' | 'hours' | 'minutes' | 'seconds' | 'milliseconds', number>>
 
+/** A Buffer; without @types/node, the Uint8Array that it extends. */
+export type Bytes = typeof globalThis extends { Buffer: { isBuffer (value: any): value is infer B } } ? B : Uint8Array
+/** A string is sent as UTF-8. */
+export type Data = string | Uint8Array | null
+
+export interface SendOptions {
+  key?: Data
+  /** An array of values repeats the header. */
+  headers?: Record<string, Data | Data[]> | Map<string, Data | Data[]> | Array<[string, Data]>
+  /** By default the one that Java's producer chooses for the key. */
+  partition?: number
+  /** A number is milliseconds since 1970. Now by default. */
+  timestamp?: number | Date | null
+}
+export interface Sent {
+  partition: number
+  offset: number
+}
+export interface StoredRecord extends Sent {
+  /** Milliseconds since 1970. */
+  timestamp: number | null
+  key: Bytes | null
+  /** Null in a tombstone. */
+  value: Bytes | null
+  headers: Array<[string, Bytes | null]>
+}
+
 export interface Controls {
   readonly bootstrap: string
   readonly brokers: string[]
@@ -91,7 +120,11 @@ export interface Controls {
   }
   readonly clock: { advance (duration: Duration): Promise<void> }
   tap (filter?: Filter & { api?: string | string[] }): Promise<Tap>
-  /** Everything is as at the start. */
+  /** Resolves when the record is acknowledged. A value of null is a tombstone. A missing topic is created as for any producer. */
+  send (topic: string, value: Data, options?: SendOptions): Promise<Sent>
+  /** All committed records of the topic, once there are at least `count` (1); by partition and offset. Waits up to 10 s by default. */
+  awaitRecords (topic: string, count?: number, timeout?: Duration): Promise<StoredRecord[]>
+  /** Everything is as at the start, with the seed. */
   reset (): Promise<void>
   /** Deletes only records and faults. Topics, offsets and the members of groups stay. */
   emptyTopics (): Promise<void>

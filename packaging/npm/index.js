@@ -15,13 +15,16 @@
 //   await broker.faults.fail('produce', { error: 'NOT_LEADER_OR_FOLLOWER', times: 3 })
 //   await broker.clock.advance({ days: 8 })
 //   await broker.reset()
+//   await broker.send('orders', 'a')
+//   await broker.awaitRecords('invoices', 1)
 'use strict'
 const { execFile, spawn } = require('child_process')
 const fs = require('fs')
 const os = require('os')
 const path = require('path')
 const { promisify } = require('util')
-const { controlsOf } = require('./controls')
+const { flagOf, hostOf, isAbsent, optionsOf, refuse, seedOf, settingsOf, taking } = require('./arguments')
+const { SEED_SECONDS, controlsOf } = require('./controls')
 
 const program = path.join(__dirname, 'bin', 'odradek')
 const run = promisify(execFile)
@@ -98,17 +101,15 @@ class Program {
     if (process.platform !== 'linux') {
       throw new Error(`Odradek runs on Linux only, and this is ${process.platform}. Start its container image, and call attach() with the mapped ports`)
     }
-    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', 'schemaRegistry', ownOption]
-    const unknown = Object.keys(options).find(option => !known.includes(option))
-    if (unknown !== undefined) throw new TypeError(`${name} has no option ${unknown}; it has ${known.join(', ')}`)
-    const { topics = '', settings = {}, secure = false, strict = true, logLevel = 'info', asVersion, schemaRegistry = false } = options
-    this.settings = { ...settings }
-    const listed = [settings['odradek.create.topics'], topics].flat().filter(Boolean)
-    if (listed.length > 0) this.settings['odradek.create.topics'] = listed
-    this.flags = ['--test', '--log-level', logLevel, ...(secure ? ['--secure'] : []), ...(strict ? ['--strict'] : [])]
-    if (asVersion !== undefined) this.flags.push('--as-version', asVersion)
-    this.secure = secure
-    this.hasRegistry = schemaRegistry
+    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', 'schemaRegistry', 'seed', ownOption]
+    const { topics, settings = {}, secure, strict, logLevel = 'info', asVersion, schemaRegistry, seed } = optionsOf(name, options, known)
+    this.settings = settingsOf(settings, topics)
+    this.secure = flagOf('secure', secure)
+    this.hasRegistry = flagOf('schemaRegistry', schemaRegistry)
+    this.flags = ['--test', '--log-level', logLevel, ...(this.secure ? ['--secure'] : []), ...(flagOf('strict', strict, true) ? ['--strict'] : [])]
+    if (asVersion) this.flags.push('--as-version', asVersion)
+    if (!isAbsent(seed)) this.flags.push('--seed', seedOf(seed))
+    this.startSeconds = isAbsent(seed) ? START_SECONDS : SEED_SECONDS
     this.schemaRegistryUrl = undefined // of a cluster: one for each broker, separated by commas
     this.isSingle = name === 'startBroker'
     this.child = undefined // while it runs
@@ -149,10 +150,7 @@ class Program {
       settings = { 'odradek.test.reset.topics': settings['odradek.create.topics'], ...settings }
       delete settings['odradek.create.topics'] // the test may have deleted one
     }
-    const options = Object.entries(settings).flatMap(([name, value]) => {
-      if (value === undefined || value === null) throw new TypeError(`the setting ${name} is ${value}: give it a value, or leave it out`)
-      return ['--set', `${name}=${value}`]
-    })
+    const options = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
     if (this.hasRegistry) options.push('--schema-registry', this.hasServed ? this.schemaRegistryUrl.replace(/https?:[^,]*:/g, '') : '0')
     // However this process ends, the program does; so it does if a worker, as Jest forks them, goes on without its runner.
     const parents = process.connected && process.ppid > 1 ? [process.pid, process.ppid] : [process.pid]
@@ -193,7 +191,7 @@ class Program {
   }
 
   async waitUntilItServes (offset) {
-    const deadline = now() + START_SECONDS * 1000
+    const deadline = now() + this.startSeconds * 1000
     for (let pause = 1; ; pause = Math.min(pause * 1.1, 50)) {
       const said = this.log(offset)
       if (!this.child) {
@@ -201,7 +199,7 @@ class Program {
         throw new Error('it did not start: ' + (lastLines(problems) || await this.ended))
       }
       if (STARTED.test(said) && (!this.secure || LOGIN.test(said))) return said
-      if (now() > deadline) throw new Error(`it did not start within ${START_SECONDS} s: ${lastLines(said)}`)
+      if (now() > deadline) throw new Error(`it did not start within ${this.startSeconds} s: ${lastLines(said)}`)
       await new Promise(resolve => setTimeout(resolve, pause))
     }
   }
@@ -240,9 +238,10 @@ class Program {
 // settings: broker properties over those of `odradek dev`; topics: created at the start; secure: with TLS and a login, which is
 // `login` ({ user, password, authority }; this a file) of what it resolves to; strict: a wrong setting or topic is an error;
 // memory: no data on the disk, and none after a restart; asVersion: the release of Apache Kafka that it acts as, such as '2.8';
-// schemaRegistry: with one, at `schemaRegistryUrl`.
-async function startBroker (options = {}) {
+// schemaRegistry: with one, at `schemaRegistryUrl`; seed: a folder with the data that it has at the start and after a reset.
+async function newBroker (options = {}) {
   const running = new Program('startBroker', options, 'memory')
+  const isInMemory = flagOf('memory', options.memory)
   let listeners = []
   const start = async () => {
     if (running.child) return broker
@@ -250,10 +249,10 @@ async function startBroker (options = {}) {
     const settings = { 'odradek.advertised.rescue': false, ...running.settings }
     if (running.hasServed && settings.listeners) {
       const portOf = name => (listeners.find(listener => listener.name === name.toUpperCase()) || { port: 0 }).port
-      settings.listeners = String(settings.listeners).replace(/([\w-]+)(:\/\/[^,]*):0\b/g, (_, name, host) => `${name}${host}:${portOf(name)}`)
+      settings.listeners = settings.listeners.replace(/([\w-]+)(:\/\/[^,]*):0\b/g, (_, name, host) => `${name}${host}:${portOf(name)}`)
     }
     const port = running.hasServed ? broker.bootstrap.split(':').pop() : '0'
-    const said = await running.begin(['dev', '--port', port, ...(options.memory ? ['--memory'] : ['--data', running.file('data')])], settings)
+    const said = await running.begin(['dev', '--port', port, ...(isInMemory ? ['--memory'] : ['--data', running.file('data')])], settings)
     listeners = [...said.matchAll(LISTENER)].map(([, name, host, port]) => ({ name, host, port }))
     const own = listeners.find(({ name }) => name === (running.secure ? 'SASL_SSL' : 'PLAINTEXT')) || listeners[0]
     return Object.assign(broker, running.addresses(`${['[::]', '0.0.0.0'].includes(own.host) ? '127.0.0.1' : own.host}:${own.port}`))
@@ -261,21 +260,21 @@ async function startBroker (options = {}) {
   const controls = running.controls(() => broker.httpLogin)
   const broker = {
     ...controls,
-    reset: () => running.inTurn(() => start().then(controls.reset)),
-    emptyTopics: () => running.inTurn(() => start().then(controls.emptyTopics)),
+    reset: taking(0, 'reset', () => running.inTurn(() => start().then(controls.reset))),
+    emptyTopics: taking(0, 'emptyTopics', () => running.inTurn(() => start().then(controls.emptyTopics))),
     log: () => running.log(),
     // A clean stop would first write to the disk what is about to be removed.
     close: () => running.inTurn(() => running.end('SIGKILL').then(() => running.close())),
-    start: () => running.inTurn(start),
+    start: taking(0, 'start', () => running.inTurn(start)),
     stop: () => running.inTurn(() => running.end()),
     kill: () => running.inTurn(() => running.end('SIGKILL')),
-    restart: () => running.inTurn(() => running.end().then(start))
+    restart: taking(0, 'restart', () => running.inTurn(() => running.end().then(start)))
   }
   return broker.start()
 }
 
 // Several brokers, numbered from 1 on.  Methods without a node act on all nodes.
-async function startCluster (options = {}) {
+async function newCluster (options = {}) {
   const running = new Program('startCluster', options, 'brokers')
   const { brokers = 3 } = options
   const ports = () => cluster.brokers.map(address => address.split(':').pop())
@@ -304,8 +303,8 @@ async function startCluster (options = {}) {
   })
   const cluster = {
     ...controls,
-    reset: revived(controls.reset),
-    emptyTopics: revived(controls.emptyTopics),
+    reset: taking(0, 'reset', revived(controls.reset)),
+    emptyTopics: taking(0, 'emptyTopics', revived(controls.emptyTopics)),
     log: () => running.log(),
     close: () => running.inTurn(() => running.close()),
     start: node => node === undefined ? running.inTurn(startAll) : command('start')(node),
@@ -315,12 +314,13 @@ async function startCluster (options = {}) {
     pause: command('pause'),
     resume: command('start')
   }
+  for (const verb of ['start', 'stop', 'restart', 'kill', 'pause', 'resume']) cluster[verb] = taking(1, verb, cluster[verb])
   return cluster.start()
 }
 
 // The controls of brokers that run with `odradek dev --test` or `odradek up --test`, as in a container.  This works on macOS and Windows, too.
 function attach (bootstrap, ...httpUrls) {
-  const addresses = new Map(httpUrls.map((url, index) => [index + 1, new URL(url).host]))
+  const addresses = new Map(httpUrls.map((url, index) => [index + 1, hostOf(url)]))
   const attached = {
     ...controlsOf(() => addresses, new Set(), () => attached.httpLogin),
     bootstrap,
@@ -333,6 +333,7 @@ function attach (bootstrap, ...httpUrls) {
 
 // withBroker([options], test): the log goes into the error of a test that fails, because test runners have no common hook for it.
 const around = start => async (options, test) => {
+  if (typeof (test || options) !== 'function') refuse('the last argument', 'the function of a test', test || options)
   const running = await start(test ? options : {})
   try {
     return await (test || options)(running)
@@ -348,6 +349,8 @@ const around = start => async (options, test) => {
   }
 }
 
+const startBroker = taking(1, 'startBroker', newBroker)
+const startCluster = taking(1, 'startCluster', newCluster)
 const withBroker = around(startBroker)
 const withCluster = around(startCluster)
 

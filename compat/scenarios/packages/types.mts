@@ -9,5 +9,11 @@ async function struck (broker: Controls): Promise<number> {
 }
 
 await withBroker({ topics: ['orders:3'], memory: true }, struck)
+await withBroker({ topics: { orders: 3 }, seed: 'seed' }, async broker => {
+  const [{ key, value, headers, partition, timestamp }] = await broker.awaitRecords('orders', 1, { seconds: 5 })
+  await broker.send('copies', value, { key, headers, partition, timestamp })
+  // @ts-expect-error: a value is text or bytes
+  await broker.send('orders', { id: 1 })
+})
 await withCluster(cluster => cluster.kill(2))
 await struck(attach('localhost:9092', 'http://localhost:9644'))

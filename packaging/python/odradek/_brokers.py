@@ -4,7 +4,8 @@ import subprocess
 from typing import Dict, Mapping, Optional
 
 from odradek import PROGRAM, program
-from odradek._program import Program, Topics, last_lines, text_of
+from odradek._arguments import Folder, Topics, flag_of, http_url_of, text_of
+from odradek._program import Program, last_lines
 from odradek.controls import BrokerError
 
 COMMAND_SECONDS = 90  # `odradek up` itself gives a node 60
@@ -15,17 +16,19 @@ BOOTSTRAP = re.compile(r'^Clients: bootstrap\.servers=(\S+)$', re.MULTILINE)
 class Broker(Program):
     """A broker of its own, from `start` to `close`, or for the length of a `with`.
 
-    settings: broker properties over those of `odradek dev`; topics: created at the start, as in 'tweets:3:1,counts:1:1:compact';
+    settings: broker properties over those of `odradek dev`; topics: created at the start, as in 'tweets:3:1,counts:1:1:compact' or {'tweets': 3};
     secure: with TLS and a login; strict: a wrong setting or topic is an error; memory: no data on the disk, and none after a restart;
-    as_version: the release of Apache Kafka that it acts as, such as '2.8'; schema_registry: with one, at schema_registry_url.
+    as_version: the release of Apache Kafka that it acts as, such as '2.8'; schema_registry: with one, at schema_registry_url;
+    seed: a folder with the data that it has at the start and after a reset.
     """
 
     _prefers_ram_disk = True
 
     def __init__(self, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *, strict: bool = True,
-                 log_level: str = 'info', memory: bool = False, as_version: Optional[str] = None, schema_registry: bool = False) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry)
-        self.memory = memory
+                 log_level: str = 'info', memory: bool = False, as_version: Optional[str] = None, schema_registry: bool = False,
+                 seed: Optional[Folder] = None) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed)
+        self.memory = flag_of('memory', memory)
         self._listener_ports: Dict[str, str] = {}
 
     def start(self) -> 'Broker':
@@ -78,8 +81,9 @@ class Cluster(Program):
     """
 
     def __init__(self, brokers: int = 3, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *,
-                 strict: bool = True, log_level: str = 'info', as_version: Optional[str] = None, schema_registry: bool = False) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry)
+                 strict: bool = True, log_level: str = 'info', as_version: Optional[str] = None, schema_registry: bool = False,
+                 seed: Optional[Folder] = None) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed)
         if brokers < 2:
             raise ValueError('a cluster has 2 brokers or more, not %d: for one there is Broker' % brokers)
         self.brokers = brokers
@@ -135,7 +139,7 @@ class Cluster(Program):
             raise BrokerError('%s %s: not done after %d s: %s' % (verb, which, COMMAND_SECONDS, last_lines(self.log()))) from None
         if done.returncode != 0:
             raise BrokerError('%s %s: %s' % (verb, which, done.stdout.strip()))
-        nodes = set(range(1, self.brokers + 1)) if node is None else {node}
+        nodes = set(range(1, self.brokers + 1)) if which == 'all' else {int(which)}
         self._down = self._down - nodes if verb == 'start' else self._down | nodes
 
     def __enter__(self) -> 'Cluster':
@@ -147,8 +151,8 @@ class Attached(Program):
 
     def __init__(self, bootstrap_servers: str, *http_urls: str) -> None:
         super().__init__(None, '', secure=False, strict=True, log_level='info', as_version=None)
-        self.bootstrap_servers = bootstrap_servers
-        self.http_urls = [url.rstrip('/') for url in http_urls]
+        self.bootstrap_servers = text_of('bootstrap_servers', bootstrap_servers)
+        self.http_urls = [http_url_of(url) for url in http_urls]
         for node in self._http().nodes():
             self._http().call(node, 'GET', 'node')
 

@@ -1,4 +1,6 @@
 """What a broker and a cluster for tests share: the process, its log, its controls, and the configs of its clients."""
+import asyncio
+import functools
 import os
 import re
 import shutil
@@ -7,12 +9,14 @@ import subprocess
 import tempfile
 import time
 import weakref
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Set, Tuple, Union
 
-from odradek import _records, program
-from odradek._records import Data, Record
+from odradek import _records, _releases, program
+from odradek._arguments import Folder, Topics, flag_of, seed_of, settings_of, text_of
+from odradek._records import Data, Headers, Record, Sent, Timestamp
 from odradek._scratch import Scratch, may_use_ram_disk, remove_home
-from odradek.controls import BrokerError, Clock, Duration, Faults, Ports, Tap
+from odradek.controls import SEED_SECONDS, BrokerError, Clock, Duration, Faults, Ports, Tap, _wait, _wait_async
 
 START_SECONDS = 30
 STOP_SECONDS = 10
@@ -23,8 +27,6 @@ STARTED = re.compile(r'(Kafka Server|Cluster) started in .*\n')
 LOGIN = re.compile(r"^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n", re.MULTILINE)
 ROUTINE = re.compile(r'(node \d+: )?\[[^]]*\] (trace|debug|info) ')
 
-Topics = Union[str, Iterable[str]]
-
 
 class Login(NamedTuple):
     """What a client needs where `secure` is set."""
@@ -34,12 +36,10 @@ class Login(NamedTuple):
     authority: str  # the file with the certificate that clients trust, as PEM
 
 
-def text_of(name: str, value: object) -> str:
-    if value is None:
-        raise ValueError('the setting %s is None: give it a value, or leave it out' % name)
-    if isinstance(value, (list, tuple)):
-        return ','.join(text_of(name, each) for each in value)
-    return str(value).lower() if isinstance(value, bool) else str(value)
+@functools.lru_cache(maxsize=1)
+def _sender_of(process_id: int) -> ThreadPoolExecutor:
+    """One thread, so that records keep the order of the calls.  A forked process needs its own."""
+    return ThreadPoolExecutor(1, 'odradek-send-%d' % process_id)
 
 
 def last_lines(text: str) -> str:
@@ -54,16 +54,16 @@ class Program:
     _prefers_ram_disk = False
 
     def __init__(self, settings: Optional[Mapping[str, object]], topics: Topics, secure: bool, strict: bool, log_level: str,
-                 as_version: Optional[str], schema_registry: bool = False) -> None:
-        self.settings: Dict[str, object] = dict(settings or {})
-        listed = [self.settings.get('odradek.create.topics'), *([topics] if isinstance(topics, str) else topics)]
-        if any(listed):
-            self.settings['odradek.create.topics'] = text_of('topics', [each for each in listed if each])
-        self.secure = secure
-        self.strict = strict
+                 as_version: Optional[str], schema_registry: bool = False, seed: Optional[Folder] = None) -> None:
+        if not isinstance(as_version, (str, type(None))):
+            raise TypeError("as_version takes one release as a str, such as '2.8', not %r" % (as_version,))
+        self.settings = settings_of(settings, topics)
+        self.secure = flag_of('secure', secure)
+        self.strict = flag_of('strict', strict)
         self.log_level = log_level
         self.as_version = as_version
-        self.schema_registry = schema_registry
+        self.schema_registry = flag_of('schema_registry', schema_registry)
+        self.seed = seed_of(seed)
         self.bootstrap_servers: Optional[str] = None
         self.schema_registry_url: Optional[str] = None  # of a cluster: one for each broker, separated by commas
         self.http_urls: List[str] = []  # of the console and the JSON API, one for each broker
@@ -118,16 +118,30 @@ class Program:
         self._taps.append(tap)
         return tap
 
-    def send(self, topic: str, value: Union[str, bytes], key: Data = None) -> None:
-        """Returns when the record is acknowledged."""
-        _records.send(self._http(), topic, value, key)
+    def send(self, topic: str, value: Data, key: Data = None, *, headers: Headers = None, partition: Optional[int] = None,
+             timestamp: Timestamp = None) -> Sent:
+        """Returns when the record is acknowledged.  A value of None is a tombstone.  A missing topic is created as for any producer."""
+        return _records.send(self._http(), topic, value, key, headers, partition, timestamp)
+
+    async def send_async(self, topic: str, value: Data, key: Data = None, *, headers: Headers = None, partition: Optional[int] = None,
+                         timestamp: Timestamp = None) -> Sent:
+        """As `send`, while other tasks of asyncio run."""
+        return await asyncio.wrap_future(_sender_of(os.getpid()).submit(self.send, topic, value, key, headers=headers, partition=partition, timestamp=timestamp))
 
     def await_records(self, topic: str, count: int = 1, timeout: Duration = 10) -> List[Record]:
         """All committed records of the topic, once there are at least `count`; by partition and offset."""
-        return _records.await_records(self._http(), topic, count, timeout)
+        reading = _records.Reading(self._http(), topic, count, timeout)
+        _wait(reading.step, 'await_records')
+        return reading.records
+
+    async def await_records_async(self, topic: str, count: int = 1, timeout: Duration = 10) -> List[Record]:
+        """As `await_records`, while other tasks of asyncio run."""
+        reading = _records.Reading(self._http(), topic, count, timeout)
+        await _wait_async(reading.step)
+        return reading.records
 
     def reset(self) -> None:
-        """Topics, records, groups, configs, faults and the clock are as at the start.  It starts what has ended or hangs."""
+        """Topics, records, groups, configs, faults and the clock are as at the start, with the seed.  It starts what has ended or hangs."""
         self._prepare_reset()
         self._http().reset()
 
@@ -152,8 +166,11 @@ class Program:
         if 'PYTEST_XDIST_WORKER' in os.environ and os.getppid() > 1:
             command += ['--parent', str(os.getppid())]
         command += ['--test'] + ['--secure'] * self.secure + ['--strict'] * self.strict
+        self.as_version = _releases.of_broker(self.as_version, settings)
         if self.as_version is not None:
             command += ['--as-version', self.as_version]
+        if self.seed is not None:
+            command += ['--seed', self.seed]
         if self.schema_registry:
             ports = re.findall(r':(\d+)(?:,|$)', self.schema_registry_url or '') if self._has_served else []
             command += ['--schema-registry', ','.join(ports) or '0']
@@ -187,7 +204,8 @@ class Program:
         return said
 
     def _wait_until_it_serves(self, process: 'subprocess.Popen[bytes]', offset: int) -> str:
-        deadline = time.monotonic() + START_SECONDS
+        seconds = SEED_SECONDS if self.seed else START_SECONDS
+        deadline = time.monotonic() + seconds
         pause = 0.001
         while True:
             has_ended = process.poll() is not None  # before the read, so that the last lines count
@@ -198,7 +216,7 @@ class Program:
                 problems = ''.join(line for line in said.splitlines(keepends=True) if not ROUTINE.match(line))
                 raise BrokerError('%s did not start: %s' % (type(self).__name__, last_lines(problems) or 'exit code %d' % process.returncode))
             if time.monotonic() > deadline:
-                raise BrokerError('%s did not start within %d s: %s' % (type(self).__name__, START_SECONDS, last_lines(said)))
+                raise BrokerError('%s did not start within %d s: %s' % (type(self).__name__, seconds, last_lines(said)))
             time.sleep(pause)
             pause = min(pause * 1.1, 0.05)
 

@@ -1,64 +1,124 @@
 """Sends and awaits records through a broker's HTTP port, so that it needs no Kafka client."""
 import base64
+import datetime
 import time
-from typing import Any, Dict, List, NamedTuple, Optional, Union
+from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple, Union
 
 from odradek.controls import BrokerError, Duration, Ports, _milliseconds, _Refused
 
-Data = Union[None, str, bytes]
-VALUE_BYTES_MAX = 65536  # of the JSON API
+Data = Union[None, str, bytes, bytearray, memoryview]
+Headers = Union[None, Mapping[str, Data], Iterable[Tuple[str, Data]]]
+Timestamp = Union[None, int, datetime.datetime]  # a number is milliseconds since 1970
+
 UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
 
 
-class Record(NamedTuple):
-    """What `await_records` returns."""
+class Sent(NamedTuple):
+    """What `send` returns."""
 
     partition: int
     offset: int
+
+
+class _Fields(NamedTuple):
+    partition: int
+    offset: int
     key: Optional[bytes]
-    value: Optional[bytes]
+    value: Optional[bytes]  # None in a tombstone
 
 
-def _encoded(data: Data) -> Optional[str]:
-    return None if data is None else base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
+class Record(_Fields):
+    """What `await_records` returns.  It unpacks and compares as (partition, offset, key, value); the rest are attributes only, as in os.stat_result."""
+
+    headers: Sequence[Tuple[str, Optional[bytes]]] = ()
+    timestamp: Optional[int] = None  # milliseconds since 1970
+
+    def __repr__(self) -> str:
+        return 'Record(partition=%r, offset=%r, key=%r, value=%r, headers=%r, timestamp=%r)' % (*self, self.headers, self.timestamp)
+
+
+def _encoded(name: str, data: Data, what: str) -> Dict[str, Optional[str]]:
+    if data is None:
+        return {name: None}
+    if not isinstance(data, (str, bytes, bytearray, memoryview)):
+        raise TypeError('%s takes str, bytes or None, not %s: serialize it, as with json.dumps()' % (what, type(data).__name__))
+    return {name + '_base64': base64.b64encode(data.encode() if isinstance(data, str) else data).decode()}
+
+
+def _encoded_headers(headers: Headers) -> Iterator[Dict[str, Optional[str]]]:
+    for header in headers.items() if isinstance(headers, Mapping) else headers or ():
+        if not isinstance(header, (tuple, list)) or len(header) != 2 or not isinstance(header[0], str):
+            raise TypeError("headers has %r; write {'name': 'value'} or [('name', 'value')]" % (header,))
+        yield {'key': header[0], **_encoded('value', header[1], 'the header ' + header[0])}
 
 
 def _decoded(data: Optional[Dict[str, Any]]) -> Optional[bytes]:
-    if data and data.get('cut'):
-        raise BrokerError('a record has %d bytes, and await_records reads up to %d: use a consumer' % (data['size'], VALUE_BYTES_MAX))
     if data is None:
         return None
     return data['text'].encode() if 'text' in data else base64.b64decode(data['base64'])
 
 
-def send(ports: Ports, topic: str, value: Union[str, bytes], key: Data) -> None:
+def _record_of(found: Dict[str, Any]) -> Record:
+    parts = [found['key'], found['value'], *found['headers'], *(header['value'] for header in found['headers'])]
+    if len(found['headers']) < found['header_count'] or any(part and (part.get('cut') or part.get('key_cut')) for part in parts):
+        raise BrokerError('the record at offset %(offset)d of partition %(partition)d is too large for await_records: use a consumer' % found)
+    record = Record(found['partition'], found['offset'], _decoded(found['key']), _decoded(found['value']))
+    record.headers = [(header['key'], _decoded(header['value'])) for header in found['headers']]
+    record.timestamp = found['timestamp']
+    return record
+
+
+def send(ports: Ports, topic: str, value: Data, key: Data, headers: Headers, partition: Optional[int], timestamp: Timestamp) -> Sent:
+    record: Dict[str, Any] = {'topic': topic, 'headers': list(_encoded_headers(headers)), **_encoded('key', key, 'key'), **_encoded('value', value, 'value')}
+    if isinstance(timestamp, datetime.datetime):
+        timestamp = round(timestamp.timestamp() * 1000)
+    for name, number, form in ('partition', partition, 'an int'), ('timestamp', timestamp, 'a datetime, or milliseconds since 1970 as an int'):
+        if number is None:
+            continue
+        if not isinstance(number, int):
+            raise TypeError('%s takes %s, not %r' % (name, form, number))
+        record[name] = number
     node = ports.nodes()[0]
-    record = {'topic': topic, 'key_base64': _encoded(key), 'value_base64': _encoded(value)}
     try:
-        ports.call(node, 'POST', 'produce', record)
+        sent = ports.call(node, 'POST', 'produce', record)
     except _Refused as refusal:
         if refusal.name != UNKNOWN_TOPIC:
             raise
-        raise BrokerError('%s Name it in `topics`.' % refusal) from None
+        # Only now, because an attached broker of 0.2.0 refuses the parameter.
+        sent = ports.call(node, 'POST', 'produce', {**record, 'create_topic': True})
+    return Sent(sent['partition'], sent['offset'])
 
 
-def await_records(ports: Ports, topic: str, count: int, timeout: Duration) -> List[Record]:
-    deadline = time.monotonic() + _milliseconds(timeout) / 1000
-    query = {'topic': topic, 'isolation': 'read_committed', 'limit': 500, 'value_bytes': VALUE_BYTES_MAX}
-    position: Dict[str, Any] = {'from': 'start'}
-    records: List[Record] = []
-    while True:
+class Reading:
+    """One call of `await_records`, in short steps, so that asyncio can cancel it."""
+
+    def __init__(self, ports: Ports, topic: str, count: int, timeout: Duration) -> None:
+        self.records: List[Record] = []
+        self._ports = ports
+        self._topic = topic
+        self._count = count
+        self._timeout_ms = _milliseconds(timeout)
+        self._deadline = time.monotonic() + self._timeout_ms / 1000
+        self._position: Dict[str, Any] = {'from': 'start'}
+
+    def step(self) -> bool:
+        """True when `records` is complete."""
+        # An attached broker of 0.2.0 ignores `whole`, and cuts at `value_bytes`.
+        query = {'topic': self._topic, 'isolation': 'read_committed', 'limit': 500, 'whole': True, 'value_bytes': 65536, **self._position}
         try:
-            step = ports.call(ports.nodes()[0], 'POST', 'records', {**query, **position})
+            step = self._ports.call(self._ports.nodes()[0], 'POST', 'records', query)
         except _Refused as refusal:
             # The application may be about to create it.
-            if refusal.name != UNKNOWN_TOPIC or time.monotonic() > deadline:
+            if refusal.name != UNKNOWN_TOPIC or time.monotonic() > self._deadline:
                 raise
             time.sleep(0.02)
-            continue
-        records += [Record(each['partition'], each['offset'], _decoded(each['key']), _decoded(each['value'])) for each in step['records']]
-        if len(records) >= count and not step['remaining']:
-            return sorted(records, key=lambda record: record[:2])
-        if time.monotonic() > deadline:
-            raise BrokerError('%s has %d of %d records after %d ms' % (topic, len(records), count, _milliseconds(timeout)))
-        position = {'after': step['after'], 'wait_ms': 100}
+            return False
+        self.records += map(_record_of, step['records'])
+        if len(self.records) >= self._count and not step['remaining']:
+            self.records.sort(key=lambda record: record[:2])
+            return True
+        if time.monotonic() > self._deadline:
+            unread = ', and up to %d that are not read yet: raise the timeout' % step['remaining'] if step['remaining'] else ''
+            raise BrokerError('%s has %d of %d records after %d ms%s' % (self._topic, len(self.records), self._count, self._timeout_ms, unread))
+        self._position = {'after': step['after'], 'wait_ms': 100}
+        return False

@@ -1,4 +1,5 @@
 """Faults, the clock, reset and the tap of a running broker or cluster, through its HTTP ports.  odradek.testing has them as attributes."""
+import asyncio
 import base64
 import datetime
 import http.client
@@ -9,6 +10,7 @@ import warnings
 from typing import Any, Callable, Dict, Iterable, List, Optional, Set, Tuple, Union
 
 HTTP_SECONDS = 30
+SEED_SECONDS = 600  # for a start or a reset that loads a seed
 ELECTION_SECONDS = 15
 
 Duration = Union[datetime.timedelta, float]  # a number is seconds
@@ -25,7 +27,25 @@ class _Refused(BrokerError):
 
 
 def _milliseconds(duration: Duration) -> int:
+    if isinstance(duration, (bool, str)):
+        raise TypeError('a duration takes seconds or a timedelta, not %r' % duration)
     return round((duration.total_seconds() if isinstance(duration, datetime.timedelta) else duration) * 1000)
+
+
+def _wait(step: Callable[[], bool], name: str) -> None:
+    """Repeats `step` until it returns True, for the method `name`."""
+    try:
+        while not step():
+            pass
+    except BrokerError as error:
+        if asyncio._get_running_loop():
+            error.args = ('%s. %s() has blocked the event loop meanwhile: await %s_async() instead' % (str(error).rstrip('.'), name, name),)
+        raise
+
+
+async def _wait_async(step: Callable[[], bool]) -> None:
+    while not await asyncio.get_running_loop().run_in_executor(None, step):
+        pass
 
 
 class Ports:
@@ -44,7 +64,7 @@ class Ports:
         if not nodes:
             raise BrokerError('no broker with an HTTP port runs: start() it, and leave odradek.http.listener as it is')
         if only is not None and only not in nodes:
-            raise BrokerError('node %d does not run; these do: %s' % (only, nodes))
+            raise BrokerError('node %r does not run; these do: %s' % (only, nodes))
         return nodes if only is None else [only]
 
     def warn_of_down_nodes(self, consequence: str, among: Optional[Iterable[int]] = None) -> None:
@@ -58,9 +78,9 @@ class Ports:
         login = self._login()
         if login:
             headers['Authorization'] = 'Basic ' + base64.b64encode(':'.join(login).encode()).decode()
-        text = None if body is None else json.dumps({name: value for name, value in body.items() if value is not None}).encode()
+        text = None if body is None else json.dumps(body).encode()
         # Not urllib, which would ask the proxy of the environment.
-        connection = http.client.HTTPConnection(self._running()[node], timeout=HTTP_SECONDS)
+        connection = http.client.HTTPConnection(self._running()[node], timeout=SEED_SECONDS if path == 'reset' else HTTP_SECONDS)
         try:
             connection.request(method, '/api/v1/' + path, text, headers)
             response = connection.getresponse()
@@ -71,6 +91,8 @@ class Ports:
             connection.close()
         if status == 200:
             return json.loads(content)
+        if status == 413 and not content.startswith(b'{'):
+            raise BrokerError('the request has %d bytes, which is more than the HTTP port takes: use a Kafka client' % len(text or b''))
         refusal = json.loads(content) if content.startswith(b'{') else {'error': '', 'message': content.decode(errors='replace')}
         raise _Refused(refusal['error'], refusal['message'])
 
@@ -137,13 +159,26 @@ class Fault:
                               'a reset or faults.clear()' % (count, sorted(self._unknown)))
         return count
 
-    def wait(self, times: int = 1, timeout: Duration = 10) -> None:
-        """Returns when it has struck so often."""
+    def _step_towards(self, times: int, timeout: Duration) -> Callable[[], bool]:
         deadline = time.monotonic() + _milliseconds(timeout) / 1000
-        while self._known_count() < times:
+
+        def step() -> bool:
+            if self._known_count() >= times:
+                return True
             if time.monotonic() > deadline:
                 raise BrokerError('the fault has struck %d times, not %d' % (self.struck, times))
             time.sleep(0.01)
+            return False
+
+        return step
+
+    def wait(self, times: int = 1, timeout: Duration = 10) -> None:
+        """Returns when it has struck so often."""
+        _wait(self._step_towards(times, timeout), 'wait')
+
+    async def wait_async(self, times: int = 1, timeout: Duration = 10) -> None:
+        """As `wait`, while other tasks of asyncio run."""
+        await _wait_async(self._step_towards(times, timeout))
 
     def clear(self) -> Optional[int]:
         """Returns how often it has struck; None if that is not known."""

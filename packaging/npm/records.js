@@ -1,0 +1,71 @@
+// Sends and awaits records through a broker's HTTP port, so that it needs no Kafka client.
+'use strict'
+const { types } = require('util')
+const { countOf, entriesOf, isAbsent, millisecondsOf, optionsOf, refuse, taking } = require('./arguments')
+
+// Taken now, because a test may replace the timers with fakes.
+const { setTimeout } = require('timers')
+const now = Date.now
+
+function encoded (name, data, what = name) {
+  if (data === null) return { [name]: null }
+  if (typeof data !== 'string' && !types.isUint8Array(data)) refuse(what, 'a string, a Buffer or null', data)
+  return { [`${name}_base64`]: Buffer.from(data).toString('base64') }
+}
+
+// As in kafkajs, an array of values repeats the header.
+const encodedHeaders = headers => (Array.isArray(headers) ? headers : entriesOf('headers', headers)).flatMap(header => {
+  if (!Array.isArray(header) || header.length !== 2 || typeof header[0] !== 'string') refuse('headers', "{ name: 'value' } or [['name', 'value']]", headers)
+  const [key, values] = header
+  return [values].flat().map(value => ({ key, ...encoded('value', value, `the header ${key}`) }))
+})
+
+const decoded = data => data && ('text' in data ? Buffer.from(data.text) : Buffer.from(data.base64, 'base64'))
+
+function recordOf ({ partition, offset, timestamp, key, value, headers, header_count: headerCount }) {
+  if (headers.length < headerCount || [key, value, ...headers, ...headers.map(header => header.value)].some(part => part?.cut || part?.key_cut)) {
+    throw new Error(`the record at offset ${offset} of partition ${partition} is too large for awaitRecords: use a consumer`)
+  }
+  return { partition, offset, timestamp, key: decoded(key), value: decoded(value), headers: headers.map(header => [header.key, decoded(header.value)]) }
+}
+
+// `post` takes a path of the JSON API and a body.
+function recordsOf (post) {
+  let lastSend = Promise.resolve()
+
+  async function send (topic, value, options = {}) {
+    const { key = null, headers, partition, timestamp } = optionsOf('send', options, ['key', 'headers', 'partition', 'timestamp'])
+    const record = { topic, create_topic: true, headers: encodedHeaders(headers ?? []), ...encoded('key', key), ...encoded('value', value) }
+    if (!isAbsent(partition)) record.partition = countOf('partition', partition)
+    if (!isAbsent(timestamp)) record.timestamp = countOf('timestamp', types.isDate(timestamp) ? timestamp.getTime() : timestamp)
+    // One at a time: records keep the order of the calls, and Promise.all() stays below odradek.http.max.connections.
+    const sent = lastSend.then(() => post('produce', record))
+    lastSend = sent.catch(() => {}) // the caller gets the error
+    return sent
+  }
+
+  async function awaitRecords (topic, count = 1, timeout = 10000) {
+    countOf('the count of awaitRecords', count)
+    const deadline = now() + millisecondsOf(timeout)
+    const records = []
+    for (let position = { from: 'start' }; ;) {
+      const step = await post('records', { topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(error => {
+        // The application may be about to create it.
+        if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION' || now() > deadline) throw error
+        return new Promise(resolve => setTimeout(resolve, 20))
+      })
+      if (!step) continue
+      records.push(...step.records.map(recordOf))
+      if (records.length >= count && step.remaining === 0) return records.sort((one, other) => one.partition - other.partition || one.offset - other.offset)
+      if (now() > deadline) {
+        const unread = step.remaining > 0 ? `, and up to ${step.remaining} that are not read yet: raise the timeout` : ''
+        throw new Error(`${topic} has ${records.length} of ${count} records after ${millisecondsOf(timeout)} ms${unread}`)
+      }
+      position = { after: step.after, wait_ms: 100 }
+    }
+  }
+
+  return { send: taking(3, 'send', send), awaitRecords: taking(3, 'awaitRecords', awaitRecords) }
+}
+
+module.exports = { recordsOf }

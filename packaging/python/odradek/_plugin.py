@@ -1,0 +1,220 @@
+"""The options, fixtures and hooks for pytest, which finds them in odradek.testing."""
+import os
+import warnings
+from typing import Any, Dict, Generator, Iterator, List, Optional, Tuple
+
+import pytest
+
+from odradek import _releases
+from odradek._arguments import Folder
+from odradek._brokers import Broker, attach
+from odradek._fresh import ISOLATIONS, FreshBroker
+from odradek._program import Login, Program, last_lines
+from odradek._scratch import Scratch
+from odradek.controls import BrokerError
+
+__all__ = ['pytest_addoption', 'pytest_configure', 'pytest_generate_tests', 'pytest_itemcollected', 'pytest_runtest_setup', 'pytest_runtest_protocol',
+           'pytest_runtest_makereport', 'pytest_terminal_summary', 'odradek_settings', 'odradek_schema_registry', 'odradek_seed', 'odradek_release',
+           'odradek_broker', 'odradek_secure_broker', 'odradek_fresh_broker', '_odradek_matrix', '_odradek_arguments', '_odradek_fresh']
+
+MATRIX = '_odradek_matrix'
+
+
+def pytest_addoption(parser: Any) -> None:
+    group = parser.getgroup('odradek', 'Kafka brokers for tests')
+    group.addoption('--odradek-as-version', metavar='RELEASES', action='append',
+                    help='Run each test that uses a broker once for each of these releases of Apache Kafka, such as 2.8,3.9,4.4')
+    group.addoption('--odradek-attach', action='store_true',
+                    help='The fixtures use the running broker at $ODRADEK_BOOTSTRAP and $ODRADEK_HTTP. odradek_fresh_broker deletes its data')
+    parser.addini('odradek_as_version', 'The default of --odradek-as-version', type='args')
+    parser.addini('odradek_seed', 'A folder with the data that the brokers of the fixtures start with, relative to the rootdir')
+    parser.addini('odradek_isolate_consumers', 'After which tests odradek_fresh_broker moves to another port if consumers are still open: '
+                  'failed (the default), all or none', default='failed')
+
+
+def pytest_configure(config: Any) -> None:
+    config.addinivalue_line('markers', 'odradek_seed(folder): odradek_fresh_broker starts with the data of this folder, relative to the rootdir')
+    if config.getini('odradek_isolate_consumers') not in ISOLATIONS:
+        raise pytest.UsageError('odradek_isolate_consumers is %r; it takes %s' % (config.getini('odradek_isolate_consumers'), ', '.join(ISOLATIONS)))
+    given = config.getoption('odradek_as_version')
+    try:
+        releases = _releases.choose(given and ','.join(given), ','.join(config.getini('odradek_as_version')))
+    except ValueError as error:
+        raise pytest.UsageError(str(error)) from None
+    outer, _releases.matrix = _releases.matrix, releases
+    config.add_cleanup(lambda: setattr(_releases, 'matrix', outer))
+
+
+def _has_own_matrix() -> bool:
+    """Inside `odradek run` the tests keep their ids, and that command prints the table."""
+    return bool(_releases.matrix) and not os.environ.get(_releases.VARIABLE)
+
+
+def pytest_generate_tests(metafunc: Any) -> None:
+    if _has_own_matrix() and MATRIX in metafunc.fixturenames:
+        metafunc.parametrize(MATRIX, _releases.matrix, ids='kafka-{}'.format, indirect=True, scope='session')
+
+
+def pytest_itemcollected(item: Any) -> None:
+    if hasattr(item, 'callspec') and MATRIX in item.callspec.params:
+        item.user_properties.append((_releases.PROPERTY, item.callspec.params[MATRIX]))
+
+
+def pytest_terminal_summary(terminalreporter: Any, config: Any) -> None:
+    if _has_own_matrix() and not config.getoption('collectonly'):
+        terminalreporter.section('releases of Apache Kafka')
+        for line in _releases.table(terminalreporter.stats):
+            terminalreporter.line(line)
+
+
+def pytest_runtest_setup(item: Any) -> None:
+    fixtures = set(getattr(item, 'fixturenames', ()))
+    if item.get_closest_marker('odradek_seed') and 'odradek_fresh_broker' not in fixtures and fixtures & {'odradek_broker', 'odradek_secure_broker'}:
+        raise BrokerError('the marker odradek_seed needs odradek_fresh_broker. For a broker of the session, set odradek_seed in the configuration of pytest')
+
+
+@pytest.fixture(scope='session')
+def odradek_settings() -> Dict[str, object]:
+    """Broker properties for the other fixtures."""
+    return {}
+
+
+@pytest.fixture(scope='session')
+def odradek_schema_registry() -> bool:
+    """Whether the brokers of the other fixtures have one."""
+    return False
+
+
+@pytest.fixture(scope='session')
+def odradek_seed(pytestconfig: Any) -> Optional[Folder]:
+    """The folder with the data that the brokers of the other fixtures start with."""
+    return pytestconfig.getini('odradek_seed') or None
+
+
+@pytest.fixture(scope='session')
+def _odradek_matrix(request: Any) -> Optional[str]:
+    return request.param if hasattr(request, 'param') else _releases.default()
+
+
+@pytest.fixture(scope='session')
+def odradek_release(_odradek_matrix: Optional[str]) -> Optional[str]:
+    """The release of Apache Kafka that the brokers of the other fixtures act as, such as '2.8'; None if none was chosen."""
+    return _odradek_matrix
+
+
+def _below_root(config: Any, seed: Optional[Folder]) -> Optional[Folder]:
+    return os.path.join(config.rootdir, seed) if seed else seed
+
+
+@pytest.fixture(scope='session')
+def _odradek_arguments(pytestconfig: Any, odradek_settings: Dict[str, object], odradek_schema_registry: bool, odradek_seed: Optional[Folder],
+                       odradek_release: Optional[str], _odradek_matrix: Optional[str]) -> Dict[str, Any]:
+    if _odradek_matrix and odradek_release != _odradek_matrix:
+        raise BrokerError('this run tests the release %s, but your own fixture odradek_release returns %s: remove it' % (_odradek_matrix, odradek_release))
+    return {'settings': odradek_settings, 'schema_registry': odradek_schema_registry, 'seed': _below_root(pytestconfig, odradek_seed),
+            'as_version': odradek_release}
+
+
+def _attached(arguments: Dict[str, Any]) -> Program:
+    """To the broker that the variables of `odradek run` name."""
+    bootstrap, urls = os.environ.get('ODRADEK_BOOTSTRAP'), os.environ.get('ODRADEK_HTTP_URLS') or os.environ.get('ODRADEK_HTTP')
+    if not bootstrap or not urls:
+        raise BrokerError('--odradek-attach needs variables such as ODRADEK_BOOTSTRAP=localhost:9092 and ODRADEK_HTTP=http://localhost:9644')
+    if arguments['as_version'] not in (None, os.environ.get(_releases.VARIABLE)):
+        raise BrokerError('--odradek-attach cannot make a running broker act as %s: choose the release where the broker starts' % arguments['as_version'])
+    for name, variable in ('secure', 'ODRADEK_CA'), ('schema_registry', 'ODRADEK_SCHEMA_REGISTRY'):
+        if arguments.get(name) and not os.environ.get(variable):
+            raise BrokerError('--odradek-attach needs a broker with --%s for this test, and %s is not set' % (name.replace('_', '-'), variable))
+    for name in 'settings', 'seed':
+        if arguments[name]:
+            warnings.warn('--odradek-attach does not apply odradek_%s: start the broker with the same' % name, RuntimeWarning, stacklevel=1)
+    broker = attach(bootstrap, *urls.split(','))
+    broker.as_version = arguments['as_version']
+    broker.schema_registry_url = os.environ.get('ODRADEK_SCHEMA_REGISTRY')
+    if os.environ.get('ODRADEK_CA'):
+        broker.login = Login(os.environ['ODRADEK_USER'], os.environ['ODRADEK_PASSWORD'], os.environ['ODRADEK_CA'])
+    return broker
+
+
+def _broker_for(request: Any, fixture: str, arguments: Dict[str, Any]) -> Program:
+    """It has not started yet, and ends with the fixture of `request`."""
+    broker = _attached(arguments) if request.config.getoption('odradek_attach') else Broker(**arguments)
+    broker._fixture = fixture
+    request.addfinalizer(broker.close)
+    return broker
+
+
+def _started(request: Any, arguments: Dict[str, Any]) -> Program:
+    broker = _broker_for(request, request.fixturename, arguments)
+    broker._revive()
+    return broker
+
+
+@pytest.fixture(scope='session')
+def odradek_broker(request: Any, _odradek_arguments: Dict[str, Any]) -> Program:
+    """A broker for the session."""
+    return _started(request, _odradek_arguments)
+
+
+@pytest.fixture(scope='session')
+def odradek_secure_broker(request: Any, _odradek_arguments: Dict[str, Any]) -> Program:
+    """A broker for the session, with TLS and a login."""
+    return _started(request, {**_odradek_arguments, 'secure': True})
+
+
+@pytest.fixture(scope='session')
+def _odradek_fresh(request: Any, _odradek_arguments: Dict[str, Any]) -> FreshBroker:
+    if request.config.getoption('odradek_attach') and int(os.environ.get('PYTEST_XDIST_WORKER_COUNT', '1')) > 1:
+        raise BrokerError('with --odradek-attach, the workers of pytest-xdist would reset the broker under each other: leave -n out')
+    return FreshBroker(_broker_for(request, 'odradek_fresh_broker', _odradek_arguments), request.config.getini('odradek_isolate_consumers'))
+
+
+@pytest.fixture
+def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, _odradek_arguments: Dict[str, Any]) -> Iterator[Program]:
+    """A broker that is as at its start.  Tests share it, and it is reset before each.  A test with the marker odradek_seed gets its own."""
+    marker = request.node.get_closest_marker('odradek_seed')
+    if marker is None:
+        request.node._odradek_fresh = _odradek_fresh
+        yield _odradek_fresh.begin_test()
+        _odradek_fresh.end_test(request.node.nodeid)
+        return
+    if len(marker.args) != 1 or marker.kwargs:
+        raise TypeError("the marker takes one folder, or None: @pytest.mark.odradek_seed('tests/seed')")
+    if request.config.getoption('odradek_attach'):
+        raise BrokerError('--odradek-attach cannot give a running broker the seed of a marker: leave these tests out with -m "not odradek_seed"')
+    yield _started(request, {**_odradek_arguments, 'seed': _below_root(request.config, marker.args[0])})
+
+
+def _log_sections(fixtures: List[str]) -> Iterator[Tuple[str, str]]:
+    """For the report of a failed test."""
+    for program, offset in (Program._of_this_test or {}).items():
+        during = program._read_log(offset)
+        if program._fixture and program._fixture not in fixtures and not during:
+            continue  # of other tests
+        if program._fixture and offset and program._home is None:
+            continue  # of the previous release
+        text = program.log()
+        if len(text) > len(during):
+            text = '%s--- this test begins here ---\n%s' % (text[:len(text) - len(during)], during)
+        yield 'Captured log of Odradek on %s' % (program.bootstrap_servers or 'no port'), last_lines(text)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol() -> Iterator[None]:
+    running = list(Scratch._current.running) if Scratch._current else []
+    outer, Program._of_this_test = Program._of_this_test, {program: program._log_size() for program in running}
+    yield
+    Program._of_this_test = outer
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    fresh = getattr(item, '_odradek_fresh', None)
+    # A skip or an expected failure also leaves a test before it closes its consumers.
+    if fresh and (call.excinfo or report.failed):
+        fresh.has_failed = True
+    if report.failed:
+        report.sections.extend(_log_sections(getattr(item, 'fixturenames', [])))
+        if fresh and fresh.note:
+            report.sections.append(('Open consumers of an earlier test', fresh.note))
