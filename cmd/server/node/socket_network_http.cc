@@ -21,6 +21,8 @@ namespace {
 
 // A record of the default max.message.bytes, in base64.
 constexpr size_t kConsoleBodyBytesMax = size_t{2} << 20;
+// Tests raise max.message.bytes, and the packages send their records through this port.
+constexpr size_t kTestBodyBytesMax = size_t{64} << 20;
 // A schema that is too large for a record gets the registry's own error, up to twice that size.
 constexpr size_t kRegistryBodyBytesMax = size_t{2} << 20;
 constexpr ConsoleHost::Threads kRegistryReaders{"registry", 4, DiskPool::Priority::kNormal};
@@ -102,7 +104,10 @@ wire::Status SocketNetwork::open_console_port(console::Routes& routes) {
   options->limits.connections_max =
       static_cast<size_t>(config_.get_int("odradek.http.max.connections"));
   const bool has_console = config_.get_bool("odradek.http.console");
-  if (has_console) options->limits.body_bytes_max = kConsoleBodyBytesMax;
+  if (has_console) {
+    options->limits.body_bytes_max =
+        config_.get_bool("odradek.test.control") ? kTestBodyBytesMax : kConsoleBodyBytesMax;
+  }
   const auto known = names_of(*options);
   routes.open(std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_));
   http_ = std::make_unique<HttpServer>(
