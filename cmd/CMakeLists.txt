@@ -3,7 +3,7 @@ include("${PROJECT_SOURCE_DIR}/cmake/WebFiles.cmake")
 # Everything but the entry points is a library, so that tests link it.
 add_library(cmd STATIC)
 target_link_libraries(cmd PUBLIC cluster
-  PRIVATE deps_beast deps_protobuf deps_uv deps_re2 deps_pcre2 deps_yaml OpenSSL::SSL CLI11::CLI11 nlohmann_json::nlohmann_json)
+  PRIVATE deps_beast deps_protobuf deps_uv deps_re2 deps_pcre2 deps_yaml deps_zlib OpenSSL::SSL CLI11::CLI11 nlohmann_json::nlohmann_json)
 
 # Ninja starts the batches in this order.  The long ones come first, so that no core waits at the end.
 add_batch(cmd node api/records api/groups api/discovery api/transactions api/access)
@@ -11,7 +11,7 @@ add_batch(cmd small api/cluster api/configs api/hints api/intercept api/quorum a
 add_batch(cmd node api)
 add_batch(cmd small server/node server/listeners)
 add_batch(cmd node server)
-add_batch(cmd commands cli/admin cli/broker cli/control cli/records cli/perf)
+add_batch(cmd commands cli/admin cli/broker cli/control cli/data cli/records cli/perf)
 add_batch(cmd commands shims/kafka shims/kcat)
 add_batch(cmd commands shims cli/compose)
 add_batch(cmd commands cli)
@@ -19,6 +19,8 @@ add_batch(cmd commands schema/protobuf)
 add_batch(cmd small_catching schema)
 add_batch(cmd small registry)
 add_batch(cmd small client)
+add_batch(cmd node dataset/files)
+add_batch(cmd small dataset)
 add_batch(cmd small_catching console metrics)
 add_batch(cmd small_catching http)
 add_batch(cmd small security)

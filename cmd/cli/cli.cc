@@ -57,6 +57,8 @@ constexpr std::array kCommands = {
     Command{"topic", add_topic},
     Command{"produce", add_produce},
     Command{"consume", add_consume},
+    Command{"export", add_export},
+    Command{"import", add_import},
     Command{"schema", add_schema},
     Command{"group", add_group},
     Command{"cluster", add_cluster},

@@ -1,8 +1,10 @@
-// `odradek produce`: each line of a file or of standard input is a record.
+// `odradek produce`: the lines or the values of a file or of standard input become records.
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <memory>
+#include <tuple>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 #include <fcntl.h>
@@ -10,13 +12,14 @@
 #include <unistd.h>
 
 #include "cmd/cli/cli.h"
+#include "cmd/cli/data/transfer.h"
 #include "cmd/cli/records/format.h"
-#include "cmd/cli/records/json_records.h"
-#include "cmd/cli/records/line_source.h"
+#include "cmd/cli/records/produce_input.h"
 #include "cmd/cli/records/record_properties.h"
 #include "cmd/cli/records/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
+#include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/records/producer.h"
 #include "cmd/registry/reading/record_codec.h"
 
@@ -35,6 +38,10 @@ struct ProduceOptions {
   std::string delimiter;
   int32_t partition = -1;
   bool json = false;
+  bool keeps_partitions = false;
+  bool keeps_timestamps = false;
+  std::string format;
+  std::string key_field;
   bool encode = false;
   std::string key_subject;
   std::string value_subject;
@@ -62,11 +69,11 @@ wire::Result<client::ProducerOptions> producer_options(const ProduceOptions& opt
   return producer;
 }
 
-// Makes records of lines.
-class LineRecords {
+// Gives the records of the input what the options say: keys, headers, a partition and an encoding.
+class RecordEdits {
  public:
-  static wire::Result<LineRecords> create(const ProduceOptions& options) {
-    LineRecords records(options);
+  static wire::Result<RecordEdits> create(const ProduceOptions& options) {
+    RecordEdits records(options);
     for (const std::string& header : options.headers) {
       const size_t equals = header.find('=');
       if (equals == std::string::npos)
@@ -79,30 +86,18 @@ class LineRecords {
     return records;
   }
 
-  // Nothing if the line ends no record.
-  wire::Result<std::optional<client::OutgoingRecord>> add_line(std::string_view line) {
-    ++line_number_;
-    if (line_number_ == 1 && options_.delimiter.empty() && line.starts_with(wire::kUtf8Mark)) {
-      line.remove_prefix(wire::kUtf8Mark.size());
-    }
-    auto read = options_.json ? json_.add_line(line) : std::optional(split_line(line));
-    if (!read.ok())
-      return client::wrong("line " + std::to_string(line_number_) + ": " + read.error().detail);
-    if (!*read) return read;
-    client::OutgoingRecord& record = **read;
+  wire::Status apply(client::OutgoingRecord& record, const ProduceInput& input) {
+    if (!key_separator_.empty()) split_key(record, input);
     if (!record.key && !options_.key.empty()) record.key = options_.key;
-    record.partition = options_.partition;
+    if (!options_.keeps_partitions) record.partition = options_.partition;
     record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
-    if (auto encoded = encode(key_encoder_, "key", record.key); !encoded.ok())
-      return encoded.error();
-    if (auto encoded = encode(value_encoder_, "value", record.value); !encoded.ok())
-      return encoded.error();
-    return read;
+    if (auto encoded = encode(key_encoder_, "key", record.key, input); !encoded.ok())
+      return encoded;
+    return encode(value_encoder_, "value", record.value, input);
   }
-  wire::Status finish() const { return json_.finish(); }
 
  private:
-  explicit LineRecords(const ProduceOptions& options) : options_(options) {}
+  explicit RecordEdits(const ProduceOptions& options) : options_(options) {}
 
   wire::Status find_schemas() {
     std::string value_subject = options_.value_subject;
@@ -127,90 +122,164 @@ class LineRecords {
     return find(value_subject, options_.message, value_encoder_);
   }
 
-  wire::Status encode(const std::optional<registry::RecordEncoder>& encoder, const char* part,
-                      std::optional<std::string>& bytes) const {
+  static wire::Status encode(const std::optional<registry::RecordEncoder>& encoder,
+                             const char* part, std::optional<std::string>& bytes,
+                             const ProduceInput& input) {
     if (!encoder || !bytes) return {};
     auto encoded = encoder->encode(*bytes);
     if (!encoded.ok())
       return client::wrong(
-          fmt::format("line {}, the {}: {}", line_number_, part, encoded.error().detail));
+          fmt::format("{}, the {}: {}", input.place(), part, encoded.error().detail));
     bytes = *std::move(encoded);
     return {};
   }
 
-  client::OutgoingRecord split_line(std::string_view line) const {
-    client::OutgoingRecord record;
-    const size_t cut = key_separator_.empty() ? std::string::npos : line.find(key_separator_);
-    if (cut != std::string::npos) {
+  void split_key(client::OutgoingRecord& record, const ProduceInput& input) {
+    std::string& line = *record.value;
+    if (const size_t cut = line.find(key_separator_); cut != std::string::npos) {
       record.key = line.substr(0, cut);
-      line.remove_prefix(cut + key_separator_.size());
+      line.erase(0, cut + key_separator_.size());
+    } else if (options_.key.empty() && !std::exchange(has_missed_separator_, true)) {
+      warn_once(fmt::format("{} lacks the key separator `{}`: such lines get no key", input.place(),
+                            options_.key_separator));
     }
-    record.value = line;
-    return record;
   }
 
   const ProduceOptions& options_;
   std::string key_separator_;
   decltype(client::OutgoingRecord::headers) headers_;
-  JsonRecords json_;
   std::optional<registry::RecordEncoder> key_encoder_;
   std::optional<registry::RecordEncoder> value_encoder_;
-  int64_t line_number_ = 0;
+  bool has_missed_separator_ = false;
 };
 
-wire::Status send_lines(LineSource& lines, LineRecords& records, client::Producer& producer) {
-  std::string line;
-  wire::Status input;
-  while (input.ok()) {
-    // Somebody types, or a program writes now and then: what is there goes out.
-    if (lines.would_wait()) {
-      if (auto flushed = producer.flush(); !flushed.ok()) return flushed;
-    }
-    if (!lines.next(line)) {
-      input = lines.end();
-      if (input.ok() && !lines.is_cut()) input = records.finish();
-      break;
-    }
-    const auto record = records.add_line(line);
-    if (!record.ok()) {
-      input = record.error();
-    } else if (*record) {
-      if (auto added = producer.add(**record); !added.ok()) return added;
-    }
+// Nothing: the bytes of each line.
+wire::Result<std::optional<dataset::RecordFile::Options>> input_format(
+    const ProduceOptions& options) {
+  using dataset::FileFormat;
+  std::optional<dataset::RecordFile::Options> chosen;
+  if (options.json) {
+    chosen = {
+        FileFormat::kRecords, "", {options.keeps_partitions, options.keeps_timestamps, warn_once}};
+  } else if (options.format == "text") {
+    chosen = {.format = FileFormat::kText};
+  } else if (const auto name = dataset::parse_file_name("." + options.format)) {
+    if (!options.key_separator.empty())
+      return client::wrong("-K is for lines. With this format, --key-field names the key");
+    chosen = {name->format, options.key_field};
+    return chosen;
   }
-  // The records before a wrong line are written, so that the user can go on from that line.
-  auto flushed = producer.flush();
-  return flushed.ok() ? input : flushed;
+  if (options.key_field.empty()) return chosen;
+  return client::wrong("--key-field needs --format json, jsonl or csv");
 }
+
+wire::Result<ProduceInput::Options> input_options(const ProduceOptions& options) {
+  ProduceInput::Options input;
+  auto format = input_format(options);
+  if (!format.ok()) return format.error();
+  input.format = *std::move(format);
+  input.doubts_lines = options.format.empty();
+  const auto delimiter = unescape(options.delimiter);
+  if (!delimiter || delimiter->empty() != options.delimiter.empty())
+    return client::wrong(R"(-D takes text, with \n, \t or \xNN in it)");
+  input.delimiter = *delimiter;
+  if (options.file != "-") input.path = options.file;
+  input.fd = input.path.empty() ? STDIN_FILENO : ::open(input.path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (input.fd >= 0) return input;
+  return wire::Error{wire::ErrorCode::kUnknownServerError,
+                     "cannot read " + input.path + ": " + std::strerror(errno)};
+}
+
+// Sends the records of the input.
+class RecordSender {
+ public:
+  RecordSender(const ProduceOptions& options, RecordEdits& edits, client::Producer& producer)
+      : options_(options), edits_(edits), producer_(producer) {}
+
+  wire::Status flush() {
+    if (sent_.ok()) sent_ = producer_.flush();
+    return sent_;
+  }
+
+  wire::Status send(ProduceInput& input) {
+    // A pipe may have no end, and somebody may type.
+    const bool shows_progress = !options_.file.empty() && options_.file != "-";
+    dataset::Progress progress = terminal_progress();
+    progress.begin("writing " + options_.topic);
+    wire::Status read;
+    while (read.ok() && sent_.ok()) {
+      const auto record = input.next();
+      if (record.ok() && *record == nullptr) break;
+      read = record.ok() ? add(**record, input) : record.error();
+      // The input ends by itself at an interrupt, behind the records that it has read.
+      if (shows_progress) std::ignore = progress.count_record();
+    }
+    // The records before a wrong line are written, so that the user can go on from that line.
+    return flush().ok() ? read : sent_;
+  }
+
+ private:
+  wire::Status add(client::OutgoingRecord& record, const ProduceInput& input) {
+    const wire::PartitionIndex named = record.partition;
+    if (auto edited = edits_.apply(record, input); !edited.ok()) return edited;
+    // Java and librdkafka hash keys differently.
+    if (named > 0 && record.partition < 0 && record.key && !std::exchange(has_moved_keys_, true)) {
+      warn_once(
+          "the \"partition\" of each record is not kept, so keys may go to other partitions "
+          "than their producer's. --keep-partitions keeps it");
+    }
+    sent_ = producer_.add(record);
+    return {};
+  }
+
+  const ProduceOptions& options_;
+  RecordEdits& edits_;
+  client::Producer& producer_;
+  wire::Status sent_;  // after a failure nothing more is sent
+  bool has_moved_keys_ = false;
+};
 
 int produce(client::Client& client, const ProduceOptions& options,
             const client::ClientProperties& properties) {
   auto settings = producer_options(options, properties);
   if (!settings.ok()) return fail(settings.error());
-  auto records = LineRecords::create(options);
-  if (!records.ok()) return fail(records.error());
-  const auto delimiter = unescape(options.delimiter);
-  if (!delimiter || delimiter->empty() != options.delimiter.empty()) {
-    return fail(client::wrong("-D takes text, with \\n, \\t or \\xNN in it"));
-  }
-  int input = STDIN_FILENO;
-  if (!options.file.empty() && options.file != "-") {
-    input = ::open(options.file.c_str(), O_RDONLY | O_CLOEXEC);
-    if (input < 0) return fail("cannot read " + options.file + ": " + std::strerror(errno));
-  }
+  auto edits = RecordEdits::create(options);
+  if (!edits.ok()) return fail(edits.error());
+  auto source = input_options(options);
+  if (!source.ok()) return fail(source.error());
   auto producer = client::Producer::open(client, std::move(*settings));
   if (!producer.ok()) return fail(producer.error());
   watch_for_interrupt();
-  LineSource lines(input, *delimiter);  // kAnyLineEnd if it was not given
-  const auto sent = send_lines(lines, *records, **producer);
-  if (input != STDIN_FILENO) ::close(input);
-  const int exit_code = !sent.ok()       ? fail(sent.error())
-                        : lines.is_cut() ? unfinished_exit_code()
-                                         : 0;
+  RecordSender sender(options, *edits, **producer);
+  source->before_waiting = [&sender] { return sender.flush(); };
+  const auto input = ProduceInput::open(*source);
+  const auto sent = sender.send(*input);
+  if (source->fd != STDIN_FILENO) ::close(source->fd);
+  const int exit_code = !sent.ok()        ? fail(sent.error())
+                        : input->is_cut() ? unfinished_exit_code()
+                                          : 0;
   if (const size_t count = (*producer)->written(); sent.ok() || count > 0) {
     std::fprintf(stderr, "%zu record%s produced\n", count, count == 1 ? "" : "s");
   }
   return exit_code;
+}
+
+void add_input_format_options(CLI::App& command, ProduceOptions& options) {
+  command
+      .add_option("--format", options.format,
+                  "What a value is. lines: the bytes of a line (default); json: an element of an "
+                  "array, or an object; jsonl: a line of JSON; csv: a row, as an object; text: a "
+                  "line that is not empty. All but lines may be gzip")
+      ->check(CLI::IsMember({"lines", "json", "jsonl", "csv", "text"}))
+      ->excludes("--json");
+  command.add_option("--key-field", options.key_field, "The field or column that is the key");
+  command
+      .add_flag("--keep-partitions", options.keeps_partitions, "Use each record's \"partition\"")
+      ->needs("--json")
+      ->excludes("--partition");
+  command
+      .add_flag("--keep-timestamps", options.keeps_timestamps, "Use each record's \"timestamp\"")
+      ->needs("--json");
 }
 
 void add_encoding_options(CLI::App& command, ProduceOptions& options) {
@@ -226,12 +295,13 @@ void add_encoding_options(CLI::App& command, ProduceOptions& options) {
 }  // namespace
 
 void add_produce(CLI::App& app, int& exit_code) {
-  auto* command =
-      app.add_subcommand("produce", "Write each line of a file or the input as a record");
+  auto* command = app.add_subcommand(
+      "produce", "Write the lines, JSON values or CSV rows of a file as records");
   command->footer(R"(
 With --json, a line is {"key": ..., "value": ..., "headers": [{"key": ..., "value": ...}]}. Only
-"value" is needed; null makes a tombstone. The "partition" and "timestamp" of a line are not copied.
-Without read_committed, a copy has the records of aborted transactions too.
+"value" is needed; null makes a tombstone. The "partition" and "timestamp" of a line are not copied
+unless an option says so. Without read_committed, a copy has the records of aborted transactions
+too. `odradek export` and `odradek import` make faithful copies.
 
 While a leader moves or restarts, records are sent again for delivery.timeout.ms (two minutes). With
 --acks all they are written once even so.
@@ -240,6 +310,7 @@ Examples:
   echo hello | odradek produce greetings
   printf 'anna:1\nbert:2\n' | odradek produce scores -K :
   odradek produce tweets tweets.jsonl --codec zstd -H source=file
+  odradek produce orders orders.json --format json --key-field id
   odradek consume tweets -o start -e --isolation-level read_committed -f json | )"
                   "odradek produce copies --json\n");
   auto options = std::make_shared<ProduceOptions>();
@@ -264,6 +335,7 @@ Examples:
   command->add_option("-z,--codec", options->codec, "none, gzip, snappy, lz4 or zstd")
       ->default_str("none");
   command->add_option("--acks", options->acks, "all, 1 or 0")->default_str("all");
+  add_input_format_options(*command, *options);
   add_encoding_options(*command, *options);
   command->callback([options, &exit_code] {
     exit_code =

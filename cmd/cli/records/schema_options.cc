@@ -22,6 +22,11 @@ wire::Result<registry::RegistryClient> connect_registry(const std::string& url) 
   auto environment = os::process_environment();
   registry::RegistryClient::Address address{url, environment["ODRADEK_CA"]};
   if (address.url.empty()) address.url = environment["ODRADEK_SCHEMA_REGISTRY"];
+  // Inside `odradek run`, the usual port would be that of the developer's own registry.
+  if (address.url.empty() && !environment["ODRADEK_RUN_PORT"].empty()) {
+    return schema::invalid(
+        "this broker has no schema registry: give `odradek run` the option --schema-registry");
+  }
   if (address.url.empty()) address.url = "http://localhost:8081";
   return registry::RegistryClient::at(address);
 }

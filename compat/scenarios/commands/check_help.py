@@ -45,7 +45,8 @@ controller.listener.names=CONTROLLER
 controller.quorum.bootstrap.servers=localhost:9093
 log.dirs=/var/lib/odradek
 '''
-FILES = {'server.properties': PROPERTIES, 'defaults.properties': PROPERTIES, 'client.properties': 'client.id=example\n',
+FILES = {'orders.json': '[\n{"id": 7}\n]',
+         'server.properties': PROPERTIES, 'defaults.properties': PROPERTIES, 'client.properties': 'client.id=example\n',
          'docker-compose.yml': COMPOSE, 'old/docker-compose.yml': COMPOSE, 'tweets.jsonl': '{"value": "hello"}\n', 'order.avsc': '"string"'}
 
 STARTS_SERVER = r'odradek (dev|serve|up \d)'
@@ -55,6 +56,7 @@ FOLLOWS = r'^odradek consume (?!.* -[en]\b)'
 PREPARATIONS = {
     r'topic create (tweets|state)(?!.*--if-not-exists)': 'odradek topic delete tweets state',
     r'odradek schema ': 'odradek schema register orders-value order.avsc',
+    r'import backup': 'odradek export backup',
     r'fault clear 2': 'for api in fetch produce; do odradek fault add $api --delay 1s; done',
     r'up start 2': 'odradek up kill 2',
     r'up start all': 'odradek up kill all',
@@ -67,6 +69,8 @@ PREPARATIONS = {
 # An example that matches, a command that runs after it, and a pattern in the output of both.
 EFFECTS = [
     (r'produce copies', 'odradek consume copies -o start -e | wc -l', r'^6000$'),
+    (r'import .*tweets-copy', 'odradek consume tweets-copy -o start -e | wc -l', r'^6000$'),
+    (r'export sample', 'wc -l <sample/records/tweets.jsonl', r'^300$'),
     (r'produce greetings', 'odradek consume greetings -o start -e', r'^hello$'),
     (r'produce scores', "odradek consume scores -o start -e -f '%k=%s\\n'", r'^bert=2$'),
     (r'^odradek consume .* -[en]\b[^|>]*$', '', r'\d'),

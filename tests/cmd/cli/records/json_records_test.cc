@@ -1,11 +1,13 @@
-#include "cmd/cli/records/json_records.h"
-
+// The input of `produce --json`.
 #include <string>
 #include <vector>
 
 #include <gmock/gmock.h>
 
 #include "cmd/cli/records/format.h"
+#include "cmd/dataset/files/record_file.h"
+#include "tests/cmd/dataset/files/bytes_in_pieces.h"
+#include "wire/base/text.h"
 
 namespace cli {
 namespace {
@@ -14,19 +16,20 @@ using testing::HasSubstr;
 
 // Each record as "key value name=value;", or the first error.
 std::string read_json_lines(const std::vector<std::string>& lines) {
-  JsonRecords records;
-  std::string text;
-  for (const std::string& line : lines) {
-    const auto read = records.add_line(line);
+  const std::string input = wire::join(lines, "\n");
+  dataset::RecordFile file(
+      "", dataset::bytes_in_pieces(input),
+      {dataset::FileFormat::kRecords, "", {false, false, [](const std::string&) {}}});
+  for (std::string text;;) {
+    const auto read = file.next();
     if (!read.ok()) return read.error().detail;
-    if (!*read) continue;
-    text += (*read)->key.value_or("NULL") + " " + (*read)->value.value_or("NULL");
-    for (const auto& [name, value] : (*read)->headers)
+    if (*read == nullptr) return text;
+    const client::OutgoingRecord& record = (*read)->record;
+    text += record.key.value_or("NULL") + " " + record.value.value_or("NULL");
+    for (const auto& [name, value] : record.headers)
       text += " " + name + "=" + value.value_or("NULL");
     text += ";";
   }
-  const auto finished = records.finish();
-  return finished.ok() ? text : finished.error().detail;
 }
 
 TEST(JsonRecords, ReadsBackBytesThatAreNotUtf8) {
@@ -54,6 +57,8 @@ TEST(JsonRecords, KeepsTheOrderAndTheNumbersOfANestedValue) {
 }
 
 TEST(JsonRecords, ReadsTheFormsOfOtherTools) {
+  EXPECT_EQ(read_json_lines({R"({"value": "a"}{"value": "b"})"}), "NULL a;NULL b;");
+  EXPECT_EQ(read_json_lines({R"([{"value": "a"},)", R"({"value": "b"}])"}), "NULL a;NULL b;");
   EXPECT_EQ(read_json_lines({"", " \t", "\xEF\xBB\xBF{\"value\": \"a\\n\"}", ""}), "NULL a\n;");
   EXPECT_EQ(read_json_lines({R"({"headers": ["a", "1", "b", null], "key": null, "payload": "v"})"}),
             "NULL v a=1 b=NULL;");
@@ -69,8 +74,8 @@ TEST(JsonRecords, RefusesWhatItWouldLose) {
               HasSubstr("not base64"));
   EXPECT_THAT(read_json_lines({R"({"value": "00", "value_encoding": "hex"})"}),
               HasSubstr("it takes"));
-  EXPECT_THAT(read_json_lines({R"({"value": "a"}{"value": "b"})"}), HasSubstr("no JSON object"));
-  EXPECT_THAT(read_json_lines({"{", R"(  "value": "v")"}), HasSubstr("lacks its last line"));
+  EXPECT_THAT(read_json_lines({R"({"value": "a"} "b")"}), HasSubstr("no JSON object"));
+  EXPECT_THAT(read_json_lines({"{", R"(  "value": "v")"}), HasSubstr("lacks its end"));
 }
 
 }  // namespace

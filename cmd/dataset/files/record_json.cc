@@ -1,0 +1,253 @@
+#include "cmd/dataset/files/record_json.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include <fmt/core.h>
+
+#include "absl/functional/function_ref.h"
+#include "cmd/client/records/reader.h"
+#include "cmd/dataset/files/json_scan.h"
+#include "cmd/schema/json.h"
+#include "wire/base/base64.h"
+#include "wire/base/log.h"
+#include "wire/base/utf8.h"
+
+namespace dataset {
+namespace {
+
+using NullableBytes = std::optional<std::string>;
+
+constexpr size_t kReportedMembersMax = 20;
+// Other readers of JSON refuse deep values: jq at 256 levels.
+constexpr size_t kEmbeddedDepthMax = 64;
+
+// Whether the bytes come back as they are from a member that has them without quotes.
+bool is_embeddable(std::string_view text) {
+  if (!text.starts_with('{') && !text.starts_with('[')) return false;
+  const JsonScan scan = scan_json(text);
+  return scan.state == JsonScan::State::kComplete && scan.size == text.size() && !scan.has_blanks &&
+         scan.depth <= kEmbeddedDepthMax;
+}
+
+bool is_binary_character(char c) {
+  return static_cast<uint8_t>(c) < ' ' && !is_json_blank(c);
+}
+
+void append_bytes_member(std::string_view name, std::optional<std::string_view> bytes,
+                         std::string& to) {
+  to.append("\"").append(name).append("\":");
+  if (!bytes) {
+    to += "null";
+  } else if (!wire::is_utf8(*bytes) || std::ranges::any_of(*bytes, is_binary_character)) {
+    to.append("\"").append(wire::encode_base64(*bytes));
+    to.append("\",\"").append(name).append(R"(_encoding":"base64")");
+  } else if (is_embeddable(*bytes)) {
+    to += *bytes;
+  } else {
+    schema::append_quoted(*bytes, to);
+  }
+}
+
+// The JSON of the members that have a key or a value; empty if they are absent.
+struct EncodedBytes {
+  std::string_view bytes;
+  std::string_view encoding = {};
+
+  wire::Status read(const char* name, NullableBytes& into) const {
+    if (!read_json_bytes(bytes.empty() ? "null" : bytes, into))
+      return client::wrong(fmt::format("\"{}\" has half of a surrogate pair", name));
+    if (!into || encoding.empty() || encoding == "null") return {};
+    if (encoding != "\"base64\"") {
+      return client::wrong(fmt::format(R"("{}_encoding" is {}; it takes "base64")", name,
+                                       wire::log::printable(encoding)));
+    }
+    into = wire::decode_base64(*into);
+    if (into) return {};
+    return client::wrong(fmt::format(R"("{0}" is not base64, as "{0}_encoding" says)", name));
+  }
+};
+
+struct KeyAndValue {
+  EncodedBytes key;
+  EncodedBytes value;
+};
+
+// Passes the name and the JSON of each further member to `other`.
+wire::Result<KeyAndValue> find_key_and_value(
+    std::string_view object,
+    absl::FunctionRef<wire::Status(std::string_view, std::string_view)> other) {
+  KeyAndValue found;
+  JsonItems items(object);
+  NullableBytes text;
+  for (std::string_view quoted = items.next(); !quoted.empty(); quoted = items.next()) {
+    const std::string_view name = read_json_bytes(quoted, text) ? *text : quoted;
+    const std::string_view json = items.next();
+    if (name == "key") {
+      found.key.bytes = json;
+    } else if (name == "value") {
+      found.value.bytes = json;
+    } else if (name == "key_encoding") {
+      found.key.encoding = json;
+    } else if (name == "value_encoding") {
+      found.value.encoding = json;
+    } else if (auto read = other(name, json); !read) {
+      return read.error();
+    }
+  }
+  return found;
+}
+
+// Null and -1 stand for none.
+template <typename Number>
+wire::Status read_json_number(std::string_view name, std::string_view json, Number& into) {
+  into = -1;
+  if (json == "null") return {};
+  const auto read = std::from_chars(json.data(), json.data() + json.size(), into);
+  if (read.ec == std::errc() && read.ptr == json.data() + json.size() && into >= -1) return {};
+  return client::wrong(fmt::format("\"{}\" takes a whole number, 0 or more, not {}", name,
+                                   wire::log::printable(json)));
+}
+
+wire::Status read_json_timestamp(std::string_view json, wire::TimestampMs& into) {
+  if (!json.starts_with('"')) return read_json_number("timestamp", json, into);
+  const auto time = client::parse_time(std::string(json.substr(1, json.size() - 2)));
+  into = time.value_or(wire::kNoTimestamp);
+  if (time) return {};
+  return client::wrong(fmt::format(
+      R"("timestamp" takes milliseconds or a time such as "2026-01-31T12:00:00Z", not {})",
+      wire::log::printable(json)));
+}
+
+wire::Error malformed_headers() {
+  return client::wrong(R"("headers" takes [{"key": "name", "value": "text"}] or {"name": "text"})");
+}
+
+wire::Status add_json_header(const KeyAndValue& header, client::OutgoingRecord& to) {
+  NullableBytes key;
+  if (auto read = header.key.read("key", key); !read) return read;
+  if (!key) return malformed_headers();
+  return header.value.read("value", to.headers.emplace_back(*std::move(key), std::nullopt).second);
+}
+
+}  // namespace
+
+void append_record_line(wire::PartitionIndex partition, const wire::RecordView& record,
+                        const RecordNotes& notes, std::string& to) {
+  to.append("{\"partition\":").append(std::to_string(partition));
+  if (record.timestamp >= 0) to.append(",\"timestamp\":").append(std::to_string(record.timestamp));
+  if (record.key) append_bytes_member("key", record.key, to += ',');
+  if (notes.key_schema) append_bytes_member("key_schema", notes.key_schema, to += ',');
+  append_bytes_member("value", record.value, to += ',');
+  if (notes.value_schema) append_bytes_member("value_schema", notes.value_schema, to += ',');
+  for (const wire::RecordHeader& header : record.headers) {
+    to += &header == &record.headers.front() ? ",\"headers\":[{" : ",{";
+    append_bytes_member("key", header.key, to);
+    append_bytes_member("value", header.value, to += ',');
+    to += &header == &record.headers.back() ? "}]" : "}";
+  }
+  if (notes.position) to.append(",\"position\":").append(std::to_string(*notes.position));
+  to += "}\n";
+}
+
+bool seems_to_be_whole_record(std::string_view json) {
+  return !find_json_member(json, "partition").empty() &&
+         !find_json_member(json, "timestamp").empty() && !find_json_member(json, "value").empty();
+}
+
+wire::Status RecordParser::parse(std::string_view json, FileRecord& into) {
+  if (!json.starts_with('{'))
+    return client::wrong("this is no JSON object: " + wire::log::printable(json));
+  into.notes = {};
+  into.record.headers.clear();
+  into.record.partition = -1;
+  into.record.timestamp = wire::kNoTimestamp;
+  std::string_view payload;  // kcat's name for the value
+  auto found = find_key_and_value(json, [&](std::string_view name, std::string_view member) {
+    if (name != "payload") return read_member(name, member, into);
+    payload = member;
+    return wire::Status();
+  });
+  if (!found) return found.error();
+  if (found->value.bytes.empty()) {
+    found->value = {payload, find_json_member(json, "payload_encoding")};
+  } else if (!payload.empty()) {
+    if (auto reported = report_unknown("payload"); !reported) return reported;
+  }
+  if (found->value.bytes.empty()) {
+    return client::wrong(
+        "the object has no \"value\"; a tombstone has \"value\": null. If each object is a value, "
+        "use `produce --format json`, or put the file at the top of its data folder");
+  }
+  if (auto read = found->key.read("key", into.record.key); !read) return read;
+  return found->value.read("value", into.record.value);
+}
+
+wire::Status RecordParser::read_member(std::string_view name, std::string_view json,
+                                       FileRecord& into) {
+  client::OutgoingRecord& record = into.record;
+  if (name == "partition") {
+    const wire::Status read = read_json_number(name, json, record.partition);
+    return options_.checks_partition ? read : wire::Status();
+  }
+  if (name == "timestamp" || name == "ts")
+    return options_.reads_timestamp ? read_json_timestamp(json, record.timestamp) : wire::Status();
+  if (name == "headers") return read_headers(json, record);
+  // Where the record was read.
+  if (name == "topic" || name == "offset" || name == "tstype" || name == "broker") return {};
+  // Only a data folder has what the notes refer to.
+  if (options_.on_unknown_member) return report_unknown(name);
+  if (name == "position") return read_json_number(name, json, into.notes.position.emplace());
+  if (name == "key_schema") return EncodedBytes{json}.read("key_schema", into.notes.key_schema);
+  if (name == "value_schema")
+    return EncodedBytes{json}.read("value_schema", into.notes.value_schema);
+  return report_unknown(name);
+}
+
+// [{"key": ..., "value": ...}], {"name": "value"}, or kcat's ["name", "value"].
+wire::Status RecordParser::read_headers(std::string_view json, client::OutgoingRecord& into) {
+  if (json == "null") return {};
+  if (!json.starts_with('[') && !json.starts_with('{')) return malformed_headers();
+  JsonItems items(json);
+  for (std::string_view item = items.next(); !item.empty(); item = items.next()) {
+    if (item.starts_with('{')) {
+      if (auto read = read_header(item, into); !read) return read;
+      continue;
+    }
+    const std::string_view value = items.next();
+    if (!item.starts_with('"') || value.empty()) return malformed_headers();
+    if (auto added = add_json_header({{item}, {value}}, into); !added) return added;
+  }
+  return {};
+}
+
+// A header without a "value" is null, unless another member may have been meant as its value.
+wire::Status RecordParser::read_header(std::string_view json, client::OutgoingRecord& into) {
+  const bool has_value = !find_json_member(json, "value").empty();
+  const auto found =
+      find_key_and_value(json, [&](std::string_view name, std::string_view) -> wire::Status {
+        if (has_value) return report_unknown(name);
+        return client::wrong(
+            fmt::format(R"(a header has "key" and "value", not "{}")", wire::log::printable(name)));
+      });
+  return found ? add_json_header(*found, into) : found.error();
+}
+
+wire::Status RecordParser::report_unknown(std::string_view name) {
+  const std::string shown = wire::log::printable(name);
+  if (!options_.on_unknown_member) {
+    return client::wrong(fmt::format(
+        "a record has \"key\", \"value\", \"headers\", \"partition\" and \"timestamp\", not "
+        "\"{}\". A file of plain values belongs at the top of the data folder",
+        shown));
+  }
+  if (reported_.size() < kReportedMembersMax && reported_.insert(shown).second) {
+    options_.on_unknown_member(
+        fmt::format("\"{}\" is not written: a record has \"key\", \"value\" and \"headers\", a "
+                    "header \"key\" and \"value\"",
+                    shown));
+  }
+  return {};
+}
+
+}  // namespace dataset

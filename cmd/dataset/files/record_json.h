@@ -1,0 +1,65 @@
+// A whole record as a JSON object (docs/reference/data-folder.md).  The objects of `consume -f json`,
+// `kcat -J` and `rpk topic consume` are read, too.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "cmd/client/records/producer.h"
+#include "wire/base/result.h"
+#include "wire/records/record.h"
+
+namespace dataset {
+
+using Warn = std::function<void(const std::string&)>;
+
+// What an export says of a record beside its contents.
+struct RecordNotes {
+  std::optional<int64_t> position;  // a group of the manifest reads this record next
+  // As SUBJECT/VERSION, if the bytes or a header have that schema's id.
+  std::optional<std::string> key_schema;
+  std::optional<std::string> value_schema;
+};
+
+struct FileRecord {
+  client::OutgoingRecord record;
+  RecordNotes notes;
+};
+
+// With its line end.  RecordParser reads the same bytes back.
+void append_record_line(wire::PartitionIndex partition, const wire::RecordView& record,
+                        const RecordNotes& notes, std::string& to);
+
+// Only for warnings.  REQUIRES: a complete value (json_scan.h).
+bool seems_to_be_whole_record(std::string_view json);
+
+class RecordParser {
+ public:
+  struct Options {
+    bool checks_partition = true;  // false: one that is not a number is no error
+    bool reads_timestamp = true;
+    // Hears of each unknown member once.  Without it, such a member is an error.
+    Warn on_unknown_member = {};
+  };
+
+  explicit RecordParser(Options options) : options_(std::move(options)) {}
+
+  // INVALID_REQUEST says what is wrong.  REQUIRES: a complete value (json_scan.h).
+  wire::Status parse(std::string_view json, FileRecord& into);
+
+ private:
+  wire::Status read_member(std::string_view name, std::string_view json, FileRecord& into);
+  wire::Status read_headers(std::string_view json, client::OutgoingRecord& into);
+  wire::Status read_header(std::string_view json, client::OutgoingRecord& into);
+  wire::Status report_unknown(std::string_view name);
+
+  Options options_;
+  std::set<std::string> reported_;
+};
+
+}  // namespace dataset

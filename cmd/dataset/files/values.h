@@ -1,0 +1,40 @@
+// Cuts a text into the values that it has: JSON values, rows of CSV, or lines.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string_view>
+
+#include "cmd/dataset/files/text_input.h"
+#include "wire/base/result.h"
+
+namespace dataset {
+
+struct FileValue {
+  std::string_view text;  // empty at the end; valid until the next value is read
+  int64_t line = 0;       // in which it begins
+};
+
+class Values {
+ public:
+  virtual ~Values() = default;
+  virtual wire::Result<FileValue> next() = 0;
+};
+
+// What an array means that is inside no other value.
+enum class OuterArray : uint8_t {
+  kValue,     // as in JSON lines
+  kOnlyList,  // its elements are the values, and the text has nothing else
+  kList,      // its elements are values
+};
+
+// For each of these, `input` must outlive the result.
+
+// Values are compact JSON.
+std::unique_ptr<Values> json_values(TextInput& input, OuterArray arrays);
+// RFC 4180 with a header, and with commas, semicolons, tabs or bars.  Values are JSON objects of strings.
+std::unique_ptr<Values> csv_values(TextInput& input);
+// Without the empty ones.
+std::unique_ptr<Values> line_values(TextInput& input);
+
+}  // namespace dataset

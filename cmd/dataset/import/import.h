@@ -1,0 +1,79 @@
+// Loads a data folder into any Kafka cluster.  It reads each file twice: check() finds what is wrong
+// before write() changes anything.  It blocks.
+#pragma once
+
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "cmd/dataset/folder.h"
+#include "cmd/dataset/import/next_records.h"
+#include "cmd/dataset/import/schema_import.h"
+#include "cmd/dataset/import/target_topic.h"
+#include "cmd/dataset/progress.h"
+
+namespace dataset {
+
+struct ImportOptions {
+  std::string folder;
+  Purpose purpose = Purpose::kImport;
+  std::vector<std::string> topics;               // names or patterns (topic_choice.h); none: all
+  std::map<std::string, std::string> new_names;  // by the names in the folder
+  bool has_groups = true;
+  bool has_schemas = true;
+  // Asked for each topic that has records already.  An error refuses the import.
+  std::function<wire::Status(const std::string& topic)> check_append;
+  // Asked only if there are schemas.
+  std::function<wire::Result<registry::RegistryClient>()> find_registry;
+};
+
+class Import {
+ public:
+  // REQUIRES: client and progress outlive this.
+  Import(client::Client& client, ImportOptions options, Progress& progress);
+
+  wire::Status check();
+  // REQUIRES: check() has passed, for these two.
+  std::vector<TouchedTopic> topics() const;
+  wire::Result<Summary> write();
+  // After a failure.  Warns of records that stay, in topics that are not its own.
+  wire::Status undo();
+
+ private:
+  struct Topic {
+    TopicEntry entry;
+    std::optional<DataFile> file;
+    TargetTopic target;
+    NextRecords next_records;
+    bool is_begun = false;
+  };
+  using Offsets = std::map<client::TopicPartition, wire::Offset>;
+  using Visit = absl::FunctionRef<wire::Status(FileRecord&, const RecordFile&)>;
+
+  wire::Status choose(Folder folder);
+  wire::Status examine_cluster();
+  wire::Status check_records(Topic& topic);
+  wire::Status check_schemas();
+  wire::Status check_groups();
+  wire::Status for_each_record(const Topic& topic, Visit visit);
+  wire::Status write_topic(Topic& topic);
+  // `offsets` has the numbers of some records in the file, and gets their offsets.
+  wire::Status write_records(const Topic& topic, const client::ProducerOptions& options,
+                             std::map<int64_t, wire::Offset>& offsets);
+  wire::Status commit(const std::string& group, const Offsets& offsets);
+
+  client::Client& client_;
+  const ImportOptions options_;
+  Progress& progress_;
+  std::list<Topic> topics_;
+  std::optional<SchemaImport> schemas_;  // none: records keep their ids
+  std::optional<registry::RegistryClient> registry_;
+  std::map<std::string, Offsets> commits_;  // by group
+  Summary summary_;
+};
+
+}  // namespace dataset

@@ -1,0 +1,337 @@
+#include "cmd/dataset/import/target_topic.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/core.h>
+
+#include "cmd/client/admin/configs.h"
+#include "cmd/client/records/reader.h"
+#include "wire/base/log.h"
+
+namespace dataset {
+namespace {
+
+using wire::ErrorCode;
+
+constexpr size_t kImportMemoryBytes = size_t{16} << 20;
+
+wire::TimestampMs wall_time_ms() {
+  return std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+}
+
+TopicConfigs overlaid(const TopicConfigs& base, TopicConfigs changes) {
+  changes.insert(base.begin(), base.end());
+  return changes;
+}
+
+// These name brokers, racks or the tiered storage of the cluster that they come from.
+bool is_bound_to_cluster(const std::string& config) {
+  return config.ends_with(".throttled.replicas") || config.starts_with("remote.") ||
+         config.starts_with("local.retention.") || config == "confluent.placement.constraints";
+}
+
+wire::Status status_of_topics(const wire::Result<std::vector<client::Outcome>>& outcomes) {
+  if (!outcomes) return outcomes.error();
+  for (const client::Outcome& each : *outcomes) {
+    if (!each.ok())
+      return topic_error(each.name, {each.code, client::describe(each.code, each.message)});
+  }
+  return {};
+}
+
+bool has_code(const wire::Status& status, ErrorCode code) {
+  return !status && status.error().code == code;
+}
+
+// Produce names a topic by its name, so a broker that still knows a deleted one would write there.
+wire::Status await_topic(client::Client& client, const std::string& name, int32_t partitions) {
+  wire::MetadataRequest request;
+  request.allow_auto_topic_creation = false;
+  request.topics->emplace_back().name = name;
+  return await_brokers(client, [&](wire::NodeId broker) -> wire::Status {
+    const auto expected = client.call<wire::MetadataResponse>(request);
+    if (!expected) return expected.error();
+    const auto found = client.call_node<wire::MetadataResponse>(broker, request);
+    if (!found) return found.error();
+    if (!found->topics.empty() && !expected->topics.empty()) {
+      const auto& topic = found->topics.front();
+      const auto led = std::ranges::count_if(
+          topic.partitions, [](const auto& each) { return each.leader_id != wire::kNoNode; });
+      if (topic.topic_id == expected->topics.front().topic_id && led >= std::max(partitions, 1))
+        return {};
+    }
+    return topic_error(name, {ErrorCode::kLeaderNotAvailable,
+                              fmt::format("broker {} does not know its leaders", broker)});
+  });
+}
+
+wire::Status await_deletion(client::Client& client, const client::TopicDescription& topic) {
+  // Old brokers create a topic that Metadata asks for.
+  if (topic.id.is_zero() || client.caller().has_cancelled()) return {};
+  return await_brokers(client, [&](wire::NodeId) -> wire::Status {
+    const auto found = client::describe_topics(client, {topic.name});
+    if (!found) return found.error();
+    if (found->front().id != topic.id) return {};
+    return topic_error(topic.name, {ErrorCode::kRequestTimedOut, "it is not deleted yet"});
+  });
+}
+
+}  // namespace
+
+TargetTopic::TargetTopic(client::Client& client, const std::string& name, const TopicEntry& entry,
+                         Purpose purpose)
+    : client_(client),
+      purpose_(purpose),
+      spec_{name, entry.partitions, entry.replication_factor},
+      wanted_(entry.configs),
+      needs_keys_(has_cleanup_policy(wanted_, "compact")) {}
+
+void TargetTopic::warn(const std::string& text) const {
+  client_.caller().warn(fmt::format("topic \"{}\": {}", name(), text));
+}
+
+wire::Status TargetTopic::examine(const client::TopicDescription& existing) {
+  using Kind = client::StartPosition::Kind;
+  old_partitions_ = static_cast<int32_t>(existing.partitions.size());
+  std::set<client::TopicPartition> partitions;
+  for (const auto& partition : existing.partitions) partitions.insert({name(), partition.index});
+  const auto list = [&](Kind kind) {
+    return client::awaited_offsets(client_, partitions, {kind},
+                                   client::Isolation::kReadUncommitted);
+  };
+  if (auto known = await_topic(client_, name(), old_partitions_); !known) return known;
+  const auto begins = list(Kind::kEarliest);
+  if (!begins) return begins.error();
+  const auto ends = list(Kind::kLatest);
+  if (!ends) return ends.error();
+  has_old_records_ = *begins != *ends;
+  auto configs = read_topic_configs(client_, name());
+  if (configs) {
+    old_configs_ = std::move(configs->in_force);
+  } else if (configs.error().code == ErrorCode::kTopicAuthorizationFailed) {
+    warn("its retention and limits are not checked: that needs the right DescribeConfigs");
+  } else {
+    return configs.error();
+  }
+  needs_keys_ =
+      has_cleanup_policy(is_own() ? overlaid(old_configs_, wanted_) : old_configs_, "compact");
+  return {};
+}
+
+wire::Status TargetTopic::add(const client::OutgoingRecord& record) {
+  const int32_t own_limit = spec_.partitions > 0 ? spec_.partitions : kPartitionsMax;
+  if (const int32_t limit = is_own() ? own_limit : old_partitions_; record.partition >= limit) {
+    return client::wrong(fmt::format(
+        "the record is for partition {}, but the last one of \"{}\" is {}. Give the topic more "
+        "partitions in {}",
+        record.partition, name(), limit - 1, is_own() ? "odradek.json" : "the cluster"));
+  }
+  if (needs_keys_ && !record.key) {
+    return client::wrong(
+        fmt::format("the record has no key, which the compacted topic \"{}\" "
+                    "needs. For plain values, \"key\" in odradek.json names a field",
+                    name()));
+  }
+  facts_.add(record);
+  return {};
+}
+
+wire::Status TargetTopic::check() {
+  if (spec_.partitions > 0 && has_existed() &&
+      (is_own() ? old_partitions_ > spec_.partitions : old_partitions_ != spec_.partitions)) {
+    warn(
+        fmt::format("it has {} partitions, not {}, so producers will send a key to another "
+                    "partition than at the source",
+                    old_partitions_, spec_.partitions));
+  }
+  if (!is_own()) return check_foreign();
+  if (facts_.partitions > 0) spec_.partitions = std::max(spec_.partitions, facts_.partitions);
+  if (auto fitted = fit_replicas(); !fitted) return fitted;
+  return drop_unknown_configs();
+}
+
+wire::Status TargetTopic::check_foreign() const {
+  for (const auto& [config, value] : configs_for_loading(old_configs_, facts_, wall_time_ms())) {
+    if (config == "message.timestamp.type") {
+      warn("it has LogAppendTime, so the records get new timestamps");
+      continue;
+    }
+    return topic_error(name(), {ErrorCode::kInvalidConfig,
+                                fmt::format("its {}={} refuses some of the records. Set that to {}",
+                                            config, old_configs_.at(config), value)});
+  }
+  if (would_expire(old_configs_, facts_, wall_time_ms())) {
+    warn(
+        fmt::format("its retention.ms={} will soon delete the oldest of these records. Set that "
+                    "to -1 to keep them",
+                    old_configs_.at("retention.ms")));
+  }
+  for (const auto& [config, value] : wanted_) {
+    const auto old = old_configs_.find(config);
+    if (old == old_configs_.end() || old->second == value) continue;
+    warn(fmt::format("it exists, and keeps {}={} in place of {}", config,
+                     wire::log::printable(old->second), wire::log::printable(value)));
+  }
+  return {};
+}
+
+wire::Status TargetTopic::fit_replicas() {
+  const auto brokers = client_.brokers();
+  if (!brokers) return brokers.error();
+  const auto most = static_cast<int16_t>(brokers->size());
+  int16_t& factor = spec_.replication_factor;
+  // A seed on a single broker would say this for each topic, at each reset.
+  const bool warns = purpose_ == Purpose::kImport;
+  if (factor > most && warns)
+    warn(fmt::format("its replication factor is {}, the number of brokers, not {}", most, factor));
+  factor = std::min(factor, most);
+  // Before Kafka 2.4 a request cannot ask for the defaults (KIP-464).
+  if (!client_.any().serves(wire::ApiKey::kCreateTopics, 4)) {
+    if (factor < 0) factor = std::min<int16_t>(most, 3);
+    spec_.partitions = std::max(spec_.partitions, 1);
+  }
+  const int16_t replicas = factor > 0 ? factor : most;
+  if (config_number(wanted_, "min.insync.replicas") > replicas) {
+    if (warns) warn(fmt::format("its min.insync.replicas is lowered to {}", replicas));
+    wanted_["min.insync.replicas"] = std::to_string(replicas);
+  }
+  return {};
+}
+
+wire::Status TargetTopic::drop_unknown_configs() {
+  const auto validate = [this](const TopicConfigs& configs) {
+    if (!has_existed()) return send_creation(configs, client::Apply::kNo);
+    std::vector<client::ConfigChange> changes;
+    for (const auto& [config, value] : configs)
+      changes.push_back({config, client::ConfigChange::Operation::kSet, value});
+    const auto valid = client::alter_configs(client_, client::ConfigResourceType::kTopic, name(),
+                                             changes, client::Apply::kNo);
+    return valid ? valid : topic_error(name(), valid.error());
+  };
+  const auto drop_if = [this](const auto& is_dropped, const char* why) {
+    return std::erase_if(wanted_, [&](const auto& config) {
+      if (!is_dropped(config.first, config.second)) return false;
+      warn(fmt::format("the config {} is left out: {}", wire::log::printable(config.first), why));
+      return true;
+    });
+  };
+  const auto is_unknown = [&](const std::string& config, const std::string& value) {
+    const wire::Status valid = validate({{config, value}});
+    // An illegal value has the same error code.
+    return !valid && valid.error().detail.find("Unknown topic config") != std::string::npos;
+  };
+  drop_if([](const auto& config, const auto&) { return is_bound_to_cluster(config); },
+          "it is about the cluster of the export");
+  wire::Status valid = validate(wanted_);
+  if (!valid && drop_if(is_unknown, "this cluster does not know it") > 0) valid = validate(wanted_);
+  if (valid || (purpose_ == Purpose::kSeed && has_code(valid, ErrorCode::kTopicAlreadyExists)))
+    return {};
+  if (!has_code(valid, ErrorCode::kInvalidConfig)) return valid;
+  return wire::Error{ErrorCode::kInvalidConfig, "odradek.json: " + valid.error().detail};
+}
+
+// A seed is loaded once, so even today's records must not expire.  The exception is a retention that
+// its author has chosen for records without timestamps.
+void TargetTopic::keep_records(const TopicConfigs& in_force) {
+  const std::optional<int64_t> chosen_ms = config_number(wanted_, "retention.ms");
+  if (facts_.count == 0 || chosen_ms == -1 || !has_cleanup_policy(in_force, "delete")) return;
+  if (purpose_ == Purpose::kSeed) {
+    if (chosen_ms && !facts_.has_timestamps()) return;
+    if (chosen_ms)
+      warn(fmt::format("it gets retention.ms=-1, not {}, to keep the seed", *chosen_ms));
+  } else {
+    if (!would_expire(in_force, facts_, wall_time_ms())) return;
+    warn(fmt::format("it gets retention.ms=-1, because {} would delete its oldest records",
+                     in_force.at("retention.ms")));
+  }
+  wanted_["retention.ms"] = "-1";
+}
+
+wire::Status TargetTopic::send_creation(const TopicConfigs& configs, client::Apply apply) const {
+  client::NewTopic topic = spec_;
+  topic.configs.assign(configs.begin(), configs.end());
+  return status_of_topics(client::create_topics(client_, {topic}, apply));
+}
+
+wire::Status TargetTopic::create() {
+  keep_records(wanted_);
+  applied_ = overlaid(wanted_, configs_for_loading(wanted_, facts_, wall_time_ms()));
+  wire::Status created = send_creation(applied_, client::Apply::kYes);
+  is_created_ = created.ok();
+  // A client that runs during a reset makes the broker create its topics.
+  if (purpose_ == Purpose::kSeed && has_code(created, ErrorCode::kTopicAlreadyExists))
+    return adopt();
+  return created;
+}
+
+wire::Status TargetTopic::adopt() {
+  if (auto known = await_topic(client_, name(), 1); !known) return known;
+  auto configs = read_topic_configs(client_, name());
+  if (!configs) return configs.error();
+  applied_ = std::move(configs->own);
+  wanted_ = overlaid(applied_, wanted_);
+  const auto partitions = client::partitions_of(client_, name());
+  if (!partitions) return partitions.error();
+  if (std::ssize(*partitions) >= spec_.partitions) return {};
+  return status_of_topics(client::add_partitions(client_, {{name(), spec_.partitions}}));
+}
+
+wire::Result<client::ProducerOptions> TargetTopic::prepare() {
+  TopicConfigs in_force = old_configs_;
+  if (is_own()) {
+    wire::Status status = has_existed() ? adopt() : create();
+    if (status) status = await_topic(client_, name(), spec_.partitions);
+    if (!status) return status.error();
+    // Only now are the brokers' defaults known.
+    const auto configs = read_topic_configs(client_, name());
+    if (!configs) return configs.error();
+    in_force = overlaid(configs->in_force, wanted_);
+    keep_records(in_force);
+    const auto loading = overlaid(wanted_, configs_for_loading(in_force, facts_, wall_time_ms()));
+    status = change_topic_configs(client_, name(), std::exchange(applied_, loading), loading);
+    if (!status) return status.error();
+  }
+  client::ProducerOptions options{
+      .topic = name(), .memory_bytes = kImportMemoryBytes, .is_idempotent = true};
+  // A batch is sent when a record has taken it past this size.
+  for (const char* const limit : {"max.message.bytes", "segment.bytes"}) {
+    const int64_t bytes = config_number(overlaid(in_force, applied_), limit).value_or(INT32_MAX);
+    const auto room = static_cast<size_t>(std::max<int64_t>(bytes - facts_.largest_bytes, 1));
+    options.batch_bytes = std::min(options.batch_bytes, room);
+  }
+  return options;
+}
+
+wire::Status TargetTopic::finish() {
+  return is_own() ? change_topic_configs(client_, name(), applied_, wanted_) : wire::Status();
+}
+
+wire::Status discard_topics(client::Client& client, const std::vector<TouchedTopic>& topics) {
+  for (const TouchedTopic& touched : topics) {
+    const auto found = client::describe_topics(client, {touched.name});
+    if (!found) return found.error();
+    const client::TopicDescription& topic = found->front();
+    const bool comes_back = touched.has_existed && !topic.partitions.empty();
+    const auto configs = comes_back ? read_topic_configs(client, topic.name) : DescribedConfigs();
+    if (!configs) return configs.error();
+    wire::Status status = status_of_topics(client::delete_topics(client, {topic.name}));
+    if (has_code(status, ErrorCode::kUnknownTopicOrPartition)) continue;
+    if (status) status = await_deletion(client, topic);
+    if (status && comes_back) {
+      const client::NewTopic again{
+          .name = topic.name,
+          .partitions = static_cast<int32_t>(topic.partitions.size()),
+          .replication_factor = static_cast<int16_t>(topic.partitions.front().replicas.size()),
+          .configs = {configs->own.begin(), configs->own.end()}};
+      status = status_of_topics(client::create_topics(client, {again}));
+      if (status || has_code(status, ErrorCode::kTopicAlreadyExists))
+        status = await_topic(client, topic.name, 1);
+    }
+    if (!status) return status;
+  }
+  return {};
+}
+
+}  // namespace dataset

@@ -1,0 +1,68 @@
+// odradek.json: the topics, groups and schemas of a data folder (docs/reference/data-folder.md).
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "cmd/registry/state/content.h"
+#include "wire/base/result.h"
+#include "wire/base/types.h"
+
+namespace dataset {
+
+inline constexpr int64_t kFormatVersion = 1;
+inline constexpr int32_t kPartitionsMax = 100'000;  // of one topic
+
+using TopicConfigs = std::map<std::string, std::string>;
+
+// How many records of a partition a group has read.  Offsets would not do: an import closes their gaps.
+using GroupPositions = std::map<wire::PartitionIndex, int64_t>;
+inline constexpr int64_t kEndPosition = INT64_MAX;
+
+struct TopicEntry {
+  int32_t partitions = -1;  // -1: the cluster's default, also of the replication factor
+  int16_t replication_factor = -1;
+  TopicConfigs configs;
+  std::string key_field;
+  std::map<std::string, GroupPositions> groups;
+};
+
+struct SchemaVersion {
+  std::string subject;
+  int32_t version = 0;
+
+  // "orders-value/2", as records name it.
+  std::string text() const { return subject + "/" + std::to_string(version); }
+  // The version that one of this schema's references means.
+  SchemaVersion resolve(const registry::Reference& reference) const;
+  auto operator<=>(const SchemaVersion&) const = default;
+};
+
+struct SchemaEntry {
+  std::string file;           // in schemas/
+  registry::Content content;  // its text is in the file
+  bool is_deleted = false;    // but records or other schemas need it
+};
+
+struct Schemas {
+  std::map<SchemaVersion, SchemaEntry> versions;
+  std::map<std::string, std::string> compatibility;  // of the subjects that have their own level
+};
+
+struct Manifest {
+  std::map<std::string, TopicEntry> topics;
+  Schemas schemas;
+};
+
+// INVALID_REQUEST names the line or the member that is wrong.
+wire::Result<Manifest> parse_manifest(std::string_view text);
+// Indented and sorted.  Fails if parse_manifest() would refuse its size.
+wire::Result<std::string> manifest_text(const Manifest& manifest);
+
+// Fails for an illegal name, and for a topic that brokers or a schema registry write themselves.
+wire::Status check_topic_name(const std::string& name);
+
+}  // namespace dataset

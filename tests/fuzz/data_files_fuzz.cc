@@ -1,0 +1,53 @@
+// The files of a data folder: any input is read or refused, however it is cut into pieces, and any
+// bytes survive an export.
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "cmd/dataset/files/json_scan.h"
+#include "cmd/dataset/files/record_file.h"
+#include "cmd/dataset/manifest.h"
+#include "tests/cmd/dataset/files/bytes_in_pieces.h"
+#include "wire/base/check.h"
+
+namespace {
+
+using dataset::FileFormat;
+
+std::optional<std::string> read_values(std::string_view input, FileFormat format,
+                                       size_t piece_bytes) {
+  dataset::RecordFile file("", dataset::bytes_in_pieces(input, piece_bytes), {format});
+  for (std::string values;;) {
+    const auto next = file.next();
+    if (!next) return std::nullopt;
+    if (*next == nullptr) return values;
+    const std::string line = std::string(file.text()) + '\n';
+    CHECK(format == FileFormat::kText || dataset::scan_json(line).size == file.text().size());
+    values += line;
+  }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  for (const FileFormat format : {FileFormat::kJson, FileFormat::kJsonLines, FileFormat::kCsv,
+                                  FileFormat::kText, FileFormat::kRecords}) {
+    const auto whole = read_values(input, format, SIZE_MAX);
+    CHECK(!whole || whole == read_values(input, format, 1 + size / 16));
+  }
+  if (const auto manifest = dataset::parse_manifest(input)) {
+    const auto text = dataset::manifest_text(*manifest);
+    CHECK(!text || dataset::parse_manifest(*text).ok());
+  }
+  wire::RecordView record;
+  record.value = input;
+  record.headers = {{input, input}};
+  std::string line;
+  dataset::append_record_line(0, record, {}, line);
+  dataset::RecordFile file("", dataset::bytes_in_pieces(line), {FileFormat::kRecords});
+  const client::OutgoingRecord& copy = (*file.next())->record;
+  CHECK(!copy.key && copy.value == input);
+  CHECK(copy.headers.size() == 1 && copy.headers[0].first == input);
+  return 0;
+}
