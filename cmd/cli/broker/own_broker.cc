@@ -16,6 +16,8 @@
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/admin/configs.h"
+#include "cmd/console/seed/seed_state.h"
 #include "cmd/http/client.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/text_file.h"
@@ -152,6 +154,27 @@ int ask_probe(const BrokerConfig& config, const std::string& path) {
   return fail(fmt::format("not ready: {}", wire::trim(response->body)));
 }
 
+// Unlike the other checks it needs the broker's login, with which the seed is loaded, too.
+int check_seed(const BrokerConfig& config) {
+  const Endpoint* const endpoint =
+      cluster::config::find_listener(config.listeners(), config.inter_broker_listener());
+  if (endpoint == nullptr)
+    return fail("the seed needs the listener " + config.inter_broker_listener());
+  const auto security = security_towards(*endpoint, config);
+  if (!security.ok()) return fail(security.error());
+  const auto client = client::Client::connect(
+      {.bootstrap = address_of(*endpoint), .security = *security}, terminal_caller());
+  if (!client.ok()) return fail(client.error());
+  const auto configs = client::describe_configs(**client, client::ConfigResourceType::kBroker, "",
+                                                client::ConfigDetail::kValues);
+  if (!configs.ok()) return fail(configs.error());
+  for (const client::ConfigEntry& entry : *configs) {
+    if (entry.name == console::kSeedStateConfig && entry.value == console::kSeedLoaded)
+      return kDone;
+  }
+  return fail("not ready: the seed is not loaded yet");
+}
+
 int check_health(const HealthFlags& flags) {
   // As `serve` reads it: with the environment, config providers and the defaults of a lone node.
   const auto sources =
@@ -163,6 +186,8 @@ int check_health(const HealthFlags& flags) {
   if (flags.ready || flags.in_sync)
     return ask_probe(*config, flags.in_sync ? "/readyz/in-sync" : "/readyz");
   const bool is_controller = is_controller_only(*config);
+  if (!is_controller && !config->get_string(console::kSeedDirConfig).empty())
+    return check_seed(*config);
   auto broker = best_listener(*config, is_controller);
   if (!broker.ok()) return fail(broker.error());
   client::ConnectOptions options{.bootstrap = broker->address, .client_id = "healthcheck"};
@@ -192,7 +217,8 @@ void add_healthcheck(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
       "healthcheck", "Ask the broker of a configuration on this machine whether it answers");
   command->footer(R"(
-Needs no login, so that it works for every listener. Exit code 0: it does.
+Needs no login, so that it works for every listener. Exit code 0: it does. With odradek.seed.dir it
+logs in as the broker does, and fails until the seed is loaded.
 
 Examples:
   odradek healthcheck -c server.properties

@@ -123,7 +123,8 @@ void add_reset(CLI::App& app, int& exit_code) {
   command->footer(R"(
 Deletes all topics, records, groups, transactions, dynamic configs, ACLs, quotas, users and faults,
 and takes back `odradek clock advance`. The topics of odradek.create.topics and the users of the
-first start are there again. The broker must run with `odradek dev --test` or `odradek up --test`.
+first start are there again, and so is the seed. The broker must run with `odradek dev --test` or
+`odradek up --test`.
 
 Examples:
   odradek reset --records

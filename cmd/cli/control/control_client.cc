@@ -29,6 +29,8 @@ namespace {
 constexpr size_t kControlResponseBytesMax = size_t{16} << 20;
 // A broker that hangs is not waited for: it is asked again, until the cluster has fenced it.
 constexpr wire::DurationMs kControlRequestMs = 5'000;
+// A reset loads the seed again, which may be large.
+constexpr wire::DurationMs kSeededResetMs = 600'000;
 
 // Sets the node id and the brokers, and returns the cluster id.  No login is sent: the port may be somebody else's.
 wire::Result<std::string> identify(ControlPort& port) {
@@ -139,6 +141,7 @@ wire::Result<std::string> ControlPort::call(std::string_view method, std::string
   const auto parsed = http::parse_url(url + std::string(path));
   if (!parsed) return client::wrong(url + std::string(path) + " is no http:// or https:// URL");
   http::ClientOptions options{.tls = tls, .body_bytes_max = kControlResponseBytesMax};
+  if (path == "/api/v1/reset") options.timeout_ms = kSeededResetMs;
   if (parsed->has_tls && tls == nullptr) {
     auto context = tls::TlsContext::for_client({}, os::read_bytes);
     if (!context.ok()) return context.error();

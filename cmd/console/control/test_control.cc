@@ -24,6 +24,7 @@
 #include "cmd/console/json.h"
 #include "cmd/console/registry_port.h"
 #include "cmd/console/routes.h"
+#include "cmd/console/seed/seeder.h"
 #include "storage/manager/log_directories.h"
 #include "wire/base/log.h"
 
@@ -34,7 +35,8 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
  public:
   using Reply = wire::Reply<http::ServerResponse>;
 
-  explicit TestControl(api::Services& services) : services_(services) {}
+  TestControl(api::Services& services, FindSeeder seeder)
+      : services_(services), seeder_(std::move(seeder)) {}
   ~TestControl() { services_.timers->cancel(timer_); }
   TestControl(const TestControl&) = delete;
   TestControl& operator=(const TestControl&) = delete;
@@ -133,6 +135,8 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     if (services_.coordinators.groups == nullptr)
       return error_response(503, "BROKER_NOT_AVAILABLE", "this node is not a running broker");
     if (reply_) return error_response(409, "BUSY", "another advance or reset is under way");
+    if (seeder_() != nullptr && seeder_()->is_loading())
+      return error_response(409, "BUSY", "the seed is still being loaded");
     return std::nullopt;
   }
 
@@ -249,10 +253,24 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     services_.records.log_directories->remove_deleted_now();
     services_.quorum.raft->roll_if_large();
     if (services_.clients.registry != nullptr) services_.clients.registry->forget_missing();
-    JsonWriter json;
-    finish(json_response(
-        json.object().field("node_id", services_.node_id).field("offset", reset_offset_).take()));
+    if (seeder_() == nullptr) {
+      finish_reset({});
+      return true;
+    }
+    // A large seed takes longer than kTimeoutMs.  Each of its steps has its own limit.
+    seeder_()->load(Seeder::Occasion::kReset,
+                    [weak = weak_from_this()](const wire::Status& loaded) {
+                      if (const auto self = weak.lock()) self->finish_reset(loaded);
+                    });
     return true;
+  }
+
+  void finish_reset(const wire::Status& seeded) {
+    if (!seeded.ok()) return finish(error_response(seeded.error()));
+    JsonWriter json;
+    json.object().field("node_id", services_.node_id);
+    // The other brokers wait for this offset, so they know the topics of the seed, too.
+    finish(json_response(json.field("offset", services_.image->provenance().last_offset).take()));
   }
 
   bool empty_registry() {
@@ -280,6 +298,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   }
 
   api::Services& services_;
+  const FindSeeder seeder_;
   // Of the operation under way.
   std::optional<Reply> reply_;
   uint64_t operations_ = 0;
@@ -298,8 +317,8 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
 
 }  // namespace
 
-void add_test_control(Routes& routes, api::Services& services) {
-  const auto control = std::make_shared<TestControl>(services);
+void add_test_control(Routes& routes, api::Services& services, FindSeeder seeder) {
+  const auto control = std::make_shared<TestControl>(services, std::move(seeder));
   Route route{.path = "/api/v1/clock",
               .config = "odradek.test.control",
               .option = "`odradek dev --test` or `odradek up --test`"};

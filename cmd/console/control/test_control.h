@@ -3,6 +3,8 @@
 // Both respond when their effects are there.  One runs at a time.  Lives on shard 0.
 #pragma once
 
+#include <functional>
+
 namespace api {
 struct Services;
 }
@@ -10,8 +12,12 @@ struct Services;
 namespace console {
 
 class Routes;
+class Seeder;
+
+// Null if the node has none.
+using FindSeeder = std::function<Seeder*()>;
 
 // REQUIRES: services outlives routes.
-void add_test_control(Routes& routes, api::Services& services);
+void add_test_control(Routes& routes, api::Services& services, FindSeeder seeder);
 
 }  // namespace console

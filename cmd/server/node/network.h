@@ -24,7 +24,8 @@ struct Layers;
 }
 namespace console {
 class Routes;
-}
+class Seeder;
+}  // namespace console
 
 namespace server {
 
@@ -110,6 +111,9 @@ class Network {
   //  REQUIRES: routes lives until close_http().
   virtual wire::Status open_http(console::Routes& routes) = 0;
   virtual void close_http() = 0;
+
+  // It loads the seed as a client of the listeners.  Null without sockets, and before serve(kBroker).
+  virtual console::Seeder* seeder() { return nullptr; }
 };
 
 }  // namespace server

@@ -18,6 +18,7 @@
 #include "cmd/console/control/intercept_routes.h"
 #include "cmd/console/control/test_control.h"
 #include "cmd/console/routes.h"
+#include "cmd/console/seed/seeder.h"
 #include "cmd/security/authorizer_options.h"
 #include "cmd/server/listeners/listener_table.h"
 #include "cmd/server/node/node_broker.h"
@@ -201,7 +202,7 @@ wire::Status Node::open_http() {
       services_, std::move(metrics),
       [this](console::Readiness wanted) { return why_not_ready(wanted); });
   if (auto added = console::add_intercept_routes(*routes_, services_); !added.ok()) return added;
-  console::add_test_control(*routes_, services_);
+  console::add_test_control(*routes_, services_, [this] { return network_->seeder(); });
   return network_->open_http(*routes_);
 }
 
@@ -295,7 +296,11 @@ void Node::serve() {
   state_ = State::kServing;
   has_served_ = true;
   storage_->start_tasks([this](bool has_own_disk) { quorum_->raft().watch(has_own_disk); });
-  std::exchange(ready_, nullptr)();
+  console::Seeder* const seeder = network_->seeder();
+  if (seeder == nullptr) return std::exchange(ready_, nullptr)();
+  seeder->load(console::Seeder::Occasion::kStart, [this](const wire::Status& loaded) {
+    loaded.ok() ? std::exchange(ready_, nullptr)() : fail(loaded.error());
+  });
 }
 
 // --- Metadata ------------------------------------------------------------------------------------
@@ -366,6 +371,8 @@ std::string Node::why_not_ready(console::Readiness wanted) const {
   if (state_ == State::kLoadingLogs) return "loading the logs";
   if (state_ != State::kServing)
     return "waiting to be unfenced, and for the topics of odradek.create.topics";
+  if (const auto* seeder = network_->seeder(); seeder != nullptr && seeder->is_loading())
+    return "loading the seed";
   std::string why_not = broker_->why_not_active();
   if (!why_not.empty() || wanted == console::Readiness::kServing) return why_not;
   // The image has this process's registration, before which the controller took the last process
@@ -384,6 +391,7 @@ void Node::stop(wire::Callback<void()> stopped) {
   if (broker_ == nullptr || !has_served_) network_->stop_accepting(ListenerKind::kBroker);
   storage_->stop_retention();
   startup_topics_.stop();
+  if (console::Seeder* const seeder = network_->seeder()) seeder->cancel();
   access_.stop_waiting();
   if (broker_ == nullptr) return resign();
   if (services_.coordinators.groups != nullptr) services_.coordinators.groups->finish_deletions();

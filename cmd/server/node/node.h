@@ -74,9 +74,9 @@ class Node final : private cluster::metadata::ImageListener {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  // Blocks while it opens the directories.  `ready` is called when clients are served.  A later failure
-  // goes to `failed`, once.  The process should then end without stop(), which needs the disk that has
-  // failed.  After an error from here, only the destructor may be called.
+  // Blocks while it opens the directories.  `ready` is called when clients are served, and any seed is
+  // loaded.  A later failure goes to `failed`, once.  The process should then end without stop(), which
+  // needs the disk that has failed.  After an error from here, only the destructor may be called.
   wire::Status start(wire::Callback<void()> ready, wire::Callback<void(wire::Error)> failed);
   // Calls `stopped` in kStopped, on a later turn.  Further calls do nothing.  REQUIRES: start().
   void stop(wire::Callback<void()> stopped);

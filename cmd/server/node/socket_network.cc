@@ -10,6 +10,7 @@
 #include "cmd/os/processors.h"
 #include "cmd/server/connections/advertised_addresses.h"
 #include "cmd/server/connections/connection_limits.h"
+#include "cmd/server/listeners/console_host.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 
@@ -23,6 +24,7 @@ constexpr uint64_t kFirstControllerConnection = uint64_t{1} << 63;
 // Other nodes are few and send little.  Their connections get this fraction of the clients' limits, in
 // addition to them.
 constexpr size_t kControllerShare = 8;
+constexpr ConsoleHost::Threads kSeedThread{"seed", 1, DiskPool::Priority::kNormal};
 
 ShardPlan shards_of(const cluster::config::BrokerConfig& config) {
   if (!config.is_broker()) return {};
@@ -71,6 +73,7 @@ wire::Status SocketNetwork::open() {
 }
 
 void SocketNetwork::close() {
+  seeder_.reset();
   close_http();
   transport_.close();
   close_connections(ListenerKind::kBroker);
@@ -105,6 +108,9 @@ wire::Status SocketNetwork::serve(ListenerKind kind) {
   }
   clients_ = std::make_unique<ClientConnections>(shard_, ports_.services, limits_of(kind),
                                                  &listeners_.addresses(), 1 + shards_.for_clients);
+  seeder_ = std::make_unique<console::Seeder>(
+      ports_.services,
+      std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_, kSeedThread));
   return listeners_.serve(kind, *clients_);
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/console/seed/seeder.h"
 #include "cmd/server/connections/client_connections.h"
 #include "cmd/server/listeners/http_keys.h"
 #include "cmd/server/listeners/http_server.h"
@@ -47,6 +48,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
 
   wire::Status open_http(console::Routes& routes) override;
   void close_http() override;
+  console::Seeder* seeder() override { return seeder_.get(); }
 
   const Listeners& listeners() const { return listeners_; }
   const SecuritySnapshot& keys() const { return security_.snapshot(); }
@@ -85,6 +87,7 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   std::vector<std::shared_ptr<HttpKeys>> http_keys_;
   std::unique_ptr<HttpServer> http_;
   std::vector<std::unique_ptr<HttpServer>> registry_ports_;
+  std::unique_ptr<console::Seeder> seeder_;
 };
 
 }  // namespace server
