@@ -1,0 +1,41 @@
+"""Runs the stories of seeds.py and copies.py, each in a folder of its own."""
+import os
+import sys
+import tempfile
+import time
+import traceback
+
+import copies
+import harness
+import seeds
+
+
+def main() -> int:
+    harness.Odradek.prepare()
+    harness.end_all_on_signals()
+    stories = [*seeds.STORIES, *copies.STORIES]
+    if sys.argv[1:] == ['--apache']:
+        stories = [copies.from_apache_and_back]
+    elif sys.argv[1:]:
+        by_name = {story.__name__: story for story in stories}
+        stories = [by_name[name] for name in sys.argv[1:]]
+    failed = 0
+    for story in stories:
+        began = time.monotonic()
+        with tempfile.TemporaryDirectory(prefix='odradek-') as home:
+            os.chdir(home)
+            try:
+                story()
+                print(f'ok   {story.__name__} ({time.monotonic() - began:.0f} s)', flush=True)
+            except (AssertionError, OSError, harness.BrokerError):
+                failed += 1
+                print('FAIL', story.__name__, traceback.format_exc(), flush=True)
+            finally:
+                harness.end_all()
+                os.chdir(harness.ROOT)
+    print(f'{len(stories) - failed} passed, {failed} failed')
+    return 1 if failed else 0
+
+
+if __name__ == '__main__':
+    harness.run(main)

@@ -1,0 +1,117 @@
+"""A broker that starts with data."""
+import gzip
+import os
+import re
+from pathlib import Path
+
+import harness
+from data_steps import LAST_YEAR, SECONDS, Local, equal, odradek, records, save, until, values
+
+SEED = '--seed seed'
+ORDERS = [b'{"key":"a","value":1}', b'{"key":"b","value":null}']
+FILES = {
+    'seed/orders.json': [{'key': 'a', 'value': 1}, {'key': 'b', 'value': None}],
+    'seed/users.csv.gz': gzip.compress('id;name\r\n007;Zoë\r\n;\r\n'.encode('utf-16')),
+    'seed/records/old.jsonl': b'{"timestamp": %d, "value": "read"}\r\n{"timestamp": %d, "value": "unread"}\r\n' % (LAST_YEAR, LAST_YEAR),
+    'seed/odradek.json': {'topics': {'users': {'key': 'id', 'partitions': 3, 'configs': {'cleanup.policy': 'compact'}},
+                                     'old': {'partitions': 1, 'configs': {'retention.ms': 1000}, 'groups': {'billing': {'0': 1}}}}},
+    'seed/README.md': b'# Data', 'seed/.DS_Store': b'\0\1', 'seed/._orders.json': b'\0\5'}
+
+
+def expect_seed(bootstrap: str) -> None:
+    equal(values(bootstrap, 'orders'), ORDERS)
+    equal([record[2:4] for record in records(bootstrap, 'users')], [(b'007', '{"id":"007","name":"Zoë"}'.encode())])
+    equal(records(bootstrap, 'old', 'billing'), [(0, LAST_YEAR, None, b'unread', None)])
+
+
+def restart_retention_and_reset() -> None:
+    save(FILES)
+    command = f'dev --test {SEED} --set odradek.create.topics=users:2'
+    broker = Local(command)
+    expect_seed(broker.bootstrap)
+    assert 'left out' not in broker.log, broker.log
+    odradek(broker.bootstrap, 'produce orders', given='mine')
+    broker.stop()
+    at = Local(command).bootstrap
+    odradek(at, 'clock advance 400d')
+    equal(values(at, 'orders') + values(at, 'old'), [*ORDERS, b'mine', b'read', b'unread'])
+    save({'seed/zones.jsonl': b'{}\n{"a" 1}\n'})
+    odradek(at, 'reset', 2, 'zones.jsonl, line 2')
+    assert 'orders' not in odradek(at, 'topic list')
+    os.remove('seed/zones.jsonl')
+    odradek(at, 'reset')
+    expect_seed(at)
+
+
+def bad_seeds_load_nothing() -> None:
+    command = f'dev --port 0 {SEED}'
+    os.mkdir('seed')
+    odradek(None, command, 1, 'has no data')
+    save({**FILES, 'seed/zones.csv': b'a,b\n1,2\n3\n'})
+    odradek(None, command, 1, 'zones.csv, line 3')
+    os.remove('seed/zones.csv')
+    # Only the broker finds this fault, after other records are written.
+    save({'seed/records/a.jsonl': b'{"key": "k", "value": "v"}'})
+    odradek(None, command + ' --set log.cleanup.policy=compact', 1, 'INVALID_RECORD')
+    broker = Local('dev')
+    odradek(broker.bootstrap, 'export nothing', 4, 'no topics')
+    odradek(broker.bootstrap, 'produce orders', given='mine')
+    broker.stop()
+    odradek(None, command, 1, '"orders" has records')
+
+
+def kill_during_the_load() -> None:
+    """With one broker, two replicas of __consumer_offsets hold the load up at its last step."""
+    save(FILES)
+    node = harness.Odradek(os.path.abspath('node'), {
+        'odradek.seed.dir': os.path.abspath('seed'), 'offsets.topic.replication.factor': 2, 'offsets.topic.num.partitions': 1,
+        'odradek.http.listener': f'127.0.0.1:{harness.free_ports(1)[0]}', 'odradek.durability': 'relaxed', 'odradek.create.topics': 'orders:2'})
+    node.start()
+    until(lambda: 'users' in odradek(node.bootstrap, 'topic list'))
+    odradek(None, f'healthcheck -c {node.config}', 1, 'seed')
+    odradek(None, f'healthcheck -c {node.config} --ready', 1, 'seed')
+    assert 'Server started' not in Path(node.log).read_text()
+    node.kill()
+    node.configure({'offsets.topic.replication.factor': 1})
+    node.start()
+    harness.wait_for_log(node.launched, node.log, 'Server started', SECONDS)
+    odradek(None, f'healthcheck -c {node.config}')
+    odradek(None, f'healthcheck -c {node.config} --ready')
+    expect_seed(node.bootstrap)
+
+
+def three_brokers_load_once() -> None:
+    save(FILES)
+    cluster = Local(f'up 3 --memory --test {SEED}')
+    expect_seed(cluster.bootstrap)
+    odradek(cluster.bootstrap, 'produce orders', given='mine')
+    odradek(cluster.bootstrap, 'reset')
+    expect_seed(cluster.bootstrap)
+    cluster.stop()
+
+
+def secure_and_old() -> None:
+    save(FILES)
+    broker = Local(f'dev --memory --secure --as-version 0.10.2 {SEED}')
+    assert re.search('loaded 5 records of 3 topics, 1 group', broker.log), broker.log
+
+
+def produce_reads_the_same_files() -> None:
+    save(FILES)
+    at = Local().bootstrap
+    odradek(at, 'produce lines seed/orders.json', says='WARN the input looks like JSON')
+    equal(values(at, 'lines')[0], b'[')
+    odradek(at, 'produce orders seed/orders.json --format json')
+    equal(values(at, 'orders'), ORDERS)
+    odradek(at, 'produce users seed/users.csv.gz --format csv --key-field name')
+    equal(records(at, 'users')[0][2], 'Zoë'.encode())
+    odradek(at, 'produce lines -K ,', given='a;b', says='lacks the key separator')
+    odradek(at, 'topic create kept moved -p 3')
+    lines = '{"partition": 2, "timestamp": 7, "key": "k", "value": "v"}|' * 2
+    odradek(at, 'produce moved --json -D |', given=lines, says='--keep-partitions')
+    odradek(at, 'produce kept --json -D | --keep-partitions --keep-timestamps', given=lines)
+    equal(records(at, 'kept'), [(2, 7, b'k', b'v', None)] * 2)
+
+
+STORIES = [restart_retention_and_reset, bad_seeds_load_nothing, kill_during_the_load, three_brokers_load_once, secure_and_old,
+           produce_reads_the_same_files]
