@@ -12,6 +12,7 @@
 #include "cmd/api/address_watch.h"
 #include "cmd/api/client_registry.h"
 #include "cmd/api/hints/member_watch.h"
+#include "cmd/api/intercept/report/client_recorder.h"
 #include "cmd/api/security/login.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/server/connections/acceptor.h"
@@ -150,6 +151,7 @@ void ClientConnections::closed(const api::ConnectionInfo& info) {
     services_.quorum.controller->on_connection_closed(info.id);
   info.is_closed = true;
   if (services_.clients.registry != nullptr) services_.clients.registry->closed(info.id);
+  if (services_.clients.recorder != nullptr) services_.clients.recorder->on_connection_closed(info);
   if (services_.clients.telemetry != nullptr)
     services_.clients.telemetry->on_connection_closed(info.id);
   if (services_.records.share_sessions != nullptr)

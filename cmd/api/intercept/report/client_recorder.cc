@@ -1,5 +1,6 @@
 #include "cmd/api/intercept/report/client_recorder.h"
 
+#include <tuple>
 #include <utility>
 
 #include "cluster/config/broker_config.h"
@@ -13,6 +14,7 @@ namespace api {
 namespace {
 
 constexpr int16_t kFirstVersionWithSoftware = 3;  // of ApiVersions (KIP-511)
+constexpr size_t kSoftwareByIdMax = 10'000;
 
 bool has_old_message_format(const Intercepted& request) {
   constexpr size_t kMagicPosition = 16;  // in all formats
@@ -73,6 +75,7 @@ void ClientRecorder::start() {
 void ClientRecorder::stop() {
   attach(nullptr);
   sessions_ = {};
+  software_by_id_ = {};
   epoch_ = std::make_shared<bool>();
   report_.brokers[services_.node_id].state = report::Broker::State::kOff;
   save_soon();
@@ -116,6 +119,19 @@ void ClientRecorder::identify(const Intercepted& request, Session& session) {
   update(session.software_version, version);
 }
 
+// An emulated release before 2.4 makes a client fall back to an ApiVersions without software.
+// kafka-python remembers that, so only its first connection names the software.
+void ClientRecorder::share_software(Session& session) {
+  if (!session.software_name.empty()) {
+    if (software_by_id_.size() == kSoftwareByIdMax) software_by_id_.clear();
+    software_by_id_[session.client_id] = {session.software_name, session.software_version};
+  } else if (const auto known = software_by_id_.find(session.client_id);
+             known != software_by_id_.end()) {
+    std::tie(session.software_name, session.software_version) = known->second;
+    session.client = nullptr;
+  }
+}
+
 report::Client& ClientRecorder::client_of(Session& session) {
   if (session.client != nullptr) return *session.client;
   session.client = &report_.client({session.software_name, session.software_version,
@@ -137,6 +153,8 @@ void ClientRecorder::take(Intercepted& request, ResponseSlot& slot) {
   session.is_ignored = request.is_internal() || request.is_of_own_command();
   if (session.is_ignored) return request.pass_on(slot);
   identify(request, session);
+  if (request.key == wire::ApiKey::kApiVersions && request.version < kFirstVersionWithSoftware)
+    share_software(session);
   count_request(request, session);
   request.pass_on(catch_outcome(slot, [this, epoch = std::weak_ptr(epoch_), client = session.client,
                                        key = request.key, id](Outcome outcome) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "cmd/api/intercept/interceptor.h"
 #include "cmd/api/intercept/report/report.h"
@@ -52,6 +53,7 @@ class ClientRecorder final : public Interceptor {
   };
 
   static void identify(const Intercepted& request, Session& session);
+  void share_software(Session& session);
   report::Client& client_of(Session& session);
   void count_request(const Intercepted& request, Session& session);
   void count_outcome(report::Client& client, wire::ApiKey key, uint64_t connection_id,
@@ -65,6 +67,8 @@ class ClientRecorder final : public Interceptor {
   report::Report report_;
   // By connection id.  The limits of connections bound it.
   wire::HashMap<uint64_t, Session> sessions_;
+  // Name and version by client id, for share_software().
+  wire::HashMap<std::string, std::pair<std::string, std::string>> software_by_id_;
   // Pending requests point into the report.  Replacing this makes them forget it.
   std::shared_ptr<bool> epoch_ = std::make_shared<bool>();
   std::unique_ptr<report::ReportFile> file_;  // null: the report is in memory only

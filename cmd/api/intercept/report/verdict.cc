@@ -64,7 +64,7 @@ std::string describe_doubt(RequestKind request, const Release& emulated) {
       emulated.name);
 }
 
-// A client that finds no common version gives up without sending the request.
+// Kafka 4 has kept all versions of these, so they say nothing about a client.
 bool has_only_connected(const Client& client) {
   return std::all_of(client.requests.begin(), client.requests.end(), [](const auto& entry) {
     const wire::ApiKey api = entry.first.api;
@@ -192,11 +192,9 @@ ClientVerdict judge_client(const Client& client, const Release* emulated) {
   if (has_unread_request(client)) {
     add(Verdict::kUnknown,
         "The broker closed a connection without reading the next request. See the errors.");
-  } else if (emulated != nullptr && has_only_connected(client)) {
+  } else if (has_only_connected(client)) {
     add(Verdict::kUnknown,
-        fmt::format("The client sent nothing beyond Metadata. It may have found no common version "
-                    "with Kafka {}.",
-                    emulated->name));
+        "The client sent nothing beyond Metadata. It had no work, or gave up before it.");
   }
   return result;
 }
