@@ -15,7 +15,7 @@ from console import Api, Broker, odradek, until
 
 JSON = 'application/json'
 PATHS = ('session', 'connect', 'clients', 'topics', 'topic', 'records', 'records/delete', 'record', 'produce', 'groups', 'group', 'group/reset',
-         'transactions', 'transactions/abort', 'cluster', 'topic/config')
+         'transactions', 'transactions/abort', 'cluster', 'topic/config', 'group/member')
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 CONTROLS = ('faults', 'tap', 'clock', 'reset', 'empty')
 

@@ -1,8 +1,10 @@
 """Somebody's consumer reads nothing. They find out why in the console, and mend it."""
 import re
 import struct
+import subprocess
 from contextlib import closing
 
+import harness
 import raw_client
 from console_setup import Tab, read, until
 from kafka import KafkaConsumer
@@ -96,6 +98,32 @@ def another_member_has_the_partition(tab: Tab) -> None:
         tab.screenshot('group-lag')
 
 
+def ended_member(tab: Tab) -> None:
+    tab.broker.fill('orders', ORDERS)
+    with subprocess.Popen([harness.Odradek.program, 'consume', 'orders', '-b', tab.broker.bootstrap, '-g', 'billing', '-o', 'start', '-X', 'client.id=<b>first-run',
+                           '-X', 'enable.auto.commit=false', '-X', 'session.timeout.ms=200000'], stdout=subprocess.PIPE) as first:
+        assert first.stdout and first.stdout.readline()
+        first.kill()
+    with tab.broker.consumer('orders', 'billing', 'second-run') as second:
+        tab.open('group', id='billing')
+        until(lambda: tab.rows('Members').count() == 2, second)
+        expect(finding(tab, 'The group waits for a member')).to_contain_text(re.compile(r'up to \d+ s .*<b>first-run.*connection was closed'))
+        tab.screenshot('group-awaited-member')
+        tab.press('Remove member…')
+        tab.confirm('Remove member')
+        assert read(second, 5) == ORDERS
+        expect(finding(tab, 'The group waits for a member')).to_have_count(0)
+
+
+def deleted_records(tab: Tab) -> None:
+    tab.broker.fill('orders', ORDERS)
+    tab.broker.command('topic', 'trim', 'orders', '--before', '5')
+    with tab.broker.consumer('orders', 'billing', 'my-app') as mine:
+        until(mine.assignment, mine)
+        tab.open('group', id='billing')
+        expect(finding(tab, 'The records have been deleted')).to_contain_text('retention.ms')
+
+
 def hanging_produce(topic: str, producer_id: int) -> bytes:
     """Produce v3 with a transactional batch of which no coordinator knows."""
     plain = raw_client.record_batch(b'stuck')
@@ -129,4 +157,4 @@ def transactions(tab: Tab) -> None:
     assert tab.broker.command('consume', 'payments', '-o', 'start', '-e', '--isolation-level', 'read_committed').split() == ['paid', 'pending']
 
 
-STORIES = [wrong_group_offset, wrong_topic_name, another_member_has_the_partition, transactions]
+STORIES = [wrong_group_offset, wrong_topic_name, another_member_has_the_partition, ended_member, deleted_records, transactions]
