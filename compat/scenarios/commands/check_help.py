@@ -63,6 +63,8 @@ PREPARATIONS = {
     r'storage info': 'odradek storage format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qg --standalone',
     r'^/opt/kafka/': 'odradek shims /opt/kafka',
     r'^docker run': r'''printf '#!/bin/sh -e\nuntil [ "$1" = odradek ]; do shift; done; shift; exec "$@"' >/machine/bin/docker; chmod +x /machine/bin/docker''',
+    r'remove-member': '''odradek consume tweets -g analytics -X client.id=worker-1 >/dev/null 2>&1 &
+                         until odradek group members analytics | grep tweets; do sleep 0.05; done; kill -9 $!''',
     r'perf consume': 'odradek perf produce bench -n 1000000 -s 1',
     r'reset-offsets .*group:reports': 'odradek group reset-offsets reports --to 7',
 }
