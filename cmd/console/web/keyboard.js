@@ -3,7 +3,7 @@ import { openDialog } from './dialog.js';
 import { html } from './lit.js';
 
 const SHORTCUTS = [
-    ['1 – 5', 'Go to a section'], ['/', 'Filter or search'], ['j, k', 'Next and previous row'], ['Enter', 'Open the row'],
+    ['1 – 7', 'Go to a section'], ['/', 'Filter or search'], ['j, k', 'Next and previous row'], ['Enter', 'Open the row'],
     ['Esc', 'Close a dialog, or leave an input'], ['?', 'Show this list'],
 ];
 
@@ -30,7 +30,7 @@ export function handleShortcut(event) {
     if (event.target instanceof HTMLElement && event.target.matches('input:not([type=checkbox]), textarea, select')) {
         if (event.key !== 'Escape') return;
         event.target.blur();
-    } else if (/^[1-5]$/.test(event.key)) all('header nav a')[Number(event.key) - 1]?.click();
+    } else if (/^[1-7]$/.test(event.key)) all('header nav a')[Number(event.key) - 1]?.click();
     else if (event.key === '/') all('main input[type=search]')[0]?.focus();
     else if (event.key === 'j') focusRow(1);
     else if (event.key === 'k') focusRow(-1);

@@ -10,6 +10,7 @@ import { clusterPage } from './pages/cluster.js';
 import { connectPage } from './pages/connect.js';
 import { groupPage } from './pages/group.js';
 import { groupsPage } from './pages/groups.js';
+import { reportPage } from './pages/report.js';
 import { schemaPage, schemasPage } from './pages/schemas.js';
 import { topicPage } from './pages/topic.js';
 import { topicsPage } from './pages/topics.js';
@@ -17,10 +18,12 @@ import { transactionsPage } from './pages/transactions.js';
 import { empty, failure, field, fieldsOf, loading } from './widgets.js';
 
 /** @type {[string, string][]} */
-const SECTIONS = [['', 'Connect'], ['topics', 'Topics'], ['schemas', 'Schemas'], ['groups', 'Groups'], ['transactions', 'Transactions'], ['cluster', 'Cluster']];
+const SECTIONS = [
+    ['', 'Connect'], ['topics', 'Topics'], ['schemas', 'Schemas'], ['groups', 'Groups'], ['transactions', 'Transactions'], ['cluster', 'Cluster'], ['report', 'Report'],
+];
 const PAGES = new Map([
     ['', connectPage], ['topics', topicsPage], ['topic', topicPage], ['groups', groupsPage], ['group', groupPage],
-    ['schemas', schemasPage], ['schema', schemaPage], ['transactions', transactionsPage], ['cluster', clusterPage],
+    ['schemas', schemasPage], ['schema', schemaPage], ['transactions', transactionsPage], ['cluster', clusterPage], ['report', reportPage],
 ]);
 
 /** @type {Session | null} */

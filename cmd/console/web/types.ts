@@ -58,6 +58,18 @@ export interface Transaction {
   timeout_ms: number | null; hanging: boolean; partitions: HeldPartition[];
 }
 
+export type Verdict = 'ok' | 'unknown' | 'refused';
+export interface ReportedClient {
+  client_id_pattern: string; client_ids: string[]; legacy_client_ids: string[]; software_name: string | null; software_version: string | null;
+  verdict: Verdict; findings: { verdict: Verdict; text: string }[];
+  request_count: number; requests: { api: string; version: number; count: number; verdict: Verdict }[];
+  error_count: number; errors: { api: string | null; error: string; detail: string | null; count: number }[];
+}
+export interface Report {
+  as_version: string | null; verdict: Verdict; summary: string; notes: string[];
+  brokers: { node_id: number; state: 'recording' | 'off' | 'not_read' }[]; clients: ReportedClient[];
+}
+
 export interface Broker { id: number; address: string; rack: string | null; fenced: boolean; leaders: number; replicas: number }
 export interface Quorum { leader: number; epoch: number; high_watermark: number; nodes: { id: number; role: string; end: number | null; lag: number | null }[] }
 export interface Cluster {

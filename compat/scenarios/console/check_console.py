@@ -11,12 +11,14 @@ import group_type_stories
 import harness
 import page_stories
 import record_stories
+import report_stories
 import snippet_stories
 from console_setup import HOME, SECONDS, Broker, Tab
 from playwright.sync_api import Browser, Route, expect, sync_playwright
 
 Story = Callable[[Tab], None]
-STORIES: list[Story] = [*page_stories.STORIES, *record_stories.STORIES, *group_stories.STORIES, *group_type_stories.STORIES, *snippet_stories.STORIES]
+STORIES: list[Story] = [*page_stories.STORIES, *record_stories.STORIES, *group_stories.STORIES, *group_type_stories.STORIES, *snippet_stories.STORIES,
+                        *report_stories.STORIES]
 LONG_STORIES: list[Story] = [*page_stories.LONG_STORIES, *record_stories.LONG_STORIES, *snippet_stories.LONG_STORIES]
 BROKER_OPTIONS = ['--set', 'message.max.bytes=12000000', '--set', 'transaction.partition.verification.enable=false']
 
