@@ -1,0 +1,263 @@
+"""`odradek run`, as people and CI use it. Each check has a folder of its own, and must leave no process and no temporary file.
+
+  check_run.py [TEXT...]     all checks, or those with one of these texts in their name
+"""
+import contextlib
+import json
+import os
+import pty
+import re
+import select
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable
+from pathlib import Path
+
+import harness
+
+SECONDS = 60
+PAGE = 'docs/develop/run-a-test-suite.md'
+CHECKS: list[Callable[[], None]] = []
+# A test runner whose teardown needs the broker. It prints the signals that it has got.
+TEARDOWN = """
+import signal, subprocess
+stops = {signal.SIGINT, signal.SIGTERM, signal.SIGHUP}
+signal.pthread_sigmask(signal.SIG_BLOCK, stops)
+print('testing', flush=True)
+first = signal.sigwait(stops)
+subprocess.run(['odradek', 'topic', 'create', 'teardown'], check=True)
+print('cleaned up after', [int(first), *signal.sigpending()], flush=True)
+raise SystemExit(5)
+"""
+
+
+def check(function: Callable[[], None]) -> Callable[[], None]:
+    CHECKS.append(function)
+    return function
+
+
+def sh(script: str, code: int = 0) -> str:
+    done = subprocess.run(['bash', '-ec', script], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          timeout=SECONDS, check=False)
+    assert done.returncode == code, f'{script}\nends with {done.returncode}:\n{done.stdout}'
+    return done.stdout
+
+
+def start(line: str) -> subprocess.Popen[bytes]:
+    """Returns when the command has printed `testing`."""
+    Path('log').write_text('')
+    process = harness.start_program(['env', '--default-signal', *shlex.split(line)], 'log', '.')
+    harness.wait_for_log(process, 'log', 'testing', SECONDS)
+    return process
+
+
+def finish(process: subprocess.Popen[bytes], code: int) -> str:
+    assert process.wait(SECONDS) == code, f'it ends with {process.returncode}:\n{Path("log").read_text()}'
+    return Path('log').read_text()
+
+
+def blocks(page: str, language: str) -> list[str]:
+    found = re.findall(rf'(?ms)^```{language}\n(.*?)^```', Path(harness.ROOT, page).read_text(encoding='utf-8'))
+    assert found, f'{page} has no block of {language}'
+    return found
+
+
+def processes() -> dict[int, int]:
+    """The others that work in this check's folder, each with its parent."""
+    found = {}
+    for entry in Path('/proc').glob('[0-9]*'):
+        with contextlib.suppress(OSError):
+            if (entry / 'cwd').readlink() == Path.cwd() and int(entry.name) != os.getpid():
+                found[int(entry.name)] = int((entry / 'stat').read_text().rpartition(')')[2].split()[1])
+    return found
+
+
+@check
+def the_examples_pass() -> None:
+    Path('test_orders.py').write_text(blocks(PAGE, 'python run')[0])
+    Path('seed').mkdir()
+    Path('seed/customers.json').write_text('[{"id": 1}]')
+    output = sh(blocks('README.md', 'sh run')[0])
+    assert output.count('1 passed') == 5 and 'kafka-python' in output, output
+    Path('summary').write_text('earlier\n')
+    sh('export GITHUB_STEP_SUMMARY=$PWD/summary\n' + ''.join(blocks(PAGE, 'sh run')))
+    assert re.match(r'(?s)earlier\n.*\|.*python', Path('summary').read_text())
+
+
+@check
+def the_exit_code_is_that_of_a_shell() -> None:
+    assert sh('odradek run -- sh -c "exit 7"', 7) == ''
+    sh("odradek run -- sh -c 'kill -KILL $$'", 137)
+    assert 'command not found' in sh('odradek run -- no-such-command', 127)
+    assert 'Permission denied' in sh('touch plain; odradek run -- ./plain', 126)
+
+
+@check
+def the_command_has_its_arguments_and_streams() -> None:
+    assert sh('odradek run --set num.partitions=2 --schema-registry -- printf "<%s>" "[a,b]" "" --help -- run') == '<[a,b]><><--help><--><run>'
+    assert sh('echo in | odradek run -- cat') == 'in\n'
+    assert sh('odradek run -- sh -c "yes | head -1"') == 'y\n'
+    assert sh('odradek run -- ls /proc/self/fd') == sh('ls /proc/self/fd')
+    assert os.listdir() == ['tmp']
+
+
+@check
+def mistakes_run_nothing() -> None:
+    for options, code, message in (('--env A={bootstrp}', 2, '{bootstrap}'), ('--env A={ca}', 2, '--secure'), ('--as-version 2.8,9.9', 2, '9.9'),
+                                   ('--as-version ""', 2, '4.4'), ('--brokres 2', 2, '--brokers'), ('3', 2, '3'), ('--seed nowhere', 2, 'nowhere'),
+                                   ('--set num.partitions=x', 1, 'num.partitions'), ('--strict --set num.partitons=2', 1, 'num.partitions'),
+                                   ('--report-file no/where', 1, 'no/where')):
+        assert message in sh(f'odradek run {options} -- touch --time=mtime ran', code), options
+    assert 'behind --' in sh('odradek run touch ran', 2)
+    assert not Path('ran').exists()
+
+
+@check
+def warnings_are_shown_after_a_failure() -> None:
+    run = 'odradek run --set no.such.property=1'
+    assert sh(f'{run} -- true') == ''
+    assert 'no.such.property' in sh(f'{run} -- false', 1)
+    assert 'no.such.property' in sh(f'{run} --log-level warn -- true')
+
+
+@check
+def commands_reach_these_brokers() -> None:
+    Path('seed').mkdir()
+    Path('seed/orders.json').write_text('[{"id": 1}]')
+    Path('test.sh').write_text("""test "$(odradek consume orders -o start -e)" = '{"id":1}'
+        odradek topic delete orders; odradek fault add produce --delay 1ms; odradek reset; odradek topic describe orders
+        odradek schema list; odradek fault list --url "$ODRADEK_HTTP_URLS"
+        odradek up kill 1; odradek up start 1; odradek topic list -b "$FIRST" """)
+    for options in '', '--brokers 3', '--secure':
+        sh(f'ODRADEK_USER=other odradek run {options} --seed seed --schema-registry --env FIRST={{host}}:{{port}} -- sh -ex test.sh')
+    Path('seed/orders.json').write_text('[{"id": 1},\n{')
+    assert re.search('(?s)orders.json.*was not run', sh('odradek run --seed seed -- true', 1))
+
+
+@check
+def secure_gives_clients_their_login() -> None:
+    Path('client.py').write_text("""from os import environ as e
+import kafka
+kafka.KafkaProducer(bootstrap_servers=e['ODRADEK_BOOTSTRAP'], security_protocol=e['PROTOCOL'], ssl_cafile=e['ODRADEK_CA'], sasl_mechanism='PLAIN',
+                    sasl_plain_username=e['ODRADEK_USER'], sasl_plain_password=e['ODRADEK_PASSWORD']).send('orders', b'a').get(30)""")
+    sh('odradek run --secure --env PROTOCOL={protocol} -- python client.py')
+    sh("""odradek run --secure --brokers 2 -- sh -c 'unset ODRADEK_USER ODRADEK_PASSWORD ODRADEK_CA
+          odradek topic list --command-config $ODRADEK_CLIENT_CONFIG' """)
+
+
+@check
+def data_are_kept_if_asked_for() -> None:
+    sh('echo kept | odradek run --data data -- odradek produce orders')
+    sh('odradek run --data data -- odradek reset', 1)
+    assert 'kept' in sh('odradek run --data data -- odradek consume orders -o start -e')
+
+
+@check
+def many_run_at_once() -> None:
+    sh('for n in 1 2 3 4; do echo 1; echo 1; echo 3; done | xargs -P 12 -I N odradek run --brokers N -- odradek topic create only-once')
+
+
+@check
+def a_matrix_goes_on_after_a_failure() -> None:
+    [port] = harness.free_ports(1)
+    output = sh(f"""odradek run --port {port} --as-version 0.10.2,2.8,4.4 -- sh -ec 'odradek produce once </dev/null
+                    test $ODRADEK_RELEASE = $ODRADEK_AS_VERSION; test $ODRADEK_RELEASE != 2.8 || exit 9' """, 9)
+    assert re.search(r'\n0.10.2 +passed +0 .*\n2.8 +failed +9 .*\n4.4 +passed +0 .*\n$', output), output
+
+
+@check
+def a_matrix_of_clusters_has_a_report_for_each() -> None:
+    sh('odradek run --brokers 2 --as-version 2.8,4.4 --report json -- odradek topic list -X client.id=billing >report.json')
+    reports = [str(json.loads(line)) for line in Path('report.json').read_text().splitlines()]
+    assert ['billing' in report for report in reports] == [True, True] and '2.8' in reports[0], reports
+
+
+@check
+def signals_reach_the_command_once_and_end_a_matrix() -> None:
+    Path('teardown.py').write_text(TEARDOWN)
+    for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+        process = start('odradek run -- python teardown.py')
+        process.send_signal(number)
+        assert f'cleaned up after [{number:d}]' in finish(process, 5)
+    process = start('odradek run --as-version 2.8,4.4 -- sh -c "python teardown.py; true"')
+    os.killpg(process.pid, signal.SIGINT)
+    assert re.search(r'(?s)cleaned up after \[2\].*2.8 +interrupted.*4.4 +not run', finish(process, -signal.SIGINT))
+
+
+@check
+def the_terminal_is_the_commands() -> None:
+    Path('teardown.py').write_text('breakpoint()' + TEARDOWN)
+    keyboard, terminal = pty.openpty()
+    process = subprocess.Popen(['setsid', '--ctty', 'odradek', 'run', '--', 'python', 'teardown.py'], stdin=terminal, stdout=terminal, stderr=terminal)
+    harness.STARTED.append(process)
+    screen = b''
+    for prompt, keys in (b'(Pdb)', b'continue\n'), (b'testing', b'\x03'), (b'cleaned up after [2]', b''):
+        while prompt not in screen:
+            assert select.select([keyboard], [], [], SECONDS)[0], screen
+            screen += os.read(keyboard, 4096)
+        os.write(keyboard, keys)
+    assert process.wait(SECONDS) == 5
+
+
+@check
+def nothing_outlives_it() -> None:
+    process = start('odradek run --brokers 2 --secure --report -- sh -c "setsid sleep 100 & (sleep 100; true) & echo testing; wait"')
+    process.kill()
+    deadline = time.monotonic() + SECONDS
+    while processes() and time.monotonic() < deadline:
+        time.sleep(0.01)
+    sh("odradek run -- sh -c 'sleep 100 & kill -KILL $PPID; wait'", 137)
+    sh('odradek run -- sh -c "(sleep 100; true) &"')
+    parent = harness.start_program(['sleep', '100'], 'parent.log', '.')
+    process = start(f'odradek run --parent {parent.pid} -- sh -c "echo testing; sleep 100; true"')
+    parent.kill()
+    finish(process, 143)
+
+
+@check
+def a_broker_that_dies_fails_the_run() -> None:
+    os.mkfifo('go')
+    for brokers in 1, 3:
+        process = start(f'odradek run --brokers {brokers} -- sh -c "echo testing; read line <go"')
+        parents = processes()
+        node = next(pid for pid, parent in parents.items() if parents.get(parents.get(parent, 0)) == process.pid)
+        os.kill(node, signal.SIGKILL)
+        harness.wait_for_log(process, 'log', 'a broker died .*signal 9', SECONDS)
+        Path('go').write_text('\n')
+        finish(process, 1)
+
+
+def passes(function: Callable[[], None], home: Path) -> bool:
+    (home / 'tmp').mkdir(parents=True)
+    os.chdir(home)
+    os.environ['TMPDIR'] = str(home / 'tmp')
+    try:
+        function()
+        assert not processes() and not os.listdir('tmp'), f'left over: {processes()} {os.listdir("tmp")}'
+    except (AssertionError, harness.BrokerError, subprocess.TimeoutExpired):
+        print('FAIL', function.__name__, traceback.format_exc(), flush=True)
+        return False
+    finally:
+        harness.end_all()
+    print('ok  ', function.__name__, flush=True)
+    return True
+
+
+def main() -> int:
+    harness.Odradek.prepare()
+    chosen = [function for function in CHECKS if any(text in function.__name__ for text in sys.argv[1:] or [''])]
+    with tempfile.TemporaryDirectory(prefix='odradek-') as home:
+        Path(home, 'odradek').symlink_to(os.path.abspath(harness.Odradek.program))
+        os.environ['PATH'] = os.pathsep.join([home, os.path.dirname(sys.executable), os.environ['PATH']])
+        results = [passes(function, Path(home, function.__name__)) for function in chosen]
+    print(f'{sum(results)} passed, {results.count(False)} failed')
+    return 0 if all(results) else 1
+
+
+if __name__ == '__main__':
+    harness.run(main)
