@@ -12,6 +12,7 @@
 #include "cmd/api/intercept/interceptor.h"
 #include "cmd/api/request_charge.h"
 #include "cmd/api/security/login.h"
+#include "cmd/api/zookeeper_listener.h"
 #include "wire/control/request_header.h"
 #include "wire/control/response_header.h"
 
@@ -21,6 +22,8 @@ std::optional<std::string> refuse_header(int16_t key, int16_t version, ListenerK
   const ApiRow* row = find_api(key, kind);
   if (row != nullptr && row->serves(version)) return std::nullopt;
   if (row != nullptr && row->key == wire::ApiKey::kApiVersions) return std::nullopt;
+  // These depend on the listener's name, which dispatch_to_handler() knows.
+  if (find_zookeeper_api(key, version) != nullptr) return std::nullopt;
   const wire::ApiInfo* info = wire::api_info(key);
   if (info == nullptr)
     return fmt::format("it asked for API key {}, which Kafka does not have", key);
@@ -81,6 +84,16 @@ bool is_admitted(RequestContext& context, wire::Reader& reader) {
   return false;
 }
 
+// For a key that this kind of listener lacks.  Fails the slot if it returns null.
+[[gnu::noinline]] const ApiRow* find_other_api(const ConnectionInfo& connection, int16_t key,
+                                               int16_t version, ResponseSlot& slot) {
+  const ApiRow* const row = find_zookeeper_api(key, version);
+  if (row != nullptr && is_zookeeper_listener(connection)) return row;
+  slot.fail(fmt::format("it asked for {} (key {}), which is not served on this listener",
+                        row != nullptr ? wire::api_name(row->key) : "an API", key));
+  return nullptr;
+}
+
 }  // namespace
 
 int32_t settle_charge(ResponseSlot& slot) {
@@ -98,7 +111,10 @@ int32_t settle_charge(ResponseSlot& slot) {
   const auto key = static_cast<int16_t>(frame[0] << 8 | frame[1]);
   const auto version = static_cast<int16_t>(frame[2] << 8 | frame[3]);
   const ApiRow* row = find_api(key, connection.kind);
-  if (row == nullptr) return slot.fail("it asked for an API that is not served here");
+  if (row == nullptr) [[unlikely]] {
+    row = find_other_api(connection, key, version, slot);
+    if (row == nullptr) return;
+  }
   if (!row->serves(version)) {
     // Judged before: this is ApiVersions.  Only the correlation id can be trusted in a header of an
     // unknown version.

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <filesystem>
 #include <memory>
 
 #include <CLI/CLI.hpp>
 
+#include "cmd/cli/kafka_home/folder.h"
 #include "cmd/cli/surface.h"
 #include "cmd/os/program.h"
 
@@ -19,28 +19,21 @@ std::string_view plain_name(std::string_view name) {
   return name;
 }
 
-int link_tools(Tools tools, const std::string& directory) {
-  const auto found = os::program_path();
-  if (!found.ok()) return fail(found.error().detail);
-  const std::string& program = *found;
-  const std::filesystem::path bin = std::filesystem::path(directory) / "bin";
-  std::error_code error;
-  std::filesystem::create_directories(bin, error);
-  if (error) return fail("cannot make " + bin.string() + ": " + error.message());
-  for (const Tool& tool : tools) {
-    for (const char* suffix : {"", ".sh"}) {
-      const std::filesystem::path link = bin / (std::string(tool.name) + suffix);
-      // Somebody's own program of that name.
-      if (std::filesystem::exists(link, error) && !std::filesystem::is_symlink(link, error)) {
-        std::printf("%s is no link, and left alone\n", link.c_str());
-        continue;
-      }
-      std::filesystem::remove(link, error);
-      std::filesystem::create_symlink(program, link, error);
-      if (error) return fail("cannot make " + link.string() + ": " + error.message());
-    }
-  }
-  std::printf("%zu tools in %s\n", tools.size(), bin.c_str());
+struct ShimsFlags {
+  std::string directory;
+  std::string version;
+  const CLI::Option* version_option = nullptr;
+};
+
+int write_shims(Tools tools, const ShimsFlags& flags) {
+  const auto program = os::program_path();
+  if (!program.ok()) return fail(program.error().detail);
+  const kafka_home::Folder folder{flags.directory, *program, tools};
+  const auto report = flags.version_option->count() > 0
+                          ? kafka_home::write_release(folder, flags.version)
+                          : kafka_home::write_links(folder);
+  if (!report.ok()) return fail(report.error().detail);
+  std::fputs(report->c_str(), stdout);
   return kDone;
 }
 
@@ -54,20 +47,28 @@ const Tool* find_tool(Tools tools, std::string_view name) {
 }
 
 void add_shims(CLI::App& app, int& exit_code, Tools tools) {
-  auto* command = app.add_subcommand(
-      "shims", "Make a directory of links that answer to the names of Kafka's tools");
-  std::string names = "\nThe tools, which are also verbs: `odradek kafka-topics --list`.\n";
+  auto* command =
+      app.add_subcommand("shims", "Make a folder with Kafka's tools, for PATH or as KAFKA_HOME");
+  std::string names =
+      "\nWith --as-version the folder has bin/ and config/ of that release, for test suites that "
+      "start\n"
+      "Kafka themselves. Its brokers emulate the release, and those of one ZooKeeper are one "
+      "cluster.\n"
+      "\nThe tools, which are also verbs: `odradek kafka-topics --list`.\n";
   for (const Tool& tool : tools) {
     names += "  " + std::string(tool.name) + std::string(33 - tool.name.size(), ' ') +
              std::string(tool.about) + "\n";
   }
   names +=
       "\nExamples:\n  odradek shims /opt/kafka\n  /opt/kafka/bin/kafka-topics.sh "
-      "--bootstrap-server localhost:9092 --list\n";
+      "--bootstrap-server localhost:9092 --list\n  odradek shims kafka-2.8 --as-version 2.8\n";
   command->footer(names);
-  auto directory = std::make_shared<std::string>();
-  command->add_option("directory", *directory, "Where; the links are in its bin")->required();
-  command->callback([tools, directory, &exit_code] { exit_code = link_tools(tools, *directory); });
+  auto flags = std::make_shared<ShimsFlags>();
+  command->add_option("directory", flags->directory, "Where; the tools are in its bin")->required();
+  flags->version_option =
+      command->add_option("--as-version", flags->version,
+                          "Stand in for the folder of this release of Apache Kafka, such as 2.8");
+  command->callback([tools, flags, &exit_code] { exit_code = write_shims(tools, *flags); });
 }
 
 }  // namespace cli

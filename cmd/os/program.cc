@@ -70,4 +70,19 @@ std::vector<ProgramProcess> other_processes_of_program() {
   return processes;
 }
 
+std::map<std::string, std::string, std::less<>> environment_of(pid_t process) {
+  std::map<std::string, std::string, std::less<>> variables;
+  const auto bytes = read_bytes("/proc/" + std::to_string(process) + "/environ");
+  if (!bytes.ok()) return variables;
+  for (const std::string& entry : wire::split(*bytes, '\0')) {
+    const std::vector<std::string> pair = wire::split(entry, '=', 2);
+    if (pair.size() == 2) variables.emplace(pair[0], pair[1]);
+  }
+  return variables;
+}
+
+bool shares_network(pid_t process) {
+  return link_of("/proc/" + std::to_string(process) + "/ns/net") == link_of("/proc/self/ns/net");
+}
+
 }  // namespace os

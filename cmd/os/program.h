@@ -1,6 +1,7 @@
 // This program: where its file is, how it was called, and which other processes run it.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -23,5 +24,9 @@ struct ProgramProcess {
 
 // Those in other containers are not seen.
 std::vector<ProgramProcess> other_processes_of_program();
+// The variables with which a process was started.  None if this user may not read them.
+std::map<std::string, std::string, std::less<>> environment_of(pid_t process);
+// Whether an address such as localhost:9092 means the same there as here.
+bool shares_network(pid_t process);
 
 }  // namespace os

@@ -36,9 +36,10 @@ constexpr Tool kTools[] = {
     {"kcat", "Produces, consumes, lists; kcat's formats", kcat},
     {"rpk", "Redpanda's topic, group, cluster and security verbs", rpk},
     {"ub", "The same by its new name", cub},
-    {"zookeeper-server-start", "Waits, for scripts that start a ZooKeeper", zookeeper_server_start},
+    {"zookeeper-server-start", "Runs controllers in ZooKeeper's place", zookeeper_server_start},
     {"zookeeper-server-stop", "Ends what zookeeper-server-start has started",
      zookeeper_server_stop},
+    {"zookeeper-shell", "Makes chroots; lists brokers and topics", zookeeper_shell},
 };
 
 }  // namespace

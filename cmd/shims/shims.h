@@ -47,5 +47,6 @@ int kafka_consumer_perf_test(const Words& words);
 int kafka_run_class(const Words& words);
 int zookeeper_server_start(const Words& words);
 int zookeeper_server_stop(const Words& words);
+int zookeeper_shell(const Words& words);
 
 }  // namespace cli::shims

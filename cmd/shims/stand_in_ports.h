@@ -7,14 +7,9 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <thread>
 #include <vector>
 
 #include "cmd/http/server.h"
-#include "cmd/os/event.h"
 
 namespace cli::shims {
 
@@ -28,25 +23,6 @@ class RedpandaHttpPorts {
 
  private:
   std::vector<std::unique_ptr<http::Server>> servers_;
-};
-
-// ZooKeeper, which speaks no HTTP: `ruok`, which health checks ask, is answered; all else is closed.
-// Nothing as long as the word is not complete.
-std::optional<std::string> zookeeper_answer(std::string_view request);
-
-class ZookeeperPort {
- public:
-  explicit ZookeeperPort(uint16_t port);
-  ~ZookeeperPort();
-  ZookeeperPort(const ZookeeperPort&) = delete;
-  ZookeeperPort& operator=(const ZookeeperPort&) = delete;
-
- private:
-  void serve() const;
-
-  const int socket_;
-  os::Event stop_;
-  std::thread thread_;
 };
 
 }  // namespace cli::shims

@@ -3,14 +3,15 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
-#include <cstdlib>
 
 #include <fmt/core.h>
 
+#include "cmd/cli/kafka_home/release.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/os/text_file.h"
+#include "cmd/shims/zookeeper_option.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -29,7 +30,25 @@ wire::Error timed_out(const wire::Error& last) {
               (hint == std::string::npos ? last.detail : last.detail.substr(0, hint + 1))};
 }
 
+// These tools lack the requests of the oldest releases: records before 0.11, and most of what was done
+// in ZooKeeper before 2.4.  A broker serves all APIs to the client id of Odradek's own commands.
+std::string client_id_for_release(std::string_view usual) {
+  if (usual == "admin-1") return std::string(usual);  // kafka-broker-api-versions shows the release
+  const bool has_records = usual.starts_with("console-") || usual.starts_with("perf-");
+  return kafka_home::is_script_before(has_records ? "0.11" : "2.4")
+             ? client::ConnectOptions().client_id
+             : std::string(usual);
+}
+
 }  // namespace
+
+std::string tools_version() {
+  const std::string version = kafka_home::script_version();
+  if (version.empty()) return "4.4.0";
+  // Scripts expect all parts of the number.
+  const auto dots = std::count(version.begin(), version.end(), '.');
+  return dots < (version.starts_with("0.") ? 3 : 2) ? version + ".0" : version;
+}
 
 int failed(const std::string& why) {
   std::fflush(stdout);
@@ -69,7 +88,7 @@ Parsed parse_tool(std::span<const OptionRow> rows, const Words& words, std::stri
   if (!parsed.ok()) return {ToolOptions(), usage(parsed.error().detail, rows)};
   if (words.empty() || parsed->has("help")) return {*parsed, usage(about, rows)};
   if (parsed->has("version")) {
-    std::printf("%s\n", std::string(kToolsVersion).c_str());
+    std::printf("%s\n", tools_version().c_str());
     return {*parsed, 0};
   }
   for (const std::string& word : other_words == OtherWords::kRead ? Words() : parsed->rest()) {
@@ -81,22 +100,8 @@ Parsed parse_tool(std::span<const OptionRow> rows, const Words& words, std::stri
   return {std::move(*parsed), std::nullopt};
 }
 
-std::optional<std::string> bootstrap_of(const ToolOptions& options) {
-  if (auto given = options.value("bootstrap-server")) return given;
-  if (!options.has("zookeeper")) return std::nullopt;
-  const char* const environment = std::getenv("ODRADEK_BOOTSTRAP");
-  std::string bootstrap = environment != nullptr ? environment : "localhost:9092";
-  // The tool reports a file that it cannot read when it reads the other properties.
-  if (const auto configs = gather_properties(options, "command-config", "command-property");
-      configs.ok() && configs->contains("bootstrap.servers")) {
-    bootstrap = configs->at("bootstrap.servers");
-  }
-  std::fprintf(
-      stderr,
-      "Warning: --zookeeper is of an earlier release, and there is no ZooKeeper: the broker "
-      "at %s is asked. Use --bootstrap-server instead.\n",
-      bootstrap.c_str());
-  return bootstrap;
+std::optional<std::string> cluster_named_by(const ToolOptions& options) {
+  return options.value(options.has("bootstrap-server") ? "bootstrap-server" : "zookeeper");
 }
 
 std::string refused_bootstrap(const ToolOptions& options) {
@@ -161,7 +166,7 @@ wire::Result<std::unique_ptr<client::Client>> connect(const std::string& bootstr
   client::overlay_properties(properties, configs);
   warn_of_other_bootstrap(properties, bootstrap);
   client::ConnectOptions options{.bootstrap = bootstrap,
-                                 .client_id = std::string(client_id),
+                                 .client_id = client_id_for_release(client_id),
                                  .api_timeout_ms = timeout_ms,
                                  .endpoints = endpoints};
   if (auto read = client::read_connection_properties(properties, options); !read.ok())
@@ -182,11 +187,22 @@ wire::Result<std::unique_ptr<client::Client>> connect(const ToolOptions& options
   warn_of_unread(configs, {});
   if (const auto controller = options.value("bootstrap-controller"))
     return connect(*controller, configs, client_id, timeout_ms, client::Endpoints::kControllers);
-  const auto bootstrap = bootstrap_of(options);
-  if (!bootstrap) {
+  return connect_to_brokers(options, configs, client_id, timeout_ms);
+}
+
+wire::Result<std::unique_ptr<client::Client>> connect_to_brokers(const ToolOptions& options,
+                                                                 const PropertyFile& configs,
+                                                                 std::string_view client_id,
+                                                                 wire::DurationMs timeout_ms) {
+  const auto named = cluster_named_by(options);
+  if (!named) {
     return refuse_as(wire::ErrorCode::kInvalidRequest, "--bootstrap-server must be specified");
   }
-  return connect(*bootstrap, configs, client_id, timeout_ms);
+  if (uses_zookeeper(options))
+    return connect_by_zookeeper(
+        {*named, client::Endpoints::kBrokers, configs, client_id, timeout_ms});
+  if (options.has("zookeeper")) warn_once("--zookeeper has no effect beside --bootstrap-server");
+  return connect(*named, configs, client_id, timeout_ms);
 }
 
 }  // namespace cli::shims

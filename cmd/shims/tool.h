@@ -16,15 +16,14 @@
 
 namespace cli::shims {
 
-// The release whose tools these are.
-inline constexpr std::string_view kToolsVersion = "4.4.0";
+// The release whose tools these are, or that of `odradek shims --as-version`.
+std::string tools_version();
 
 // The rows that every tool has.
 inline constexpr OptionRow kBootstrapRow = {"bootstrap-server|broker-list|brokers", Takes::kText,
                                             "The Kafka server to connect to."};
-inline constexpr OptionRow kZookeeperRow = {
-    "zookeeper", Takes::kText,
-    "Of earlier releases; bootstrap.servers, $ODRADEK_BOOTSTRAP or localhost:9092 is asked."};
+inline constexpr OptionRow kZookeeperRow = {"zookeeper", Takes::kText,
+                                            "Of earlier releases: the brokers' zookeeper.connect."};
 inline constexpr OptionRow kCommandConfigRow = {"command-config", Takes::kText,
                                                 "Property file with configs of the client."};
 inline constexpr OptionRow kHelpRow = {"help|h", Takes::kNothing, "Print usage information."};
@@ -53,9 +52,8 @@ enum class OtherWords : bool { kUnread, kRead };
 Parsed parse_tool(std::span<const OptionRow> rows, const Words& words, std::string_view about,
                   OtherWords other_words = OtherWords::kUnread);
 
-// --bootstrap-server, or what takes its place (a line on the standard error says so); nothing if the
-// tool was not told.
-std::optional<std::string> bootstrap_of(const ToolOptions& options);
+// The value of --bootstrap-server or else of --zookeeper, for checks and messages.
+std::optional<std::string> cluster_named_by(const ToolOptions& options);
 
 // What argparse4j says where there are both --bootstrap-server and --bootstrap-controller: the second is refused.
 std::string refused_bootstrap(const ToolOptions& options);
@@ -78,6 +76,11 @@ wire::Result<std::unique_ptr<client::Client>> connect(
     const std::string& bootstrap, const PropertyFile& configs, std::string_view client_id,
     wire::DurationMs timeout_ms = 60'000,
     client::Endpoints endpoints = client::Endpoints::kBrokers);
+// To the brokers of --bootstrap-server or --zookeeper.
+wire::Result<std::unique_ptr<client::Client>> connect_to_brokers(const ToolOptions& options,
+                                                                 const PropertyFile& configs,
+                                                                 std::string_view client_id,
+                                                                 wire::DurationMs timeout_ms);
 // With --command-config; to the active controller if there is a --bootstrap-controller.
 wire::Result<std::unique_ptr<client::Client>> connect(const ToolOptions& options,
                                                       std::string_view client_id,

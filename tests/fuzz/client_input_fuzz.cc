@@ -5,6 +5,8 @@
 
 #include "cmd/cli/admin/offsets_file.h"
 #include "cmd/client/address.h"
+#include "cmd/shims/zookeeper/connect_string.h"
+#include "cmd/shims/zookeeper/protocol.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -16,6 +18,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       CHECK(again->front() == address);
     }
   }
+  namespace zookeeper = cli::shims::zookeeper;
+  if (const auto where = zookeeper::parse_connect_string(text); where.ok()) {
+    const auto again = zookeeper::parse_connect_string(where->text());
+    CHECK(again.ok());
+    CHECK(again->names_same_cluster(*where));
+  }
+  (void)zookeeper::decode_message(text);
   const auto file = cli::parse_offsets_file(text);
   if (!file.ok()) return 0;
   CHECK(!file->rows.empty());

@@ -20,9 +20,9 @@ FOLDER_ORDERS = {
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
                 'share_state', 'groups', 'share',
                 'transactions', 'telemetry', 'membership', 'options'],
-    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'schema', 'registry', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
+    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'schema', 'registry', 'dataset', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
     'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
-    'cmd/shims': ['', 'kafka', 'kcat', 'rpk'],
+    'cmd/shims': ['zookeeper', '', 'kafka', 'kcat', 'rpk'],
 }
 FILE_LINES, LINE_COLUMNS, FUNCTION_LINES = 600, 100, 70
 

@@ -14,6 +14,7 @@
 #include "cmd/api/api_dispatch.h"
 #include "cmd/api/api_table.h"
 #include "cmd/api/security/login.h"
+#include "cmd/api/zookeeper_listener.h"
 #include "wire/api/api_versions.h"
 
 namespace api {
@@ -135,6 +136,13 @@ void serve_api_versions(RequestContext& context, wire::Reader& reader) {
     wire::ApiVersionsResponse refused;
     refused.error_code = error;
     return delivery_to(context).deliver(refused);
+  }
+  if (is_zookeeper_listener(context.connection)) {
+    wire::ApiVersionsResponse extended = make_response(context.services, kind, version);
+    for (const ApiRow& row : zookeeper_apis())
+      extended.api_keys.push_back(
+          {static_cast<int16_t>(row.key), row.min_version, row.max_version});
+    return delivery_to(context).deliver(extended);
   }
   if (context.slot.charge() != nullptr) {
     wire::ApiVersionsResponse charged = make_response(context.services, kind, version);

@@ -12,6 +12,7 @@
 #include "cmd/api/listing.h"
 #include "cmd/api/security/handlers.h"
 #include "cmd/api/security/no_authorizer.h"
+#include "cmd/api/zookeeper_listener.h"
 
 namespace api {
 
@@ -22,7 +23,7 @@ const char* unreadable(const wire::DescribeAclsRequest& request) {
 void handle_describe_acls(RequestContext& context, wire::DescribeAclsRequest request,
                           wire::Reply<wire::DescribeAclsResponse> reply) {
   const Services& services = context.services;
-  if (services.clients.access_control == nullptr) {
+  if (services.clients.access_control == nullptr && !is_zookeeper_listener(context.connection)) {
     wire::DescribeAclsResponse response;
     response.error_code = wire::ErrorCode::kSecurityDisabled;
     response.error_message = "No Authorizer is configured on the broker";

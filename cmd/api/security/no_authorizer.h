@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cmd/api/request_context.h"
+#include "cmd/api/zookeeper_listener.h"
 #include "wire/error_code.h"
 
 namespace api {
@@ -24,9 +25,11 @@ bool has_unknown_elements(const Filter& filter) {
 }
 
 // A broker forwards a change only if it has an authorizer, which has allowed it.  So a controller stores it without one of
-// its own: the one in ZooKeeper's place of a compose file does not know the configuration of the brokers.
+// its own: the one in ZooKeeper's place of a compose file does not know the configuration of the brokers.  Tools store
+// ACLs there directly, as they did in ZooKeeper.
 inline bool takes_acl_changes(const RequestContext& context) {
-  return context.services.clients.access_control != nullptr || context.connection.is_envelope;
+  return context.services.clients.access_control != nullptr || context.connection.is_envelope ||
+         is_zookeeper_listener(context.connection);
 }
 
 // One result for each ACL or filter of the request.

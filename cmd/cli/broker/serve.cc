@@ -19,12 +19,14 @@
 #include "cmd/cli/broker/test_mark.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/container/this_container.h"
+#include "cmd/cli/kafka_home/log_lines.h"
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/os/allocator.h"
 #include "cmd/os/ip_address.h"
 #include "cmd/os/process_watch.h"
 #include "cmd/server/node/host_machine.h"
 #include "cmd/server/node/node.h"
+#include "cmd/server/node/node_quorum.h"
 #include "cmd/server/runtime/signals.h"
 #include "cmd/server/runtime/start_watchdog.h"
 #include "cmd/server/runtime/stop_watchdog.h"
@@ -153,9 +155,9 @@ void keep_returning_memory(server::Shard& shard) {
   });
 }
 
-}  // namespace
+enum class KafkaLines : bool { kFew, kAll };
 
-int run_broker_as(const BrokerRun& run, Properties properties) {
+int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines) {
   server::ignore_closed_pipes();
   treat_output_as_log();
   const auto started = std::chrono::steady_clock::now();
@@ -178,6 +180,7 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   server::HostMachine machine(shard, config->durability());
   // Outlives the node, whose destructor waits for the disks, too.
   std::optional<server::StopWatchdog> watchdog;
+  kafka_home::LogLines log_lines(*config);
   server::Node node(machine, std::move(*config));
   const auto leave = [&shard] { shard.stop(); };
   server::Signals signals(shard, [&](int signal) {
@@ -197,6 +200,7 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   start_watchdog.emplace(server::StartWatchdog::Options(), shard, log_blocked_start(node.config()));
   const auto announce = [&](const std::vector<std::string>& missing_topics) {
     report_missing_topics(missing_topics, run.first_topics);
+    if (kafka_lines == KafkaLines::kAll) log_lines.start(node.quorum().loader());
     print_ready(node, machine.network(), started);
     if (run.when_ready) run.when_ready();
   };
@@ -223,6 +227,12 @@ int run_broker_as(const BrokerRun& run, Properties properties) {
   return 0;
 }
 
+}  // namespace
+
+int run_broker_as(const BrokerRun& run, Properties properties) {
+  return run_node(run, std::move(properties), KafkaLines::kFew);
+}
+
 int run_broker(Properties properties, const std::function<void()>& when_ready) {
   return run_broker_as({.is_service = true, .when_ready = when_ready}, std::move(properties));
 }
@@ -232,6 +242,7 @@ namespace {
 struct ServeOptions {
   BrokerOptions told;
   std::string log_level = "info";
+  bool has_kafka_lines = false;
 };
 
 int serve(const ServeOptions& options) {
@@ -240,7 +251,8 @@ int serve(const ServeOptions& options) {
   const auto sources = gather(options.told);
   if (!sources.ok()) return fail(sources.error().detail);
   for (const std::string& note : sources->notes()) wire::log::info("{}", note);
-  return run_broker(sources->properties());
+  return run_node({.is_service = true}, sources->properties(),
+                  options.has_kafka_lines ? KafkaLines::kAll : KafkaLines::kFew);
 }
 
 }  // namespace
@@ -263,6 +275,8 @@ Examples:
   add_broker_options(*command, options->told);
   command->add_option("--log-level", options->log_level, "trace, debug, info, warn, error or off")
       ->capture_default_str();
+  command->add_flag("--kafka-log-lines", options->has_kafka_lines,
+                    "Also print the lines of Apache Kafka's log that test fixtures wait for");
   command->callback([options, &exit_code] { exit_code = serve(*options); });
 }
 

@@ -16,8 +16,6 @@ namespace {
 using cluster::config::ConfigSources;
 
 constexpr const char* kJoinOrigin = "for the controller at zookeeper.connect";
-// The scripts write "HOST:PORT CLUSTER_ID" there when the broker has joined.
-constexpr const char* kJoinedFile = "/controller-at-zookeeper";
 // The ids of clusters with several controllers begin so (ensemble.sh).
 constexpr std::string_view kEnsembleMark = "Ensemble";
 // One broker with a ZooKeeper looks like the first of several.
@@ -103,7 +101,9 @@ void give_broker_id(const Container& container, const Findings& findings,
   plan.config.set("broker.id", std::to_string(id), kJoinOrigin);
 }
 
-void join(const std::string& controllers, const std::string& cluster_id, Plan& plan) {
+}  // namespace
+
+void join_controller(const std::string& controllers, const std::string& cluster_id, Plan& plan) {
   ConfigSources& config = plan.config;
   if (has_secured_listener(config) || !config.value("authorizer.class.name").empty()) {
     plan.warnings.push_back(fmt::format(
@@ -122,8 +122,6 @@ void join(const std::string& controllers, const std::string& cluster_id, Plan& p
     config.set("odradek.internal.topics.wait.ms", kOtherBrokersWaitMs, kJoinOrigin);
   plan.decisions.push_back({"controller", controllers + ", in ZooKeeper's place"});
 }
-
-}  // namespace
 
 wire::Status plan_join(const Container& container, const Findings& findings,
                        const std::string& directory, Plan& plan) {
@@ -161,7 +159,7 @@ wire::Status plan_join(const Container& container, const Findings& findings,
     plan.joins_in = directory;
   }
   // Any of several controllers may be down.
-  join(cluster_id.starts_with(kEnsembleMark) ? servers : controller, cluster_id, plan);
+  join_controller(cluster_id.starts_with(kEnsembleMark) ? servers : controller, cluster_id, plan);
   give_broker_id(container, findings, directory, plan);
   return {};
 }

@@ -26,7 +26,8 @@ constexpr std::array kControllerVariables = {"KAFKA_NUM_PARTITIONS",
                                              "KAFKA_DELEGATION_TOKEN_SECRET_KEY",
                                              "KAFKA_DELEGATION_TOKEN_MASTER_KEY",
                                              "KAFKA_DELEGATION_TOKEN_MAX_LIFETIME_MS",
-                                             "KAFKA_DELEGATION_TOKEN_EXPIRY_TIME_MS"};
+                                             "KAFKA_DELEGATION_TOKEN_EXPIRY_TIME_MS",
+                                             "KAFKA_ODRADEK_AS_VERSION"};
 
 std::optional<int> to_number(std::string_view text) {
   uint16_t number = 0;
@@ -100,18 +101,20 @@ void plan_single(const Container& container, const Findings& findings, const Sta
                  Plan& plan) {
   // Other ZooKeepers of the list ask for its cluster at their own port.
   const Member* const own = self.members.size() > 1 ? self.own() : nullptr;
-  set_common(container, self,
-             self.identity ? self.identity->cluster_id : container.random_cluster_id, plan);
-  set_all(
-      plan,
-      {{"node.id", std::to_string(kControllerId)},
-       {"controller.listener.names", own != nullptr ? "ZOOKEEPER,QUORUM" : "ZOOKEEPER"},
-       {"listener.security.protocol.map", "ZOOKEEPER:PLAINTEXT,QUORUM:PLAINTEXT"},
-       {"listeners",
-        "ZOOKEEPER://:" + self.client_port + (own != nullptr ? ",QUORUM://:" + own->port : "")},
-       // By its address, because nobody else may know its name.
-       {"controller.quorum.voters",
-        fmt::format("{}@{}:{}", kControllerId, findings.address.value_or(""), self.client_port)}});
+  const std::string& cluster_id =
+      self.identity ? self.identity->cluster_id : container.random_cluster_id;
+  set_common(container, self, cluster_id, plan);
+  // By its address, because nobody else may know its name.
+  cluster::config::Properties properties =
+      single_controller({.cluster_id = cluster_id,
+                         .directory = self.directory,
+                         .bound = ":" + self.client_port,
+                         .advertised = findings.address.value_or("") + ":" + self.client_port});
+  if (own != nullptr) {
+    properties["controller.listener.names"] += ",QUORUM";
+    properties["listeners"] += ",QUORUM://:" + own->port;
+  }
+  set_all(plan, properties);
   plan.warnings.emplace_back(
       "this container is there for a ZooKeeper: it is the controller of the brokers that name it "
       "in KAFKA_ZOOKEEPER_CONNECT");
@@ -161,6 +164,24 @@ void plan_ensemble(const Container& container, const Findings& findings, const S
 }
 
 }  // namespace
+
+cluster::config::Properties single_controller(const SingleController& controller) {
+  return {{"process.roles", "controller"},
+          {"node.id", std::to_string(kControllerId)},
+          {"log.dir", controller.directory},
+          {"odradek.cluster.id", controller.cluster_id},
+          {"controller.listener.names", "ZOOKEEPER"},
+          {"listener.security.protocol.map", "ZOOKEEPER:PLAINTEXT,QUORUM:PLAINTEXT"},
+          {"listeners", "ZOOKEEPER://" + controller.bound},
+          {"controller.quorum.voters", fmt::format("{}@{}", kControllerId, controller.advertised)}};
+}
+
+bool is_controller_setting(std::string_view property) {
+  return std::any_of(kControllerVariables.begin(), kControllerVariables.end(),
+                     [&](const char* variable) {
+                       return cluster::config::property_of_variable(variable) == property;
+                     });
+}
 
 Role role_by_variables(const Container& container) {
   Role role = Role::kByName;

@@ -9,6 +9,7 @@
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/http/client.h"
 #include "cmd/shims/tool.h"
+#include "cmd/shims/zookeeper_option.h"
 #include "wire/base/base64.h"
 
 namespace cli::shims {
@@ -58,6 +59,7 @@ std::optional<int64_t> parse_int64(const std::string& text) {
 
 struct Wanted {
   std::string bootstrap;
+  bool is_zookeeper = false;  // `bootstrap` is the value of -z
   PropertyFile configs;
   int64_t brokers = 1;
   int64_t timeout_seconds = 0;
@@ -69,7 +71,10 @@ wire::Result<size_t> count_brokers(const Wanted& wanted) {
   PropertyFile configs = wanted.configs;
   configs.try_emplace("request.timeout.ms",
                       std::to_string(std::clamp<int64_t>(wanted.timeout_seconds, 5, 60) * 1000));
-  auto client = connect(wanted.bootstrap, configs, "cub", 0);
+  auto client = wanted.is_zookeeper
+                    ? connect_by_zookeeper(
+                          {wanted.bootstrap, client::Endpoints::kControllers, configs, "cub", 0})
+                    : connect(wanted.bootstrap, configs, "cub", 0);
   if (!client.ok() && client.error().code != wire::ErrorCode::kRequestTimedOut) {
     return client.error();
   }
@@ -126,10 +131,8 @@ int kafka_ready(const ToolOptions& options) {
     wanted.bootstrap = wanted.configs.at("bootstrap.servers");
   if (wanted.bootstrap.empty()) {
     if (!options.has("z")) return usage("kafka-ready takes -b HOST:PORT", kCubOptions);
-    const char* const variable = std::getenv("ODRADEK_BOOTSTRAP");
-    wanted.bootstrap = variable != nullptr ? variable : "localhost:9092";
-    std::fprintf(stderr, "there is no ZooKeeper: the broker at %s is asked\n",
-                 wanted.bootstrap.c_str());
+    wanted.bootstrap = options.value_or("z", "");
+    wanted.is_zookeeper = true;
   }
   return wait_for_brokers(wanted);
 }

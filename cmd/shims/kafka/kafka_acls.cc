@@ -15,6 +15,7 @@
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/admin/acls.h"
 #include "cmd/shims/tool.h"
+#include "cmd/shims/zookeeper_option.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -29,6 +30,8 @@ using cluster::security::ResourceType;
 constexpr OptionRow kAclOptions[] = {
     {"bootstrap-server", Takes::kText, "The Kafka server to connect to."},
     {"bootstrap-controller", Takes::kText, "A controller to connect to in its place."},
+    {"authorizer-properties", Takes::kText, "Of earlier releases: zookeeper.connect=HOST:PORT."},
+    {"authorizer", Takes::kText, "Of earlier releases: the class of Kafka's own authorizer."},
     kCommandConfigRow,
     {"add", Takes::kNothing, "Indicates you are trying to add ACLs."},
     {"remove", Takes::kNothing, "Indicates you are trying to remove ACLs."},
@@ -91,6 +94,27 @@ wire::Error argument_exception(const std::string& message) {
   return {wire::ErrorCode::kInvalidConfig, "java.lang.IllegalArgumentException: " + message};
 }
 
+std::string zookeeper_of_authorizer(const ToolOptions& options) {
+  return parse_pairs(options.values("authorizer-properties"))["zookeeper.connect"];
+}
+
+wire::Status check_authorizer_options(const ToolOptions& options) {
+  if (options.has("bootstrap-server") || options.has("bootstrap-controller"))
+    return client::wrong("Only one of --bootstrap-server or --authorizer must be specified");
+  if (const auto name = options.value("authorizer");
+      name && *name != "kafka.security.auth.SimpleAclAuthorizer" &&
+      *name != "kafka.security.authorizer.AclAuthorizer") {
+    return client::wrong("--authorizer " + *name + ": this tool has only Kafka's own authorizer");
+  }
+  if (zookeeper_of_authorizer(options).empty())
+    return client::wrong("--authorizer-properties needs zookeeper.connect=HOST:PORT");
+  for (const auto& [name, value] : parse_pairs(options.values("authorizer-properties"))) {
+    if (name != "zookeeper.connect")
+      warn_once("--authorizer-properties " + name + " has no effect");
+  }
+  return {};
+}
+
 wire::Status check_acl_options(const ToolOptions& options) {
   const auto refuse_with = [&](const char* option, std::initializer_list<const char*> others) {
     for (const char* other : others) {
@@ -100,7 +124,9 @@ wire::Status check_acl_options(const ToolOptions& options) {
     }
     return wire::Status();
   };
-  if (options.has("bootstrap-server") == options.has("bootstrap-controller")) {
+  if (options.has("authorizer-properties") || options.has("authorizer")) {
+    if (auto checked = check_authorizer_options(options); !checked.ok()) return checked;
+  } else if (options.has("bootstrap-server") == options.has("bootstrap-controller")) {
     return client::wrong(
         options.has("bootstrap-server")
             ? "Only one of --bootstrap-server or --bootstrap-controller must be specified"
@@ -487,7 +513,9 @@ int kafka_acls(const Words& words) {
     return work.error().code == wire::ErrorCode::kInvalidRequest ? usage(why, kAclOptions)
                                                                  : print_acl_exception(why);
   }
-  auto client = connect(options, "adminclient-1");
+  auto client = options.has("authorizer-properties")
+                    ? connect_for_metadata(options, zookeeper_of_authorizer(options))
+                    : connect(options, "adminclient-1");
   if (!client.ok()) return failed(client.error().detail);
   const wire::Status done = (*work)(**client);
   if (done.ok()) return 0;

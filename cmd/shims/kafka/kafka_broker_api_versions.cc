@@ -66,7 +66,7 @@ int kafka_broker_api_versions(const Words& words) {
   const Parsed parsed = parse_tool(kBrokerApiVersionsOptions, words,
                                    "This tool helps to retrieve broker version information.");
   if (parsed.exit_code) return *parsed.exit_code;
-  const auto bootstrap = bootstrap_of(parsed.options);
+  const auto bootstrap = cluster_named_by(parsed.options);
   if (!bootstrap)
     return usage("Missing required argument \"[bootstrap-server]\"", kBrokerApiVersionsOptions);
   // Apache's tool does not try again, either.

@@ -16,6 +16,7 @@
 #include "cmd/shims/kafka/config_entities.h"
 #include "cmd/shims/kafka/java_order.h"
 #include "cmd/shims/tool.h"
+#include "cmd/shims/zookeeper_option.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -307,22 +308,14 @@ int alter_entities(client::Client& client, const ToolOptions& options,
   return 0;
 }
 
-// With ZooKeeper, scripts created SCRAM users there before any broker ran.  In the image a controller takes its place.
-wire::Result<std::unique_ptr<client::Client>> connect_for_configs(const ToolOptions& options) {
-  constexpr wire::DurationMs kControllerPatienceMs = 10'000;
-  const std::string given = options.value_or("zookeeper", "");
-  const std::string zookeeper = given.substr(0, given.find('/'));
-  const bool is_local = zookeeper.starts_with("localhost") || zookeeper.starts_with("127.");
-  if (!zookeeper.empty() && !is_local && !options.has("bootstrap-server") &&
-      options.value_or("add-config", "").find("SCRAM-") != std::string::npos) {
-    std::fprintf(stderr,
-                 "Warning: --zookeeper is of an earlier release: looking for a controller at %s.\n",
-                 zookeeper.c_str());
-    auto controller = connect(zookeeper, {}, "adminclient-1", kControllerPatienceMs,
-                              client::Endpoints::kControllers);
-    if (controller.ok()) return controller;
-  }
-  return connect(options, "adminclient-1");
+wire::Result<std::unique_ptr<client::Client>> connect_for_configs(const ToolOptions& options,
+                                                                  const std::string& type) {
+  // Only a broker knows its own configs and loggers, and the groups.
+  const bool needs_broker = type == "broker-loggers" ||
+                            (options.has("describe") && (type == "brokers" || type == "groups"));
+  return uses_zookeeper(options) && !needs_broker
+             ? connect_for_metadata(options, options.value_or("zookeeper", ""))
+             : connect(options, "adminclient-1");
 }
 
 }  // namespace
@@ -351,7 +344,7 @@ int kafka_configs(const Words& words) {
   if (const auto checked = check(options, *entities); !checked.ok()) {
     return config_command_failed(checked.error(), words);
   }
-  auto client = connect_for_configs(options);
+  auto client = connect_for_configs(options, entities->types.front());
   if (!client.ok()) return config_command_failed(client.error(), words);
   if (options.has("alter")) return alter_entities(**client, options, *entities, words);
   const std::string& type = entities->types.front();

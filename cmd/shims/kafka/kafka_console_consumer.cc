@@ -322,8 +322,8 @@ int kafka_console_consumer(const Words& words) {
   if (!reading.ok()) return usage(reading.error().detail, kConsoleConsumerOptions);
   watch_for_interrupt();
   accept_closed_pipe();
-  auto client = connect(*bootstrap_of(options), *configs, "console-consumer",
-                        options.number_or("timeout-ms", 60'000));
+  auto client = connect_to_brokers(options, *configs, "console-consumer",
+                                   options.number_or("timeout-ms", 60'000));
   const auto done = client.ok() ? consume(**client, options, *reading, printer)
                                 : wire::Result<bool>(client.error());
   const int exit_code = report_end(done, printer);

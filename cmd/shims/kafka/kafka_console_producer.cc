@@ -154,8 +154,7 @@ int kafka_console_producer(const Words& words) {
     return usage(given.error().detail, kConsoleProducerOptions);
   }
   warn_of_old_producer_names(options);
-  const auto bootstrap = bootstrap_of(options);
-  if (!bootstrap)
+  if (!cluster_named_by(options))
     return usage("Error while validating the bootstrap address\n", kConsoleProducerOptions);
   const std::string line_reader = options.value_or("line-reader", "LineMessageReader");
   if (!line_reader.ends_with("LineMessageReader")) {
@@ -179,7 +178,7 @@ int kafka_console_producer(const Words& words) {
   if (!settings.ok()) {
     return failed("org.apache.kafka.common.config.ConfigException: " + settings.error().detail);
   }
-  auto client = connect(*bootstrap, *configs, "console-producer", patience_ms);
+  auto client = connect_to_brokers(options, *configs, "console-producer", patience_ms);
   if (!client.ok()) return failed(client.error().detail);
   auto producer = client::Producer::open(**client, std::move(*settings));
   if (!producer.ok()) return failed(producer.error().detail);

@@ -188,8 +188,7 @@ int kafka_get_offsets(const Words& words) {
   const Parsed parsed = parse_tool(kGetOffsetsOptions, words, kAbout);
   if (parsed.exit_code) return *parsed.exit_code;
   const ToolOptions& options = parsed.options;
-  const auto bootstrap = bootstrap_of(options);
-  if (!bootstrap)
+  if (!cluster_named_by(options))
     return usage("Missing required argument \"[bootstrap-server]\"", kGetOffsetsOptions);
   if (options.has("topic-partitions") && (options.has("topic") || options.has("partitions"))) {
     return offsets_failed("--topic-partitions cannot be used with --topic or --partitions");

@@ -1,8 +1,6 @@
 // kafka-server-start, kafka-run-class and zookeeper-server-start: how scripts and test fixtures
 // of Kafka's own distribution start a broker.
 #include <cerrno>
-#include <charconv>
-#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -13,15 +11,21 @@
 #include <unistd.h>
 
 #include "cluster/config/sources/java_options.h"
+#include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/cli.h"
+#include "cmd/cli/container/this_container.h"
+#include "cmd/cli/kafka_home/release.h"
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/os/process_environment.h"
 #include "cmd/os/program.h"
+#include "cmd/os/text_file.h"
 #include "cmd/security/broker_jaas.h"
 #include "cmd/server/runtime/signals.h"
+#include "cmd/shims/kafka/zookeeper_join.h"
 #include "cmd/shims/shims.h"
-#include "cmd/shims/stand_in_ports.h"
 #include "cmd/shims/tool.h"
+#include "cmd/shims/zookeeper/stand_in.h"
+#include "wire/base/log.h"
 
 namespace cli::shims {
 namespace {
@@ -101,7 +105,79 @@ ScriptOptions take_script_options(Words& words, std::string name) {
   return options;
 }
 
-constexpr uint16_t kZookeeperPort = 2181;
+// What `serve` will make of these options.  Nothing if they have an error, which it reports itself.
+std::optional<cluster::config::ConfigSources> preview_config(const BrokerOptions& options) {
+  cluster::config::ConfigSources sources;
+  for (const std::string& named : options.files) {
+    const auto file = container::is_in_image() ? container::written_config(named) : named;
+    if (!file.ok()) return std::nullopt;
+    const std::string& path = *file;
+    std::error_code error;
+    // A pipe can be read only once.
+    if (!std::filesystem::is_regular_file(path, error)) return std::nullopt;
+    const auto bytes = os::read_bytes(path);
+    if (!bytes.ok() || !sources.add_file(path, *bytes).ok()) return std::nullopt;
+  }
+  for (const std::string& setting : options.settings) {
+    if (!sources.add_assignment(setting).ok()) return std::nullopt;
+  }
+  const cluster::config::Environment environment = os::process_environment();
+  if (!sources.replace_variables(provider_inputs(environment)).ok()) return std::nullopt;
+  return sources;
+}
+
+int serve_as_kafka(BrokerOptions options) {
+  server::ignore_closed_pipes();
+  Words& settings = options.settings;
+  if (const std::string logins = cluster::config::jaas_file_path(os::process_system_properties());
+      !logins.empty()) {
+    settings.insert(settings.begin(), "odradek.jaas.file=" + logins);
+  }
+  if (const std::string version = kafka_home::script_version(); !version.empty())
+    settings.insert(settings.begin(), fmt::format("{}={}", cluster::config::kAsVersion, version));
+  if (const auto given = preview_config(options)) {
+    const auto joined = join_zookeeper(*given);
+    if (!joined.ok()) return fail(joined.error().detail);
+    for (const auto& [name, value] : *joined) settings.push_back(fmt::format("{}={}", name, value));
+  }
+  // Kafka's script knows the file alone; images write their variables into it.
+  Words serve{"--no-environment", "--kafka-log-lines"};
+  for (const std::string& file : options.files) serve.insert(serve.end(), {"-c", file});
+  for (const std::string& setting : settings) serve.insert(serve.end(), {"--set", setting});
+  return run_single_command({.program = "odradek", .description = "", .command = "serve"}, serve);
+}
+
+// ZooKeeper takes a file, or a port and a directory.
+wire::Result<zookeeper::StandInOptions> read_zookeeper_options(const Words& words) {
+  if (words.size() > 1 && words[0].find_first_not_of("0123456789") == std::string::npos)
+    return zookeeper::stand_in_options({{"clientPort", words[0]}, {"dataDir", words[1]}});
+  const std::string path = words.empty() ? "" : words.front();
+  auto file = read_property_file(path);
+  if (!file.ok()) {
+    // Fixtures name files that only their own image has.
+    wire::log::warn("cannot read {}, so no controllers run, and each broker is its own",
+                    file.error().detail);
+    return zookeeper::StandInOptions();
+  }
+  std::error_code error;
+  if (container::is_in_image() && kafka_home::script_version().empty()) {
+    // The image's scripts decide which containers are controllers.
+    std::erase_if(*file, [](const auto& entry) { return entry.first != "clientPort"; });
+  } else if (std::filesystem::is_regular_file(path, error) && path != "/dev/stdin") {
+    file->try_emplace("dataDir", path + ".data");
+  }
+  return zookeeper::stand_in_options(*file);
+}
+
+// ZooKeeperMain has an option for what zookeeper-shell takes as its first word.
+int zookeeper_main(Words words) {
+  if (words.size() > 1 && words.front() == "-server") {
+    words.erase(words.begin());
+  } else {
+    words.insert(words.begin(), "localhost");
+  }
+  return zookeeper_shell(words);
+}
 
 struct Class {
   std::string_view name;
@@ -144,6 +220,15 @@ constexpr Class kJavaClasses[] = {
     {"org.apache.kafka.tools.StreamsResetter", "kafka-streams-application-reset"},
     {"org.apache.kafka.tools.TransactionsCommand", "kafka-transactions"},
     {"org.apache.zookeeper.server.quorum.QuorumPeerMain", "zookeeper-server-start"},
+    {"org.apache.zookeeper.server.ZooKeeperServerMain", "zookeeper-server-start"},
+    {"kafka.admin.DelegationTokenCommand", "kafka-delegation-tokens"},
+    {"kafka.admin.DeleteRecordsCommand", "kafka-delete-records"},
+    {"kafka.admin.FeatureCommand", "kafka-features"},
+    {"kafka.admin.LeaderElectionCommand", "kafka-leader-election"},
+    {"kafka.admin.LogDirsCommand", "kafka-log-dirs"},
+    {"kafka.admin.MetadataQuorumCommand", "kafka-metadata-quorum"},
+    {"kafka.tools.ClusterTool", "kafka-cluster"},
+    {"kafka.tools.ConsumerPerformance", "kafka-consumer-perf-test"},
 };
 
 }  // namespace
@@ -154,34 +239,28 @@ int kafka_server_start(const Words& words) {
       "[--override property=value]*";
   Words rest = words;
   const ScriptOptions script = take_script_options(rest, "kafkaServer");
-  Words serve;
+  BrokerOptions options;
   for (size_t at = 0; at < rest.size(); ++at) {
     const std::string& word = rest[at];
     const std::string option = word.substr(0, word.find('='));
     const bool is_override = option == "--override" || option == "-override";
     if (is_override && option != word) {
-      serve.insert(serve.end(), {"--set", word.substr(option.size() + 1)});
+      options.settings.push_back(word.substr(option.size() + 1));
     } else if (is_override && at + 1 < rest.size()) {
-      serve.insert(serve.end(), {"--set", rest[++at]});
+      options.settings.push_back(rest[++at]);
     } else if (word == "--version") {
-      std::printf("%s\n", std::string(kToolsVersion).c_str());
+      std::printf("%s\n", tools_version().c_str());
       return 0;
     } else if (word.starts_with("-")) {
       return failed(fmt::format("{} is not a recognized option\n{}", word, kServerUsage));
     } else {
-      serve.insert(serve.end(), {"-c", word});
+      options.files.push_back(word);
     }
   }
-  if (serve.empty()) return failed(kServerUsage);
-  if (std::string logins = cluster::config::jaas_file_path(os::process_system_properties());
-      !logins.empty()) {
-    serve.insert(serve.begin(), {"--set", "odradek.jaas.file=" + std::move(logins)});
-  }
-  // Kafka's script knows the file alone; images write their variables into it.
-  serve.emplace_back("--no-environment");
+  if (options.files.empty() && options.settings.empty()) return failed(kServerUsage);
   const Fork fork = script.daemon ? leave_to_child(script.name) : Fork::kChild;
   if (fork != Fork::kChild) return fork == Fork::kParent ? 0 : 1;
-  return run_single_command({.program = "odradek", .description = "", .command = "serve"}, serve);
+  return serve_as_kafka(std::move(options));
 }
 
 int kafka_run_class(const Words& words) {
@@ -194,8 +273,8 @@ int kafka_run_class(const Words& words) {
   if (rest.empty() || rest.front().starts_with("-")) {
     return failed("USAGE: kafka-run-class [-daemon] [-name servicename] [-loggc] classname [opts]");
   }
-  // Fixtures make a node for the broker in ZooKeeper; there is nothing to make.
-  if (rest.front() == "org.apache.zookeeper.ZooKeeperMain") return 0;
+  if (rest.front().starts_with("org.apache.zookeeper.ZooKeeperMain"))
+    return zookeeper_main({rest.begin() + 1, rest.end()});
   for (const Class& known : kJavaClasses) {
     if (known.name != rest.front()) continue;
     const Fork fork = script.daemon ? leave_to_child(script.name) : Fork::kChild;
@@ -205,34 +284,17 @@ int kafka_run_class(const Words& words) {
   return failed("Error: Could not find or load main class " + rest.front());
 }
 
-// Scripts wait for the process, its line or its port; it ends when it is told to.
 int zookeeper_server_start(const Words& words) {
-  uint16_t port = kZookeeperPort;
   Words rest = words;
   const ScriptOptions script = take_script_options(rest, "zookeeper");
-  for (const std::string& word : rest) {
-    const auto file = read_property_file(word);
-    if (!file.ok()) continue;  // fixtures name files that only their own image has
-    const auto told = file->find("clientPort");
-    if (told != file->end())
-      std::from_chars(told->second.data(), told->second.data() + told->second.size(), port);
-  }
+  const auto options = read_zookeeper_options(rest);
+  if (!options.ok()) return fail(options.error().detail);
   const Fork fork = script.daemon ? leave_to_child(script.name) : Fork::kChild;
   if (fork != Fork::kChild) return fork == Fork::kParent ? 0 : 1;
   server::ignore_closed_pipes();
   treat_output_as_log();
-  sigset_t signals;
-  sigemptyset(&signals);
-  sigaddset(&signals, SIGINT);
-  sigaddset(&signals, SIGTERM);
-  sigprocmask(SIG_BLOCK, &signals, nullptr);
-  const ZookeeperPort stand_in(port);
-  // In one line: what reads line by line, as kafka-python's fixtures do, may see no second one.
-  std::printf("No ZooKeeper is started, but binding to port 0.0.0.0:%d for whoever waits\n", port);
-  std::fflush(stdout);
-  int signal = 0;
-  sigwait(&signals, &signal);
-  return 0;
+  const wire::Status served = zookeeper::run_stand_in(*options);
+  return served.ok() ? 0 : fail(served.error().detail);
 }
 
 }  // namespace cli::shims

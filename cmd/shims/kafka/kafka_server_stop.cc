@@ -9,7 +9,7 @@
 
 #include <fmt/core.h>
 
-#include "cmd/shims/kafka/server_processes.h"
+#include "cmd/shims/server_processes.h"
 #include "cmd/shims/tool.h"
 
 namespace cli::shims {

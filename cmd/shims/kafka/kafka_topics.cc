@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/cli/kafka_home/release.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/client/admin/cluster.h"
@@ -14,6 +15,7 @@
 #include "cmd/shims/kafka/java_order.h"
 #include "cmd/shims/kafka/topic_pattern.h"
 #include "cmd/shims/tool.h"
+#include "cmd/shims/zookeeper_option.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -30,8 +32,8 @@ constexpr OptionRow kTopicsOptions[] = {
     {"describe", Takes::kNothing, "List details for the given topics."},
     {"topic", Takes::kText, "The topic; a regular expression but for --create."},
     {"topic-id", Takes::kText, "The id of the topic to describe."},
-    {"config", Takes::kText, "name=value, with --create."},
-    {"delete-config", Takes::kText, "No longer supported."},
+    {"config", Takes::kText, "name=value, with --create; with --zookeeper also --alter."},
+    {"delete-config", Takes::kText, "The name of a config, with --zookeeper and --alter."},
     {"partitions", Takes::kInteger, "The number of partitions."},
     {"replication-factor", Takes::kInteger, "The replicas of each partition."},
     {"replica-assignment", Takes::kText, "broker:broker,broker:broker,... by hand."},
@@ -173,11 +175,17 @@ int create(client::Client& client, const ToolOptions& options) {
         "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore "
         "('_') could collide. To avoid issues it is best to use either, but not both.\n");
   }
+  if (client.options().endpoints == client::Endpoints::kControllers) {
+    constexpr wire::DurationMs kBrokerStartMs = 15'000;
+    if (const auto brokers = wait_for_any_broker(client, kBrokerStartMs); !brokers.ok())
+      return topic_command_failed(brokers.error());
+  }
   const auto outcomes = create_topics(client, {*topic});
   if (!outcomes.ok()) return topic_command_failed(outcomes.error());
   for (const client::Outcome& outcome : *outcomes) {
     if (outcome.ok()) {
-      std::printf("Created topic %s.\n", topic->name.c_str());
+      const char* const quote = kafka_home::is_script_before("2.2") ? "\"" : "";
+      std::printf("Created topic %s%s%s.\n", quote, topic->name.c_str(), quote);
     } else if (outcome.code != wire::ErrorCode::kTopicAlreadyExists ||
                !options.has("if-not-exists")) {
       return topic_command_failed(java_message(outcome.code, outcome.message), outcome.code);
@@ -198,9 +206,37 @@ int print_names(client::Client& client, const ToolOptions& options) {
   return 0;
 }
 
+// Apache's tool did that only through ZooKeeper.
+bool alters_topic_configs(const ToolOptions& options) {
+  return uses_zookeeper(options) && options.has("alter") &&
+         (options.has("config") || options.has("delete-config"));
+}
+
+wire::Status alter_topic_configs(client::Client& client, const ToolOptions& options,
+                                 const std::vector<client::TopicDescription>& topics) {
+  const auto given = new_topic(options);
+  if (!given.ok()) return given.error();
+  std::vector<client::ConfigChange> changes;
+  for (const auto& [name, value] : given->configs)
+    changes.push_back({name, client::ConfigChange::Operation::kSet, value});
+  for (const std::string& name : options.values("delete-config"))
+    changes.push_back({name, client::ConfigChange::Operation::kDelete, ""});
+  for (const client::TopicDescription& topic : topics) {
+    auto altered = alter_configs(client, client::ConfigResourceType::kTopic, topic.name, changes);
+    if (!altered.ok()) return altered;
+    std::printf("Updated config for topic %s.\n", topic.name.c_str());
+  }
+  return {};
+}
+
 int alter_chosen(client::Client& client, const ToolOptions& options) {
   const auto topics = chosen(client, options);
   if (!topics.ok()) return topic_command_failed(topics.error());
+  if (alters_topic_configs(options)) {
+    if (const auto altered = alter_topic_configs(client, options, *topics); !altered.ok())
+      return topic_command_failed(altered.error());
+    if (!options.has("partitions")) return 0;
+  }
   std::map<wire::PartitionIndex, std::vector<wire::NodeId>> assignment;
   if (const auto text = options.value("replica-assignment"); text && !text->empty()) {
     auto parsed = parse_assignment(*text);
@@ -318,6 +354,10 @@ void print_topic(const ToolOptions& options, const client::TopicDescription& top
                [](const client::ConfigEntry& config) { return std::string_view(config.name); });
   std::vector<std::string> own;
   for (const client::ConfigEntry& config : configs) {
+    // ZooKeeper had only the topic's own configs.
+    if (uses_zookeeper(options) &&
+        config.source != static_cast<int8_t>(client::ConfigSource::kDynamicTopic))
+      continue;
     if (!config.is_default()) own.push_back(config.name + "=" + config.value.value_or("null"));
   }
   if (!some_partitions && (!options.has("topics-with-overrides") || !own.empty())) {
@@ -340,6 +380,16 @@ void print_topic(const ToolOptions& options, const client::TopicDescription& top
   }
 }
 
+wire::Result<std::vector<wire::NodeId>> live_broker_ids(client::Client& client) {
+  // A controller's DescribeCluster lists the controllers.
+  if (client.options().endpoints == client::Endpoints::kControllers) return client.brokers();
+  const auto cluster = describe_cluster(client);
+  if (!cluster.ok()) return cluster.error();
+  std::vector<wire::NodeId> ids;
+  for (const client::BrokerNode& broker : cluster->brokers) ids.push_back(broker.id);
+  return ids;
+}
+
 int describe_chosen(client::Client& client, const ToolOptions& options) {
   const auto wanted = chosen(client, options);
   if (!wanted.ok()) return topic_command_failed(wanted.error());
@@ -353,9 +403,9 @@ int describe_chosen(client::Client& client, const ToolOptions& options) {
           options.number_or("partition-size-limit-per-response", client::kPartitionsPerResponse)));
   if (!topics.ok()) return topic_command_failed(topics.error());
   Surroundings around;
-  const auto cluster = describe_cluster(client);
-  if (!cluster.ok()) return topic_command_failed(cluster.error());
-  for (const client::BrokerNode& broker : cluster->brokers) around.live_brokers.insert(broker.id);
+  const auto live = live_broker_ids(client);
+  if (!live.ok()) return topic_command_failed(live.error());
+  around.live_brokers.insert(live->begin(), live->end());
   if (client.any().serves(wire::ApiKey::kListPartitionReassignments)) {
     auto moving = list_reassignments(client);
     // As Apache's tool, it describes topics also for a user who may not describe the cluster.
@@ -392,7 +442,7 @@ wire::Status check_topic_options(const ToolOptions& options) {
       !options.has("topic-id")) {
     return client::wrong("--topic or --topic-id is required to describe a topic");
   }
-  if (options.has("alter")) {
+  if (options.has("alter") && !alters_topic_configs(options)) {
     if (options.has("config")) {
       return client::wrong(
           "Option combination \"[[bootstrap-server], [config]]\" can't be used with option "
@@ -431,7 +481,7 @@ int kafka_topics(const Words& words) {
   if (const auto checked = check_topic_options(options); !checked.ok()) {
     return usage(checked.error().detail, kTopicsOptions);
   }
-  if (options.has("delete-config")) {
+  if (options.has("delete-config") && !alters_topic_configs(options)) {
     std::fprintf(
         stderr,
         "delete-config option is no longer supported and deprecated since version 4.0. The "
@@ -441,7 +491,9 @@ int kafka_topics(const Words& words) {
     std::fprintf(stderr, "--bootstrap-server must be specified\n");
     return 1;
   }
-  auto client = connect(options, "adminclient-1");
+  auto client = uses_zookeeper(options)
+                    ? connect_for_metadata(options, options.value_or("zookeeper", ""))
+                    : connect(options, "adminclient-1");
   if (!client.ok()) return topic_command_failed(client.error());
   if (options.has("create")) return create(**client, options);
   if (options.has("alter")) return alter_chosen(**client, options);

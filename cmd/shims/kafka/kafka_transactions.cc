@@ -235,7 +235,7 @@ int kafka_transactions(const Words& words) {
   const auto options = ToolOptions::parse(kTransactionsOptions, words, Style::kPosix);
   if (!options.ok()) return usage(options.error().detail, kTransactionsOptions);
   if (options->has("version")) {
-    std::printf("%s\n", std::string(kToolsVersion).c_str());
+    std::printf("%s\n", tools_version().c_str());
     return 0;
   }
   const std::string command = options->rest().empty() ? "" : options->rest().front();

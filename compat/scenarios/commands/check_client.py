@@ -53,7 +53,7 @@ TOOLS = {
 }
 VALUES = {'principal': 'User:anna', 'operations': 'read', 'type': 'topic'}  # of required arguments that do not take 1
 NO_CLIENTS = ('kafka-dump-log', 'kafka-run-class', 'kafka-server-start', 'kafka-server-stop', 'kafka-storage', 'zookeeper-server-start',
-              'zookeeper-server-stop', 'rpk redpanda start', 'rpk version')
+              'zookeeper-server-stop', 'zookeeper-shell', 'rpk redpanda start', 'rpk version')
 
 
 @dataclasses.dataclass(frozen=True)
@@ -239,7 +239,7 @@ def precedence() -> None:
         file = saved(f'bootstrap.servers=\\\r\n  {named.address}\r\n', encoding='utf-16')
         for line in (f'topic list --command-config {default["KCAT_CONFIG"]} -X metadata.broker.list={named.address}', f'topic list -b :{named.port}',
                      f'kcat -L -X metadata.broker.list={named.address}', f'topic list --command-config {file}', f'rpk topic list --config {rpk_file}',
-                     f'kafka-topics --zookeeper zk --list --command-config {file}'):
+                     f'kafka-topics --zookeeper 127.0.0.1:{harness.free_ports(1)[0]} --list --command-config {file}'):
             named.requests.clear()
             done = run(line.split(), default)
             expect(named.requests and not other.requests, f'{line}: {done.stderr}')

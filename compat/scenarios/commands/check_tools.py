@@ -335,6 +335,7 @@ def secured_brokers_find_their_controller(_: str) -> None:
         run('kafka-configs', '--zookeeper', f'LOCALHOST:{zookeeper}', '--alter', '--entity-type', 'users', '--entity-name', 'bert',
             '--add-config', 'SCRAM-SHA-512=[password=bert-secret],SCRAM-SHA-256=[password=bert-secret]')
         eventually(lambda: rpk('bert', 'bert-secret', 'topic list'))
+        assert 'tweets' in run('kafka-topics', '--zookeeper', f'127.0.0.1:{zookeeper}', '--list')
         # With acks=all, so the follower has logged in.
         run('produce', 'tweets', '-b', f'127.0.0.1:{ports[0]}', '-X', 'sasl.username=anna', '-X', 'sasl.password=' + password, stdin='hello\n')
         assert 'has no TLS and no logins' in (HOME / 'kafka1' / 'log').read_text()

@@ -309,10 +309,10 @@ kafka-console-consumer --bootstrap-server {b} --topic tweets --isolation-level r
 
 # Names of earlier releases, which Apache's tools of today refuse: these must do their work.
 OLD_NAMES = r'''
-kafka-topics.sh --zookeeper localhost:2181 --list
+kafka-topics.sh --zookeeper {b} --list
 kafka-topics.sh --broker-list {b} --list
 kafka-console-producer.sh --broker-list {b} --topic single --property parse.key=true << k\tv\n
-kafka-console-consumer.sh --zookeeper localhost:2181 --topic single --from-beginning --max-messages 1 --property print.key=true
+kafka-console-consumer.sh --zookeeper {b} --topic single --from-beginning --max-messages 1 --property print.key=true
 kafka-console-consumer --bootstrap-server {b} --whitelist sing.* --from-beginning --max-messages 1 --new-consumer
 kafka-get-offsets --broker-list {b} --topic single --time -1
 kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list {b} --topic single --time -1

@@ -3,6 +3,7 @@
 
   suite.py HOME [KAFKA_VERSION...]      against a broker that is running
   suite.py HOME --security SOURCES      those of kafka-python 3 that log in, with their own fixtures: KAFKA_ROOT is as for --fixtures, or has Apache's scripts
+  suite.py HOME --releases SOURCES [--long] [KAFKA_VERSION...]      those of kafka-python 3, with KAFKA_ROOT as each release
   suite.py HOME --fixtures              with the tests' own fixtures, which start a ZooKeeper and brokers by KAFKA_ROOT/bin/kafka-run-class.sh:
                                         KAFKA_ROOT is what `odradek shims` makes
 """
@@ -18,9 +19,10 @@ import kafka_scripts
 HERE = os.path.dirname(os.path.abspath(__file__))
 TESTS = ['test/test_admin_integration.py', 'test/test_consumer_integration.py', 'test/test_consumer_group.py', 'test/test_producer.py']
 # One broker each, by the fixture `kafka_broker`.
-FIXTURE_TESTS = ['test/test_producer.py', 'test/test_consumer_integration.py']
+FIXTURE_TESTS = ['test/test_producer.py', 'test/test_consumer_integration.py', 'test/test_sasl_integration.py']
 FIXTURE_VERSION = '1.1.1'
 SECURITY_TESTS = ['test/integration/test_sasl_integration.py', 'test/integration/test_ssl_integration.py']
+RELEASES = ['0.10.2.2', '1.1.1', '2.8.2', '3.9.2', '4.4.0']
 SUITE_SECONDS = 600
 
 
@@ -61,8 +63,8 @@ def run_against(home, broker, version):
     return pytest(home, ['-p', 'external_broker', *TESTS], environment, 'as of Kafka ' + version)
 
 
-def make_shims(root):
-    subprocess.run([harness.Odradek.program, 'shims', root], check=True, stdout=subprocess.DEVNULL)
+def make_shims(root, *options):
+    subprocess.run([harness.Odradek.program, 'shims', root, *options], check=True, stdout=subprocess.DEVNULL)
 
 
 def run_with_fixtures(home):
@@ -79,8 +81,22 @@ def run_security(home, sources):
         kafka_scripts.make(root, log_level='info')
     else:
         make_shims(root)
-    environment = dict(os.environ, KAFKA_ROOT=root, KAFKA_VERSION='4.3.1', PROJECT_ROOT=HERE, PYTHONPATH='%s:%s' % (sources, HERE))
-    return pytest(sources, ['-p', 'own_broker', '--timeout=200', *SECURITY_TESTS], environment, 'with logins')
+    environment = dict(os.environ, KAFKA_ROOT=root, KAFKA_VERSION='4.3.1', PROJECT_ROOT=HERE, PYTHONPATH=sources)
+    return pytest(sources, ['--timeout=200', *SECURITY_TESTS], environment, 'with logins')
+
+
+def run_releases(home, sources, words):
+    """(passed, failed)"""
+    tests = 'test/integration' if '--long' in words else SECURITY_TESTS[0]
+    releases = [word for word in words if word != '--long'] or RELEASES
+
+    def run_release(version):
+        root = os.path.join(home, 'kafka-' + version)
+        make_shims(root, '--as-version', version)
+        environment = dict(os.environ, KAFKA_ROOT=root, KAFKA_VERSION=version, PROJECT_ROOT=HERE, PYTHONPATH=sources)
+        return pytest(sources, ['--timeout=200', tests], environment, 'as Kafka ' + version)
+    with concurrent.futures.ThreadPoolExecutor(len(releases)) as pool:
+        return [sum(column) for column in zip(*pool.map(run_release, releases))]
 
 
 def main():
@@ -88,6 +104,8 @@ def main():
     harness.end_all_on_signals()
     if versions[0] == '--security':
         end(*run_security(home, versions[1]))
+    if versions[0] == '--releases':
+        end(*run_releases(home, versions[1], versions[2:]))
     if versions == ['--fixtures']:
         end(*run_with_fixtures(home))
     make_broker = harness.KINDS[os.environ.get('BROKER', 'odradek')]

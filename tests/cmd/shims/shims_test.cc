@@ -6,8 +6,8 @@
 #include "cmd/shims/kafka/java_order.h"
 #include "cmd/shims/kafka/line_message.h"
 #include "cmd/shims/kafka/message_formatter.h"
-#include "cmd/shims/kafka/server_processes.h"
 #include "cmd/shims/kafka/topic_pattern.h"
+#include "cmd/shims/server_processes.h"
 #include "cmd/shims/tool.h"
 #include "cmd/shims/tool_options.h"
 

@@ -167,11 +167,5 @@ TEST(StandInPorts, KnowOnePathOfRedpandaAlone) {
   EXPECT_EQ(status_of("GET", "/v1/status/ready"), 200);
 }
 
-TEST(StandInPorts, SayThatTheyAreWellAsZooKeeper) {
-  EXPECT_EQ(zookeeper_answer("ruo"), std::nullopt);
-  EXPECT_EQ(zookeeper_answer("ruok\n"), "imok");
-  EXPECT_EQ(zookeeper_answer(std::string_view("\0\0\0\x2d", 4)), "");
-}
-
 }  // namespace
 }  // namespace cli::shims

@@ -1,4 +1,4 @@
-#include "cmd/shims/kafka/server_processes.h"
+#include "cmd/shims/server_processes.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -14,10 +14,10 @@ bool starts_server(const Words& words, ServerKind kind) {
     const Tool* const tool = find_tool(tools(), word);
     const std::string_view name = tool == nullptr ? std::string_view(word) : tool->name;
     if (name == "kafka-run-class") {
-      const char* const main_class = kind == ServerKind::kBroker
-                                         ? "kafka.Kafka"
-                                         : "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-      return std::find(words.begin(), words.end(), main_class) != words.end();
+      return std::any_of(words.begin(), words.end(), [kind](const std::string& main_class) {
+        return kind == ServerKind::kBroker ? main_class == "kafka.Kafka"
+                                           : main_class.starts_with("org.apache.zookeeper.server.");
+      });
     }
     if (kind == ServerKind::kZookeeper) {
       if (name == "zookeeper-server-start") return true;
@@ -45,12 +45,20 @@ cluster::config::Properties properties_of(const ServerProcess& server) {
       if (pair.ok()) properties.insert_or_assign(pair->first, pair->second);
       continue;
     }
+    if (word.starts_with("--set=") || word.starts_with("--override=")) {
+      const auto pair = cluster::config::parse_assignment(word.substr(word.find('=') + 1));
+      if (pair.ok()) properties.insert_or_assign(pair->first, pair->second);
+    }
     std::string path = word;
     if (path.starts_with("--config=")) path.erase(0, path.find('=') + 1);
     if (path.starts_with("-c") && path.size() > 2) path.erase(0, 2);
     if (path.empty() || path.front() == '-') continue;
-    const auto bytes = os::read_bytes(std::filesystem::path(server.directory) / path);
-    if (!bytes.ok()) continue;  // a word that is no file
+    const std::filesystem::path whole = std::filesystem::path(server.directory) / path;
+    std::error_code error;
+    // /dev/stdin would be this process's own.
+    if (path.starts_with("/dev/std") || !std::filesystem::is_regular_file(whole, error)) continue;
+    const auto bytes = os::read_bytes(whole);
+    if (!bytes.ok()) continue;
     const auto file = cluster::config::parse_properties(*bytes);
     if (!file.ok()) continue;
     for (const auto& [name, value] : *file) properties.insert_or_assign(name, value);

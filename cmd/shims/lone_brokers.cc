@@ -1,0 +1,75 @@
+#include "cmd/shims/lone_brokers.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+
+#include "cluster/config/broker_config.h"
+#include "cluster/config/sources/config_sources.h"
+#include "cmd/cli/container/this_container.h"
+#include "cmd/cli/container/zookeeper.h"
+#include "cmd/os/ip_address.h"
+#include "cmd/os/text_file.h"
+#include "cmd/shims/server_processes.h"
+
+namespace cli::shims {
+namespace {
+
+cluster::config::ConfigSources sources_of_process(const ServerProcess& server) {
+  cluster::config::ConfigSources sources;
+  for (const auto& [name, value] : properties_of(server)) sources.set(name, value, "");
+  const auto has_word = [&](const char* word) {
+    return std::find(server.words.begin(), server.words.end(), word) != server.words.end();
+  };
+  const auto reading =
+      cluster::config::read_environment(os::environment_of(server.pid), os::read_value);
+  if (!reading.ok()) return sources;
+  if (has_word("serve") && !has_word("--no-environment")) {
+    sources.add_environment(*reading);
+  } else if (container::is_in_image() && sources.value("zookeeper.connect").empty()) {
+    // The file that the image writes from its variables lacks this one.
+    cluster::config::ConfigSources variables;
+    variables.add_environment(*reading);
+    sources.set("zookeeper.connect", variables.value("zookeeper.connect"), "");
+  }
+  return sources;
+}
+
+std::string address_for_tools(const cluster::config::BrokerConfig& config) {
+  std::string address;
+  for (const cluster::config::Endpoint& endpoint : config.listeners()) {
+    if (config.is_controller_listener(endpoint.listener)) continue;
+    const bool is_any = endpoint.host.empty() || endpoint.host == "0.0.0.0";
+    std::string own = os::host_and_port(is_any ? "localhost" : endpoint.host, endpoint.port);
+    if (endpoint.protocol == cluster::config::SecurityProtocol::kPlaintext) return own;
+    if (address.empty()) address = own;
+  }
+  return address;
+}
+
+}  // namespace
+
+std::vector<LoneBroker> lone_brokers_of(const zookeeper::ConnectString& where) {
+  std::vector<LoneBroker> brokers;
+  for (const ServerProcess& server : running_servers(ServerKind::kBroker)) {
+    if (!os::shares_network(server.pid)) continue;
+    cluster::config::ConfigSources sources = sources_of_process(server);
+    const auto named = zookeeper::parse_connect_string(sources.value("zookeeper.connect"));
+    if (!named.ok() || !named->names_same_cluster(where)) continue;
+    sources.bring_up_to_date();
+    std::vector<std::string> warnings;
+    const auto config = cluster::config::BrokerConfig::load(sources.properties(), warnings);
+    if (!config.ok() || !config->is_broker() || !config->is_controller()) continue;
+    const std::string directory =
+        std::filesystem::path(server.directory) / config->log_dirs().front();
+    const container::Container machine = container::this_container();
+    // In this order, because a broker that joins writes the file before it formats.
+    const auto identity = machine.identity_in(directory);
+    if (machine.exists(directory + container::kJoinedFile)) continue;
+    brokers.push_back(
+        {server.pid, identity ? identity->cluster_id : "", address_for_tools(*config)});
+  }
+  return brokers;
+}
+
+}  // namespace cli::shims
