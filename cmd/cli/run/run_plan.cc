@@ -94,6 +94,11 @@ wire::Status RunPlan::make_nodes(const UpOptions& options) {
   auto nodes = plan_nodes(options, *layout, secrets);
   if (!nodes.ok()) return nodes.error();
   nodes_ = *std::move(nodes);
+  // The wait for the first election is most of a start.  If the machine is too busy for so short a
+  // timeout, another node wins with the usual one.  A TLS handshake would not fit into it.
+  constexpr const char* kTimeout = "controller.quorum.election.timeout.ms";
+  const bool is_set = parse_settings(options.broker.settings)->contains(kTimeout);
+  if (options.broker.memory && !secrets_ && !is_set) nodes_.front().properties[kTimeout] = "20";
   return {};
 }
 
