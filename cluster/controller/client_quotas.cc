@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "cluster/controller/api_error.h"
+#include "cluster/coordinator/hash_map_order.h"
+#include "cluster/coordinator/partition_hash.h"
 #include "cluster/quota/quota_address.h"
 #include "wire/base/text.h"
 
@@ -149,6 +151,25 @@ std::string text_of(const Entity& entity) {
   return "ClientQuotaEntity(entries={" + wire::join(entries, ", ") + "})";
 }
 
+// The hashCode() of Java's ClientQuotaEntity, for an entry of a response.
+template <typename Listed>
+uint32_t quota_entity_hash(const Listed& entry) {
+  uint32_t hash = 31;
+  for (const auto& part : entry.entity) {
+    hash += coordinator::java_hash(part.entity_type) ^
+            (part.entity_name ? coordinator::java_hash(*part.entity_name) : 0);
+  }
+  return hash;
+}
+
+// Test suites compare these lists with Apache Kafka's.  Its image copies a map of changes into one
+// that is no larger than it must be.
+template <typename Item, typename HashOf>
+void sort_as_quota_image(std::vector<Item>& items, HashOf hash_of) {
+  coordinator::sort_as_hash_map(items, hash_of);
+  coordinator::sort_as_hash_map(items, hash_of, /*buckets=*/1);
+}
+
 bool names_a_key_twice(const Entry& entry) {
   std::vector<std::string_view> keys;
   for (const auto& op : entry.ops) keys.push_back(op.key);
@@ -181,6 +202,8 @@ Decision<wire::AlterClientQuotasResponse> alter_client_quotas(
       part.entity_name = name;
     }
   }
+  coordinator::sort_as_hash_map(decision.response.entries,
+                                [](const auto& entry) { return quota_entity_hash(entry); });
   if (request.validate_only) decision.records.clear();
   return decision;
 }
@@ -284,7 +307,11 @@ wire::DescribeClientQuotasResponse describe_client_quotas(
       listed.key = key;
       listed.value = value;
     }
+    sort_as_quota_image(entry.values,
+                        [](const auto& quota) { return coordinator::java_hash(quota.key); });
   }
+  sort_as_quota_image(*response.entries,
+                      [](const auto& entry) { return quota_entity_hash(entry); });
   return response;
 }
 

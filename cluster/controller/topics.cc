@@ -330,7 +330,8 @@ class DeletionList {
       if (const metadata::TopicPtr topic = state_.topics().find(id)) {
         found.emplace(id, topic->name);
       } else {
-        refuse(std::nullopt, id, default_error(ErrorCode::kUnknownTopicId));
+        refuse(std::nullopt, id,
+               {ErrorCode::kUnknownTopicId, "This server does not host this topic ID."});
       }
     }
     for (const std::string& name : names_) resolve_name(name, found);
@@ -341,7 +342,10 @@ class DeletionList {
   void resolve_name(const std::string& name, std::map<wire::Uuid, std::string>& found) {
     const metadata::TopicPtr topic = state_.topics().find(name);
     if (topic == nullptr) {
-      refuse(name, {}, default_error(ErrorCode::kUnknownTopicOrPartition));
+      // Clients pass these words on, and test suites compare them.
+      refuse(
+          name, {},
+          {ErrorCode::kUnknownTopicOrPartition, "This server does not host this topic-partition."});
     } else if (twice_identified_.contains(topic->id) || !found.emplace(topic->id, name).second) {
       found.erase(topic->id);
       refuse(name, topic->id,

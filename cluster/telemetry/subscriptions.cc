@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 
 #include "cluster/config/config_def.h"
+#include "cluster/coordinator/hash_map_order.h"
 #include "cluster/coordinator/partition_hash.h"
 #include "wire/base/crc32c.h"
 #include "wire/base/log.h"
@@ -33,19 +34,12 @@ std::string subscription_config(const metadata::ConfigMap& configs, std::string_
 // The id of a subscription depends on the order of its names. With that of Java's HashSet, a client
 // keeps its subscription when it moves between Apache's brokers and ours.
 std::vector<std::string> as_java_set(const std::vector<std::string>& names) {
-  const std::set<std::string> distinct(names.begin(), names.end());
-  size_t capacity = 16;
-  while (distinct.size() > capacity / 4 * 3) capacity *= 2;
-  std::vector<std::vector<std::string>> buckets(capacity);
-  for (const std::string& name : names) {
-    const uint32_t hash = coordinator::java_hash(name);
-    std::vector<std::string>& bucket = buckets[(hash ^ hash >> 16) % capacity];
-    if (std::find(bucket.begin(), bucket.end(), name) == bucket.end()) bucket.push_back(name);
-  }
+  std::set<std::string_view> seen;
   std::vector<std::string> ordered;
-  for (const auto& bucket : buckets) {
-    for (const std::string& name : bucket) ordered.push_back(name);
+  for (const std::string& name : names) {
+    if (seen.insert(name).second) ordered.push_back(name);
   }
+  coordinator::sort_as_hash_map(ordered, coordinator::java_hash);
   return ordered;
 }
 

@@ -92,9 +92,9 @@ TEST_F(ClientQuotas, AreStoredChangedAndRemoved) {
   ASSERT_EQ(listed.entries->size(), 1u);
   const auto& values = listed.entries->at(0).values;
   ASSERT_EQ(values.size(), 2u);
-  EXPECT_EQ(values[0].key, "producer_byte_rate");
-  EXPECT_EQ(values[0].value, 2000);
-  EXPECT_EQ(values[1].value, 1.5);
+  EXPECT_EQ(values[1].key, "producer_byte_rate");
+  EXPECT_EQ(values[1].value, 2000);
+  EXPECT_EQ(values[0].value, 1.5);
 
   alter({{"user", "alice"}}, {{"producer_byte_rate", std::nullopt}, {"none", std::nullopt}});
   alter({{"user", "alice"}}, {{"request_percentage", std::nullopt}});
@@ -203,6 +203,15 @@ TEST_F(ClientQuotas, RefusesFiltersThatMakeNoSense) {
   EXPECT_EQ(refused({{"user", 2, std::nullopt}, {"ip", 2, std::nullopt}}, invalid),
             "Invalid entity filter component combination. IP filter component should not be used "
             "with user or clientId filter component.");
+}
+
+TEST_F(ClientQuotas, AreListedInTheOrderOfApacheKafka) {
+  alter({{"user", "greta"}},
+        {{"consumer_byte_rate", 1}, {"producer_byte_rate", 1}, {"request_percentage", 1}});
+  const auto listed = describe({});
+  std::vector<std::string> keys;
+  for (const auto& quota : listed.entries->at(0).values) keys.push_back(quota.key);
+  EXPECT_EQ(wire::join(keys, " "), "consumer_byte_rate request_percentage producer_byte_rate");
 }
 
 }  // namespace

@@ -304,6 +304,10 @@ TEST(DeleteTopics, RefusesWhatIsUnknownOrAmbiguous) {
   EXPECT_EQ(codes, (std::multiset<ErrorCode>{ErrorCode::kInvalidRequest, ErrorCode::kInvalidRequest,
                                              ErrorCode::kUnknownTopicOrPartition,
                                              ErrorCode::kUnknownTopicId}));
+  std::set<std::string> messages;
+  for (const auto& result : response.responses) messages.insert(result.error_message.value_or(""));
+  EXPECT_TRUE(messages.contains("This server does not host this topic-partition."));
+  EXPECT_TRUE(messages.contains("This server does not host this topic ID."));
   EXPECT_NE(cluster.image().topic("a"), nullptr);
 }
 
