@@ -81,8 +81,10 @@ AdvertisedAddress rescued(const AdvertisedListener& listener, const os::SocketAd
     // A peer in our own network namespace would have come by loopback, or by our own address.
     if (peer == PeerPlace::kNeighbour) return dialled(AdvertisedReason::kNoLoopback, local);
     const bool is_name = !os::IpAddress::parse(listener.host).has_value();
-    return is_name && peer != PeerPlace::kElsewhere ? loopback_in_numbers(listener, local)
-                                                    : as_registered();
+    // Test suites compare the host with "localhost", and most clients try both families.
+    return is_name && listener.is_localhost_numeric && peer != PeerPlace::kElsewhere
+               ? loopback_in_numbers(listener, local)
+               : as_registered();
   }
   if (facts.place == os::Place::kMachine || !is_own_name(listener.host, facts))
     return as_registered();

@@ -35,9 +35,10 @@ struct AdvertisedListener {
   uint16_t port = 0;      // of an explicit entry, or where `auto` is published; 0: the one bound
   // A certificate names hosts: such a listener's addresses are never replaced by numeric ones.
   bool is_tls = false;
-  bool rescue = false;          // odradek.advertised.rescue
-  bool is_on_loopback = false;  // by `listeners`
-  bool is_port_taken = false;   // something else in this container listens on `port`
+  bool rescue = false;                // odradek.advertised.rescue
+  bool is_localhost_numeric = false;  // its value is true, not auto
+  bool is_on_loopback = false;        // by `listeners`
+  bool is_port_taken = false;         // something else in this container listens on `port`
   // odradek.advertised.host: what clients outside call the machine whose ports are published.
   std::string outside_host = {};
 };

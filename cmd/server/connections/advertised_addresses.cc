@@ -133,6 +133,8 @@ AdvertisedAddresses::AdvertisedAddresses(const BrokerConfig& config, const wire:
                   .port = endpoint.port,
                   .is_tls = is_tls(endpoint.protocol),
                   .rescue = rescue_ || is_by_pod_name,  // for kubectl port-forward
+                  .is_localhost_numeric = wire::equals_ignore_case(
+                      config.get_string("odradek.advertised.rescue"), "true"),
                   .is_on_loopback = is_bound_to_loopback(config, endpoint.listener),
                   .outside_host = config.find("odradek.advertised.host").value_or("")};
     entry.registered = to_registered(endpoint, own_name_);

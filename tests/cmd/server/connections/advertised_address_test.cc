@@ -154,11 +154,19 @@ TEST(ExplicitAddress, LoopbackIsNotToldToANeighbour) {
   }
 }
 
-TEST(ExplicitAddress, LocalhostIsToldInTheFamilyThatWorks) {
+TEST(ExplicitAddress, LocalhostIsToldAsItIsWritten) {
+  const AdvertisedListener listener = explicitly("localhost", 29092);
+  EXPECT_EQ(told(listener, "127.0.0.1", "127.0.0.1", machine()), kAsRegistered);
+  EXPECT_EQ(told(listener, "::1", "::1", machine()), kAsRegistered);
+  EXPECT_EQ(told(listener, "172.18.0.2", "172.18.0.1", container()), kAsRegistered);
+}
+
+TEST(ExplicitAddress, LocalhostIsToldInTheFamilyThatWorksIfThatIsSet) {
   const auto numeric = [](std::string host) {
     return AdvertisedAddress{Reason::kLoopbackInNumbers, std::move(host), 29092};
   };
-  const AdvertisedListener listener = explicitly("localhost", 29092);
+  AdvertisedListener listener = explicitly("localhost", 29092);
+  listener.is_localhost_numeric = true;
   EXPECT_EQ(told(listener, "172.18.0.2", "172.18.0.1", container()), numeric("127.0.0.1"));
   EXPECT_EQ(told(listener, "fd00::2", "fd00::1", container()), numeric("::1"));
   EXPECT_EQ(told(listener, "::1", "::1", machine()), numeric("::1"));

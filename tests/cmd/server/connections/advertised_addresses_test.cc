@@ -143,6 +143,16 @@ TEST_F(AdvertisedAddressesTest, PublishedPortAndOutsideHostAreOfTheConfiguration
   EXPECT_EQ(registered(), "PLAINTEXT://kafka-1.shop.svc:9092 ");
 }
 
+TEST_F(AdvertisedAddressesTest, OnlyTheFullRescueReplacesLocalhost) {
+  for (const std::string rescue : {"auto", "true"}) {
+    with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
+          {"advertised.listeners", "PLAINTEXT://localhost:9092"},
+          {"odradek.advertised.rescue", rescue}});
+    EXPECT_EQ(told("127.0.0.1", "127.0.0.1"),
+              rescue == "auto" ? "as registered" : "127.0.0.1:9092");
+  }
+}
+
 TEST_F(AdvertisedAddressesTest, NetworkAttachedLaterIsNoticed) {
   with({{"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
         {"advertised.listeners", "PLAINTEXT://localhost:9092"},
