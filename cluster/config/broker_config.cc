@@ -7,6 +7,8 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "cluster/config/image_release.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/releases.h"
 #include "cluster/config/validation/unsupported_values.h"
 #include "cluster/config/validation/value_rules.h"
@@ -85,6 +87,17 @@ Status check_assumed_protocol(const BrokerConfig& config) {
   return {};
 }
 
+// Null if none is emulated.  Replaces the name of an image, as converted compose files have it.
+Result<const Release*> take_release(Properties& given) {
+  const auto found = given.find(kAsVersion);
+  const std::string_view version = found == given.end() ? "" : wire::java_trim(found->second);
+  if (version.empty()) return static_cast<const Release*>(nullptr);
+  const Release* const of_image = release_of_image(version);
+  if (of_image == nullptr) return find_release(version);
+  found->second = of_image->name;
+  return of_image;
+}
+
 }  // namespace
 
 Result<BrokerConfig> BrokerConfig::load(Properties given, std::vector<std::string>& warnings) {
@@ -115,6 +128,9 @@ Status BrokerConfig::take(Properties given, std::vector<std::string>& warnings) 
   } else if (given.contains("node.id") && !given.contains("broker.id")) {
     given["broker.id"] = given["node.id"];
   }
+  const Result<const Release*> release = take_release(given);
+  if (!release.ok()) return release.error();
+  release_ = *release;
   for (auto& [name, value] : given) {
     const ConfigDef* row = find_config(Scope::kBroker, name);
     if (row == nullptr) {
@@ -122,8 +138,10 @@ Status BrokerConfig::take(Properties given, std::vector<std::string>& warnings) 
       continue;
     }
     if (name == "listeners" || name == "advertised.listeners") drop_trailing_commas(value);
-    Result<std::string> canonical = parse_value(*row, value);
+    Result<std::string> canonical = parse_value_in(release_, *row, value);
     if (!canonical.ok()) return canonical.error();
+    if (*canonical != wire::java_trim(value) && !parse_value(*row, value).ok())
+      warnings.push_back(fmt::format("{}={} counts as {}", name, value, *canonical));
     value = *std::move(canonical);
   }
   for (const ConfigDef* row : configs(Scope::kBroker)) {
@@ -133,11 +151,6 @@ Status BrokerConfig::take(Properties given, std::vector<std::string>& warnings) 
     }
   }
   given_ = std::move(given);
-  if (const std::string version = get_string(kAsVersion); !version.empty()) {
-    const Result<const Release*> release = find_release(version);
-    if (!release.ok()) return release.error();
-    release_ = *release;
-  }
   return {};
 }
 

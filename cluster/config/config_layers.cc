@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/config/config_text.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/releases.h"
 #include "cluster/config/validation/unsupported_values.h"
 #include "wire/base/check.h"
@@ -34,7 +35,7 @@ std::optional<std::string> dynamic_value(const ConfigDef* config, std::string_vi
     if (config == nullptr) return found->second;
     const Update level = dynamic == &layers.broker ? Update::kPerBroker : Update::kClusterWide;
     if (misplacement(*config, name, level) != Misplacement::kNone) continue;
-    wire::Result<std::string> value = parse_value(*config, found->second);
+    wire::Result<std::string> value = parse_value_in(layers.file.release(), *config, found->second);
     if (value.ok()) return *std::move(value);
   }
   return std::nullopt;
@@ -198,9 +199,13 @@ std::optional<int64_t> TopicValues::own_number(std::string_view name) const {
 }
 
 std::optional<std::string> TopicValues::own_text(std::string_view name) const {
-  const auto found = topic_.find(name);
+  auto found = topic_.find(name);
+  // KIP-937 has split one limit into these two.
+  if (found == topic_.end() &&
+      (name == "message.timestamp.before.max.ms" || name == "message.timestamp.after.max.ms"))
+    found = topic_.find(kTimestampDifference);
   if (found == topic_.end()) return std::nullopt;
-  wire::Result<std::string> value = parse_value(topic_row(name), found->second);
+  wire::Result<std::string> value = parse_stored_value(topic_row(name), found->second);
   // What the controller let in is valid; a log from elsewhere may not be.
   return value.ok() ? std::optional(*std::move(value)) : std::nullopt;
 }

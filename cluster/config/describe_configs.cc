@@ -9,6 +9,7 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/replication_throttles.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/log.h"
@@ -68,6 +69,10 @@ Status describe_topic(const Asked& asked, const DescribeOptions& options, const 
     if (!asks_for(asked, row->name)) continue;
     if (row->internal && !own.contains(row->name)) continue;
     answer.configs.push_back(make_entry(*row, resolve_topic(*row, own, layers), false, options));
+  }
+  for (const ConfigDef& row : removed_topic_configs()) {
+    if (asks_for(asked, row.name) && own.contains(row.name))
+      answer.configs.push_back(make_entry(row, resolve_topic(row, own, layers), false, options));
   }
   return {};
 }

@@ -30,6 +30,10 @@ wire::Result<const Release*> find_release(std::string_view version) {
                   kAsVersion, version, known));
 }
 
+bool is_before(const Release& release, std::string_view other) {
+  return &release < find_release(other).value();
+}
+
 std::string_view value_in(const Release& release, std::string_view Release::*column,
                           std::string_view name) {
   std::string_view value;

@@ -1,4 +1,4 @@
-// The releases of Apache Kafka that odradek.as.version emulates: their APIs, features and defaults.
+// The releases of Apache Kafka that odradek.as.version emulates: their APIs, features and configs.
 #pragma once
 
 #include <span>
@@ -19,6 +19,8 @@ struct Release {
       features;  // group.version=0-1-1: lowest, highest, and the level of a new cluster
   std::string_view
       defaults;  // of broker properties; in the first row also of those that came later
+  // segment.bytes=14..: the range of a broker property or topic config.  No value: no wider than today.
+  std::string_view limits;
 };
 
 // Oldest first.
@@ -26,6 +28,13 @@ std::span<const Release> releases();
 
 // "2.8.1" is 2.8, and "0.11" is 0.11.0.  The error lists all releases.
 wire::Result<const Release*> find_release(std::string_view version);
+
+// REQUIRES: `release` is an element of releases(), and `other` names one.
+bool is_before(const Release& release, std::string_view other);
+// KRaft is ready for production from 3.3 on (KIP-833).
+inline bool has_zookeeper(const Release& release) {
+  return is_before(release, "3.3");
+}
 
 // The value that `name` has in this column as of `release`; empty if it has none.
 // REQUIRES: `release` is an element of releases().

@@ -8,10 +8,12 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/releases.h"
 #include "cluster/config/validation/value_rules.h"
 #include "cluster/metadata/tiered_topics.h"
 #include "cluster/metadata/topic_name.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace cluster::options {
@@ -59,6 +61,25 @@ Status check_values(Scope scope, const ConfigMap& configs, std::string_view unkn
     if (row == nullptr) return Error{unknown_code, fmt::format("{}{}", unknown, name)};
     Result<std::string> parsed = parse_value(*row, value);
     if (!parsed.ok()) return parsed.error();
+  }
+  return {};
+}
+
+Status check_topic_values(const config::Release* release, const ConfigMap& configs,
+                          const ConfigMap& existing) {
+  for (const auto& [name, value] : configs) {
+    // What a topic got from an earlier release does not hold up other changes.  Limits of topic configs
+    // have only become narrower.
+    const auto stored = existing.find(name);
+    const bool is_kept = stored != existing.end() && stored->second == value;
+    const config::Release* const judge = is_kept ? &config::releases().front() : release;
+    const ConfigDef* const row = config::find_topic_config_in(judge, name);
+    if (row == nullptr) return invalid_config("Unknown topic config name: " + name);
+    if (const auto parsed = config::parse_value_in(judge, *row, value); !parsed.ok())
+      return parsed.error();
+    if (!is_kept && row->effect != config::Effect::kYes &&
+        find_config(Scope::kTopic, name) == nullptr)
+      wire::log::warn("the topic config {} has no effect. {}", name, row->documentation);
   }
   return {};
 }
@@ -172,6 +193,8 @@ Status TableConfigValidator::validate(const ConfigResource& resource, const Conf
         return Error{ErrorCode::kInvalidTopicException, *std::move(problem)};
       }
       if (Status kept = check_remote_records_stay(configs, existing); !kept.ok()) return kept;
+      if (Status values = check_topic_values(config_.release(), configs, existing); !values.ok())
+        return values;
       return validate_topic(configs);
     case ConfigResourceType::kBroker:
       return check_broker_name(resource.name);
@@ -199,10 +222,8 @@ Status TableConfigValidator::validate_group(const ConfigMap& configs) const {
   return check_streams_configs(configs);
 }
 
+// REQUIRES: each value has its type.
 Status TableConfigValidator::validate_topic(const ConfigMap& configs) const {
-  Status values = check_values(Scope::kTopic, configs,
-                               "Unknown topic config name: ", ErrorCode::kInvalidConfig);
-  if (!values.ok()) return values;
   const ConfigMap nothing;
   const config::Layers layers{config_, nothing, nothing};
   const auto number = [&](std::string_view name) {

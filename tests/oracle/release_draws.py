@@ -56,9 +56,9 @@ def has_repeated_entry(request: Request) -> bool:
     return False
 
 
-def has_looser_limit(request: Request) -> bool:
-    looser = (('segment.bytes', '14'), ('flush.messages', '0'), ('cleanup.policy', ''), ('cleanup.policy', 'delete,delete'))
-    return any((config['name'], config['value']) in looser or (config['name'], config.get('config_operation')) == ('cleanup.policy', SUBTRACT)
+def has_odd_list(request: Request) -> bool:
+    odd = (('cleanup.policy', ''), ('cleanup.policy', 'delete,delete'))
+    return any((config['name'], config['value']) in odd or (config['name'], config.get('config_operation')) == ('cleanup.policy', SUBTRACT)
                for config in request.entries('configs'))
 
 
@@ -119,7 +119,7 @@ LEFT_OUT = [
     LeftOut('3.9', ('Produce',), 'the release cannot convert records with negative timestamps for old consumers', has_negative_timestamp),
     LeftOut('3.9', ('Fetch', 'ListOffsets'), 'requests of followers, which no client sends', lambda request: not set(request.all('replica_id')) <= {-1, -2}),
     LeftOut('3.9', ('ListOffsets',), 'an unknown isolation level fails at another step', lambda request: not set(request.all('isolation_level')) <= {0, 1}),
-    LeftOut('3.9', CONFIG_APIS, 'values of topic configs whose limits have changed', has_looser_limit),
+    LeftOut('3.9', CONFIG_APIS, 'lists that are empty or have an element twice, for which the rules have changed', has_odd_list),
     LeftOut('3.9', ('AlterClientQuotas',), 'the release stores quotas that are no finite numbers',
             lambda request: any(value != value or value == float('inf') for value in request.all('value'))),
     LeftOut('2.8', ('AlterClientQuotas',), 'the release stores quotas that are not positive', lambda request: any(value <= 0 for value in request.all('value'))),

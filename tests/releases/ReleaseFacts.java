@@ -1,4 +1,4 @@
-// Prints what the jars of releases of Apache Kafka say about their APIs, features and defaults.
+// Prints what the jars of releases of Apache Kafka say about their APIs, features and configs.
 // Arguments: VERSION LISTENER CLASSPATH, for each release. One line a fact, with tabs between its fields.
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -30,7 +30,7 @@ public class ReleaseFacts {
                 ReleaseFacts facts = new ReleaseFacts(arguments[i], jars);
                 facts.printApis(arguments[i + 1]);
                 if (arguments[i + 1].equals("BROKER")) facts.printFeatures();
-                facts.printDefaults();
+                facts.printConfigs();
             }
         }
         System.exit(0);  // static initializers of some releases start threads
@@ -77,12 +77,32 @@ public class ReleaseFacts {
         throw new IllegalStateException(version + " has no feature " + name);
     }
 
-    void printDefaults() throws Exception {
-        Object module = field(find("kafka.server.KafkaConfig$"), "MODULE$");
+    void printConfigs() throws Exception {
+        Collection<?> broker = configKeys(find("kafka.server.KafkaConfig$"));
+        printDefaults(broker);
+        printValidators("broker", broker);
+        printValidators("topic", configKeys(find("org.apache.kafka.storage.internals.log.LogConfig", "kafka.log.LogConfig$")));
+    }
+
+    // Of the ConfigDef of a Java class or a Scala object.
+    Collection<?> configKeys(Class<?> type) throws Exception {
         // Scala gives the field a prefix in some releases.
-        String name = Stream.of(module.getClass().getDeclaredFields()).map(Field::getName).filter(each -> each.endsWith("configDef")).findAny().orElseThrow();
-        Object definition = field(module, name);
-        for (Object key : ((Map<?, ?>) field(definition, "configKeys")).values()) {
+        String name = Stream.of(type.getDeclaredFields()).map(Field::getName).filter(each -> each.endsWith("configDef") || each.equals("CONFIG")).findAny().orElseThrow();
+        Object definition = field(type.getName().endsWith("$") ? field(type, "MODULE$") : type, name);
+        Field keys = find("org.apache.kafka.common.config.ConfigDef").getDeclaredField("configKeys");
+        keys.setAccessible(true);
+        return ((Map<?, ?>) keys.get(definition)).values();
+    }
+
+    void printValidators(String scope, Collection<?> keys) throws Exception {
+        for (Object key : keys) {
+            Object validator = field(key, "validator");
+            print(scope, field(key, "name"), field(key, "type"), validator == null ? "" : validator);
+        }
+    }
+
+    void printDefaults(Collection<?> keys) throws Exception {
+        for (Object key : keys) {
             Object value = field(key, "defaultValue");
             if (value instanceof List<?> list) value = list.stream().map(String::valueOf).collect(Collectors.joining(","));
             if (value instanceof String || value instanceof Number || value instanceof Boolean) print("default", field(key, "name"), value);

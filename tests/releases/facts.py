@@ -1,4 +1,4 @@
-"""What the published jars of each minor release of Apache Kafka say about its APIs, features and defaults."""
+"""What the published jars of each minor release of Apache Kafka say about its APIs, features and configs."""
 import dataclasses
 import os
 import subprocess
@@ -20,6 +20,7 @@ class Facts:
     apis: dict[int, tuple[int, int]] = dataclasses.field(default_factory=dict)  # key: lowest and highest version
     features: dict[str, tuple[int, int, int]] = dataclasses.field(default_factory=dict)  # lowest, highest, and the level of a new cluster
     defaults: dict[str, str] = dataclasses.field(default_factory=dict)
+    validators: dict[tuple[str, str], tuple[str, str]] = dataclasses.field(default_factory=dict)  # scope and name: type and validator
 
 
 def numbers(version: str) -> tuple[int, ...]:
@@ -76,6 +77,8 @@ def read_facts() -> dict[str, Facts]:
         version, kind, name, *values = line.split('\t')
         if kind == 'default':
             facts[version].defaults[name] = values[0]
+        elif kind in ('broker', 'topic'):
+            facts[version].validators[kind, name] = values[0], values[1]
         elif kind == 'feature':
             facts[version].features[name] = int(values[0]), int(values[1]), int(values[2])
         elif 0 <= int(values[0]) <= int(values[1]):  # else it was removed, or is not stable yet

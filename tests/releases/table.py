@@ -2,7 +2,9 @@
 """Checks that cluster/config/release_table.cc says what the jars of Apache Kafka on Maven Central say; --write makes it so."""
 import argparse
 import difflib
+import math
 import os
+import re
 import sys
 import textwrap
 
@@ -59,6 +61,30 @@ def first_defaults(releases: dict[str, Facts]) -> Column:
     return {name: BEFORE_IT_EXISTED.get(name, first[name]) for name in NOTICED}
 
 
+def range_of(validator: str) -> tuple[float, float]:
+    if validator.startswith('The default value of -1 means'):  # of thread pools in 3.9
+        return -1, math.inf
+    if not validator:
+        return -math.inf, math.inf
+    found = re.fullmatch(r'\[(-?[\d.]+),\.\.\.(?:,(-?[\d.]+))?\]', validator)
+    if not found:
+        sys.exit(f'the validator {validator} is no range: teach it to range_of in {__file__}')
+    return float(found[1]), float(found[2] or math.inf)
+
+
+def wider_limits(facts: Facts, newest: Facts) -> Column:
+    """The ranges of numbers in which the release accepts more than the newest one. A node.id of -1 only meant that it is not set."""
+    limits: Column = {}
+    for (scope, name), (kind, today) in sorted(newest.validators.items()):
+        then = facts.validators.get((scope, name), (kind, today))[1]
+        if then == today or kind not in ('SHORT', 'INT', 'LONG', 'DOUBLE') or name == 'node.id':
+            continue
+        (low, high), (low_today, high_today) = range_of(then), range_of(today)
+        if low < low_today or high > high_today:
+            limits[name] = '..'.join('' if math.isinf(limit) else f'{limit:.15g}' for limit in (low, high))
+    return limits
+
+
 def columns(facts: Facts, defaults_before: Column) -> list[Column]:
     apis = {schema.BY_KEY[key].name: f'{low}-{high}' for key, (low, high) in sorted(facts.apis.items())
             if key in schema.BY_KEY and 'broker' in schema.BY_KEY[key].listeners}
@@ -74,9 +100,10 @@ def literal(before: Column, now: Column) -> str:
 def table(releases: dict[str, Facts]) -> str:
     rows = []
     defaults = first_defaults(releases)
-    before: list[Column] = [{}, {}, {}]
+    before: list[Column] = [{}, {}, {}, {}]
+    newest = list(releases.values())[-1]
     for version, facts in releases.items():
-        now = columns(facts, defaults)
+        now = [*columns(facts, defaults), wider_limits(facts, newest)]
         cells = ',\n     '.join(map(literal, before, now)).replace('"",\n     ""', '"", ""')
         rows.append(f'    {{"{minor_of(version)}",  // {version}\n     {cells}}},\n')
         before, defaults = now, now[2]

@@ -66,7 +66,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "Correct a listener that cannot be right. auto: a client that cannot reach the advertised "
      "loopback address or container name is told an address that it can reach, unless the listener "
      "has TLS. A listener on loopback in a container listens on every address, but not in a pod, "
-     "in the host's network, or on a node with TLS, logins or ACLs. true: there, too."},
+     "in the host's network, or on a node with TLS, logins or ACLs. true: there, too, and an "
+     "advertised localhost becomes 127.0.0.1 or ::1."},
     {"odradek.loopback.ipv6", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether the listeners for clients, the HTTP port and the schema registry also listen on ::1 "
      "if they are on 127.0.0.1. odradek dev and odradek up set it."},
@@ -128,7 +129,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "restart. The option --report of odradek dev, up and run sets it."},
     {"odradek.as.version", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "The release of Apache Kafka whose APIs, versions, features and defaults clients get, such as "
-     "2.8. For tests of applications. If empty, nothing is hidden."},
+     "2.8, or an image that has it, such as confluentinc/cp-kafka:7.4.0. For tests of "
+     "applications. If empty, nothing is hidden."},
     {"odradek.test.reset.topics", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "The topics that a reset creates, in the form of odradek.create.topics. If empty, those of "
      "odradek.create.topics."},

@@ -6,6 +6,7 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/listener_properties.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/replication_throttles.h"
 #include "cluster/config/validation/dynamic_listeners.h"
 #include "cluster/config/validation/unsupported_values.h"
@@ -48,7 +49,7 @@ Status check_enforced(const ConfigMap& configs) {
           name));
     }
     if (row == nullptr) continue;
-    if (auto checked = check_guard(property, *parse_value(*row, value)); !checked.ok())
+    if (auto checked = check_guard(property, *parse_stored_value(*row, value)); !checked.ok())
       return invalid_request(checked.error().detail);
   }
   return {};
@@ -89,7 +90,7 @@ Status validate_broker_configs(const ConfigMap& configs, bool per_broker, const 
     const ConfigDef* row = find_config(Scope::kBroker, name);
     if (row == nullptr) row = find_replication_limit(name);
     if (row == nullptr) continue;
-    Result<std::string> parsed = parse_value(*row, value);
+    Result<std::string> parsed = parse_value_in(now.file.release(), *row, value);
     if (!parsed.ok()) return invalid_request(parsed.error().detail);
   }
   const std::string personal = listed(Misplacement::kWithoutBroker);

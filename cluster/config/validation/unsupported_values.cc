@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "cluster/config/config_text.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/replication_throttles.h"
 #include "wire/base/text.h"
 
@@ -143,7 +144,8 @@ bool is_ignored_when_dynamic(std::string_view name, std::string_view value, Upda
   const ConfigDef* row = find_config(Scope::kBroker, name);
   if (row == nullptr) row = find_replication_limit(name);
   if (row == nullptr) return !name.starts_with("config.providers.");
-  if (misplacement(*row, name, level) != Misplacement::kNone || !parse_value(*row, value).ok())
+  if (misplacement(*row, name, level) != Misplacement::kNone ||
+      !parse_stored_value(*row, value).ok())
     return true;
   // A guard that this broker lacks closes its listeners.
   return row->effect != Effect::kYes && check_guard(row->name, value).ok();

@@ -7,6 +7,7 @@
 #include "cluster/controller/controller.h"
 #include "cmd/api/controller_call.h"
 #include "cmd/api/topics/handlers.h"
+#include "cmd/api/topics/zookeeper_timeout.h"
 
 namespace api {
 
@@ -19,6 +20,7 @@ void handle_delete_topics(RequestContext& context, wire::DeleteTopicsRequest req
                                               : wire::ErrorCode::kTopicDeletionDisabled;
     return reply(cluster::controller::refused(request, code));
   }
+  apply_zookeeper_timeout(config, request, &wire::DeleteTopicsResponse::responses, reply);
   ask_controller(context, &cluster::controller::Controller::delete_topics, std::move(request),
                  std::move(reply));
 }

@@ -9,6 +9,7 @@
 #include "cmd/api/controller_call.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/topics/image_watch.h"
+#include "cmd/api/topics/zookeeper_timeout.h"
 #include "wire/base/log.h"
 
 namespace api {
@@ -197,12 +198,15 @@ TopicCreator::Topic TopicCreator::configured_topic(const std::string& name) cons
 
 void TopicCreator::create_topics(RequestContext& context, wire::CreateTopicsRequest request,
                                  wire::Reply<wire::CreateTopicsResponse> reply) {
+  apply_zookeeper_timeout(services_.config, request, &wire::CreateTopicsResponse::topics, reply);
   ask_controller(context, &cluster::controller::Controller::create_topics, std::move(request),
                  std::move(reply));
 }
 
 void TopicCreator::create_partitions(RequestContext& context, wire::CreatePartitionsRequest request,
                                      wire::Reply<wire::CreatePartitionsResponse> reply) {
+  apply_zookeeper_timeout(services_.config, request, &wire::CreatePartitionsResponse::results,
+                          reply);
   ask_controller(context, &cluster::controller::Controller::create_partitions, std::move(request),
                  std::move(reply));
 }

@@ -1,5 +1,6 @@
 """Unchanged clients against `odradek dev --as-version` and `odradek up --as-version`. Closing line: `N passed, N failed`, a check each."""
 import contextlib
+import glob
 import os
 import re
 import shutil
@@ -11,6 +12,7 @@ from collections.abc import Iterator
 import confluent_kafka
 import harness
 import kafka
+from confluent_kafka.admin import AdminClient, NewTopic
 from story import expect, StoryError
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'other-releases')
@@ -112,6 +114,21 @@ def check_later_start() -> None:
         expect(consume(bootstrap, 'readers') == large and consume(bootstrap, 'others') == b'first', 'a record or an offset is lost')
 
 
+def check_small_segments() -> None:
+    """A test forces compaction by tiny segments, as 3.7 allows. A later start without the option has the records, and keeps the size."""
+    def segments() -> int:
+        return len(glob.glob(os.path.join(HOME, 'small', '**', 'events-0', '*.log'), recursive=True))
+
+    with started('--data', 'small', '--as-version', '3.7') as bootstrap:
+        admin = AdminClient({'bootstrap.servers': bootstrap, 'log_level': 0})
+        admin.create_topics([NewTopic('events', 1, 1, config={'segment.bytes': '200'})])['events'].result(SECONDS)
+        expect([produce(bootstrap, bytes(100)) for _ in range(3)] == [''] * 3, 'librdkafka fails with small segments')
+    expect(segments() == 3, 'three batches are in %d segments', segments())
+    with started('--data', 'small') as bootstrap:
+        expect(consume(bootstrap, 'readers') == bytes(100) and produce(bootstrap, bytes(100)) == '', 'the topic of 3.7 cannot be used')
+    expect(segments() == 4, 'four batches are in %d segments', segments())
+
+
 def check_cluster_and_commands() -> None:
     """Three nodes replicate, and Odradek's commands use APIs that the release lacks."""
     with started('3', '--memory', '--as-version', '0.10.0') as bootstrap:
@@ -130,7 +147,7 @@ def main() -> int:
     harness.claim(HOME)
     shutil.rmtree(HOME, ignore_errors=True)
     os.makedirs(HOME)
-    checks = [check for check in (check_probing_clients, check_java, check_later_start, check_cluster_and_commands)
+    checks = [check for check in (check_probing_clients, check_java, check_later_start, check_small_segments, check_cluster_and_commands)
               if len(sys.argv) == 1 or check.__name__.removeprefix('check_') in sys.argv]
     failed = 0
     for check in checks:
