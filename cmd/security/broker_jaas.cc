@@ -8,7 +8,12 @@ namespace security {
 
 wire::Result<JaasFile> read_broker_jaas(const cluster::config::BrokerConfig& config,
                                         const tls::TlsContext::ReadFile& read_file) {
-  const cluster::config::Properties system_properties = os::process_system_properties();
+  return read_broker_jaas(config, read_file, os::process_system_properties());
+}
+
+wire::Result<JaasFile> read_broker_jaas(const cluster::config::BrokerConfig& config,
+                                        const tls::TlsContext::ReadFile& read_file,
+                                        const cluster::config::Properties& system_properties) {
   const std::string path = config.get_string("odradek.jaas.file");
   if (path.empty()) return JaasFile();
   const auto text = read_file(path);

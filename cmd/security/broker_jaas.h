@@ -11,5 +11,9 @@ namespace security {
 // That of odradek.jaas.file; an empty one if it is not set.  Errors name the file.
 wire::Result<JaasFile> read_broker_jaas(const cluster::config::BrokerConfig& config,
                                         const tls::TlsContext::ReadFile& read_file);
+// The same for another process.
+wire::Result<JaasFile> read_broker_jaas(const cluster::config::BrokerConfig& config,
+                                        const tls::TlsContext::ReadFile& read_file,
+                                        const cluster::config::Properties& system_properties);
 
 }  // namespace security

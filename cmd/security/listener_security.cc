@@ -129,7 +129,7 @@ wire::Error of_listener(const Endpoint& endpoint, const wire::Error& error) {
 }
 
 wire::Status prepare_kerberos(const Endpoint& endpoint, const ListenerProperties& properties,
-                              LoginModule& login) {
+                              const SecurityInputs& inputs, LoginModule& login) {
   if (!login.option("principal") || !login.option("keyTab")) {
     return no_login(endpoint, "GSSAPI",
                     "Krb5LoginModule with a principal and a keyTab (GSSAPI is the default of "
@@ -139,6 +139,8 @@ wire::Status prepare_kerberos(const Endpoint& endpoint, const ListenerProperties
   properties.find("sasl.kerberos.service.name");
   login.options.insert_or_assign(GssapiServer::kRules,
                                  properties.get("sasl.kerberos.principal.to.local.rules"));
+  // A reading without a network is a preview, and the library would open this machine's key table.
+  if (inputs.remote_keys == nullptr) return {};
   auto prepared = GssapiServer::prepare(login);
   if (prepared.ok()) return {};
   return invalid_config(
@@ -176,7 +178,8 @@ wire::Result<SaslMechanism> read_mechanism(const Endpoint& endpoint, const std::
     if (!rules.ok()) return of_mechanism(rules.error());
     mechanism.tokens = *std::move(rules);
   } else if (name == "GSSAPI") {
-    if (auto prepared = prepare_kerberos(endpoint, properties, mechanism.login); !prepared.ok())
+    if (auto prepared = prepare_kerberos(endpoint, properties, inputs, mechanism.login);
+        !prepared.ok())
       return prepared.error();
   }
   return mechanism;

@@ -53,9 +53,11 @@ int convert_file(const ConvertOptions& options) {
   auto variables = variables_near(folder, options.env_file);
   if (!variables.ok()) return fail(variables.error().detail);
   const auto converted = compose::convert(
-      text, {options.image, *std::move(variables),
-             [&folder](const std::string& path) { return os::read_text((folder / path).string()); },
-             options.keeps_zookeepers, options.replaces_schema_registries});
+      text,
+      {options.image, *std::move(variables),
+       [&folder](const std::string& path) { return os::read_text((folder / path).string()); },
+       options.keeps_zookeepers, options.replaces_schema_registries,
+       [&folder](const std::string& path) { return os::read_bytes((folder / path).string()); }});
   if (!converted.ok()) return fail(options.file + ": " + converted.error().detail);
   for (const std::string& change : converted->changes) std::fprintf(stderr, "%s\n", change.c_str());
   for (const std::string& warning : converted->warnings)
@@ -108,10 +110,10 @@ Examples:
 Several brokers stay one cluster; if they have a ZooKeeper, its container becomes their controller.
 A ZooKeeper that other services use stays as it is, and several brokers get a new service instead.
 What was changed is told on the standard error, and what the broker would warn of. If it would not
-start with the variables of the file, because of a listener without a port for one, the file is
-printed all the same and the exit code is 1. Variables like ${VERSION:-7.4.0} stay; their values
-are looked up in the shell and in .env beside the file. Comments are not kept, anchors are written
-out.
+start with its variables and mounted files, the file is printed all the same and the exit code is 1.
+Variables like ${VERSION:-7.4.0} stay; their values are looked up in the shell and in .env beside
+the file. One in the tag of a broker's image goes on to choose the release that clients see.
+Comments are not kept, anchors are written out.
 
 Examples:
   odradek compose convert docker-compose.yml > docker-compose.odradek.yml

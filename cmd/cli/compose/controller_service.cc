@@ -27,7 +27,8 @@ constexpr const char* kControllerVariables[] = {"NUM_PARTITIONS",
                                                 "DELEGATION_TOKEN_SECRET_KEY",
                                                 "DELEGATION_TOKEN_MASTER_KEY",
                                                 "DELEGATION_TOKEN_MAX_LIFETIME_MS",
-                                                "DELEGATION_TOKEN_EXPIRY_TIME_MS"};
+                                                "DELEGATION_TOKEN_EXPIRY_TIME_MS",
+                                                "ODRADEK_AS_VERSION"};
 
 void copy_controller_variables(const std::string& name, const YAML::Node& controller,
                                const Service& broker, Converted& converted) {

@@ -10,6 +10,7 @@
 #include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
+#include "cluster/config/image_release.h"
 #include "cmd/cli/compose/companions.h"
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/controller_service.h"
@@ -18,6 +19,7 @@
 #include "cmd/cli/compose/kafka_service.h"
 #include "cmd/cli/compose/node_edits.h"
 #include "cmd/cli/compose/schema_registry.h"
+#include "cmd/cli/compose/start_preview.h"
 #include "cmd/cli/compose/zookeeper_plan.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "wire/base/text.h"
@@ -51,7 +53,9 @@ class Conversion {
       if (is_debezium_image(service.image))
         translate_debezium(name, service.node, service.role, around_, converted_);
       service.environment = environment_of(service.node, around_.variables, around_.read);
-      if (service.role == Role::kBroker) examine(name, service);
+      if (service.role != Role::kBroker) continue;
+      keep_release(name, service);
+      examine(name, service);
     }
     if (around_.replaces_schema_registries) drop_schema_registries(names);
     const ZookeeperPlan plan = plan_zookeepers(known_, around_);
@@ -81,6 +85,7 @@ class Conversion {
     }
     const ImageSource source = image_source(service, around_.variables, around_.read);
     missing_.insert(source.missing.begin(), source.missing.end());
+    if (!source.with_variable_tag.empty()) variable_images_[name] = source.with_variable_tag;
     const Role role = role_of(service, source.image);
     // What it extends would bring back what is changed here.
     if (is_extended && (role != Role::kNone || mentions_zookeeper(service)))
@@ -111,8 +116,30 @@ class Conversion {
     return compose_error(std::move(why));
   }
 
+  // Jobs of a test matrix set such a variable.  Compose cannot translate a tag, so the broker does.
+  void keep_release(const std::string& name, Service& broker) {
+    constexpr const char* kVariable = "KAFKA_ODRADEK_AS_VERSION";
+    const auto written = variable_images_.find(name);
+    if (written == variable_images_.end() ||
+        !kafka_variable(broker.environment, "ODRADEK_AS_VERSION").empty()) {
+      return;
+    }
+    const auto* const release = cluster::config::release_of_image(broker.image);
+    if (release == nullptr) {
+      converted_.warnings.push_back(fmt::format(
+          "{}: {} no longer chooses the release, because {} names none of Apache Kafka that this "
+          "broker knows. {} chooses one",
+          name, written->second, broker.image, kVariable));
+      return;
+    }
+    set_variable(broker.node, kVariable, written->second);
+    broker.environment[kVariable] = broker.image;
+    converted_.changes.push_back(fmt::format("{}: {}={} chooses the release, at present {}", name,
+                                             kVariable, written->second, release->name));
+  }
+
   void examine(const std::string& name, const Service& broker) {
-    const Examination examined = examine_broker(name, broker.node, broker.environment);
+    const Examination examined = examine_broker(name, broker.node, broker.environment, around_);
     for (const std::string& warning : examined.warnings)
       converted_.warnings.push_back(fmt::format("{}: {}", name, warning));
     if (!examined.refusal.empty())
@@ -319,8 +346,9 @@ class Conversion {
   const Surroundings& around_;
   Converted converted_;
   Services known_;
-  std::map<std::string, Replacement> replacements_;  // of each broker
-  std::set<std::string> controllers_;                // that were ZooKeepers
+  std::map<std::string, Replacement> replacements_;     // of each broker
+  std::set<std::string> controllers_;                   // that were ZooKeepers
+  std::map<std::string, std::string> variable_images_;  // by service
   std::set<std::string> missing_;
 };
 

@@ -20,6 +20,8 @@ struct Surroundings {
   // For users of ZooKeeper that the file does not show.
   bool keeps_zookeepers = false;
   bool replaces_schema_registries = false;
+  // For files that services mount, which may be key stores.
+  ReadNear read_bytes = read;
 };
 
 struct Converted {

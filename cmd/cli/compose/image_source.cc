@@ -11,17 +11,17 @@ std::string scalar_or_empty(const YAML::Node& node) {
   return node.IsDefined() && node.IsScalar() ? node.Scalar() : std::string();
 }
 
-// The arguments of `build`, a map or a list.
-Variables build_arguments(const YAML::Node& arguments, const Variables& variables) {
+// The arguments of `build`, a map or a list, with ${VARIABLES} as they are written.
+Variables build_arguments(const YAML::Node& arguments) {
   Variables given;
   if (!arguments.IsDefined()) return given;
   if (arguments.IsMap()) {
     for (const auto& entry : arguments) {
-      given[entry.first.Scalar()] = interpolate(scalar_or_empty(entry.second), variables);
+      given[entry.first.Scalar()] = scalar_or_empty(entry.second);
     }
   } else if (arguments.IsSequence()) {
     for (const YAML::Node& element : arguments) {
-      const std::string text = interpolate(scalar_or_empty(element), variables);
+      const std::string text = scalar_or_empty(element);
       const size_t equals = text.find('=');
       if (equals != std::string::npos) given[text.substr(0, equals)] = text.substr(equals + 1);
     }
@@ -43,6 +43,20 @@ std::string dockerfile_of(const YAML::Node& build, const Variables& variables,
   }
   const auto text = read(interpolate(context, variables) + "/" + interpolate(file, variables));
   return text.ok() ? *text : std::string();
+}
+
+// Whether a variable stands for the tag, a part of it, or the whole image.
+bool has_variable_tag(std::string_view image) {
+  bool is_variable = false;
+  int depth = 0;
+  for (const char character : image) {
+    if (character == '{') ++depth;
+    if (character == '}') --depth;
+    if (character == '$') is_variable = true;
+    if (depth == 0 && character == '@') break;
+    if (depth == 0 && (character == '/' || character == ':')) is_variable = false;
+  }
+  return is_variable;
 }
 
 }  // namespace
@@ -80,13 +94,14 @@ std::string base_image(std::string_view dockerfile, const Variables& arguments) 
 ImageSource image_source(const YAML::Node& service, const Variables& variables,
                          const ReadNear& read) {
   ImageSource source;
-  source.image = interpolate(scalar_or_empty(service["image"]), variables, &source.missing);
-  const YAML::Node build = service["build"];
-  if (!build.IsDefined() || build.Tag() == "!reset") return source;
-  const Variables arguments =
-      build.IsMap() ? build_arguments(build["args"], variables) : Variables();
-  std::string base = base_image(dockerfile_of(build, variables, read), arguments);
-  if (!base.empty()) source.image = std::move(base);
+  std::string written = scalar_or_empty(service["image"]);
+  if (const YAML::Node build = service["build"]; build.IsDefined() && build.Tag() != "!reset") {
+    std::string base = base_image(dockerfile_of(build, variables, read),
+                                  build.IsMap() ? build_arguments(build["args"]) : Variables());
+    if (!base.empty()) written = std::move(base);
+  }
+  source.image = interpolate(written, variables, &source.missing);
+  if (has_variable_tag(written)) source.with_variable_tag = std::move(written);
   return source;
 }
 

@@ -16,6 +16,8 @@ struct ImageSource {
   // can be read.
   std::string image;
   std::set<std::string> missing;  // variables in it without a value
+  // The same with its ${VARIABLES}, if one of them chooses the tag; else empty.
+  std::string with_variable_tag;
 };
 ImageSource image_source(const YAML::Node& service, const Variables& variables,
                          const ReadNear& read);

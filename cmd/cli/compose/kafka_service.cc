@@ -3,23 +3,14 @@
 #include <algorithm>
 #include <set>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
-#include <fmt/core.h>
-
-#include "cluster/config/broker_config.h"
-#include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/node_edits.h"
-#include "cmd/server/listeners/listeners.h"
 #include "wire/base/text.h"
 
 namespace cli::compose {
 namespace {
-
-using cluster::config::BrokerConfig;
-using cluster::config::Endpoint;
 
 bool has_any(std::string_view text, std::initializer_list<std::string_view> words) {
   return std::any_of(words.begin(), words.end(), [text](std::string_view word) {
@@ -61,39 +52,6 @@ void add_env_files(const YAML::Node& node, const ReadNear& read, Variables& envi
   const auto text = read(path.Scalar());
   if (!text.ok()) return;  // Docker Compose says so
   for (auto& [name, value] : parse_env_file(*text, {})) environment.insert_or_assign(name, value);
-}
-
-// Which listener the containers beside it use: the one that is advertised under its own name.
-std::pair<uint16_t, std::string> endpoint_inside(const std::string& name, const YAML::Node& service,
-                                                 const BrokerConfig& config) {
-  const auto result = [](const Endpoint& endpoint) {
-    return std::pair(endpoint.port,
-                     std::string(cluster::config::security_protocol_name(endpoint.protocol)));
-  };
-  const std::set<std::string> names = addresses_of(name, service);
-  for (const Endpoint& endpoint : config.advertised_listeners()) {
-    if (endpoint.port != 0 && names.contains(endpoint.host)) return result(endpoint);
-  }
-  for (const Endpoint& endpoint : config.listeners()) {
-    if (!config.is_controller_listener(endpoint.listener)) return result(endpoint);
-  }
-  return {9092, "PLAINTEXT"};
-}
-
-// What only the container knows: files of secrets, and values that wurstmeister's commands give.
-cluster::config::Environment knowable(const Variables& environment) {
-  cluster::config::Environment known;
-  for (const auto& [name, text] : environment) {
-    if (name.ends_with("_FILE")) continue;
-    std::string value = text;
-    for (const auto& [command, stand_in] :
-         {std::pair("_{HOSTNAME_COMMAND}", "localhost"), std::pair("_{PORT_COMMAND}", "9092")}) {
-      for (size_t at = value.find(command); at != std::string::npos; at = value.find(command))
-        value.replace(at, std::string_view(command).size(), stand_in);
-    }
-    known.emplace(name, std::move(value));
-  }
-  return known;
 }
 
 }  // namespace
@@ -208,29 +166,6 @@ std::string kafka_variable(const Variables& environment, const std::string& name
     if (found != environment.end() && !found->second.empty()) return found->second;
   }
   return {};
-}
-
-Examination examine_broker(const std::string& name, const YAML::Node& service,
-                           const Variables& environment) {
-  Examination examination;
-  const auto reading = cluster::config::read_environment(
-      knowable(environment), [](const std::string&) { return std::string(); });
-  if (!reading.ok()) {
-    examination.refusal = reading.error().detail;
-    return examination;
-  }
-  cluster::config::ConfigSources sources;
-  sources.add_environment(*reading);
-  sources.bring_up_to_date();
-  cluster::config::Properties properties = sources.properties();
-  if (!properties.contains("broker.id")) properties.try_emplace("node.id", "1");
-  auto config = BrokerConfig::load(std::move(properties), examination.warnings);
-  if (!config.ok()) {
-    examination.refusal = config.error().detail;
-    return examination;
-  }
-  std::tie(examination.port, examination.protocol) = endpoint_inside(name, service, *config);
-  return examination;
 }
 
 }  // namespace cli::compose

@@ -1,4 +1,4 @@
-// What a service of a compose file is to Kafka, and what this broker would say to its variables.
+// What a service of a compose file is to Kafka.
 #pragma once
 
 #include <cstdint>
@@ -44,16 +44,5 @@ std::set<std::string> addresses_of(const std::string& name, const YAML::Node& se
 
 // The volumes and folders of the host in which a broker keeps its records.
 std::vector<Mount> data_mounts_of(const YAML::Node& service, const Variables& environment);
-
-struct Examination {
-  // Why the broker would not start with these variables; empty if it would.
-  std::string refusal;
-  std::vector<std::string> warnings;
-  // Where other containers reach it, and by which security.protocol.
-  uint16_t port = 9092;
-  std::string protocol = "PLAINTEXT";
-};
-Examination examine_broker(const std::string& name, const YAML::Node& service,
-                           const Variables& environment);
 
 }  // namespace cli::compose

@@ -66,7 +66,10 @@ wire::Status open_remote_keys(const http::Url& url, const std::string& listener,
     }
     tls = *std::move(context);
   }
-  auto keys = inputs.remote_keys(listener, url, std::move(tls), schedule);
+  // Without a network they are never fetched.
+  auto keys = inputs.remote_keys != nullptr
+                  ? inputs.remote_keys(listener, url, std::move(tls), schedule)
+                  : std::make_shared<RemoteKeys>(url, std::move(tls), schedule);
   if (!keys.ok()) {
     return invalid_config(fmt::format("sasl.oauthbearer.jwks.endpoint.url: {}: {}", url.authority(),
                                       keys.error().detail));

@@ -92,7 +92,14 @@ wire::Result<security::SecurityInputs> SecurityReader::inputs_for(Reading& readi
     if (reading.purpose == Purpose::kUse) token_keys_.emplace(listener, keys);
     return keys;
   };
-  auto jaas = security::read_broker_jaas(config_, inputs.read_file);
+  if (other_machine_ != nullptr) {
+    inputs.read_file = other_machine_->read_file;
+    inputs.remote_keys = nullptr;
+  }
+  auto jaas = other_machine_ == nullptr
+                  ? security::read_broker_jaas(config_, inputs.read_file)
+                  : security::read_broker_jaas(config_, inputs.read_file,
+                                               other_machine_->system_properties);
   if (!jaas.ok()) return jaas.error();
   inputs.jaas = *std::move(jaas);
   return inputs;
@@ -176,23 +183,54 @@ bool SecurityReader::needs(PeerRole role) const {
   return has_other_controllers && (role == PeerRole::kController || config_.is_broker());
 }
 
-wire::Result<SecuritySnapshot> SecurityReader::open() {
-  Reading reading = read_all(dynamic_, Purpose::kUse);
-  for (auto& listener : reading.listeners) {
-    if (!listener.ok()) return listener.error();
-    current_.listeners.push_back(*std::move(listener));
+std::vector<wire::Error> SecurityReader::accept_first(Reading& reading) {
+  std::vector<wire::Error> errors;
+  for (const auto& listener : reading.listeners) {
+    if (!listener.ok()) errors.push_back(listener.error());
   }
   for (const auto& [role, client] : reading.peers) {
-    if (!client.ok() && needs(role)) return client.error();
+    if (!client.ok() && needs(role)) errors.push_back(client.error());
   }
   const auto unread = cluster::config::check_unread(
       config_.given(), {dynamic_.over(config_), reading.endpoints, reading.read});
-  if (!unread.ok()) return unread.error();
-  for (const std::string& line : *unread) wire::log::warn("{}", line);
-  log_new_warnings(reading.warnings);
+  if (!unread.ok()) errors.push_back(unread.error());
+  if (!errors.empty()) return errors;
+  reading.warnings.insert(reading.warnings.end(), unread->begin(), unread->end());
+  for (auto& listener : reading.listeners) current_.listeners.push_back(*std::move(listener));
   current_.peers = std::move(reading.peers);
   files_ = std::move(reading.files);
+  return {};
+}
+
+wire::Result<SecuritySnapshot> SecurityReader::open() {
+  Reading reading = read_all(dynamic_, Purpose::kUse);
+  if (const auto errors = accept_first(reading); !errors.empty()) return errors.front();
+  log_new_warnings(reading.warnings);
   return current_;
+}
+
+std::vector<wire::Error> SecurityReader::preview(const cluster::config::BrokerConfig& config,
+                                                 const OtherMachine& machine,
+                                                 std::vector<std::string>& warnings) {
+  SecurityReader reader(config);
+  reader.other_machine_ = &machine;
+  Reading reading = reader.read_all({}, Purpose::kCheck);
+  std::vector<wire::Error> errors = reader.accept_first(reading);
+  if (errors.empty()) {
+    if (auto checked = reader.check_own_connections(); !checked.ok())
+      errors.push_back(checked.error());
+  } else {
+    // A key store that cannot be read from here must not hide a mistake in the logins.
+    for (Endpoint endpoint : reading.endpoints) {
+      if (endpoint.protocol != SecurityProtocol::kSaslSsl) continue;
+      endpoint.protocol = SecurityProtocol::kSaslPlaintext;
+      const auto logins = reader.read_listener(endpoint, {}, reading);
+      if (!logins.ok()) errors.push_back(logins.error());
+    }
+  }
+  const std::set<std::string> lines(reading.warnings.begin(), reading.warnings.end());
+  for (const std::string& line : lines) warnings.push_back(one_line(line));
+  return errors;
 }
 
 SecuredListener SecurityReader::fall_back(const Endpoint& endpoint, const wire::Error& why,

@@ -44,6 +44,12 @@ struct SecuritySnapshot {
   bool has_security() const;
 };
 
+// Where a node will run whose start is previewed.
+struct OtherMachine {
+  tls::TlsContext::ReadFile read_file;
+  cluster::config::Properties system_properties;  // for its JAAS file
+};
+
 class SecurityReader {
  public:
   // REQUIRES: config outlives this.
@@ -51,6 +57,11 @@ class SecurityReader {
 
   // Reads the node's own properties.  INVALID_CONFIG if a listener cannot keep what they promise.
   wire::Result<SecuritySnapshot> open();
+  // All that would fail open() and check_own_connections() there.  It uses neither the network nor
+  // the files of this machine.
+  static std::vector<wire::Error> preview(const cluster::config::BrokerConfig& config,
+                                          const OtherMachine& machine,
+                                          std::vector<std::string>& warnings);
 
   enum class Stage : bool { kStarting, kServing };
   // Nothing if neither the configs nor a file has changed.  A listener whose new settings do not work
@@ -69,6 +80,8 @@ class SecurityReader {
   enum class Purpose : bool { kUse, kCheck };
 
   Reading read_all(const DynamicSecurity& dynamic, Purpose purpose);
+  // Makes the first reading the current one, unless it returns what stops the start.
+  std::vector<wire::Error> accept_first(Reading& reading);
   wire::Result<security::SecurityInputs> inputs_for(Reading& reading);
   wire::Result<SecuredListener> read_listener(const cluster::config::Endpoint& endpoint,
                                               const DynamicSecurity& dynamic, Reading& reading);
@@ -85,6 +98,7 @@ class SecurityReader {
   void log_new_warnings(const std::vector<std::string>& warnings);
 
   const cluster::config::BrokerConfig& config_;
+  const OtherMachine* other_machine_ = nullptr;  // only in a preview
   SecuritySnapshot current_;
   DynamicSecurity dynamic_;  // that current_ was read with
   SecurityFiles files_;

@@ -424,12 +424,83 @@ TEST(Convert, SaysWhatTheBrokerWouldSay) {
     return result->refusals;
   };
   EXPECT_THAT(refusals("KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,SASL_PLAINTEXT://:9093'"),
+              ElementsAre(HasSubstr("GSSAPI")));
+  EXPECT_THAT(refusals("KAFKA_CFG_LISTENERS: 'PLAINTEXT://:9092,SASL_PLAINTEXT://:9093', "
+                       "KAFKA_CLIENT_USERS: a, KAFKA_CLIENT_PASSWORDS: b"),
               IsEmpty());
   EXPECT_THAT(refusals("KAFKA_AUTHORIZER_CLASS_NAME: com.example.Authorizer"),
               ElementsAre(HasSubstr("com.example.Authorizer")));
   EXPECT_THAT(refusals("KAFKA_NUM_PARTITIONS: '3'"), IsEmpty());
   EXPECT_THAT(refusals("KAFKA_CLIENT_USERS: 'a,b', KAFKA_CLIENT_PASSWORDS: one"),
               ElementsAre(HasSubstr("give each user a password")));
+}
+
+TEST(Convert, LetsAVariableInTheTagChooseTheRelease) {
+  const auto with = [](const std::string& image) {
+    return convert("services:\n k:\n  image: " + image +
+                       "\n  environment:\n  - KAFKA_LOG_SEGMENT_BYTES=200",
+                   {})
+        .value();
+  };
+  for (const std::string image : {"apache/kafka:${V:-3.7.2}", "confluentinc/cp-kafka:7.${V:-4}.0",
+                                  "${IMAGE:-bitnami/kafka:3.4}"}) {
+    EXPECT_THAT(with(image).text, HasSubstr("KAFKA_ODRADEK_AS_VERSION=" + image));
+    EXPECT_THAT(with(image).refusals, IsEmpty());
+  }
+  EXPECT_THAT(with("${REGISTRY}/apache/kafka:3.7.2").text, Not(HasSubstr("AS_VERSION")));
+  EXPECT_THAT(with("apache/kafka:${V:-trunk}").warnings, Contains(HasSubstr("no longer chooses")));
+  EXPECT_THAT(converted(R"(services: {k: {build: {args: {V: "${TAG:-3.8.0}"},
+      dockerfile_inline: "ARG V\nFROM apache/kafka:$V"}}})"),
+              HasSubstr("apache/kafka:${TAG:-3.8.0}"));
+}
+
+// A broker with a listener of this protocol, in a project with a folder `secrets`.
+Converted converted_with_logins(const std::string& protocol, const std::string& variables,
+                                const std::string& keys = "volumes: ['./secrets:/s:ro']") {
+  const auto read = [](const std::string& path) -> wire::Result<std::string> {
+    if (path != "./secrets/jaas.conf") return wire::Error{wire::ErrorCode::kInvalidConfig, "none"};
+    return std::string(R"(KafkaServer {
+        org.apache.kafka.common.security.plain.PlainLoginModule required user_a="${secret}"; };)");
+  };
+  return convert("services: {k: {image: apache/kafka, " + keys +
+                     ", environment: {KAFKA_LISTENERS: 'PLAINTEXT://:1," + protocol + "://:2', " +
+                     variables + "}}}",
+                 {.read = read})
+      .value();
+}
+
+TEST(Convert, JudgesLoginsAsTheStartDoes) {
+  const std::string plain = "KAFKA_SASL_ENABLED_MECHANISMS: PLAIN";
+  EXPECT_THAT(converted_with_logins("SASL_PLAINTEXT", plain).refusals,
+              ElementsAre(HasSubstr("no user")));
+  const Converted mounted = converted_with_logins(
+      "SASL_PLAINTEXT",
+      plain + ", KAFKA_OPTS: -Dsecret=b -Djava.security.auth.login.config=/s/jaas.conf");
+  EXPECT_THAT(mounted.refusals, IsEmpty());
+  EXPECT_THAT(mounted.warnings, Not(Contains(HasSubstr("not checked"))));
+  const Converted scripted = converted_with_logins("SASL_PLAINTEXT", plain, "command: /run.sh");
+  EXPECT_THAT(scripted.refusals, IsEmpty());
+  EXPECT_THAT(scripted.warnings, Contains(HasSubstr("no user")));
+  // Nothing is fetched.
+  EXPECT_THAT(
+      converted_with_logins("SASL_PLAINTEXT",
+                            "KAFKA_SASL_ENABLED_MECHANISMS: OAUTHBEARER, "
+                            "KAFKA_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL: 'http://login.invalid/keys'")
+          .refusals,
+      IsEmpty());
+}
+
+TEST(Convert, SaysWhichFilesItCouldNotCheck) {
+  const std::string store =
+      "KAFKA_SSL_KEYSTORE_LOCATION: /s/later.p12, KAFKA_SSL_KEYSTORE_PASSWORD: a";
+  EXPECT_THAT(converted_with_logins("SSL", store).refusals, IsEmpty());
+  EXPECT_THAT(converted_with_logins("SSL", store).warnings,
+              Contains(AllOf(HasSubstr("not checked"), HasSubstr("/s/later.p12"))));
+  EXPECT_THAT(converted_with_logins("SSL", store, "restart: always").refusals,
+              ElementsAre(HasSubstr("mounts nothing")));
+  EXPECT_THAT(
+      converted_with_logins("SASL_SSL", store + ", KAFKA_SASL_ENABLED_MECHANISMS: PLAIN").refusals,
+      ElementsAre(HasSubstr("no user")));
 }
 
 }  // namespace
