@@ -3,15 +3,20 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/releases.h"
+#include "cluster/options/replica_options.h"
 #include "cmd/api/api_table.h"
 #include "gtest/gtest.h"
 #include "storage/fs/memory_file_system.h"
 #include "tests/node/single_node.h"
 #include "wire/api/api_versions.h"
+#include "wire/api/delete_topics.h"
 #include "wire/api/describe_configs.h"
+#include "wire/api/incremental_alter_configs.h"
+#include "wire/api/metadata.h"
 #include "wire/api/share_group_heartbeat.h"
 #include "wire/base/text.h"
 
@@ -66,6 +71,31 @@ class AsVersion : public ::testing::Test {
     return config::resolve_topic(
         *config::find_config(config::Scope::kTopic, name), {},
         config::layers_of(node_->node().config(), node_->image().configs()));
+  }
+  wire::ErrorCode create(const config::Properties& configs, int32_t timeout_ms = 30'000) {
+    wire::CreateTopicsRequest request;
+    request.timeout_ms = timeout_ms;
+    auto& topic = request.topics.emplace_back();
+    topic.name = "topic";
+    topic.num_partitions = topic.replication_factor = 1;
+    for (const auto& [name, value] : configs) topic.configs.push_back({name, value});
+    return node_->call<wire::CreateTopicsResponse>(request, 2)->topics.at(0).error_code;
+  }
+  // Of that topic or, for a name that begins with "log.", of all brokers.
+  wire::ErrorCode alter(const std::string& name, const std::string& value) {
+    wire::IncrementalAlterConfigsRequest request;
+    auto& resource = request.resources.emplace_back();
+    resource.resource_type = name.starts_with("log.") ? 4 : 2;
+    resource.resource_name = name.starts_with("log.") ? "" : "topic";
+    resource.configs.push_back({name, 0, value});
+    return node_->call<wire::IncrementalAlterConfigsResponse>(request, 0)
+        ->responses.at(0)
+        .error_code;
+  }
+  cluster::replica::PartitionOptions in_force() {
+    const auto& configs = node_->image().configs();
+    return cluster::options::partition_options(configs.topic("topic"),
+                                               config::layers_of(node_->node().config(), configs));
   }
 
   wire::ManualClock clock_;
@@ -209,6 +239,75 @@ TEST_F(AsVersion, DefaultsYieldToSettingsAndAreNotStored) {
   EXPECT_EQ(limit, "9223372036854775807");
   start("");
   EXPECT_EQ(of_topics("max.message.bytes").value, "1048588");
+}
+
+TEST_F(AsVersion, TopicsKeepTheValuesOfTheirRelease) {
+  const config::Properties old = {{"segment.bytes", "200"},
+                                  {"retention.ms", "-2"},
+                                  {"message.format.version", "0.10.2"},
+                                  {"message.timestamp.difference.max.ms", "5"}};
+  start("4.1");
+  for (const auto& entry : old) EXPECT_EQ(create({entry}), wire::ErrorCode::kInvalidConfig);
+  start("2.1");
+  EXPECT_EQ(create({{"segment.bytes", "13"}}), wire::ErrorCode::kInvalidConfig);
+  ASSERT_EQ(create(old), wire::ErrorCode::kNone);
+  start("3.7");
+  EXPECT_EQ(in_force().log.segment_bytes, 200);
+  EXPECT_EQ(alter("segment.bytes", "300"), wire::ErrorCode::kNone);
+  start("");
+  EXPECT_EQ(alter("segment.bytes", "400"), wire::ErrorCode::kInvalidConfig);
+  EXPECT_EQ(alter("cleanup.policy", "compact"), wire::ErrorCode::kNone);
+  EXPECT_EQ(in_force().log.segment_bytes, 300);
+  EXPECT_EQ(in_force().log.retention_ms, -1);
+  EXPECT_EQ(in_force().timestamp_before_max_ms, 5);
+  EXPECT_EQ(in_force().timestamp_after_max_ms, 5);
+}
+
+TEST_F(AsVersion, BrokersTakeTheValuesOfTheirRelease) {
+  start("confluentinc/cp-kafka:7.9.1", {{"log.segment.bytes", "200"}});
+  EXPECT_EQ(in_force().log.segment_bytes, 200);
+  EXPECT_EQ(alter("log.segment.bytes", "300"), wire::ErrorCode::kNone);
+  EXPECT_EQ(in_force().log.segment_bytes, 300);
+  start("");
+  EXPECT_EQ(alter("log.segment.bytes", "400"), wire::ErrorCode::kInvalidRequest);
+  EXPECT_EQ(in_force().log.segment_bytes, 1 << 30);
+}
+
+TEST_F(AsVersion, ARequestWithoutTimeTakesEffectOnlyWithZookeeper) {
+  start("3.3");
+  EXPECT_EQ(create({}, 0), wire::ErrorCode::kRequestTimedOut);
+  EXPECT_EQ(node_->image().topic("topic"), nullptr);
+  start("3.2");
+  EXPECT_EQ(create({}, 0), wire::ErrorCode::kRequestTimedOut);
+  EXPECT_EQ(create({}, 0), wire::ErrorCode::kTopicAlreadyExists);
+  wire::DeleteTopicsRequest request;
+  request.topic_names = {"topic"};
+  request.timeout_ms = 0;
+  EXPECT_EQ(node_->call<wire::DeleteTopicsResponse>(request, 1)->responses.at(0).error_code,
+            wire::ErrorCode::kRequestTimedOut);
+  EXPECT_EQ(node_->image().topic("topic"), nullptr);
+}
+
+TEST_F(AsVersion, OnlyOldClientsGetATopicFromTheRequestThatCreatesIt) {
+  using wire::ErrorCode;
+  const std::tuple<const char*, int16_t, ErrorCode> cases[] = {
+      {"", 3, ErrorCode::kNone},
+      {"", 4, ErrorCode::kUnknownTopicOrPartition},
+      {"", 5, ErrorCode::kNone},
+      {"", 6, ErrorCode::kLeaderNotAvailable},
+      {"", 13, ErrorCode::kUnknownTopicOrPartition},
+      {"3.2", 9, ErrorCode::kLeaderNotAvailable},
+      {"3.3", 6, ErrorCode::kUnknownTopicOrPartition}};
+  for (const auto& [release, version, error] : cases) {
+    start(release);
+    wire::MetadataRequest request;
+    request.topics->emplace_back().name = std::to_string(starts_);
+    const auto first = node_->call<wire::MetadataResponse>(request, version).value().topics.at(0);
+    EXPECT_EQ(first.error_code, error) << release << " " << version;
+    EXPECT_EQ(first.partitions.empty(), error != ErrorCode::kNone);
+    EXPECT_EQ(node_->call<wire::MetadataResponse>(request, version)->topics.at(0).partitions.size(),
+              1U);
+  }
 }
 
 }  // namespace

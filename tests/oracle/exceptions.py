@@ -45,11 +45,15 @@ def broker_times(step, difference):
 
 
 def is_created(step, difference):
-    """A topic that Apache says is not there, and Odradek describes."""
+    """A topic that Apache says is not there, and that Odradek describes in versions 0 to 3 and 5, or calls leaderless in version 6."""
+    if difference.path[0] != 'topics' or len(difference.path) < 2:
+        return False
+    apache, ours = (entry.get('error_code') for entry in difference.entries(2))
     if step.version >= 4 and not step.value.get('allow_auto_topic_creation', True):
         return False
-    apache, ours = difference.entries(2)
-    return difference.path[0] == 'topics' and len(difference.path) > 1 and apache.get('error_code') in (3, 5) and ours.get('error_code') == 0
+    if step.version < 4 or step.version == 5:
+        return apache in (3, 5) and ours == 0
+    return step.version == 6 and (apache, ours) == (3, 5)
 
 
 def is_hidden(step, difference):
@@ -174,8 +178,9 @@ EXCEPTIONS = [
          difference.apache > 0 and difference.ours > 0),
     Rule('features epoch', ('ApiVersions',), 'it is an offset in the metadata log, to which each controller writes its own records',
          lambda step, difference: difference.name() == 'finalized_features_epoch' and min(difference.apache, difference.ours) >= 0),
-    Rule('topic auto-creation', ('Metadata',), 'Apache Kafka responds that the topic is unknown, and then creates it; Odradek creates it first, '
-         'because old clients do not ask again',
+    Rule('topic auto-creation', ('Metadata',), 'Apache Kafka responds that the topic is unknown, and then creates it; so does Odradek, but for clients '
+         'that would not ask again: in versions 0 to 3 (librdkafka before 1.5) and 5 (aiokafka) it describes the topic, and in version 6 (kafkajs) '
+         'it returns LEADER_NOT_AVAILABLE',
          is_created),
     Rule('partial batches', ('Fetch',), 'Apache Kafka fills the response up to its limit with the beginning of the next batch, which clients discard; '
          'the response of Odradek ends with a whole batch',

@@ -2,9 +2,8 @@
 // auto-creation may be declined. v5: offline replicas.  v7: leader epochs.  v8: authorized
 // operations.  v9: flexible.  v10: topic ids.  v12: by topic id.
 //
-// Unlike Apache's, the response to a request that creates a topic has the topic: librdkafka before
-// 1.3 takes the first response for final.  And no response is without brokers: librdkafka from 2.10
-// on then forgets the addresses that it has, and never comes back.
+// Unlike Apache's, no response is without brokers: librdkafka from 2.10 on then forgets the addresses
+// that it has, and never comes back.
 #include "wire/api/metadata.h"
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/broker_config.h"
+#include "cluster/config/releases.h"
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/topic_name.h"
 #include "cmd/api/address_watch.h"
@@ -48,7 +48,30 @@ struct PendingMetadata {
   std::vector<std::string> names;       // asked for, each once
   std::vector<wire::Uuid> unknown_ids;  // asked for
   bool all_topics = false;
+  // Sorted: those that this request creates, and that its response does not describe yet.
+  std::vector<std::string> withheld = {};
+
+  bool withholds(const std::string& name) const {
+    return std::binary_search(withheld.begin(), withheld.end(), name);
+  }
 };
+
+// Apache Kafka responds before it creates a topic, and test suites rely on that.  But librdkafka
+// before 1.5 (versions below 4) takes the first response for final, and a consumer of aiokafka
+// (version 5) asks again only after five minutes.
+bool needs_new_topic_at_once(int16_t version) {
+  return version < 4 || version == 5;
+}
+
+// With ZooKeeper a topic that is being created has no leader; with KRaft it is unknown.  kafkajs,
+// which has no later version than 6, asks again only after the first of these errors.
+ErrorCode error_of_new_topic(const PendingMetadata& pending) {
+  constexpr int16_t kVersionOfKafkajs = 6;
+  const auto* const release = pending.services.config->release();
+  const bool expects_zookeeper =
+      release != nullptr ? has_zookeeper(*release) : pending.version == kVersionOfKafkajs;
+  return expects_zookeeper ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopicOrPartition;
+}
 
 int32_t topic_operations(const PendingMetadata& pending) {
   return pending.request.include_topic_authorized_operations ? kTopicOperations
@@ -111,6 +134,8 @@ MetadataResponse::MetadataResponseTopic missing_topic(const PendingMetadata& pen
     described.error_code = error->second.code == ErrorCode::kLeaderNotAvailable
                                ? ErrorCode::kLeaderNotAvailable
                                : ErrorCode::kUnknownTopicOrPartition;
+  } else if (pending.withholds(name)) {
+    described.error_code = error_of_new_topic(pending);
   } else {
     described.error_code = cluster::metadata::invalid_topic_name(name)
                                ? ErrorCode::kInvalidTopicException
@@ -197,7 +222,7 @@ class Listing {
     }
     if (next_name_ == pending_.names.size()) return false;
     const std::string& name = pending_.names[next_name_++];
-    topic_ = image_->topic(name).get();
+    topic_ = pending_.withholds(name) ? nullptr : image_->topic(name).get();
     response_.topics.push_back(topic_ != nullptr ? describe_topic(pending_, *topic_)
                                                  : missing_topic(pending_, name, errors_));
     return true;
@@ -335,6 +360,11 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   const bool creates = !missing.empty() && may_create(*pending);
   if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
   if (!creates) return respond(std::move(pending), {}, std::move(reply));
+  if (!needs_new_topic_at_once(pending->version)) {
+    pending->withheld = missing;
+    std::sort(pending->withheld.begin(), pending->withheld.end());
+  }
+  // The response waits in any case, so that the client's next request finds the topic.
   context.services.topic_creator->create_automatic(
       context, missing,
       [pending = std::move(pending),

@@ -382,6 +382,7 @@ TEST_F(OddRequests, ATopicThatTheControllerDoesNotCreateIsUnknown) {
   request.allow_auto_topic_creation = true;
   for (const char* name : {"a.b", "a_b"}) {
     request.topics.emplace().emplace_back().name = name;
+    call<wire::MetadataResponse>(request);
     const auto answer = call<wire::MetadataResponse>(request).topics.at(0);
     EXPECT_EQ(answer.error_code,
               std::string(name) == "a.b" ? ErrorCode::kNone : ErrorCode::kUnknownTopicOrPartition);

@@ -76,11 +76,12 @@ wire::Result<wire::MetadataResponse> ask_for(client::BrokerConnection& broker,
   return broker.call<wire::MetadataResponse>(request);
 }
 
-TEST(Node, CreatesATopicInTheMetadataAnswerAndServesIt) {
+TEST(Node, CreatesATopicThatMetadataAsksForAndServesIt) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
   auto client = client::connect_for_test(broker.bootstrap());
   ASSERT_TRUE(client.ok()) << client.error().detail;
+  ASSERT_TRUE(ask_for((*client)->any(), "tweets").ok());
   const auto metadata = ask_for((*client)->any(), "tweets");
   ASSERT_TRUE(metadata.ok()) << metadata.error().detail;
   ASSERT_EQ(metadata->topics.size(), 1u);
