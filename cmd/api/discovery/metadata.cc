@@ -22,6 +22,7 @@
 #include "cmd/api/authorized_operations.h"
 #include "cmd/api/client_registry.h"
 #include "cmd/api/discovery/handlers.h"
+#include "cmd/api/hints/refusal_log.h"
 #include "cmd/api/internal_topics.h"
 #include "cmd/api/leader_hint.h"
 #include "cmd/api/listing.h"
@@ -359,6 +360,10 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   if (registry || pending->request.allow_auto_topic_creation) missing = missing_names(*pending);
   const bool creates = !missing.empty() && may_create(*pending);
   if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
+  const auto& refusals = context.services.records.refusal_log;
+  if (refusals && !creates && pending->request.allow_auto_topic_creation) {
+    for (const std::string& name : missing) refusals->note_not_created(context, name);
+  }
   if (!creates) return respond(std::move(pending), {}, std::move(reply));
   if (!needs_new_topic_at_once(pending->version)) {
     pending->withheld = missing;

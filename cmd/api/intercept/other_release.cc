@@ -65,9 +65,10 @@ void describe_with_is_default(Intercepted& request, ResponseSlot& slot,
         entry.is_default =
             cluster::config::Source{entry.config_source} == cluster::config::Source::kDefault;
     }
-    encode_response_header(outcome.slot.response(), wire::ApiKey::kDescribeConfigs, 0, id);
-    response.encode(outcome.slot.response(), 0);
-    outcome.slot.fill();
+    outcome.message = wire::Writer();
+    encode_response_header(outcome.message, wire::ApiKey::kDescribeConfigs, 0, id);
+    response.encode(outcome.message, 0);
+    outcome.deliver();
   }));
 }
 
@@ -101,10 +102,7 @@ class OtherRelease final : public Interceptor {
 
   void take(Intercepted& request, ResponseSlot& slot) override {
     // Odradek's own commands manage the broker as it is.  The tools with Kafka's names do not.
-    if (request.is_internal() || request.client_id == "odradek-cli" ||
-        request.client_id == "odradek-doctor") {
-      return request.pass_on(slot);
-    }
+    if (request.is_internal() || request.is_of_own_command()) return request.pass_on(slot);
     const ReleasedVersions& known = versions_of(request.key);
     if (request.version < known.min || request.version > known.max) return refuse(request, slot);
     if (request.key == wire::ApiKey::kShareGroupHeartbeat && has_passed_login(request) &&
@@ -178,6 +176,9 @@ class OtherRelease final : public Interceptor {
                                          cluster::config::kAsVersion);
     encode_response_header(slot.response(), request.key, request.version, request.correlation_id);
     response.encode(slot.response(), request.version);
+    ErrorCounts errors;
+    errors.add(response.error_code);
+    slot.note_errors(errors);
     slot.fill();
   }
 

@@ -59,7 +59,9 @@ bool refuse_config_resource(const Intercepted& request, ResponseSlot& slot, int8
       tree::make_struct(tree::schema_of(request.key, tree::Side::kResponse), request.version);
   tree::Value& results =
       *response.find(request.key == wire::ApiKey::kDescribeConfigs ? "results" : "responses");
+  ErrorCounts errors;
   for (const tree::Value& resource : resources) {
+    errors.add(wire::ErrorCode::kInvalidRequest);
     tree::Value result = tree::make_struct(*results.field, request.version);
     result.find("error_code")->number = static_cast<int16_t>(wire::ErrorCode::kInvalidRequest);
     result.find("error_message")->is_null = false;
@@ -70,6 +72,7 @@ bool refuse_config_resource(const Intercepted& request, ResponseSlot& slot, int8
   }
   encode_response_header(slot.response(), request.key, request.version, request.correlation_id);
   tree::encode(request.key, request.version, response, slot.response());
+  slot.note_errors(errors);
   slot.fill();
   return true;
 }

@@ -13,9 +13,7 @@ inline constexpr const char* kVersionVariable = "ODRADEK_SHIMS_VERSION";
 
 // As the user has written it.  Empty if no such script has started this process.
 std::string script_version();
-// False without such a script.  REQUIRES, here and below: `name` is that of a release.
+// False without such a script.  REQUIRES: `name` is that of a release.
 bool is_script_before(std::string_view name);
-
-bool is_before(const cluster::config::Release& release, std::string_view name);
 
 }  // namespace cli::kafka_home

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_layers.h"
+#include "cluster/config/release_values.h"
 #include "cluster/config/validation/unsupported_values.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/replica/replica_set.h"
@@ -342,7 +343,10 @@ void Node::warn_of_ignored_configs() {
   for (const auto* configs : {&layers.broker, &layers.all_brokers}) {
     const Update level = configs == &layers.broker ? Update::kPerBroker : Update::kClusterWide;
     for (const auto& [name, value] : *configs) {
-      if (cluster::config::is_ignored_when_dynamic(name, value, level))
+      const auto* const row = find_config(cluster::config::Scope::kBroker, name);
+      const bool is_refused =
+          row != nullptr && !parse_value_in(config_.release(), *row, value).ok();
+      if (is_refused || cluster::config::is_ignored_when_dynamic(name, value, level))
         names.push_back(wire::log::printable(name));
     }
   }
