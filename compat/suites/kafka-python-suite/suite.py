@@ -33,7 +33,7 @@ def skipped():
 
 def pytest(home, words, environment, as_of):
     """(passed, failed)"""
-    command = [sys.executable, '-m', 'pytest', '-q', '--timeout=60', '-p', 'no:cacheprovider', *words]
+    command = [sys.executable, '-m', 'pytest', '-q', '--disable-warnings', '--show-capture=stderr', '--timeout=60', '-p', 'no:cacheprovider', *words]
     command += ['--deselect=' + test for test in skipped()]
     done = subprocess.run(command, cwd=home, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                           timeout=SUITE_SECONDS)
