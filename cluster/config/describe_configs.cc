@@ -10,6 +10,7 @@
 #include "cluster/config/config_layers.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/release_values.h"
+#include "cluster/config/releases.h"
 #include "cluster/config/replication_throttles.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/log.h"
@@ -118,13 +119,19 @@ Entry make_unlisted_entry(const std::string& name, const Layers& layers,
   return entry;
 }
 
+// Before 4.0 advertised.listeners was listed as dynamic, although only ZooKeeper's brokers took a change.
+bool is_described_as_dynamic(const ConfigDef& row, const Release* release) {
+  return row.dynamic() ||
+         (row.name == "advertised.listeners" && release != nullptr && is_before(*release, "4.0"));
+}
+
 void describe_this_broker(const Asked& asked, const DescribeOptions& options, const Layers& layers,
                           Answer& answer) {
   for (const ConfigDef* row : configs(Scope::kBroker)) {
     if (!asks_for(asked, row->name)) continue;
     if (row->internal && !layers.file.given().contains(row->name)) continue;
-    answer.configs.push_back(
-        make_entry(*row, resolve_broker(*row, layers), !row->dynamic(), options));
+    const bool read_only = !is_described_as_dynamic(*row, layers.file.release());
+    answer.configs.push_back(make_entry(*row, resolve_broker(*row, layers), read_only, options));
   }
   metadata::ConfigMap unlisted;
   for (const ConfigMap* map : {&layers.file.given(), &layers.all_brokers, &layers.broker}) {

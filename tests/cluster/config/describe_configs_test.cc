@@ -142,6 +142,19 @@ TEST(DescribeConfigs, OfClientMetricsIsApaches) {
   expect_as_apache(ConfigResourceType::kClientMetrics, "CLIENT_METRICS", "watch");
 }
 
+TEST(DescribeConfigs, ListsAdvertisedListenersAsDynamicBeforeKafka4) {
+  wire::DescribeConfigsRequest::DescribeConfigsResource asked;
+  asked.resource_type = static_cast<int8_t>(ConfigResourceType::kBroker);
+  asked.resource_name = "1";
+  asked.configuration_keys = std::vector<std::string>{"advertised.listeners"};
+  const auto is_read_only = [&](std::string_view property) {
+    return describe_resource(asked, {}, config(property), *image()).configs.at(0).read_only;
+  };
+  EXPECT_FALSE(is_read_only("odradek.as.version=3.9"));
+  EXPECT_TRUE(is_read_only("odradek.as.version=4.0"));
+  EXPECT_TRUE(is_read_only(""));
+}
+
 TEST(DescribeConfigs, AnswersOnlyWhatIsAskedFor) {
   const auto answer = describe(ConfigResourceType::kTopic, "tweets", {"retention.ms", "nonsense"});
   ASSERT_EQ(answer.configs.size(), 1U);
