@@ -88,12 +88,13 @@ function hostOf (url) {
 }
 
 // Makes `action` reject data beyond its arguments: emptyTopics('orders') must not empty all topics.  What callers of callbacks add is no such
-// data: the context of a test, a broker, the exit code in stop().then(start), or the index and the array of map().
+// data: the context of a test, a broker, the exit code in stop().then(start), the empty results of Promise.all(), or the index and the array of map().
 const taking = (count, name, action) => async (...given) => {
   const isPlain = value => isObject(value) && value.constructor?.name === 'Object' && Object.keys(value).length > 0 &&
     !Object.values(value).some(each => typeof each === 'function')
   const isFromMap = given.length === 3 && Array.isArray(given[2]) && given[2][given[1]] === given[0]
-  const extra = given.slice(count).find(value => typeof value === 'string' || (typeof value === 'number' && count > 0) || isList(value) || isPlain(value))
+  const isData = value => isList(value) ? [...value].some(isData) : typeof value === 'string' || (typeof value === 'number' && count > 0) || isPlain(value)
+  const extra = given.slice(count).find(isData)
   if (extra !== undefined && !isFromMap) {
     throw new TypeError(`${name} takes ${['no arguments', 'one argument'][count] || count + ' arguments'}, so ${inspect(extra)} would have no effect`)
   }

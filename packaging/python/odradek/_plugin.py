@@ -15,7 +15,7 @@ from odradek.controls import BrokerError
 
 __all__ = ['pytest_addoption', 'pytest_configure', 'pytest_generate_tests', 'pytest_itemcollected', 'pytest_runtest_setup', 'pytest_runtest_protocol',
            'pytest_runtest_makereport', 'pytest_terminal_summary', 'odradek_settings', 'odradek_schema_registry', 'odradek_seed', 'odradek_release',
-           'odradek_broker', 'odradek_secure_broker', 'odradek_fresh_broker', '_odradek_matrix', '_odradek_arguments', '_odradek_fresh']
+           'odradek_broker', 'odradek_secure_broker', 'odradek_fresh_broker', '_odradek_matrix', '_odradek_fresh']
 
 MATRIX = '_odradek_matrix'
 
@@ -102,17 +102,12 @@ def odradek_release(_odradek_matrix: Optional[str]) -> Optional[str]:
     return _odradek_matrix
 
 
-def _below_root(config: Any, seed: Optional[Folder]) -> Optional[Folder]:
-    return os.path.join(config.rootdir, seed) if seed else seed
-
-
-@pytest.fixture(scope='session')
-def _odradek_arguments(pytestconfig: Any, odradek_settings: Dict[str, object], odradek_schema_registry: bool, odradek_seed: Optional[Folder],
-                       odradek_release: Optional[str], _odradek_matrix: Optional[str]) -> Dict[str, Any]:
-    if _odradek_matrix and odradek_release != _odradek_matrix:
-        raise BrokerError('this run tests the release %s, but your own fixture odradek_release returns %s: remove it' % (_odradek_matrix, odradek_release))
-    return {'settings': odradek_settings, 'schema_registry': odradek_schema_registry, 'seed': _below_root(pytestconfig, odradek_seed),
-            'as_version': odradek_release}
+def _arguments_for(request: Any, settings: Dict[str, object], schema_registry: bool, seed: Optional[Folder], release: Optional[str]) -> Dict[str, Any]:
+    """Not a fixture of the session: it would give all brokers the values of the first test, though each folder may have its own conftest.py."""
+    tested = [request.getfixturevalue(MATRIX)] if MATRIX in request.fixturenames else _releases.matrix
+    if _releases.matrix and tested != [release]:
+        raise BrokerError('this run tests %s, but your own fixture odradek_release returns %s: remove it' % (','.join(_releases.matrix), release))
+    return {'settings': settings, 'schema_registry': schema_registry, 'seed': seed and os.path.join(request.config.rootpath, seed), 'as_version': release}
 
 
 def _attached(arguments: Dict[str, Any]) -> Program:
@@ -151,26 +146,28 @@ def _started(request: Any, arguments: Dict[str, Any]) -> Program:
 
 
 @pytest.fixture(scope='session')
-def odradek_broker(request: Any, _odradek_arguments: Dict[str, Any]) -> Program:
+def odradek_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> Program:
     """A broker for the session."""
-    return _started(request, _odradek_arguments)
+    return _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release))
 
 
 @pytest.fixture(scope='session')
-def odradek_secure_broker(request: Any, _odradek_arguments: Dict[str, Any]) -> Program:
+def odradek_secure_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> Program:
     """A broker for the session, with TLS and a login."""
-    return _started(request, {**_odradek_arguments, 'secure': True})
+    return _started(request, {**_arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release), 'secure': True})
 
 
 @pytest.fixture(scope='session')
-def _odradek_fresh(request: Any, _odradek_arguments: Dict[str, Any]) -> FreshBroker:
+def _odradek_fresh(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> FreshBroker:
     if request.config.getoption('odradek_attach') and int(os.environ.get('PYTEST_XDIST_WORKER_COUNT', '1')) > 1:
         raise BrokerError('with --odradek-attach, the workers of pytest-xdist would reset the broker under each other: leave -n out')
-    return FreshBroker(_broker_for(request, 'odradek_fresh_broker', _odradek_arguments), request.config.getini('odradek_isolate_consumers'))
+    arguments = _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release)
+    return FreshBroker(_broker_for(request, 'odradek_fresh_broker', arguments), request.config.getini('odradek_isolate_consumers'))
 
 
 @pytest.fixture
-def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, _odradek_arguments: Dict[str, Any]) -> Iterator[Program]:
+def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, odradek_settings: Any, odradek_schema_registry: Any,
+                         odradek_release: Any) -> Iterator[Program]:
     """A broker that is as at its start.  Tests share it, and it is reset before each.  A test with the marker odradek_seed gets its own."""
     marker = request.node.get_closest_marker('odradek_seed')
     if marker is None:
@@ -182,7 +179,7 @@ def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, _odradek_arg
         raise TypeError("the marker takes one folder, or None: @pytest.mark.odradek_seed('tests/seed')")
     if request.config.getoption('odradek_attach'):
         raise BrokerError('--odradek-attach cannot give a running broker the seed of a marker: leave these tests out with -m "not odradek_seed"')
-    yield _started(request, {**_odradek_arguments, 'seed': _below_root(request.config, marker.args[0])})
+    yield _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, marker.args[0], odradek_release))
 
 
 def _log_sections(fixtures: List[str]) -> Iterator[Tuple[str, str]]:
@@ -208,13 +205,14 @@ def pytest_runtest_protocol() -> Iterator[None]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
     report = (yield).get_result()
+    # A skip or an expected failure does not count: a suite that passes keeps its port, because its tests may share clients.
+    if not report.failed:
+        return
+    report.sections.extend(_log_sections(getattr(item, 'fixturenames', [])))
     fresh = getattr(item, '_odradek_fresh', None)
-    # A skip or an expected failure also leaves a test before it closes its consumers.
-    if fresh and (call.excinfo or report.failed):
+    if fresh:
         fresh.has_failed = True
-    if report.failed:
-        report.sections.extend(_log_sections(getattr(item, 'fixturenames', [])))
-        if fresh and fresh.note:
+        if fresh.note:
             report.sections.append(('Open consumers of an earlier test', fresh.note))
