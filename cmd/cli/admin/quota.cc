@@ -1,4 +1,5 @@
 // `odradek quota`: list, set, unset.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 
@@ -58,11 +59,15 @@ int list_quotas(client::Client& client, const QuotaOptions& options) {
                                                    : client::QuotaFilter::Match::kExact;
     filters.push_back({part.type, match, part.name});
   }
-  const auto entries = describe_quotas(client, filters, client::QuotaParts::kAtLeast);
+  auto entries = describe_quotas(client, filters, client::QuotaParts::kAtLeast);
   if (!entries.ok()) return fail(entries.error());
   Table table({"FOR", "QUOTA", "VALUE"});
   QuotaJson document = QuotaJson::array();
-  for (const client::QuotaEntry& entry : *entries) {
+  // Brokers list them in the order of a hash map.
+  std::sort(entries->begin(), entries->end(),
+            [](const auto& a, const auto& b) { return entity_name(a) < entity_name(b); });
+  for (client::QuotaEntry& entry : *entries) {
+    std::sort(entry.values.begin(), entry.values.end());
     QuotaJson entity = QuotaJson::object();
     for (const client::QuotaEntity& part : entry.entity)
       entity[part.type] = part.name ? QuotaJson(*part.name) : QuotaJson(nullptr);

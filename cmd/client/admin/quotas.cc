@@ -1,8 +1,5 @@
 #include "cmd/client/admin/quotas.h"
 
-#include <algorithm>
-#include <tuple>
-
 #include "wire/api/alter_client_quotas.h"
 #include "wire/api/describe_client_quotas.h"
 
@@ -59,16 +56,7 @@ wire::Result<std::vector<QuotaEntry>> describe_quotas(Client& client,
       entry.entity.push_back({part.entity_type, part.entity_name});
     }
     for (const auto& value : described.values) entry.values.emplace_back(value.key, value.value);
-    std::sort(entry.values.begin(), entry.values.end());
   }
-  // Brokers list them in the order of a hash map.
-  std::sort(entries.begin(), entries.end(), [](const QuotaEntry& a, const QuotaEntry& b) {
-    return std::lexicographical_compare(
-        a.entity.begin(), a.entity.end(), b.entity.begin(), b.entity.end(),
-        [](const QuotaEntity& x, const QuotaEntity& y) {
-          return std::tie(x.type, x.name) < std::tie(y.type, y.name);
-        });
-  });
   return entries;
 }
 

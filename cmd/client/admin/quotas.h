@@ -18,7 +18,7 @@ struct QuotaEntity {
 
 struct QuotaEntry {
   std::vector<QuotaEntity> entity;
-  // "producer_byte_rate" and others, sorted.
+  // "producer_byte_rate" and others, in the order of the answer.
   std::vector<std::pair<std::string, double>> values;
 };
 
