@@ -94,8 +94,9 @@ def run_releases(home, sources, words):
         root = os.path.join(home, 'kafka-' + version)
         make_shims(root, '--as-version', version)
         environment = dict(os.environ, KAFKA_ROOT=root, KAFKA_VERSION=version, PROJECT_ROOT=HERE, PYTHONPATH=sources)
-        return pytest(sources, ['--timeout=200', tests], environment, 'as Kafka ' + version)
-    with concurrent.futures.ThreadPoolExecutor(len(releases)) as pool:
+        # With the tests' own method, a timeout ends Python and leaves the brokers running.
+        return pytest(sources, ['--timeout=200', '--timeout-method=signal', tests], environment, 'as Kafka ' + version)
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:  # not all at once: see the race in FINDINGS.md
         return [sum(column) for column in zip(*pool.map(run_release, releases))]
 
 
