@@ -266,7 +266,12 @@ wire::Result<std::vector<PartitionPlace>> Client::partitions(const std::string& 
   Wait wait(caller_, std::max(kPatienceMs, options_.wait_ms));
   wire::ErrorCode error = wire::ErrorCode::kNone;
   do {
-    const auto response = ask_metadata(request, 9);
+    auto response = ask_metadata(request, 9);
+    // The request that creates a topic does not get it. The next one may, without a pause.
+    if (error == wire::ErrorCode::kNone && create == Create::kYes && response.ok() &&
+        !response->topics.empty() && response->topics.front().partitions.empty()) {
+      response = ask_metadata(request, 9);
+    }
     if (!response.ok()) return response.error();
     if (response->topics.empty()) continue;
     const auto& found = response->topics.front();

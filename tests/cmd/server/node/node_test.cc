@@ -76,6 +76,17 @@ wire::Result<wire::MetadataResponse> ask_for(client::BrokerConnection& broker,
   return broker.call<wire::MetadataResponse>(request);
 }
 
+TEST(Node, OwnCommandsGetAnAutomaticTopicWithoutAPause) {
+  BrokerThread broker;
+  ASSERT_EQ(broker.failure(), "");
+  client::Caller caller(client::test_hooks(), client::manual_time());
+  auto client = client::Client::connect({.bootstrap = broker.bootstrap()}, caller);
+  ASSERT_TRUE(client.ok()) << client.error().detail;
+  const auto begin_ms = caller.awake_ms();
+  EXPECT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
+  EXPECT_EQ(caller.awake_ms(), begin_ms);
+}
+
 TEST(Node, CreatesATopicThatMetadataAsksForAndServesIt) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
