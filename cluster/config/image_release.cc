@@ -46,7 +46,10 @@ const Release* release_of_image(std::string_view image) {
           &maker, &tag)) {
     return nullptr;
   }
-  if (tag.empty() || tag.starts_with("latest")) return &releases().back();
+  if (tag.empty() || tag.starts_with("latest")) {
+    // That image has ended with 2.8.1, and its users' clients may be too old for Kafka 4.
+    return maker == "wurstmeister" ? newest_release_of("2.8") : &releases().back();
+  }
   if (maker == "confluentinc") return release_of_confluent(tag);
   // wurstmeister's tags begin with the version of Scala: 2.13-2.8.1.
   std::string version;

@@ -9,6 +9,7 @@
 
 #include "cmd/cli/compose/companions.h"
 #include "cmd/cli/compose/node_edits.h"
+#include "cmd/cli/container/controller_variables.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "wire/base/text.h"
 
@@ -17,23 +18,10 @@ namespace {
 
 constexpr const char* kZookeeperPort = "2181";
 
-// With ZooKeeper one of the brokers was the controller, and decided by these.  The image reads the same list.
-constexpr const char* kControllerVariables[] = {"NUM_PARTITIONS",
-                                                "DEFAULT_REPLICATION_FACTOR",
-                                                "MIN_INSYNC_REPLICAS",
-                                                "DELETE_TOPIC_ENABLE",
-                                                "UNCLEAN_LEADER_ELECTION_ENABLE",
-                                                "AUTO_LEADER_REBALANCE_ENABLE",
-                                                "DELEGATION_TOKEN_SECRET_KEY",
-                                                "DELEGATION_TOKEN_MASTER_KEY",
-                                                "DELEGATION_TOKEN_MAX_LIFETIME_MS",
-                                                "DELEGATION_TOKEN_EXPIRY_TIME_MS",
-                                                "ODRADEK_AS_VERSION"};
-
 void copy_controller_variables(const std::string& name, const YAML::Node& controller,
                                const Service& broker, Converted& converted) {
   const Variables written = written_variables(broker.node);
-  for (const std::string variable : kControllerVariables) {
+  for (const std::string variable : container::kControllerVariables) {
     std::string value = kafka_variable(written, variable);
     const bool is_secret = variable.ends_with("_KEY");
     if (value.empty() && !is_secret) value = kafka_variable(broker.environment, variable);

@@ -191,7 +191,9 @@ class Conversion {
     for (const std::string& name : names) {
       volumes.merge(volumes_of(known_.at(name).node));
       services_.remove(name);
-      converted_.changes.push_back(name + ": gone, the broker has its controller built in");
+      converted_.changes.push_back(name +
+                                   ": gone, the broker has its controller built in. Scripts that "
+                                   "call tools with --zookeeper need --bootstrap-server instead");
     }
     if (!volumes.empty()) drop_volumes(root_, services_, volumes, converted_.changes);
   }
@@ -269,7 +271,9 @@ class Conversion {
       if (service.role != Role::kBroker && service.role != Role::kTools) continue;
       if (re2::RE2::PartialMatch(command, "zookeeper-shell|zkCli"))
         converted_.warnings.push_back(
-            fmt::format("{}: {} has no shell for ZooKeeper", name, around_.image));
+            fmt::format("{}: {} has no zkCli, and its zookeeper-shell only lists the brokers and "
+                        "topics of a controller in ZooKeeper's place",
+                        name, around_.image));
     }
   }
 

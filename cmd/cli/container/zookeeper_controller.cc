@@ -1,11 +1,11 @@
 // The container in ZooKeeper's place.
 #include <algorithm>
-#include <array>
 #include <charconv>
 
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "cmd/cli/container/controller_variables.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/zookeeper.h"
 #include "wire/base/text.h"
@@ -15,19 +15,6 @@ namespace {
 
 constexpr const char* kControllerOrigin = "for ZooKeeper's place";
 constexpr std::string_view kDigits = "0123456789";
-
-// With ZooKeeper one of the brokers was the controller, and decided by these.
-constexpr std::array kControllerVariables = {"KAFKA_NUM_PARTITIONS",
-                                             "KAFKA_DEFAULT_REPLICATION_FACTOR",
-                                             "KAFKA_MIN_INSYNC_REPLICAS",
-                                             "KAFKA_DELETE_TOPIC_ENABLE",
-                                             "KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE",
-                                             "KAFKA_AUTO_LEADER_REBALANCE_ENABLE",
-                                             "KAFKA_DELEGATION_TOKEN_SECRET_KEY",
-                                             "KAFKA_DELEGATION_TOKEN_MASTER_KEY",
-                                             "KAFKA_DELEGATION_TOKEN_MAX_LIFETIME_MS",
-                                             "KAFKA_DELEGATION_TOKEN_EXPIRY_TIME_MS",
-                                             "KAFKA_ODRADEK_AS_VERSION"};
 
 std::optional<int> to_number(std::string_view text) {
   uint16_t number = 0;
@@ -91,7 +78,8 @@ void set_common(const Container& container, const StandIn& self, const std::stri
   set_all(plan, {{"process.roles", "controller"},
                  {"log.dir", self.directory},
                  {"odradek.cluster.id", cluster_id}});
-  for (const char* variable : kControllerVariables) {
+  for (const std::string name : kControllerVariables) {
+    const std::string variable = "KAFKA_" + name;
     if (const std::string value = container.variable(variable); !value.empty())
       plan.config.set(cluster::config::property_of_variable(variable), value, variable);
   }
@@ -178,8 +166,8 @@ cluster::config::Properties single_controller(const SingleController& controller
 
 bool is_controller_setting(std::string_view property) {
   return std::any_of(kControllerVariables.begin(), kControllerVariables.end(),
-                     [&](const char* variable) {
-                       return cluster::config::property_of_variable(variable) == property;
+                     [&](const std::string& name) {
+                       return cluster::config::property_of_variable("KAFKA_" + name) == property;
                      });
 }
 

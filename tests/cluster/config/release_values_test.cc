@@ -58,6 +58,7 @@ TEST(ImageRelease, FollowsFromTheTag) {
       {"bitnami/kafka:3", "3.9"},
       {"bitnamilegacy/kafka:2.1.1-debian-9-r3", "2.1"},
       {"wurstmeister/kafka:2.11-0.10.2.2", "0.10.2"},
+      {"wurstmeister/kafka:latest", "2.8"},
       {"ubuntu/kafka:3.1-22.04_beta", "3.1"},
       {"confluentinc/cp-kafka:3.3.1", "0.11.0"},
       {"confluentinc/cp-kafka:6.2.0", "2.8"},
