@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <optional>
+#include <tuple>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/config/sources/config_sources.h"
@@ -35,16 +36,18 @@ cluster::config::ConfigSources sources_of_process(const ServerProcess& server) {
   return sources;
 }
 
+// Other listeners than that between brokers may advertise a port that only the container's host has.
 std::string address_for_tools(const cluster::config::BrokerConfig& config) {
-  std::string address;
-  for (const cluster::config::Endpoint& endpoint : config.listeners()) {
-    if (config.is_controller_listener(endpoint.listener)) continue;
-    const bool is_any = endpoint.host.empty() || endpoint.host == "0.0.0.0";
-    std::string own = os::host_and_port(is_any ? "localhost" : endpoint.host, endpoint.port);
-    if (endpoint.protocol == cluster::config::SecurityProtocol::kPlaintext) return own;
-    if (address.empty()) address = own;
-  }
-  return address;
+  const auto rank = [&](const cluster::config::Endpoint& endpoint) {
+    return std::tuple(!config.is_controller_listener(endpoint.listener),
+                      endpoint.protocol == cluster::config::SecurityProtocol::kPlaintext,
+                      endpoint.listener == config.inter_broker_listener());
+  };
+  const auto& all = config.listeners();
+  const auto best = std::max_element(
+      all.begin(), all.end(), [&](const auto& a, const auto& b) { return rank(a) < rank(b); });
+  const bool is_any = best->host.empty() || best->host == "0.0.0.0";
+  return os::host_and_port(is_any ? "localhost" : best->host, best->port);
 }
 
 }  // namespace

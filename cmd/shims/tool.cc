@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <cstdlib>
 
 #include <fmt/core.h>
 
+#include "cluster/config/image_release.h"
 #include "cmd/cli/kafka_home/release.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/output.h"
@@ -30,12 +32,19 @@ wire::Error timed_out(const wire::Error& last) {
               (hint == std::string::npos ? last.detail : last.detail.substr(0, hint + 1))};
 }
 
+// That of the folder, or of the image in whose place `compose convert` has put this container.
+bool stands_in_for_release_before(std::string_view name) {
+  const char* const image = std::getenv("KAFKA_ODRADEK_AS_VERSION");
+  const auto* const release = image == nullptr ? nullptr : cluster::config::release_of_image(image);
+  return kafka_home::is_script_before(name) || (release != nullptr && is_before(*release, name));
+}
+
 // These tools lack the requests of the oldest releases: records before 0.11, and most of what was done
 // in ZooKeeper before 2.4.  A broker serves all APIs to the client id of Odradek's own commands.
 std::string client_id_for_release(std::string_view usual) {
   if (usual == "admin-1") return std::string(usual);  // kafka-broker-api-versions shows the release
   const bool has_records = usual.starts_with("console-") || usual.starts_with("perf-");
-  return kafka_home::is_script_before(has_records ? "0.11" : "2.4")
+  return stands_in_for_release_before(has_records ? "0.11" : "2.4")
              ? client::ConnectOptions().client_id
              : std::string(usual);
 }

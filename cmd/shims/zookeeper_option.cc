@@ -7,8 +7,10 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/container/this_container.h"
+#include "cmd/cli/kafka_home/release.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/shims/lone_brokers.h"
+#include "cmd/shims/server_processes.h"
 #include "cmd/shims/zookeeper/lookup.h"
 #include "wire/base/text.h"
 
@@ -19,7 +21,8 @@ using zookeeper::Finding;
 
 // The image's broker first waits 10 or 20 s for a controller itself.
 wire::DurationMs zookeeper_patience_ms(const ZookeeperTarget& target) {
-  return std::min<wire::DurationMs>(target.timeout_ms, container::is_in_image() ? 60'000 : 10'000);
+  const bool is_early = container::is_in_image() && running_servers(ServerKind::kBroker).empty();
+  return std::min<wire::DurationMs>(target.timeout_ms, is_early ? 60'000 : 10'000);
 }
 
 wire::Result<Finding> find_cluster_once(const zookeeper::ConnectString& where,
@@ -40,9 +43,10 @@ wire::Result<Finding> find_cluster_once(const zookeeper::ConnectString& where,
       target.endpoints == client::Endpoints::kControllers) {
     return zookeeper::look_up(where, {{"verb", "open"}});
   }
-  // The command itself names a broker, too.
+  // The command itself names a broker, too.  But the files of a release's folder all name localhost:9092.
   const auto named = target.configs.find("bootstrap.servers");
-  if (found->kind == Finding::Kind::kNothing && named != target.configs.end()) {
+  if (found->kind == Finding::Kind::kNothing && named != target.configs.end() &&
+      kafka_home::script_version().empty()) {
     warn_once(fmt::format("no ZooKeeper at {}: using bootstrap.servers, {}", where.servers_text(),
                           named->second));
     return Finding{Finding::Kind::kBroker, named->second};

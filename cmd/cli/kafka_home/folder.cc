@@ -25,9 +25,14 @@ wire::Error write_error(const fs::path& path, const std::error_code& error) {
                      fmt::format("cannot make {}: {}", path.string(), error.message())};
 }
 
-bool is_foreign_tool(const fs::path& path) {
+bool is_foreign_tool(const fs::path& path, const Folder& folder) {
   std::error_code error;
-  if (!fs::exists(path, error) || fs::is_symlink(path, error)) return false;
+  if (!fs::exists(path, error)) return false;
+  // Package managers install programs as links, too.  Ours may lead to another copy of this one.
+  if (fs::is_symlink(path, error)) {
+    return !fs::equivalent(path, folder.program, error) &&
+           !fs::read_symlink(path, error).filename().string().starts_with("odradek");
+  }
   const auto text = os::read_bytes(path);
   return !text.ok() || !text->starts_with(kScriptHead);
 }
@@ -91,8 +96,8 @@ wire::Result<std::string> write_links(const Folder& folder) {
   for (const Tool& tool : folder.tools) {
     for (const char* suffix : {"", ".sh"}) {
       const fs::path link = bin / (std::string(tool.name) + suffix);
-      if (is_foreign_tool(link)) {
-        report += fmt::format("{} is no link, and left alone\n", link.string());
+      if (is_foreign_tool(link, folder)) {
+        report += fmt::format("{} is another program, and left alone\n", link.string());
         continue;
       }
       std::error_code error = make_room(link);
@@ -107,20 +112,25 @@ wire::Result<std::string> write_release(const Folder& folder, const std::string&
   const auto release = cluster::config::find_release(version);
   if (!release.ok()) return release.error();
   const fs::path root = folder.directory;
+  // A suite would run against that broker, and pass for the wrong reason.
+  if (const fs::path start = root / "bin/kafka-server-start.sh"; is_foreign_tool(start, folder)) {
+    return wire::Error{
+        wire::ErrorCode::kInvalidRequest,
+        fmt::format("{} is another Kafka's, so nothing is written: choose a new folder",
+                    start.string())};
+  }
   std::string report;
   size_t count = 0;
   for (const Tool& tool : folder.tools) {
     for (const std::string_view suffix : {"", ".sh"}) {
       const fs::path path = root / "bin" / fmt::format("{}{}", tool.name, suffix);
       std::error_code error;
-      std::error_code no_target;
-      if (is_foreign_tool(path)) {
+      if (is_foreign_tool(path, folder)) {
         report += fmt::format("{} is another program, and left alone\n", path.string());
       } else if (!suffix.empty() && has_script(**release, tool.name)) {
         error = write_script(path, folder, version);
         ++count;
-      } else if (!fs::is_symlink(path, no_target) ||
-                 fs::equivalent(path, folder.program, no_target)) {
+      } else {
         // Fixtures tell releases apart by their scripts, and a link would not emulate this one.
         error = make_room(path);
       }

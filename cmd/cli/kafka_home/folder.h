@@ -1,4 +1,4 @@
-// Writes the folder of `odradek shims`.  It replaces links and what it has written itself, and no other file.
+// Writes the folder of `odradek shims`.  It replaces only what it has written itself, and broken links.
 #pragma once
 
 #include <string>

@@ -163,10 +163,22 @@ story_a_broker_without_zookeeper_is_alone() {
 
 story_tools_find_the_broker_of_their_container() {
   mkdir /etc/odradek; touch /etc/odradek/image.properties
-  echo log.dirs=data >written.properties
+  # As with Testcontainers, the first listener advertises a port of the host.
+  printf '%s\n' log.dirs=data listeners=HOST://:9094,BROKER://:9092 advertised.listeners=HOST://localhost:32768,BROKER://localhost:9092 \
+    listener.security.protocol.map=HOST:PLAINTEXT,BROKER:PLAINTEXT inter.broker.listener.name=BROKER >written.properties
   start broker 'Kafka Server started' env KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181 odradek serve --no-environment -c written.properties
   odradek kafka-topics --zookeeper zookeeper:2181 --create --topic orders
-  says orders odradek topic list
+  odradek produce orders <<<hello
+  says hello odradek kafka-console-consumer --zookeeper zookeeper:2181 --topic orders --from-beginning --max-messages 1 --timeout-ms 10000
+  refuses 'Use --bootstrap-server' timeout 40 odradek kafka-topics --zookeeper localhost:2182 --list
+}
+
+story_tools_work_in_place_of_an_old_image() {
+  export KAFKA_ODRADEK_AS_VERSION=wurstmeister/kafka:2.11-0.10.2.2
+  start broker 'Kafka Server started' odradek serve --set log.dirs=data
+  odradek kafka-console-producer --broker-list localhost:9092 --topic orders <<<hello
+  odradek kafka-configs --bootstrap-server localhost:9092 --alter --topic orders --add-config retention.ms=60000
+  says hello kcat -C -b localhost:9092 -t orders -e
 }
 
 story_tools_never_guess() {
@@ -174,8 +186,10 @@ story_tools_never_guess() {
   start dev 'Kafka Server started' odradek dev --memory
   odradek topic create orders
   export ODRADEK_BOOTSTRAP=localhost:9092
+  odradek shims old --as-version 1.1
   local waiting=() tool
   for tool in 'kafka-topics --delete --topic orders --zookeeper=' 'kafka-consumer-groups --list --zookeeper=' \
+    'old/bin/kafka-topics.sh --delete --topic orders --command-config old/config/producer.properties --zookeeper=' \
     'kafka-configs --alter --user anna --add-config SCRAM-SHA-256=[password=secret] --zookeeper=' \
     'kafka-console-consumer --topic orders --zookeeper=' 'kafka-acls --list --authorizer-properties zookeeper.connect='; do
     refuses 'cannot find the cluster of the ZooKeeper' sh -c "${tool}localhost:2181" &
@@ -199,4 +213,9 @@ story_the_folder_keeps_the_files_of_users() {
   refuses 'takes one of these releases' home 1.7
   odradek shims kafka
   [[ -L kafka/bin/kafka-topics.sh ]]
+  mkdir -p real/bin; echo '# real' >start.sh; ln -s ../../start.sh real/bin/kafka-server-start.sh
+  refuses 'choose a new folder' odradek shims real --as-version 2.8
+  [[ ! -e real/config ]]
+  odradek shims real
+  cmp start.sh real/bin/kafka-server-start.sh
 }
