@@ -7,6 +7,7 @@ Run it with ./dev sim --prove, which builds cluster_sim first. The work tree is 
 from __future__ import annotations
 
 import argparse
+import functools
 import json
 import os
 import re
@@ -44,6 +45,7 @@ def header(patch: Path, prefix: str) -> list[str]:
     return [line[len(prefix):] for line in patch.read_text().splitlines() if line.startswith(prefix)]
 
 
+@functools.cache
 def build_commands() -> list[list[str]]:
     """The commands that build cluster_sim. The last one links it."""
     listed = subprocess.check_output(['ninja', '-t', 'commands', 'cluster_sim'], cwd=BUILD, text=True)
@@ -63,33 +65,44 @@ def with_output(command: list[str], output: Path) -> list[str]:
     return [*command[:at], str(output), *command[at + 1:]]
 
 
+def command_of(unit: Path) -> list[str]:
+    return next(each for each in build_commands() if each[-1] == str(unit))
+
+
+def object_of(unit: Path) -> str:
+    command = command_of(unit)
+    return command[command.index('-o') + 1]
+
+
+def compile_like(unit: Path, source: Path, output: Path, *options: str) -> Path:
+    output.parent.mkdir(parents=True, exist_ok=True)
+    command = with_output(command_of(unit), output)
+    command[command.index('-MF') + 1] = str(output.with_suffix('.d'))
+    # -Og is the quickest level that can use the precompiled header. A patch may leave a name unused.
+    subprocess.run([*command[:-1], str(source), '-Og', '-w', *options], cwd=BUILD, check=True)
+    return output
+
+
+@functools.cache
+def replaceable_object(unit: Path) -> Path:
+    """The sources of a batch inline each other's functions. With -fPIC they do not, so the linker can replace each function."""
+    return compile_like(unit, unit, SCRATCH / 'batches' / object_of(unit), '-fPIC', '-fsemantic-interposition')
+
+
 def build_patched(patch: Path, folder: Path) -> Path:
-    """Links cluster_sim with patched objects in place of the originals, and before the libraries that hold those."""
+    """Links cluster_sim with the patched sources first: of several definitions, the linker keeps the first."""
     copies = {ROOT / name: folder / name for name in header(patch, '+++ b/')}
     for source, copy in copies.items():
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(source, copy)
     subprocess.run(['patch', '--quiet', '--strip=1', '--forward', '--fuzz=0', f'--input={patch}'], cwd=folder, check=True)
-    commands = build_commands()
-    objects = []
-    originals = []
-    # A whole batch, because its other sources may have inlined the patched function.
-    for number, unit in enumerate(sorted({unit_of(source) for source in copies})):
-        text = f'#include "{unit}"\n' if unit in copies else unit.read_text()
-        for source, copy in copies.items():
-            text = text.replace(f'"{source}"', f'"{copy}"')
-        patched = folder / f'unit_{number}.cc'
-        patched.write_text(text)
-        objects.append(patched.with_suffix('.o'))
-        original = next(each for each in commands if each[-1] == str(unit))
-        originals.append(original[original.index('-o') + 1])
-        command = with_output(original, objects[-1])
-        command[command.index('-MF') + 1] = str(patched.with_suffix('.d'))
-        # -Og is the quickest level that can use the precompiled header. A patch may leave a name unused.
-        subprocess.run([*command[:-1], str(patched), '-Og', '-w'], cwd=BUILD, check=True)
+    units = sorted({unit_of(source) for source in copies})
+    objects = [compile_like(unit_of(source), copy, copy.with_suffix('.o')) for source, copy in copies.items()]
+    objects += map(replaceable_object, units)
     program = folder / 'cluster_sim'
-    compiler, *arguments = [word for word in with_output(commands[-1], program) if word not in (':', '&&', *originals)]
-    subprocess.run([compiler, *map(str, objects), *arguments], cwd=BUILD, check=True)
+    left_out = {':', '&&', *map(object_of, units)}
+    compiler, *arguments = [word for word in with_output(build_commands()[-1], program) if word not in left_out]
+    subprocess.run([compiler, '-Wl,--allow-multiple-definition', *map(str, objects), *arguments], cwd=BUILD, check=True)
     return program
 
 
