@@ -29,19 +29,29 @@ function recordOf ({ partition, offset, timestamp, key, value, headers, header_c
   return { partition, offset, timestamp, key: decoded(key), value: decoded(value), headers: headers.map(header => [header.key, decoded(header.value)]) }
 }
 
+// Records keep the order of the calls, and Promise.all() stays below odradek.http.max.connections.
+function oneAtATime (request) {
+  let last = Promise.resolve()
+  return body => {
+    const response = last.then(() => request(body))
+    last = response.then(() => {}, () => {}) // the caller gets the error
+    return response
+  }
+}
+
+const pause = () => new Promise(resolve => setTimeout(resolve, 20))
+
 // `post` takes a path of the JSON API and a body.
 function recordsOf (post) {
-  let lastSend = Promise.resolve()
+  const produce = oneAtATime(record => post('produce', record))
+  const read = oneAtATime(query => post('records', query))
 
   async function send (topic, value, options = {}) {
     const { key = null, headers, partition, timestamp } = optionsOf('send', options, ['key', 'headers', 'partition', 'timestamp'])
     const record = { topic, create_topic: true, headers: encodedHeaders(headers ?? []), ...encoded('key', key), ...encoded('value', value) }
     if (!isAbsent(partition)) record.partition = countOf('partition', partition)
     if (!isAbsent(timestamp)) record.timestamp = countOf('timestamp', types.isDate(timestamp) ? timestamp.getTime() : timestamp)
-    // One at a time: records keep the order of the calls, and Promise.all() stays below odradek.http.max.connections.
-    const sent = lastSend.then(() => post('produce', record))
-    lastSend = sent.catch(() => {}) // the caller gets the error
-    return sent
+    return produce(record)
   }
 
   async function awaitRecords (topic, count = 1, timeout = 10000) {
@@ -49,10 +59,10 @@ function recordsOf (post) {
     const deadline = now() + millisecondsOf(timeout)
     const records = []
     for (let position = { from: 'start' }; ;) {
-      const step = await post('records', { topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(error => {
+      const step = await read({ topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(error => {
         // The application may be about to create it.
         if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION' || now() > deadline) throw error
-        return new Promise(resolve => setTimeout(resolve, 20))
+        return pause()
       })
       if (!step) continue
       records.push(...step.records.map(recordOf))
@@ -61,7 +71,9 @@ function recordsOf (post) {
         const unread = step.remaining > 0 ? `, and up to ${step.remaining} that are not read yet: raise the timeout` : ''
         throw new Error(`${topic} has ${records.length} of ${count} records after ${millisecondsOf(timeout)} ms${unread}`)
       }
-      position = { after: step.after, wait_ms: 100 }
+      position = { after: step.after }
+      // A wait in the broker would hold up the other calls.
+      if (step.records.length === 0) await pause()
     }
   }
 
