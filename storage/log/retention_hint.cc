@@ -15,10 +15,8 @@ namespace storage {
   if (!limit.admits(folder.name().topic, folder.clock().monotonic_ms())) return;
   wire::log::warn(
       "retention has deleted records of the topic {}, beginning with offsets {} to {} of partition "
-      "{}: "
-      "it has retention.ms={} and retention.bytes={}, and a record's age counts from its "
-      "timestamp. "
-      "With -1 for both, a topic keeps all records",
+      "{}: it has retention.ms={} and retention.bytes={}, and a record's age counts from its "
+      "timestamp. With -1 for both, a topic keeps all records",
       folder.name().topic, start, end - 1, folder.name().partition, folder.options().retention_ms,
       folder.options().retention_bytes);
 }

@@ -19,6 +19,7 @@
 #include "wire/api/find_coordinator.h"
 #include "wire/api/heartbeat.h"
 #include "wire/api/join_group.h"
+#include "wire/api/metadata.h"
 #include "wire/api/produce.h"
 #include "wire/api/share_group_heartbeat.h"
 #include "wire/api/sync_group.h"
@@ -290,6 +291,15 @@ TEST_F(Hints, AMissingTopicIsLoggedUnlessItIsBeingCreated) {
   node_->create("new", 1);
   node_->advance(1'000);
   expect_line({"missing-0", "does not exist"});
+}
+
+TEST_F(Hints, AnInvalidTopicNameIsLogged) {
+  start();
+  wire::MetadataRequest request;
+  request.topics.emplace();
+  for (const char* name : {"orders", "new", "orders\r"}) request.topics->emplace_back().name = name;
+  node_->call<wire::MetadataResponse>(request);
+  expect_line({"orders\\", "name is invalid"});
 }
 
 TEST_F(Hints, ADeniedProducerIsLoggedOnce) {

@@ -29,6 +29,7 @@
 #include "cmd/api/partition_view.h"
 #include "cmd/api/topics/image_watch.h"
 #include "cmd/api/topics/topic_creator.h"
+#include "wire/base/limited_log.h"
 
 namespace api {
 namespace {
@@ -309,6 +310,17 @@ std::vector<std::string> missing_names(const PendingMetadata& pending) {
   return missing;
 }
 
+[[gnu::cold]] void hint_at_uncreated_topics(const RequestContext& context,
+                                            const PendingMetadata& pending) {
+  const auto& log = context.services.records.refusal_log;
+  if (log == nullptr || !pending.request.allow_auto_topic_creation) return;
+  for (const std::string& name : pending.names) {
+    if (pending.services.image->topic(name) != nullptr) continue;
+    if (!may_create(pending) || cluster::metadata::invalid_topic_name(name))
+      log->note_not_created(context, name);
+  }
+}
+
 // A client that names topics, or asks for the nodes alone, will connect to an advertised address
 // that it may not reach.
 void watch(const RequestContext& context, const PendingMetadata& pending) {
@@ -360,10 +372,7 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   if (registry || pending->request.allow_auto_topic_creation) missing = missing_names(*pending);
   const bool creates = !missing.empty() && may_create(*pending);
   if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
-  const auto& refusals = context.services.records.refusal_log;
-  if (refusals && !creates && pending->request.allow_auto_topic_creation) {
-    for (const std::string& name : missing) refusals->note_not_created(context, name);
-  }
+  if (wire::log::wants_hints()) hint_at_uncreated_topics(context, *pending);
   if (!creates) return respond(std::move(pending), {}, std::move(reply));
   if (!needs_new_topic_at_once(pending->version)) {
     pending->withheld = missing;

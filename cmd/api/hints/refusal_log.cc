@@ -3,6 +3,7 @@
 #include <fmt/core.h>
 
 #include "cluster/metadata/image.h"
+#include "cluster/metadata/topic_name.h"
 #include "cmd/api/request_context.h"
 #include "wire/base/clock.h"
 #include "wire/base/log.h"
@@ -75,13 +76,19 @@ void RefusalLog::note_refused(std::string_view topic, wire::PartitionIndex parti
 }
 
 void RefusalLog::note_not_created(const RequestContext& context, std::string_view topic) {
-  if (!wire::log::wants_hints()) return;
   const std::string name = wire::log::printable(topic);
   if (!limit_.admits(name, services_.clock->monotonic_ms())) return;
+  const std::string client_id = wire::log::printable(context.client_id_or_empty());
+  if (cluster::metadata::invalid_topic_name(topic)) {
+    return wire::log::warn(
+        "client \"{}\" asks for the topic \"{}\", whose name is invalid. A name has 1 to 249 ASCII "
+        "letters, digits, '.', '_' and '-'",
+        client_id, name);
+  }
   wire::log::warn(
       "client \"{}\" asks for the topic {}, which does not exist, and auto.create.topics.enable is "
       "false. `odradek topic create` creates it",
-      wire::log::printable(context.client_id_or_empty()), name);
+      client_id, name);
 }
 
 void RefusalLog::log_missing() {

@@ -4,7 +4,9 @@
 #include "wire/api/txn_offset_commit.h"
 
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "cluster/coordinator/partition_runtime.h"
 #include "cluster/groups/group_coordinator.h"
@@ -86,7 +88,12 @@ void handle_txn_offset_commit(RequestContext& context, TxnOffsetCommitRequest re
   constexpr int16_t kTopicIdVersion = 6;
   auto refused = resolve_topics<TxnOffsetCommitResponse::TxnOffsetCommitResponseTopic>(
       request.topics, *context.services.image, context.api_version >= kTopicIdVersion);
-  for (const auto& topic : refused) create_forgotten_topics(context, {topic.name});
+  if (!refused.empty()) {
+    std::vector<std::string> names;
+    names.reserve(refused.size());
+    for (const auto& topic : refused) names.push_back(topic.name);
+    create_forgotten_topics(context, std::move(names));
+  }
   if (request.topics.empty()) {
     TxnOffsetCommitResponse response;
     add_unknown_partitions(response.topics, std::move(refused));

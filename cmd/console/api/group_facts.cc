@@ -103,6 +103,8 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
 
 void check_deleted(const client::TopicDescription& topic, const Extents& extents,
                    std::vector<Finding>& findings) {
+  // Kafka Streams deletes these records as soon as it has processed them.
+  if (topic.name.ends_with("-repartition")) return;
   for (const client::PartitionState& partition : topic.partitions) {
     const Extent& extent = extents.at({topic.name, partition.index});
     if (extent.start < 0 || extent.start != extent.end) return;

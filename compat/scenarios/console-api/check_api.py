@@ -108,6 +108,11 @@ def check_groups(broker: Broker) -> None:
     until(lambda: [point for point in api.get('group', id=late)['history'] if point['lag'] == 3], 'the lag in the history')
     api.delete('group', id=late)
     api.get('group', 404, id=late)
+    for topic, is_finding in ('trimmed', True), ('app-counts-repartition', False):
+        api.post('produce', topic=topic, value='a', create_topic=True)
+        odradek(broker.bootstrap, 'consume', topic, '-g', topic, '--from-beginning', '-n', '1')
+        api.post('records/delete', topic=topic)
+        assert bool(finding_of(api, topic, 'deleted_records')) == is_finding, topic
 
 
 def check_share_group(broker: Broker) -> None:
