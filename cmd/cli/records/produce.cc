@@ -9,6 +9,7 @@
 #include <CLI/CLI.hpp>
 #include <fcntl.h>
 #include <fmt/core.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cmd/cli/cli.h"
@@ -158,6 +159,12 @@ wire::Result<std::optional<dataset::RecordFile::Options>> input_format(
     const ProduceOptions& options) {
   using dataset::FileFormat;
   std::optional<dataset::RecordFile::Options> chosen;
+  if (!options.delimiter.empty() && !options.format.empty() && options.format != "lines") {
+    return client::wrong(
+        fmt::format("-D ends a record, and is not for --format {}. The separator of CSV is "
+                    "detected, or a first line such as `sep=;` names it",
+                    options.format));
+  }
   if (options.json) {
     chosen = {
         FileFormat::kRecords, "", {options.keeps_partitions, options.keeps_timestamps, warn_once}};
@@ -190,6 +197,11 @@ wire::Result<ProduceInput::Options> input_options(const ProduceOptions& options)
                      "cannot read " + input.path + ": " + std::strerror(errno)};
 }
 
+bool is_input_from_file() {
+  struct stat status {};
+  return ::fstat(STDIN_FILENO, &status) == 0 && S_ISREG(status.st_mode);
+}
+
 // Sends the records of the input.
 class RecordSender {
  public:
@@ -203,7 +215,8 @@ class RecordSender {
 
   wire::Status send(ProduceInput& input) {
     // A pipe may have no end, and somebody may type.
-    const bool shows_progress = !options_.file.empty() && options_.file != "-";
+    const bool shows_progress =
+        (!options_.file.empty() && options_.file != "-") || is_input_from_file();
     dataset::Progress progress = terminal_progress();
     progress.begin("writing " + options_.topic);
     wire::Status read;

@@ -42,7 +42,11 @@ size_t read_quoted_cell(std::string_view text, size_t opening, std::string& cell
   }
 }
 
-CsvRow parse_csv_row(std::string_view text, char separator) {
+// Whether blanks around a cell without quotes are only layout, as in `a, b`.
+enum class CsvPadding : bool { kKeep, kTrim };
+
+CsvRow parse_csv_row(std::string_view text, char separator,
+                     CsvPadding padding = CsvPadding::kKeep) {
   CsvRow row;
   for (size_t at = 0; row.state == CsvRow::State::kIncomplete; row.size = ++at) {
     std::string& cell = row.cells.emplace_back();
@@ -52,7 +56,8 @@ CsvRow parse_csv_row(std::string_view text, char separator) {
     } else {
       const size_t begin = at;
       while (at < text.size() && text[at] != separator && text[at] != '\n') ++at;
-      cell = text.substr(begin, at - begin);
+      const std::string_view bare = text.substr(begin, at - begin);
+      cell = padding == CsvPadding::kTrim ? wire::trim(bare) : bare;
     }
     if (at >= text.size()) break;
     if (text[at] == '\n') {
@@ -101,11 +106,10 @@ class CsvValues final : public Values {
     object_.clear();
     for (size_t column = 0; column < names_.size(); ++column) {
       if (names_[column].empty()) continue;
-      const std::string_view cell = row_.cells[column];
       object_ += object_.empty() ? '{' : ',';
       schema::append_quoted(names_[column], object_);
       object_ += ':';
-      schema::append_quoted(is_padded_ ? wire::trim(cell) : cell, object_);
+      schema::append_quoted(row_.cells[column], object_);
     }
     object_ += '}';
     return FileValue{object_, row_line_};
@@ -156,9 +160,10 @@ class CsvValues final : public Values {
     if (status) status = read_row();
     if (!status) return status;
     header_line_ = row_line_;
-    is_padded_ = row_.cells.size() > 1 &&
-                 std::all_of(row_.cells.begin() + 1, row_.cells.end(),
-                             [](const std::string& cell) { return cell.starts_with(' '); });
+    if (row_.cells.size() > 1 &&
+        std::all_of(row_.cells.begin() + 1, row_.cells.end(),
+                    [](const std::string& cell) { return cell.starts_with(' '); }))
+      padding_ = CsvPadding::kTrim;
     std::set<std::string> seen;
     for (const std::string& cell : row_.cells) {
       const std::string& name = names_.emplace_back(wire::trim(cell));
@@ -191,7 +196,7 @@ class CsvValues final : public Values {
 
   wire::Status parse_row() {
     for (;;) {
-      row_ = parse_csv_row(input_.text(), separator_);
+      row_ = parse_csv_row(input_.text(), separator_, padding_);
       if (row_.is_complete()) return input_.check_utf8(row_.size);
       if (row_.state == CsvRow::State::kTooWide)
         return input_.error(row_line_, fmt::format("a row has at most {} cells", kCsvColumnsMax));
@@ -226,7 +231,7 @@ class CsvValues final : public Values {
   TextInput& input_;
   char separator_ = '\0';
   std::vector<std::string> names_;
-  bool is_padded_ = false;  // the header has a blank behind each separator
+  CsvPadding padding_ = CsvPadding::kKeep;
   int64_t header_line_ = 0;
   CsvRow row_;
   int64_t row_line_ = 0;

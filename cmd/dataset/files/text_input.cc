@@ -117,6 +117,11 @@ wire::Error TextInput::error_at_end(std::string_view why) const {
 
 wire::Status TextInput::check_utf8(size_t size) const {
   const std::string_view bytes = text().substr(0, size);
+  // The >> of Windows PowerShell appends UTF-16 to any file.
+  if (const size_t zero = bytes.find('\0'); zero != std::string_view::npos)
+    return error(line(zero),
+                 "the line has a zero byte, so the file is binary or partly UTF-16. Save all of it "
+                 "as UTF-8");
   if (wire::is_utf8(bytes)) return {};
   const size_t at = wire::utf8_prefix(bytes);
   return error(line(at), fmt::format("the byte 0x{:02X} is not UTF-8, and its meaning depends on a "

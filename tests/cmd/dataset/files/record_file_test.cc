@@ -65,6 +65,17 @@ TEST(RecordFile, ReadsCsvAsSpreadsheetsSaveIt) {
   EXPECT_EQ(read_data_file("t.csv", "a\n\"1,2\"\n"), R"({"a":"1,2"} )");
 }
 
+TEST(RecordFile, KeepsTheBlanksInsideQuotesOfPaddedCsv) {
+  EXPECT_EQ(read_data_file("t.csv", "a, b\n1 , \" x \"\n"), R"({"a":"1","b":" x "} )");
+}
+
+TEST(RecordFile, RefusesUtf16ThatIsAppendedToUtf8) {
+  for (const char* name : {"t.txt", "t.csv"}) {
+    EXPECT_THAT(read_data_file(name, as_utf16("b\r\n", "a\r\n", 0)),
+                HasSubstr("line 2: the line has a zero byte"));
+  }
+}
+
 TEST(RecordFile, ReadsUtf16AndGzip) {
   for (const std::string& bytes : {as_utf16("a\r\nb", "\xFF\xFE", 0),
                                    as_utf16("a\r\nb", "\xFE\xFF", 1), as_utf16("a\n\nb\n", "", 0)})
