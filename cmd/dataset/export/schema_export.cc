@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "wire/base/big_endian.h"
 #include "wire/base/log.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
@@ -37,6 +38,19 @@ int32_t version_in(const schema::Json& number) {
 
 const char* subject_suffix(Part part) {
   return part == Part::kKey ? "-key" : "-value";
+}
+
+bool has_schema_header(const wire::RecordView& record, Part part) {
+  const std::string_view name = part == Part::kKey ? "__key_schema_id" : "__value_schema_id";
+  return std::ranges::count(record.headers, name, &wire::RecordHeader::key) > 0;
+}
+
+// The id that the bytes begin with, or 0.  A header takes precedence (record_codec.h).
+int32_t leading_schema_id(const wire::RecordView& record, Part part) {
+  const std::string_view bytes = (part == Part::kKey ? record.key : record.value).value_or("");
+  if (bytes.size() <= sizeof(int32_t) || bytes.front() != '\0' || has_schema_header(record, part))
+    return 0;
+  return wire::load_big_endian<int32_t>(reinterpret_cast<const uint8_t*>(bytes.data()) + 1);
 }
 
 const char* schema_file_ending(schema::Type type) {
@@ -74,6 +88,12 @@ wire::Status SchemaExport::add_subject(const std::string& subject) {
 wire::Result<std::optional<std::string>> SchemaExport::add_schema_of(const std::string& topic,
                                                                      const wire::RecordView& record,
                                                                      Part part) {
+  // Clients read data that our decoder refuses, such as NaN in JSON or an encrypted payload.
+  if (const int32_t leading = leading_schema_id(record, part); leading > 0) {
+    if (auto fetched = fetch_pending(); !fetched) return fetched.error();
+    const auto own = names_by_id_.find({topic + subject_suffix(part), leading});
+    if (own != names_by_id_.end()) return std::optional(own->second);
+  }
   const auto decoded = decoder_.decode(topic, record, part);
   if (decoded && !decoded->ok() && decoded->error().code == wire::ErrorCode::kNetworkException)
     return export_error_of_registry(decoded->error());
@@ -127,17 +147,23 @@ wire::Status SchemaExport::fetch(const SchemaVersion& name) {
   if (!content->text.ends_with('\n')) content->text += '\n';
   for (const registry::Reference& reference : content->references)
     pending_.push_back(name.resolve(reference));
+  names_by_id_.try_emplace({name.subject, (*json)["id"].integer().value_or(0)}, name.text());
   schemas_.versions[name] = {"", std::move(*content), !live_.contains(name)};
   return {};
 }
 
-wire::Result<Schemas> SchemaExport::finish() {
+wire::Status SchemaExport::fetch_pending() {
   while (!pending_.empty()) {
     const SchemaVersion name = std::move(pending_.back());
     pending_.pop_back();
     if (schemas_.versions.contains(name)) continue;
-    if (auto fetched = fetch(name); !fetched) return fetched.error();
+    if (auto fetched = fetch(name); !fetched) return fetched;
   }
+  return {};
+}
+
+wire::Result<Schemas> SchemaExport::finish() {
+  if (auto fetched = fetch_pending(); !fetched) return fetched.error();
   return std::move(schemas_);
 }
 
@@ -157,12 +183,9 @@ void name_schema_files(Schemas& schemas) {
 }
 
 bool seems_to_have_schema(const wire::RecordView& record) {
-  constexpr std::string_view kNoId("\0\0\0\0\0", 5);
-  const std::string_view value = record.value.value_or("");
-  return (value.size() > kNoId.size() && value.starts_with(kNoId.substr(0, 2)) &&
-          !value.starts_with(kNoId)) ||
-         std::ranges::any_of(record.headers,
-                             [](const auto& header) { return header.key == "__value_schema_id"; });
+  constexpr int32_t kLikelyIdMax = 0xFFFFFF;
+  const int32_t id = leading_schema_id(record, Part::kValue);
+  return (id > 0 && id <= kLikelyIdMax) || has_schema_header(record, Part::kValue);
 }
 
 }  // namespace dataset

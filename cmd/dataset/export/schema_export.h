@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cmd/dataset/manifest.h"
@@ -22,7 +23,8 @@ class SchemaExport {
   wire::Status add_subject(const std::string& subject);
 
   // Adds the schema of a key or value, and returns its SchemaVersion::text().  Any bytes may begin
-  // like an id, so they have a schema only if they decode by it, and its subject fits the part.
+  // like an id, so they have a schema only if the topic's own subject has that id, or if they
+  // decode by it and its subject fits the part.
   wire::Result<std::optional<std::string>> add_schema_of(const std::string& topic,
                                                          const wire::RecordView& record,
                                                          registry::Part part);
@@ -34,6 +36,7 @@ class SchemaExport {
   // `id` may be a GUID.
   wire::Result<std::optional<std::string>> add_id(std::string id, const std::string& topic,
                                                   registry::Part part);
+  wire::Status fetch_pending();
   wire::Status fetch(const SchemaVersion& name);
 
   registry::RegistryClient registry_;
@@ -43,6 +46,8 @@ class SchemaExport {
   std::vector<SchemaVersion> pending_;
   // The results of add_id().  Only ids that the registry has get here.
   std::map<std::string, std::optional<std::string>> names_;
+  // Of the fetched schemas, by subject and id.
+  std::map<std::pair<std::string, int64_t>, std::string> names_by_id_;
   Schemas schemas_;
 };
 

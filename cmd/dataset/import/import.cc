@@ -14,13 +14,11 @@
 namespace dataset {
 namespace {
 
-wire::Result<wire::Offset> end_offset_of(client::Client& client,
-                                         const client::TopicPartition& partition) {
-  const auto ends =
-      client::awaited_offsets(client, {partition}, {client::StartPosition::Kind::kLatest},
-                              client::Isolation::kReadUncommitted);
-  if (!ends) return ends.error();
-  return ends->at(partition);
+wire::Result<client::Positions> end_offsets_of(client::Client& client,
+                                               const std::set<client::TopicPartition>& partitions) {
+  if (partitions.empty()) return client::Positions();
+  return client::awaited_offsets(client, partitions, {client::StartPosition::Kind::kLatest},
+                                 client::Isolation::kReadUncommitted);
 }
 
 wire::Error group_error(const std::string& group, const wire::Error& error) {
@@ -209,20 +207,22 @@ wire::Status Import::write_topic(Topic& topic) {
   const auto options = topic.target.prepare();
   if (!options) return options.error();
   std::map<int64_t, wire::Offset> offsets;
+  std::set<client::TopicPartition> partitions;
   for (const auto& [group, positions] : topic.entry.groups) {
     for (const auto& [index, position] : positions) {
+      partitions.insert({topic.target.name(), index});
       if (const auto record = topic.next_records.find(index, position))
         offsets.try_emplace(*record);
     }
   }
   if (auto written = write_records(topic, *options, offsets); !written) return written;
+  const auto ends = end_offsets_of(client_, partitions);
+  if (!ends) return ends.error();
   for (const auto& [group, positions] : topic.entry.groups) {
     for (const auto& [index, position] : positions) {
       const client::TopicPartition partition{topic.target.name(), index};
       const auto record = topic.next_records.find(index, position);
-      const auto offset = record ? offsets.at(*record) : end_offset_of(client_, partition);
-      if (!offset) return offset.error();
-      commits_[group][partition] = *offset;
+      commits_[group][partition] = record ? offsets.at(*record) : ends->at(partition);
     }
   }
   return topic.target.finish();
@@ -240,9 +240,10 @@ wire::Status Import::write_records(const Topic& topic, const client::ProducerOpt
       for_each_record(topic, [&](FileRecord& next, const RecordFile& file) -> wire::Status {
         if (const auto wanted = offsets.find(count++); wanted != offsets.end()) {
           if (auto flushed = producer.flush(); !flushed) return flushed;
-          const auto offset = end_offset_of(client_, {name, next.record.partition});
-          if (!offset) return offset.error();
-          wanted->second = *offset;
+          const client::TopicPartition partition{name, next.record.partition};
+          const auto ends = end_offsets_of(client_, {partition});
+          if (!ends) return ends.error();
+          wanted->second = ends->at(partition);
         }
         const wire::Status rewritten = schemas_ ? schemas_->rewrite_ids(next) : wire::Status();
         return rewritten ? producer.add(next.record) : file.error(rewritten.error().detail);

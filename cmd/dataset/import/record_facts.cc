@@ -6,14 +6,16 @@
 namespace dataset {
 
 void RecordFacts::add(const client::OutgoingRecord& record) {
-  constexpr int64_t kBatchFramingBytes = 84;
+  constexpr int64_t kBatchFramingBytes = 72;
+  constexpr int64_t kRecordFramingBytes = 12;
   constexpr int64_t kHeaderFramingBytes = 10;
   const auto size_of = [](const auto& bytes) { return bytes ? std::ssize(*bytes) : 0; };
-  int64_t bytes = kBatchFramingBytes + size_of(record.key) + size_of(record.value);
+  int64_t bytes = kRecordFramingBytes + size_of(record.key) + size_of(record.value);
   for (const auto& [name, value] : record.headers)
     bytes += kHeaderFramingBytes + std::ssize(name) + size_of(value);
   ++count;
-  largest_bytes = std::max(largest_bytes, bytes);
+  largest_bytes = std::max(largest_bytes, kBatchFramingBytes + bytes);
+  partition_bytes[record.partition] += bytes;
   partitions = std::max(partitions, record.partition + 1);
   if (record.timestamp == wire::kNoTimestamp) return;
   oldest = std::min(oldest, record.timestamp);
@@ -60,6 +62,13 @@ bool would_expire(const TopicConfigs& configs, const RecordFacts& facts, wire::T
   const int64_t retention_ms = config_number(configs, "retention.ms").value_or(-1);
   return facts.has_timestamps() && has_cleanup_policy(configs, "delete") && retention_ms >= 0 &&
          now_ms - facts.oldest > retention_ms - retention_ms / 10;
+}
+
+bool exceeds_retention_bytes(const TopicConfigs& configs, const RecordFacts& facts) {
+  const int64_t limit = config_number(configs, "retention.bytes").value_or(-1);
+  return limit >= 0 && has_cleanup_policy(configs, "delete") &&
+         std::ranges::any_of(facts.partition_bytes,
+                             [limit](const auto& each) { return each.second > limit; });
 }
 
 }  // namespace dataset

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -16,6 +17,8 @@ struct RecordFacts {
   int64_t largest_bytes = 0;             // of a batch with one record, or a little more
   wire::TimestampMs oldest = INT64_MAX;  // of the records that have their own
   wire::TimestampMs newest = wire::kNoTimestamp;
+  // Roughly, without compression.  -1 has the records that name no partition.
+  std::map<wire::PartitionIndex, int64_t> partition_bytes;
 
   // REQUIRES: its partition is below kPartitionsMax.
   void add(const client::OutgoingRecord& record);
@@ -31,5 +34,7 @@ TopicConfigs configs_for_loading(const TopicConfigs& configs, const RecordFacts&
                                  wire::TimestampMs now_ms);
 // Whether retention would delete records now or soon: they have had nine tenths of their time.
 bool would_expire(const TopicConfigs& configs, const RecordFacts& facts, wire::TimestampMs now_ms);
+// Whether a partition would have more than retention.bytes.  Its source may have been compressed.
+bool exceeds_retention_bytes(const TopicConfigs& configs, const RecordFacts& facts);
 
 }  // namespace dataset

@@ -168,6 +168,11 @@ wire::Status TargetTopic::check_foreign() const {
                     "to -1 to keep them",
                     old_configs_.at("retention.ms")));
   }
+  if (exceeds_retention_bytes(old_configs_, facts_)) {
+    warn(fmt::format(
+        "its retention.bytes={} may delete the first of these records. Set that to -1 to keep them",
+        old_configs_.at("retention.bytes")));
+  }
   for (const auto& [config, value] : wanted_) {
     const auto old = old_configs_.find(config);
     if (old == old_configs_.end() || old->second == value) continue;
@@ -235,6 +240,11 @@ wire::Status TargetTopic::drop_unknown_configs() {
 // A seed is loaded once, so even today's records must not expire.  The exception is a retention that
 // its author has chosen for records without timestamps.
 void TargetTopic::keep_records(const TopicConfigs& in_force) {
+  if (exceeds_retention_bytes(in_force, facts_)) {
+    warn(fmt::format("it gets retention.bytes=-1, because its records take more than {}",
+                     in_force.at("retention.bytes")));
+    wanted_["retention.bytes"] = "-1";
+  }
   const std::optional<int64_t> chosen_ms = config_number(wanted_, "retention.ms");
   if (facts_.count == 0 || chosen_ms == -1 || !has_cleanup_policy(in_force, "delete")) return;
   if (purpose_ == Purpose::kSeed) {

@@ -101,7 +101,7 @@ def copy_and_choose() -> None:
 
 
 def folder_of_a_larger_cluster() -> None:
-    configs = {'min.insync.replicas': 2, 'confluent.tier.enable': True, 'message.timestamp.before.max.ms': 1000}
+    configs = {'min.insync.replicas': 2, 'confluent.tier.enable': True, 'message.timestamp.before.max.ms': 1000, 'retention.bytes': 10}
     save({'data/odradek.json': {'format': 1, 'topics': {'old': {'replication_factor': 3, 'configs': configs}}},
           'data/records/old.jsonl': [{'timestamp': LAST_YEAR, 'value': 'past'}, {'timestamp': '2200-01-01', 'value': 'future'}]})
     at = Local('dev --memory --test').bootstrap
@@ -110,7 +110,7 @@ def folder_of_a_larger_cluster() -> None:
     equal(values(at, 'old'), [b'past', b'future'])
     odradek(at, 'export data')
     equal(json.loads(files_of('data')['odradek.json'])['topics']['old']['configs'],
-          {'min.insync.replicas': '1', 'message.timestamp.before.max.ms': '1000', 'retention.ms': '-1'})
+          {'min.insync.replicas': '1', 'message.timestamp.before.max.ms': '1000', 'retention.ms': '-1', 'retention.bytes': '-1'})
 
 
 def schemas_get_new_ids() -> None:
@@ -155,4 +155,24 @@ def schemas_get_new_ids() -> None:
         equal(records(broker.bootstrap, 'numbers'), records(source.bootstrap, 'numbers'))
 
 
-STORIES = [copy_and_choose, folder_of_a_larger_cluster, schemas_get_new_ids]
+def protobuf_and_json_schema() -> None:
+    source, target = (Local('dev --memory --schema-registry 0') for _ in range(2))
+    for other in ('int', 'long'):
+        http(f'{target.registry}/subjects/{other}/versions', {'schema': json.dumps(other)})
+    # Python writes and reads NaN, though it is no JSON.
+    kinds = {'PROTOBUF': ('syntax = "proto3"; message A {} message B { string name = 1; }', [b'\0', b'\2\2\n\3tea']),
+             'JSON': ('{"type": "object"}', [b'{"price": 1}', b'{"price": NaN}'])}
+    producer = Producer({'bootstrap.servers': source.bootstrap})
+    for kind, (schema, payloads) in kinds.items():
+        old_id = http(f'{source.registry}/subjects/{kind}-value/versions', {'schemaType': kind, 'schema': schema})['id']
+        for payload in payloads:
+            producer.produce(kind, old_id.to_bytes(5, 'big') + payload)
+    equal(producer.flush(SECONDS), 0)
+    odradek(source.bootstrap, 'export data')
+    odradek(target.bootstrap, f'import data --schema-registry {target.registry}')
+    for kind, (schema, payloads) in kinds.items():
+        new_id = http(f'{target.registry}/subjects/{kind}-value', {'schemaType': kind, 'schema': schema})['id']
+        equal(values(target.bootstrap, kind), [new_id.to_bytes(5, 'big') + payload for payload in payloads])
+
+
+STORIES = [copy_and_choose, folder_of_a_larger_cluster, schemas_get_new_ids, protobuf_and_json_schema]
