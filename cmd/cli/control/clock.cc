@@ -1,5 +1,6 @@
 // `odradek clock` and `odradek reset`.  Each acts on all brokers.
 #include <chrono>
+#include <future>
 #include <memory>
 #include <thread>
 
@@ -59,15 +60,26 @@ wire::Status reset_brokers(const std::vector<ControlPort>& ports) {
                      "the controllers to run, and --url, if it is given, to name all brokers"};
 }
 
+wire::Status reset_with_progress(const std::vector<ControlPort>& ports) {
+  constexpr std::chrono::seconds kInterval{5};
+  auto done = std::async([&ports] { return reset_brokers(ports); });
+  for (auto waited = kInterval; done.wait_for(kInterval) == std::future_status::timeout;
+       waited += kInterval) {
+    print_error("still resetting after {} s; the broker's log shows the progress of a seed\n",
+                waited.count());
+  }
+  return done.get();
+}
+
 int reset_cluster(const ControlOptions& options) {
   const auto ports = find_control_ports(options);
   if (!ports.ok()) return fail(ports.error());
   constexpr int kElectionTries = 50;
-  wire::Status done = reset_brokers(*ports);
+  wire::Status done = reset_with_progress(*ports);
   for (int tries = 1; tries < kElectionTries; ++tries) {
     if (done.ok() || done.error().code != wire::ErrorCode::kNotController) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
-    done = reset_brokers(*ports);
+    done = reset_with_progress(*ports);
   }
   if (!done.ok()) return fail(done.error());
   if (options.surface.json()) {
