@@ -16,7 +16,6 @@
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/admin/configs.h"
 #include "cmd/console/seed/seed_state.h"
 #include "cmd/http/client.h"
 #include "cmd/os/ip_address.h"
@@ -154,27 +153,6 @@ int ask_probe(const BrokerConfig& config, const std::string& path) {
   return fail(fmt::format("not ready: {}", wire::trim(response->body)));
 }
 
-// Unlike the other checks it needs the broker's login, with which the seed is loaded, too.
-int check_seed(const BrokerConfig& config) {
-  const Endpoint* const endpoint =
-      cluster::config::find_listener(config.listeners(), config.inter_broker_listener());
-  if (endpoint == nullptr)
-    return fail("the seed needs the listener " + config.inter_broker_listener());
-  const auto security = security_towards(*endpoint, config);
-  if (!security.ok()) return fail(security.error());
-  const auto client = client::Client::connect(
-      {.bootstrap = address_of(*endpoint), .security = *security}, terminal_caller());
-  if (!client.ok()) return fail(client.error());
-  const auto configs = client::describe_configs(**client, client::ConfigResourceType::kBroker, "",
-                                                client::ConfigDetail::kValues);
-  if (!configs.ok()) return fail(configs.error());
-  for (const client::ConfigEntry& entry : *configs) {
-    if (entry.name == console::kSeedStateConfig && entry.value == console::kSeedLoaded)
-      return kDone;
-  }
-  return fail("not ready: the seed is not loaded yet");
-}
-
 int check_health(const HealthFlags& flags) {
   // As `serve` reads it: with the environment, config providers and the defaults of a lone node.
   const auto sources =
@@ -186,8 +164,6 @@ int check_health(const HealthFlags& flags) {
   if (flags.ready || flags.in_sync)
     return ask_probe(*config, flags.in_sync ? "/readyz/in-sync" : "/readyz");
   const bool is_controller = is_controller_only(*config);
-  if (!is_controller && !config->get_string(console::kSeedDirConfig).empty())
-    return check_seed(*config);
   auto broker = best_listener(*config, is_controller);
   if (!broker.ok()) return fail(broker.error());
   client::ConnectOptions options{.bootstrap = broker->address, .client_id = "healthcheck"};
@@ -197,8 +173,14 @@ int check_health(const HealthFlags& flags) {
     without_login.login = nullptr;
     options.security = std::make_shared<const security::ClientSecurity>(std::move(without_login));
   }
+  const bool has_seed = !is_controller && !config->get_string(console::kSeedDirConfig).empty();
+  if (has_seed) options.request_timeout_ms = kProbeTimeoutMs;
   const auto client = client::Client::connect(options, terminal_caller());
-  if (!client.ok()) return is_refusal(client.error()) ? kDone : fail(client.error());
+  if (!client.ok()) {
+    if (is_refusal(client.error())) return kDone;
+    if (!has_seed) return fail(client.error());
+    return fail("not ready, or still loading the seed: " + client.error().detail);
+  }
   if (broker->security != nullptr || is_controller) return kDone;
   const auto brokers = (*client)->brokers();
   return brokers.ok() ? kDone : fail(brokers.error());
@@ -218,7 +200,7 @@ void add_healthcheck(CLI::App& app, int& exit_code) {
       "healthcheck", "Ask the broker of a configuration on this machine whether it answers");
   command->footer(R"(
 Needs no login, so that it works for every listener. Exit code 0: it does. With odradek.seed.dir it
-logs in as the broker does, and fails until the seed is loaded.
+fails until the seed is loaded.
 
 Examples:
   odradek healthcheck -c server.properties

@@ -7,6 +7,7 @@
 #include "cluster/config/broker_config.h"
 #include "cmd/api/services.h"
 #include "cmd/console/client_pool.h"
+#include "cmd/console/seed/client_gate.h"
 #include "cmd/console/seed/seed_job.h"
 #include "cmd/console/seed/seed_state.h"
 #include "wire/base/log.h"
@@ -56,6 +57,11 @@ Seeder::~Seeder() {
   host_->stop();
 }
 
+void Seeder::cancel() {
+  *is_stopping_ = true;
+  gate_ = nullptr;
+}
+
 void Seeder::load(Occasion occasion, Done done) {
   CHECK(!is_loading());
   SeedJob job = seed_job_of(services_, occasion);
@@ -70,6 +76,7 @@ void Seeder::load(Occasion occasion, Done done) {
   done_ = std::move(done);
   auto listener = host_->listener_for_brokers();
   if (!listener) return finish(listener.error());
+  if (occasion == Occasion::kStart) gate_ = std::make_shared<ClientGate>(services_);
   keep_sharing_image();
   job.current_image = [this] {
     const std::lock_guard lock(mutex_);
@@ -92,6 +99,7 @@ void Seeder::keep_sharing_image() {
 void Seeder::finish(const wire::Status& status) {
   services_.timers->cancel(timer_);
   Done done = std::exchange(done_, nullptr);
+  if (status && gate_ != nullptr) std::exchange(gate_, nullptr)->open();
   if (status) return done(status);
   done(wire::Error{wire::ErrorCode::kInvalidConfig,
                    "the seed cannot be loaded: " + status.error().detail});

@@ -19,6 +19,8 @@ struct Services;
 
 namespace console {
 
+class ClientGate;
+
 class Seeder {
  public:
   enum class Occasion : bool { kStart, kReset };
@@ -30,12 +32,13 @@ class Seeder {
   Seeder(const Seeder&) = delete;
   Seeder& operator=(const Seeder&) = delete;
 
-  // Calls `done` when the seed is there, and at once if there is nothing to do.
+  // Calls `done` when the seed is there, and at once if there is nothing to do.  At a start,
+  // clients wait until then (client_gate.h).
   // REQUIRES: the broker serves clients; !is_loading().
   void load(Occasion occasion, Done done);
   bool is_loading() const { return done_ != nullptr; }
   // The worker gives up, and `done` is not called.
-  void cancel() { *is_stopping_ = true; }
+  void cancel();
 
  private:
   void keep_sharing_image();
@@ -46,6 +49,7 @@ class Seeder {
   // Shared with the task that is posted to the shard, which may outlive this.
   const std::shared_ptr<std::atomic<bool>> is_stopping_ = std::make_shared<std::atomic<bool>>();
   Done done_;
+  std::shared_ptr<ClientGate> gate_;  // null unless a start is loading
   cluster::TimerId timer_ = cluster::kNoTimer;
 
   std::mutex mutex_;

@@ -5,7 +5,8 @@ import re
 from pathlib import Path
 
 import harness
-from data_steps import LAST_YEAR, SECONDS, Local, equal, odradek, records, save, until, values
+from confluent_kafka import Producer
+from data_steps import LAST_YEAR, SECONDS, SMALL, Local, equal, odradek, records, save, until, values
 
 SEED = '--seed seed'
 ORDERS = [b'{"key":"a","value":1}', b'{"key":"b","value":null}']
@@ -67,7 +68,7 @@ def kill_during_the_load() -> None:
         'odradek.seed.dir': os.path.abspath('seed'), 'offsets.topic.replication.factor': 2, 'offsets.topic.num.partitions': 1,
         'odradek.http.listener': f'127.0.0.1:{harness.free_ports(1)[0]}', 'odradek.durability': 'relaxed', 'odradek.create.topics': 'orders:2'})
     node.start()
-    until(lambda: 'users' in odradek(node.bootstrap, 'topic list'))
+    until(lambda: list(Path('node').rglob('users-0')))
     odradek(None, f'healthcheck -c {node.config}', 1, 'seed')
     odradek(None, f'healthcheck -c {node.config} --ready', 1, 'seed')
     assert 'Server started' not in Path(node.log).read_text()
@@ -78,6 +79,22 @@ def kill_during_the_load() -> None:
     odradek(None, f'healthcheck -c {node.config}')
     odradek(None, f'healthcheck -c {node.config} --ready')
     expect_seed(node.bootstrap)
+
+
+def early_clients_wait() -> None:
+    """The seed waits for the second broker, so the client is sure to be early."""
+    save(FILES)
+    cluster = harness.Cluster(harness.Odradek, os.path.abspath('nodes'), {
+        **SMALL, 'odradek.seed.dir': os.path.abspath('seed'), 'default.replication.factor': 2, 'offsets.topic.replication.factor': 2,
+        'odradek.durability': 'relaxed'}, {1: 'broker,controller', 2: 'broker'})
+    first, second = cluster.nodes.values()
+    first.start()
+    producer = Producer({'bootstrap.servers': first.bootstrap, 'log_level': 0})
+    producer.produce('orders', 'early')
+    harness.wait_for_log(first.launched, first.log, 'clients wait', SECONDS)
+    second.start()
+    equal(producer.flush(SECONDS), 0)
+    equal(values(first.bootstrap, 'orders'), [*ORDERS, b'early'])
 
 
 def three_brokers_load_once() -> None:
@@ -105,6 +122,7 @@ def produce_reads_the_same_files() -> None:
     equal(values(at, 'orders'), ORDERS)
     odradek(at, 'produce users seed/users.csv.gz --format csv --key-field name')
     equal(records(at, 'users')[0][2], 'Zoë'.encode())
+    odradek(at, 'produce users --format csv -D ;', 2, 'is not for --format csv', given='id;name\n1;Anna')
     odradek(at, 'produce lines -K ,', given='a;b', says='lacks the key separator')
     odradek(at, 'topic create kept moved -p 3')
     lines = '{"partition": 2, "timestamp": 7, "key": "k", "value": "v"}|' * 2
@@ -114,4 +132,4 @@ def produce_reads_the_same_files() -> None:
 
 
 STORIES = [restart_retention_and_reset, bad_seeds_load_nothing, kill_during_the_load, three_brokers_load_once, secure_and_old,
-           produce_reads_the_same_files]
+           early_clients_wait, produce_reads_the_same_files]
