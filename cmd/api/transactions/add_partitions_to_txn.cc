@@ -72,8 +72,8 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
 }
 
 // The producer repeats its request, and sends no records, until these partitions exist.
-[[gnu::cold]] void note_unknown_partitions(RequestContext& context,
-                                           const TransactionCoordinator::AddResult& refused) {
+[[gnu::cold]] void handle_unknown_partitions(RequestContext& context,
+                                             TransactionCoordinator::AddResult& refused) {
   std::vector<std::string> names;
   for (const auto& topic : refused.topic_results) {
     names.push_back(topic.name);
@@ -82,7 +82,14 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
     for (const auto& partition : topic.results_by_partition)
       log->note_refused(topic.name, partition.partition_index, partition.partition_error_code);
   }
-  create_forgotten_topics(context, std::move(names));
+  if (!create_forgotten_topics(context, std::move(names))) return;
+  // At OPERATION_NOT_ATTEMPTED librdkafka gives up the transaction, though a retry would succeed.
+  for (auto& topic : refused.topic_results) {
+    for (auto& partition : topic.results_by_partition) {
+      if (partition.partition_error_code == ErrorCode::kOperationNotAttempted)
+        partition.partition_error_code = ErrorCode::kConcurrentTransactions;
+    }
+  }
 }
 
 // Gathers the results of the transactions of one request; responds with the last one.
@@ -147,7 +154,7 @@ void handle_add_partitions_to_txn(RequestContext& context, wire::AddPartitionsTo
                                                     std::move(reply));
   for (auto& transaction : transactions) {
     if (auto refused = refuse_partitions(*image, version, transaction)) {
-      if (version < kAddBatchVersion) note_unknown_partitions(context, *refused);
+      if (version < kAddBatchVersion) handle_unknown_partitions(context, *refused);
       results->add(std::move(*refused));
       continue;
     }

@@ -9,13 +9,13 @@
 
 namespace api {
 
-[[gnu::cold]] void create_forgotten_topics(RequestContext& context,
+[[gnu::cold]] bool create_forgotten_topics(RequestContext& context,
                                            std::vector<std::string> names) {
   const Services& services = context.services;
   if (services.topic_creator == nullptr ||
       !services.config->get_bool("auto.create.topics.enable") ||
       !cluster::options::transaction_options(*services.config).adopts_producers) {
-    return;
+    return false;
   }
   const Access access(context);
   const bool may_create_all = access.may(Operation::kCreate, Audit::kSilent);
@@ -25,8 +25,9 @@ namespace api {
       return true;
     return !may_create_all && !access.may(Operation::kCreate, ResourceType::kTopic, name);
   });
-  if (!names.empty())
-    services.topic_creator->create_automatic(context, names, [](const TopicCreator::Failures&) {});
+  if (names.empty()) return false;
+  services.topic_creator->create_automatic(context, names, [](const TopicCreator::Failures&) {});
+  return true;
 }
 
 }  // namespace api

@@ -13,7 +13,7 @@ namespace api {
 struct RequestContext;
 
 // Of these topics it creates those that the client's Metadata request would, for its next attempt.  Does
-// nothing on a broker that keeps its topics.
-void create_forgotten_topics(RequestContext& context, std::vector<std::string> names);
+// nothing on a broker that keeps its topics.  Returns whether it has begun to create any.
+bool create_forgotten_topics(RequestContext& context, std::vector<std::string> names);
 
 }  // namespace api

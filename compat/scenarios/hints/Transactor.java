@@ -11,6 +11,7 @@ public class Transactor {
         producer.initTransactions();
         while (System.in.read() >= 0) {
             producer.beginTransaction();
+            producer.send(new ProducerRecord<>("audit", "pizza"));
             producer.send(new ProducerRecord<>("orders", "pizza"));
             producer.commitTransaction();
             System.out.println("committed");

@@ -1,6 +1,6 @@
 """A transactional producer goes on after a reset has deleted its automatically created topic.
 
-For each empty line of input, a transactor writes a record to `orders` in a transaction, and prints `committed`.
+For each empty line of input, a transactor writes to `audit` and `orders` in a transaction, and prints `committed`. A reset brings back only `audit`.
 """
 import select
 import subprocess
@@ -27,8 +27,8 @@ def transactor(library: str) -> list[str | Path]:
 @pytest.mark.parametrize('release', ['3.9', None])  # before and with KIP-890
 @pytest.mark.parametrize('library', ['librdkafka', 'kafka-python', 'aiokafka', 'kafkajs', 'java'])
 def test_the_next_transaction_commits(library: str, release: str | None) -> None:
-    with Broker(as_version=release) as broker, subprocess.Popen([*transactor(library), str(broker.bootstrap_servers)], stdin=subprocess.PIPE,
-                                                                stdout=subprocess.PIPE, bufsize=0) as process:
+    with Broker(topics='audit', as_version=release) as broker, subprocess.Popen(
+            [*transactor(library), str(broker.bootstrap_servers)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0) as process:
         assert process.stdin and process.stdout
         try:
             for _ in range(3):

@@ -7,7 +7,7 @@ async function main() {
   await producer.connect()
   for await (const _ of readline.createInterface({ input: process.stdin })) {
     const transaction = await producer.transaction()
-    await transaction.send({ topic: 'orders', messages: [{ value: 'pizza' }] })
+    await transaction.sendBatch({ topicMessages: ['audit', 'orders'].map(topic => ({ topic, messages: [{ value: 'pizza' }] })) })
     await transaction.commit()
     console.log('committed')
   }

@@ -9,6 +9,7 @@ def with_librdkafka(bootstrap: str) -> None:
     producer.init_transactions()
     for _ in sys.stdin:
         producer.begin_transaction()
+        producer.produce('audit', 'pizza')
         producer.produce('orders', 'pizza')
         producer.commit_transaction()
         print('committed', flush=True)
@@ -20,6 +21,7 @@ def with_kafka_python(bootstrap: str) -> None:
     producer.init_transactions()
     for _ in sys.stdin:
         producer.begin_transaction()
+        producer.send('audit', b'pizza')
         producer.send('orders', b'pizza')
         producer.commit_transaction()
         print('committed', flush=True)
@@ -30,6 +32,7 @@ async def with_aiokafka(bootstrap: str) -> None:
     async with aiokafka.AIOKafkaProducer(bootstrap_servers=bootstrap, transactional_id='checkout') as producer:
         while await asyncio.to_thread(sys.stdin.readline):
             async with producer.transaction():
+                await producer.send('audit', b'pizza')
                 await producer.send('orders', b'pizza')
             print('committed', flush=True)
 
