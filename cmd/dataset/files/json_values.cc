@@ -10,6 +10,13 @@
 namespace dataset {
 namespace {
 
+// Whether the text begins as `7|{"id": 7}` does, which is input for Kafka's console producer.
+bool begins_with_key(std::string_view text) {
+  const size_t separator = text.find_first_of("|:,;\t{[\n");
+  if (separator == 0 || separator == std::string_view::npos) return false;
+  return separator < text.find_first_of("{[\n") && text.substr(separator + 1).starts_with('{');
+}
+
 class JsonValues final : public Values {
  public:
   JsonValues(TextInput& input, OuterArray arrays) : input_(input), arrays_(arrays) {}
@@ -101,6 +108,11 @@ class JsonValues final : public Values {
         found.empty() ? "the end of the line" : "`" + wire::log::printable(found) + "`");
     if (input_.line(at) != input_.line())
       why += fmt::format(". The record begins in line {}", input_.line());
+    if (list_line_ == 0 && begins_with_key(input_.text())) {
+      why +=
+          ". The line seems to begin with a key. `odradek produce --key-separator` reads such "
+          "lines; in a folder, write {\"key\": ..., \"value\": ...} to records/TOPIC.jsonl";
+    }
     return input_.error(input_.line(at), why);
   }
 

@@ -81,9 +81,10 @@ wire::Status RecordFile::take_value() {
   if (options_.key_field.empty()) return {};
   const std::string_view key = find_json_member(value_.text, options_.key_field);
   if (!key.empty() && read_json_bytes(key, record.key)) return {};
-  return client::wrong(
-      fmt::format("the key \"{}\" is {} in {}", wire::log::printable(options_.key_field),
-                  key.empty() ? "missing" : "not Unicode", wire::log::printable(value_.text)));
+  return client::wrong(fmt::format("the key \"{}\" is {} {}",
+                                   wire::log::printable(options_.key_field),
+                                   key.empty() ? "missing at the top level of" : "not Unicode in",
+                                   wire::log::printable(value_.text)));
 }
 
 }  // namespace dataset
