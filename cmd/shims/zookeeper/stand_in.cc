@@ -224,9 +224,11 @@ wire::Status run_stand_in(const StandInOptions& options) {
   StandIn stand_in(options, *bound);
   if (auto opened = stand_in.open(); !opened.ok()) return opened;
   // Fixtures wait for these words of ZooKeeper, and some see only the first line.
-  const std::string host = options.host.empty() ? "0.0.0.0" : bound->host();
-  std::printf("Odradek stands in for ZooKeeper, binding to port %s/%s:%d\n", host.c_str(),
-              host.c_str(), options.port);
+  // Java prints NAME/ADDRESS, and an address that was given in numbers has no name.
+  const std::string name = options.host == bound->host() ? "" : options.host;
+  const std::string address = options.host.empty() ? "0.0.0.0/0.0.0.0" : name + "/" + bound->host();
+  std::printf("INFO binding to port %s:%d (Odradek stands in for ZooKeeper)\n", address.c_str(),
+              options.port);
   std::fflush(stdout);
   return stand_in.run();
 }

@@ -29,7 +29,8 @@ def manual() -> None:
 def two_machines() -> None:
     with machines.Network() as network:
         first, second = network.add(1), network.add(2)
-        run(first, 'home 2.8; zookeeper 2181; zookeeper 2182 clientPortAddress=10.0.0.1')
+        run(first, 'home 2.8; zookeeper 2181; zookeeper 2182 clientPortAddress=10.0.0.1; zookeeper 2183 clientPortAddress=localhost')
+        run(first, 'says "INFO binding to port /10.0.0.1:2182" cat 2182.log; says "binding to port localhost/127.0.0.1:2183" cat 2183.log')
         run(second, 'home 2.8; refuses clientPortAddress=10.0.0.1 kafka-server-start.sh "$(properties 1 node1:2181)"; broker 1 node1:2182')
         run(first, 'says "^.1.$" zookeeper-shell.sh node1:2182 ls /brokers/ids')
 
