@@ -15,10 +15,14 @@
 #include "wire/api/api_versions.h"
 #include "wire/api/delete_topics.h"
 #include "wire/api/describe_configs.h"
+#include "wire/api/fetch.h"
+#include "wire/api/find_coordinator.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/metadata.h"
+#include "wire/api/produce.h"
 #include "wire/api/share_group_heartbeat.h"
 #include "wire/base/text.h"
+#include "wire/records/record_batch_builder.h"
 
 namespace api {
 namespace {
@@ -308,6 +312,45 @@ TEST_F(AsVersion, OnlyOldClientsGetATopicFromTheRequestThatCreatesIt) {
     EXPECT_EQ(node_->call<wire::MetadataResponse>(request, version)->topics.at(0).partitions.size(),
               1U);
   }
+}
+
+TEST_F(AsVersion, HasNoGroupCoordinatorForTheRequestThatCreatesItsTopic) {
+  const auto find = [this](int8_t key_type) {
+    wire::FindCoordinatorRequest request;
+    request.key = "key";
+    request.key_type = key_type;
+    return node_->call<wire::FindCoordinatorResponse>(request, 1).value().error_code;
+  };
+  start("2.4", {{"transaction.state.log.replication.factor", "1"}});
+  EXPECT_EQ(find(0), wire::ErrorCode::kCoordinatorNotAvailable);
+  EXPECT_EQ(find(0), wire::ErrorCode::kNone);
+  EXPECT_EQ(find(1), wire::ErrorCode::kNone);
+}
+
+TEST_F(AsVersion, OldConsumerGetsTheBeginningOfALargeBatchBeforeKafka3) {
+  start("2.8");
+  ASSERT_EQ(create({}), wire::ErrorCode::kNone);
+  wire::RecordBatchBuilder batch(wire::BatchOptions{});
+  batch.append(clock_.wall_ms(), "key", std::string(5000, 'x'));
+  wire::ProduceRequest produce;
+  produce.acks = 1;
+  produce.topic_data.emplace_back().name = "topic";
+  produce.topic_data[0].partition_data.emplace_back().records = batch.build();
+  ASSERT_TRUE(node_->call<wire::ProduceResponse>(produce, 3));
+  const auto fetched_bytes = [this](int16_t version, int32_t max_bytes) {
+    wire::FetchRequest fetch;
+    fetch.topics.emplace_back().topic = "topic";
+    fetch.topics[0].partitions.emplace_back().partition_max_bytes = max_bytes;
+    const auto response = node_->call<wire::FetchResponse>(fetch, version).value();
+    return response.responses.at(0).partitions.at(0).records.value().size();
+  };
+  EXPECT_EQ(fetched_bytes(0, 5), 5U);
+  EXPECT_EQ(fetched_bytes(2, 1000), 1000U);
+  EXPECT_EQ(fetched_bytes(2, 0), 0U);
+  EXPECT_GT(fetched_bytes(2, 6000), 5000U);
+  EXPECT_GT(fetched_bytes(3, 1000), 5000U);
+  start("3.0");
+  EXPECT_EQ(fetched_bytes(2, 1000), 0U);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "cluster/config/broker_config.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/metadata/image.h"
 #include "cluster/share_state/share_coordinator.h"
@@ -89,6 +90,7 @@ FindCoordinatorResponse make_response(std::vector<FindCoordinatorResponse::Coord
 
 // Apache responds with COORDINATOR_NOT_AVAILABLE while the first request creates the internal
 // topic, and the client retries after its backoff.  Here the first response waits for the topic.
+// An emulated release still returns the error for a group, because kafka-python's tests expect it.
 void handle_find_coordinator(RequestContext& context, wire::FindCoordinatorRequest request,
                              wire::Reply<wire::FindCoordinatorResponse> reply) {
   std::vector<std::string> keys = context.api_version >= kManyKeysVersion
@@ -107,17 +109,21 @@ void handle_find_coordinator(RequestContext& context, wire::FindCoordinatorReque
     return reply(make_response(std::move(none), version));
   }
   const std::string_view topic = topic_for(request.key_type);
-  auto respond = [&services = context.services, keys = std::move(keys), version,
+  const bool has_topic = context.services.image->topic(topic) != nullptr;
+  const bool withholds =
+      !has_topic && request.key_type == kGroupKey && context.services.config->release() != nullptr;
+  auto respond = [&services = context.services, keys = std::move(keys), version, withholds,
                   key_type = request.key_type, view = context.connection.view,
                   reply = std::move(reply)]() mutable {
     std::vector<FindCoordinatorResponse::Coordinator> found;
     found.reserve(keys.size());
     for (const std::string& key : keys) {
-      found.push_back(find_coordinator(services, key_type, key, *view));
+      found.push_back(withholds ? no_coordinator(key, ErrorCode::kCoordinatorNotAvailable)
+                                : find_coordinator(services, key_type, key, *view));
     }
     reply(make_response(std::move(found), version));
   };
-  if (context.services.image->topic(topic) != nullptr) return respond();
+  if (has_topic) return respond();
   context.services.topic_creator->create_internal(
       std::string(topic),
       [respond = std::move(respond)](const TopicCreator::Failures&) mutable { respond(); });

@@ -8,6 +8,8 @@
 #include <memory>
 #include <utility>
 
+#include "cluster/config/broker_config.h"
+#include "cluster/config/releases.h"
 #include "cluster/metadata/image.h"
 #include "cluster/raft/driver.h"
 #include "cluster/replica/fetch/fetch_session.h"
@@ -228,6 +230,14 @@ ErrorCode PendingFetch::lost_topic(const FetchPartition& asked) const {
              : ErrorCode::kUnknownTopicOrPartition;
 }
 
+// Before Kafka 3.0, a consumer with hard limits got the beginning of a batch that exceeded them.  It
+// then raises its limit or reports the record as too large; without records it waits for ever.
+bool cuts_large_batch(const Services& services, int16_t version) {
+  if (version > kLastFetchWithHardLimits) return false;
+  const auto* const release = services.config->release();
+  return release != nullptr && is_before(*release, "3.0");
+}
+
 wire::FetchResponse::PartitionData PendingFetch::read(Partition& partition,
                                                       const FetchPartition& asked) {
   if (!rack_.empty()) {
@@ -235,7 +245,16 @@ wire::FetchResponse::PartitionData PendingFetch::read(Partition& partition,
         choose_read_replica(partition, asked.fetch_offset, rack_, *services_.image, *view_);
     if (nearest != wire::kNoNode) return partition.redirect(asked, nearest);
   }
-  return partition.read(asked, limits_);
+  if (!cuts_large_batch(services_, version_) || asked.max_bytes <= 0 ||
+      asked.max_bytes > limits_.max_bytes)
+    return partition.read(asked, limits_);
+  limits_.at_least_one_batch = true;
+  wire::FetchResponse::PartitionData data = partition.read(asked, limits_);
+  limits_.at_least_one_batch = false;
+  // A slice would keep the whole batch in memory.
+  if (const auto room = static_cast<size_t>(asked.max_bytes); records_size(data) > room)
+    data.records = wire::Bytes::copy(data.records->span().first(room));
+  return data;
 }
 
 bool PendingFetch::pass_over_if_idle(const FetchPartition& asked) {

@@ -7,6 +7,7 @@
 
 #include "wire/base/log.h"
 #include "wire/records/down_conversion.h"
+#include "wire/records/record_batch.h"
 
 namespace api {
 namespace {
@@ -62,7 +63,9 @@ void convert_for_old_consumer(FetchedPartition& result, int16_t fetch_version,
     return refuse_partition(result, ErrorCode::kUnsupportedCompressionType);
   }
   wire::Bytes& records = *result.data.records;
-  if (records.empty()) return;
+  // The beginning of a batch that is too large for the consumer is sent as it is.
+  const auto first = wire::read_entry_extent(records.span());
+  if (first.ok() && (!first->has_value() || (*first)->size > records.size())) return;
   const size_t available = memory.available();
   const auto converted = wire::down_convert(
       records, {.to_magic = fetch_version <= kLastFetchOfMessageSetsV0 ? int8_t{0} : int8_t{1},
