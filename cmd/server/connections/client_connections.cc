@@ -105,7 +105,8 @@ void ClientConnections::close_surplus() {
 
 void ClientConnections::accept(int socket, const ListenerOptions& listener) {
   const os::SocketAddress peer = os::peer_address(socket);
-  std::string host = peer.ip.text();
+  // ACLs and quotas for 127.0.0.1 must hold for a client of localhost, whichever address it tries first.
+  std::string host = listener.has_ipv6_loopback && !peer.ip.is_v4() ? "127.0.0.1" : peer.ip.text();
   if (services_.clients.quotas != nullptr) {
     const wire::DurationMs wait_ms = services_.clients.quotas->connect(host);
     if (wait_ms > 0) return throttled_.take(socket, wait_ms);

@@ -130,9 +130,10 @@ wire::Result<std::unique_ptr<Listener>> Listener::open(Shard& shard, ListenerOpt
   const auto socket = bind_socket(wanted, &shard.clock());
   if (!socket.ok()) return socket.error();
   const os::SocketAddress bound = os::local_address(*socket);
+  if (bound.ip.text() != "127.0.0.1") options.has_ipv6_loopback = false;
   std::unique_ptr<Listener> listener(
       new Listener(shard, std::move(options), *socket, bound.ip.text(), bound.port));
-  if (wanted.has_ipv6_loopback && listener->address() == "127.0.0.1") listener->add_ipv6_loopback();
+  if (listener->options().has_ipv6_loopback) listener->add_ipv6_loopback();
   return listener;
 }
 

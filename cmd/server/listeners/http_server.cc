@@ -28,8 +28,11 @@ wire::Status HttpServer::open() {
 wire::Status HttpServer::serve(int socket) {
   auto started = http::Server::start(
       socket, options_.limits,
-      [&shard = shard_, weak = std::weak_ptr(handler_)](http::ServerRequest request,
-                                                        wire::Reply<http::ServerResponse> reply) {
+      [&shard = shard_, weak = std::weak_ptr(handler_),
+       is_on_ipv4_loopback = address_ == "127.0.0.1"](http::ServerRequest request,
+                                                      wire::Reply<http::ServerResponse> reply) {
+        // As on a Kafka listener, the ACLs for 127.0.0.1 hold for the clients of ::1.
+        if (is_on_ipv4_loopback && request.peer_ip == "::1") request.peer_ip = "127.0.0.1";
         shard.post([weak, request = std::move(request), reply = std::move(reply)]() mutable {
           if (const auto handler = weak.lock()) (*handler)(request, std::move(reply));
         });

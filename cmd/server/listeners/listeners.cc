@@ -172,8 +172,13 @@ ListenerOptions Listeners::options_of(const SecuredListener& secured) const {
   options.security = secured.security;
   options.backlog = std::max(config_.get_int("socket.listen.backlog.size"), kBacklogMin);
   options.congestion_control = config_.get_string("odradek.tcp.congestion.control");
-  options.has_ipv6_loopback =
-      options.kind == api::ListenerKind::kBroker && config_.get_bool("odradek.loopback.ipv6");
+  // Two listeners share a port only if one is for IPv4 and one for IPv6 (KIP-797).
+  const auto has_same_port = [&](const SecuredListener& other) {
+    return endpoint.port != 0 && other.endpoint.port == endpoint.port;
+  };
+  const bool shares_port = std::ranges::count_if(security_.snapshot().listeners, has_same_port) > 1;
+  options.has_ipv6_loopback = options.kind == api::ListenerKind::kBroker && !shares_port &&
+                              config_.get_bool("odradek.loopback.ipv6");
   if (!is_hidden(endpoint)) return options;
   if (const std::string_view why = why_on_loopback(); !why.empty()) {
     wire::log::info(

@@ -1,4 +1,5 @@
 // SocketNetwork: the HTTP port, and the ports of the schema registry.
+#include <algorithm>
 #include <utility>
 
 #include <fmt/core.h>
@@ -141,6 +142,8 @@ wire::Status SocketNetwork::open_registry_ports(console::Routes& routes) {
     auto options = http_options(address, "odradek.schema.registry.tls.listener");
     if (!options.ok()) return options.error();
     options->setting = console::kRegistryConfig.data();
+    if (std::ranges::count(addresses, os::host_and_port("::1", options->port)) > 0)
+      options->has_ipv6_loopback = false;
     http::ServerOptions& limits = options->limits;
     limits.connections_setting = "odradek.schema.registry.max.connections";
     limits.connections_max = static_cast<size_t>(config_.get_int(limits.connections_setting));

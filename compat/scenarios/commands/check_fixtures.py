@@ -1,4 +1,5 @@
 """`dev`, `up` and `serve`, as scripts start and end them."""
+import contextlib
 import itertools
 import os
 import re
@@ -8,6 +9,7 @@ import subprocess
 import tempfile
 import traceback
 from collections.abc import Callable
+from http.client import HTTPConnection
 
 import harness
 import machines
@@ -139,13 +141,19 @@ def git_ignores_the_data_and_nothing_else() -> None:
     assert subprocess.check_output(['git', '-C', 'project', 'status', '--porcelain'], text=True) == '?? mixed/\n'
 
 
-def all_ports_are_on_both_addresses_of_loopback() -> None:
+def has_ipv6() -> bool:
     try:
-        other = socket.create_server(('::1', harness.free_ports(1)[0]), family=socket.AF_INET6)
+        socket.create_server(('::1', 0), family=socket.AF_INET6).close()
     except OSError:
         print('NOT RUN: this machine has no ::1')
+        return False
+    return True
+
+
+def all_ports_are_on_both_addresses_of_loopback() -> None:
+    if not has_ipv6():
         return
-    with other:
+    with socket.create_server(('::1', harness.free_ports(1)[0]), family=socket.AF_INET6) as other:
         port = other.getsockname()[1]
         assert f'another program has [::1]:{port}' in start(PROGRAM, 'dev', '--memory', '--port', str(port))[1]
     for brokers in '1', '2':
@@ -154,6 +162,37 @@ def all_ports_are_on_both_addresses_of_loopback() -> None:
             odradek('topic', 'list', '-b', f'[::1]:{port}')
         odradek('fault', 'list', '--url', 'http://[::1]:' + re.findall(r'Console on \S+:(\d+)', log)[0])
         odradek('schema', 'list', '--schema-registry', 'http://[::1]:' + re.findall(r'registry on \S+:(\d+)', log)[0])
+
+
+def start_and_deny_ipv4_loopback(port: int, *options: str) -> None:
+    """Clients on 127.0.0.1 may not use the topic `secret`."""
+    start(PROGRAM, 'dev', '--memory', '--port', str(port), *options, '--set', 'odradek.advertised.rescue=false',
+          '--set', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', '--set', 'allow.everyone.if.no.acl.found=true')
+    for words in 'topic create secret', 'acl add User:* all --topic secret', 'acl add User:* all --topic secret --deny --host 127.0.0.1':
+        odradek(*words.split(), '-b', f'127.0.0.1:{port}')
+
+
+def an_acl_holds_on_both_addresses_of_loopback() -> None:
+    if not has_ipv6():
+        return
+    port, registry = harness.free_ports(2)
+    start_and_deny_ipv4_loopback(port, '--schema-registry', str(registry))
+    odradek('acl', 'add', 'User:*', 'all', '--topic', '_schemas', '--host', '127.0.0.1', '-b', f'127.0.0.1:{port}')
+    for host in '127.0.0.1', '[::1]':
+        assert 'secret' not in odradek('topic', 'list', '-b', f'{host}:{port}'), host
+        with contextlib.closing(HTTPConnection(f'{host}:{registry}', timeout=SECONDS)) as connection:
+            connection.request('PUT', '/config', '{"compatibility": "FULL"}', {'Content-Type': 'application/json'})
+            assert connection.getresponse().status == 200, host
+
+
+def own_listeners_on_ipv6_keep_their_ports_and_hosts() -> None:
+    if not has_ipv6():
+        return
+    port, registry = harness.free_ports(2)
+    start_and_deny_ipv4_loopback(port, '--set', f'listeners=PLAINTEXT://127.0.0.1:{port},V6://[::1]:{port}',
+                                 '--set', 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,V6:PLAINTEXT',
+                                 '--set', f'odradek.schema.registry.listener=127.0.0.1:{registry},[::1]:{registry}')
+    assert 'secret' in odradek('topic', 'list', '-b', f'[::1]:{port}')
 
 
 def a_machine_without_ipv6_gets_no_warning() -> None:
@@ -189,7 +228,7 @@ CHECKS: list[Callable[[], None]] = [
     up_refuses_settings_that_nodes_cannot_share, up_names_what_is_wrong_with_its_options, first_topics_are_spread_over_all_brokers,
     a_cluster_comes_back_from_an_outage, a_cluster_without_running_nodes_ends_with_its_parent, git_ignores_the_data_and_nothing_else,
     all_ports_are_on_both_addresses_of_loopback, a_machine_without_ipv6_gets_no_warning, a_taken_port_names_the_other_odradek,
-    dev_and_up_report_when_they_stop]
+    an_acl_holds_on_both_addresses_of_loopback, own_listeners_on_ipv6_keep_their_ports_and_hosts, dev_and_up_report_when_they_stop]
 
 
 def main() -> int:
