@@ -78,6 +78,17 @@ bool has_unread_request(const Client& client) {
                      [](const auto& entry) { return !entry.first.api; });
 }
 
+bool hides_removed_versions(const Release* emulated) {
+  return emulated != nullptr && served_by(*emulated, wire::ApiKey::kFetch).min > 0;
+}
+
+// A readiness probe, for example.  If the broker hides the removed versions, a client that needs them
+// looks the same, because it gives up after Metadata.
+bool is_idle_client(const Client& client, const Release* emulated) {
+  return has_only_connected(client) && !has_unread_request(client) &&
+         client.dropped_requests == 0 && !hides_removed_versions(emulated);
+}
+
 // Returns whether the report may lack all the traffic of a broker.
 bool add_broker_notes(const Report& report, std::vector<std::string>& notes) {
   std::vector<int32_t> off;
@@ -128,10 +139,8 @@ void add_limit_notes(const Report& report, std::vector<std::string>& notes) {
 }
 
 std::string scope_note(const Release* emulated) {
-  const bool hides_removed =
-      emulated != nullptr && served_by(*emulated, wire::ApiKey::kFetch).min > 0;
   return "The verdict covers only the requests that were sent. " +
-         (hides_removed
+         (hides_removed_versions(emulated)
               ? std::string("A client that finds no common version sends none: run without "
                             "--as-version to see the version that it needs.")
               : fmt::format("A client may choose other versions when it sees those of Kafka 4: "
@@ -202,13 +211,20 @@ ClientVerdict judge_client(const Client& client, const Release* emulated) {
 ReportVerdict judge_report(const Report& report) {
   size_t refused = 0;
   size_t unknown = 0;
+  size_t idle = 0;
   for (const auto& [key, client] : report.clients()) {
     const Verdict verdict = judge_client(client, report.release).verdict;
     if (verdict == Verdict::kRefused) ++refused;
-    if (verdict == Verdict::kUnknown) ++unknown;
+    if (verdict == Verdict::kUnknown) ++(is_idle_client(client, report.release) ? idle : unknown);
   }
+  // Idle clients do not change the verdict on the others, and alone they give none.
+  if (idle == report.clients().size()) unknown = std::exchange(idle, 0);
   ReportVerdict result;
-  result.summary = summarize(report.clients().size(), refused, unknown);
+  result.summary = summarize(report.clients().size() - idle, refused, unknown);
+  if (idle > 0) {
+    result.summary += fmt::format(" {} more sent nothing beyond Metadata, and {} not judged.", idle,
+                                  idle == 1 ? "is" : "are");
+  }
   const bool lacks_broker = add_broker_notes(report, result.notes);
   if (lacks_broker) result.summary += " The report does not cover all brokers.";
   add_limit_notes(report, result.notes);

@@ -59,6 +59,22 @@ TEST(ReportVerdict, IsUnknownWithoutEvidence) {
   }
 }
 
+TEST(ReportVerdict, LeavesOutAProbeThatCannotHaveGivenUp) {
+  Report report;
+  report.add_requests(report.client({.id_pattern = "app"}), {ApiKey::kProduce, 3}, 1);
+  Client& probe = report.client({.id_pattern = "probe"});
+  report.add_requests(probe, {ApiKey::kMetadata, 1}, 1);
+  EXPECT_EQ(judge_client(probe, nullptr).verdict, Verdict::kUnknown);
+  EXPECT_EQ(judge_report(report).verdict, Verdict::kOk);
+  EXPECT_THAT(judge_report(report).summary, HasSubstr("1 client used. 1 more sent nothing"));
+  report.release = release("4.0");
+  EXPECT_EQ(judge_report(report).verdict, Verdict::kUnknown);
+  report.release = release("3.9");
+  EXPECT_EQ(judge_report(report).verdict, Verdict::kOk);
+  report.add_errors(probe, {std::nullopt, std::string(kConnectionClosed)}, 1);
+  EXPECT_EQ(judge_report(report).verdict, Verdict::kUnknown);
+}
+
 TEST(ReportLimits, ClientsBeyondThemStillGetAVerdict) {
   Report report;
   for (int i = 0; i < 300; ++i) report.client({.id_pattern = std::to_string(i)});
