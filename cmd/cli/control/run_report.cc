@@ -85,6 +85,9 @@ wire::Status RunReport::print() const {
   const auto report = api::report::read_reports(files, directory_);
   if (!report.ok())
     return wire::Error{report.error().code, "cannot make the report: " + report.error().detail};
+  if (report->brokers.empty())
+    return wire::Error{wire::ErrorCode::kBrokerNotAvailable,
+                       "there is no report, because no broker has saved one"};
   const std::string text = render_report(*report, report_format_of(options_));
   if (!options_.file.empty()) return write_report_file(options_.file, "a", text);
   print_output("{}", text);

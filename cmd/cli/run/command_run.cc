@@ -330,7 +330,10 @@ void CommandRun::read_from_brokers() {
 void CommandRun::report_loss(std::string_view how) {
   has_lost_node_ = true;
   show_log();
-  fail(fmt::format("a broker died while the command ran: {}", how));
+  fail(fmt::format("a broker died while the command ran: {}{}", how,
+                   options_.cluster.broker.memory
+                       ? ". It kept all records in memory: if that ran out, give --data DIR"
+                       : ""));
 }
 
 void CommandRun::show_log() {

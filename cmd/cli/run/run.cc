@@ -18,6 +18,7 @@
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -104,6 +105,13 @@ wire::Status check_run_settings(const CLI::App& command, const DevOptions& broke
     if (command.count(option) > 0 && settings->contains(property))
       return client::wrong(
           fmt::format("--set {} would replace {}: give only one of them", property, option));
+  }
+  // The paths of a broker in memory would become real ones, in the root directory.
+  const auto durability = settings->find("odradek.durability");
+  if (broker.memory && durability != settings->end() && durability->second != "memory") {
+    return client::wrong(fmt::format(
+        "--set odradek.durability={} needs --data DIR: without it the broker is in memory",
+        wire::log::printable(durability->second)));
   }
   return {};
 }

@@ -111,8 +111,10 @@ def mistakes_run_nothing() -> None:
     for options, code, message in (('--env A={bootstrp}', 2, '{bootstrap}'), ('--env A={ca}', 2, '--secure'), ('--as-version 2.8,9.9', 2, '9.9'),
                                    ('--as-version ""', 2, '4.4'), ('--brokres 2', 2, '--brokers'), ('3', 2, '3'), ('--seed nowhere', 2, 'nowhere'),
                                    ('--set num.partitions=x', 1, 'num.partitions'), ('--strict --set num.partitons=2', 1, 'num.partitions'),
-                                   ('--report-file no/where', 1, 'no/where')):
+                                   ('--report-file no/where', 1, 'no/where'),
+                                   ('--set odradek.durability=fsync --set log.dirs=logs --set odradek.state.dir=state', 2, '--data')):
         assert message in sh(f'odradek run {options} -- touch --time=mtime ran', code), options
+    assert 'Client report' not in sh('odradek run --report --set num.partitions=x -- touch ran', 1)
     assert 'behind --' in sh('odradek run touch ran', 2)
     assert not Path('ran').exists()
 
@@ -227,7 +229,7 @@ def a_broker_that_dies_fails_the_run() -> None:
         parents = processes()
         node = next(pid for pid, parent in parents.items() if parents.get(parents.get(parent, 0)) == process.pid)
         os.kill(node, signal.SIGKILL)
-        harness.wait_for_log(process, 'log', 'a broker died .*signal 9', SECONDS)
+        harness.wait_for_log(process, 'log', 'a broker died .*signal 9.*--data', SECONDS)
         Path('go').write_text('\n')
         finish(process, 1)
 
