@@ -18,6 +18,9 @@ constexpr wire::DurationMs kFirstWaitLogMs = 5'000;
 constexpr wire::DurationMs kWaitLogIntervalMs = 30'000;
 // Attempts in each heartbeat interval while the controller cannot be reached.
 constexpr int kReconnectsPerInterval = 8;
+// A starting broker retries this many times sooner while the elected controller is not active yet,
+// which in a new cluster lasts only a few milliseconds.
+constexpr int kActivationRetryFactor = 10;
 
 bool is_unfenced(const metadata::MetadataImage& image, wire::NodeId id) {
   const auto* self = image.broker(id);
@@ -281,6 +284,8 @@ void BrokerLifecycle::retry(const char* request, Outcome outcome, bool has_respo
     }
   }
   wire::DurationMs delay_ms = retries_.delay_ms();
+  if (outcome.code == ErrorCode::kNotController && epoch_ < 0 && !is_duplicate_)
+    delay_ms /= kActivationRetryFactor;
   // The session is running out, so no long backoff may outlast the outage.
   if (registered_ && !has_response) {
     delay_ms = std::min(delay_ms, std::max(options_.retry_ms, options_.heartbeat_interval_ms /

@@ -15,9 +15,10 @@ class RefusedRegistrations final : public Transport {
     CHECK(std::holds_alternative<wire::BrokerRegistrationRequest>(request));
     ++count;
     wire::BrokerRegistrationResponse response;
-    response.error_code = wire::ErrorCode::kInconsistentClusterId;
+    response.error_code = error;
     done(PeerResponse(response));
   }
+  wire::ErrorCode error = wire::ErrorCode::kInconsistentClusterId;
   int count = 0;
 };
 
@@ -40,6 +41,20 @@ TEST(BrokerLifecycle, ARefusedBrokerAsksLessAndLessOftenUntilThereIsAnotherContr
   EXPECT_EQ(controller.count, 37);
   timers.advance(100);
   EXPECT_EQ(controller.count, 38);
+}
+
+TEST(BrokerLifecycle, AsksAControllerThatIsNotActiveYetAgainSoon) {
+  wire::ManualClock clock;
+  FakeTimers timers{clock};
+  controller::FakeMetadataLog log;
+  metadata::ImageLoader loader{{}, log, clock, timers};
+  RefusedRegistrations controller;
+  controller.error = wire::ErrorCode::kNotController;
+  BrokerLifecycle lifecycle(BrokerLifecycleOptions(), log, loader, controller, timers);
+  log.elect(2);
+  lifecycle.start();
+  timers.advance(100);  // after 10, 20 and 40 ms
+  EXPECT_EQ(controller.count, 4);
 }
 
 // Registers the broker, and is unreachable from then on.
