@@ -56,20 +56,4 @@ int accept_client(int listener, IpAddress* peer) {
   return socket;
 }
 
-// Held all at once, so that they differ.
-std::vector<uint16_t> free_loopback_ports(size_t count) {
-  const Endpoint loopback = Endpoint::of({.ip = IpAddress::of_v4(INADDR_LOOPBACK), .port = 0});
-  std::vector<int> sockets;
-  std::vector<uint16_t> ports;
-  for (size_t i = 0; i < count; ++i) {
-    const int socket = open_tcp_socket(loopback);
-    if (socket < 0) break;
-    sockets.push_back(socket);
-    if (::bind(socket, loopback.get(), loopback.size()) == 0)
-      ports.push_back(local_address(socket).port);
-  }
-  for (const int socket : sockets) ::close(socket);
-  return ports;
-}
-
 }  // namespace os

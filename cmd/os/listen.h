@@ -3,9 +3,7 @@
 // None of them blocks, and child processes inherit none.  A failure is -1 with errno.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <vector>
 
 #include "cmd/os/endpoint.h"
 #include "cmd/os/ip_address.h"
@@ -22,8 +20,5 @@ int listen_on(Endpoint where, int backlog);
 
 // The next connection that waits.  `peer` gets the address of its client.
 int accept_client(int listener, IpAddress* peer = nullptr);
-
-// Different ports of 127.0.0.1 that were free a moment ago.  Fewer than `count` if there are no more.
-std::vector<uint16_t> free_loopback_ports(size_t count);
 
 }  // namespace os

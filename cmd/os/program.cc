@@ -1,7 +1,6 @@
 #include "cmd/os/program.h"
 
 #include <array>
-#include <charconv>
 #include <climits>
 #include <filesystem>
 #include <string_view>
@@ -10,6 +9,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "cmd/os/processes.h"
 #include "cmd/os/text_file.h"
 #include "wire/base/text.h"
 
@@ -54,18 +54,13 @@ std::string program_called_as() {
 
 std::vector<ProgramProcess> other_processes_of_program() {
   std::vector<ProgramProcess> processes;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc", error)) {
-    const std::string name = entry.path().filename().string();
-    pid_t pid = 0;
-    const auto parsed = std::from_chars(name.data(), name.data() + name.size(), pid);
-    const bool is_process = parsed.ec == std::errc() && parsed.ptr == name.data() + name.size();
-    if (!is_process || pid == ::getpid() || !is_same_program(entry.path())) continue;
-    const auto line = read_bytes(entry.path() / "cmdline");
+  for (const pid_t pid : all_processes()) {
+    const std::filesystem::path process = "/proc/" + std::to_string(pid);
+    if (pid == ::getpid() || !is_same_program(process)) continue;
+    const auto line = read_bytes(process / "cmdline");
     if (!line.ok()) continue;  // it has ended
-    processes.push_back({.pid = pid,
-                         .words = wire::split(*line, '\0'),
-                         .directory = link_of(entry.path() / "cwd")});
+    processes.push_back(
+        {.pid = pid, .words = wire::split(*line, '\0'), .directory = link_of(process / "cwd")});
   }
   return processes;
 }
