@@ -296,12 +296,15 @@ TEST_F(AsVersion, OnlyOldClientsGetATopicFromTheRequestThatCreatesIt) {
   using wire::ErrorCode;
   const std::tuple<const char*, int16_t, ErrorCode> cases[] = {
       {"", 3, ErrorCode::kNone},
-      {"", 4, ErrorCode::kUnknownTopicOrPartition},
+      {"", 4, ErrorCode::kNone},
       {"", 5, ErrorCode::kNone},
       {"", 6, ErrorCode::kLeaderNotAvailable},
+      {"", 7, ErrorCode::kNone},
+      {"", 8, ErrorCode::kNone},
       {"", 13, ErrorCode::kUnknownTopicOrPartition},
       {"3.2", 9, ErrorCode::kLeaderNotAvailable},
-      {"3.3", 6, ErrorCode::kUnknownTopicOrPartition}};
+      {"3.3", 6, ErrorCode::kLeaderNotAvailable},
+      {"3.3", 9, ErrorCode::kUnknownTopicOrPartition}};
   for (const auto& [release, version, error] : cases) {
     start(release);
     wire::MetadataRequest request;

@@ -45,13 +45,13 @@ def broker_times(step, difference):
 
 
 def is_created(step, difference):
-    """A topic that Apache says is not there, and that Odradek describes in versions 0 to 3 and 5, or calls leaderless in version 6."""
+    """A topic that Apache says is not there, and that Odradek describes before version 9, or calls leaderless in version 6."""
     if difference.path[0] != 'topics' or len(difference.path) < 2:
         return False
     apache, ours = (entry.get('error_code') for entry in difference.entries(2))
     if step.version >= 4 and not step.value.get('allow_auto_topic_creation', True):
         return False
-    if step.version < 4 or step.version == 5:
+    if step.version < 9 and step.version != 6:
         return apache in (3, 5) and ours == 0
     return step.version == 6 and (apache, ours) == (3, 5)
 
@@ -179,8 +179,8 @@ EXCEPTIONS = [
     Rule('features epoch', ('ApiVersions',), 'it is an offset in the metadata log, to which each controller writes its own records',
          lambda step, difference: difference.name() == 'finalized_features_epoch' and min(difference.apache, difference.ours) >= 0),
     Rule('topic auto-creation', ('Metadata',), 'Apache Kafka responds that the topic is unknown, and then creates it; so does Odradek, but for clients '
-         'that would not ask again: in versions 0 to 3 (librdkafka before 1.5) and 5 (aiokafka) it describes the topic, and in version 6 (kafkajs) '
-         'it returns LEADER_NOT_AVAILABLE',
+         'that would ask again late or never: to kafka-python and in versions before 9 it describes the topic, except that '
+         'in version 6 (kafkajs) it returns LEADER_NOT_AVAILABLE',
          is_created),
     Rule('partial batches', ('Fetch',), 'Apache Kafka fills the response up to its limit with the beginning of the next batch, which clients discard; '
          'the response of Odradek ends with a whole batch',

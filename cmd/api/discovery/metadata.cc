@@ -58,20 +58,22 @@ struct PendingMetadata {
   }
 };
 
-// Apache Kafka responds before it creates a topic, and test suites rely on that.  But librdkafka
-// before 1.5 (versions below 4) takes the first response for final, and a consumer of aiokafka
-// (version 5) asks again only after five minutes.
-bool needs_new_topic_at_once(int16_t version) {
-  return version < 4 || version == 5;
+// The latest of kafkajs, and of kafka-go's Conn, whose tests expect no partitions of a new topic.
+constexpr int16_t kVersionOfKafkajs = 6;
+
+// Apache Kafka responds before it creates a topic.  But kafka-python and the clients of the versions
+// before 9 (aiokafka, librdkafka 2.0) ask again only after seconds or minutes, or never.
+bool needs_new_topic_at_once(const RequestContext& context) {
+  return context.connection.client_software_name == "kafka-python" ||
+         (context.api_version < 9 && context.api_version != kVersionOfKafkajs);
 }
 
-// With ZooKeeper a topic that is being created has no leader; with KRaft it is unknown.  kafkajs,
-// which has no later version than 6, asks again only after the first of these errors.
+// With ZooKeeper a topic that is being created has no leader; with KRaft it is unknown.  kafkajs
+// asks again only after the first of these errors.
 ErrorCode error_of_new_topic(const PendingMetadata& pending) {
-  constexpr int16_t kVersionOfKafkajs = 6;
   const auto* const release = pending.services.config->release();
   const bool expects_zookeeper =
-      release != nullptr ? has_zookeeper(*release) : pending.version == kVersionOfKafkajs;
+      pending.version == kVersionOfKafkajs || (release != nullptr && has_zookeeper(*release));
   return expects_zookeeper ? ErrorCode::kLeaderNotAvailable : ErrorCode::kUnknownTopicOrPartition;
 }
 
@@ -374,7 +376,7 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
   if (wire::log::wants_hints()) hint_at_uncreated_topics(context, *pending);
   if (!creates) return respond(std::move(pending), {}, std::move(reply));
-  if (!needs_new_topic_at_once(pending->version)) {
+  if (!needs_new_topic_at_once(context)) {
     pending->withheld = missing;
     std::sort(pending->withheld.begin(), pending->withheld.end());
   }

@@ -87,6 +87,21 @@ TEST(Node, OwnCommandsGetAnAutomaticTopicWithoutAPause) {
   EXPECT_EQ(caller.awake_ms(), begin_ms);
 }
 
+TEST(Node, KafkaPythonGetsAnAutomaticTopicAtOnce) {
+  BrokerThread broker;
+  ASSERT_EQ(broker.failure(), "");
+  for (const std::string software : {"kafka-python", "apache-kafka-java"}) {
+    auto client = client::connect_for_test(broker.bootstrap());
+    ASSERT_TRUE(client.ok()) << client.error().detail;
+    wire::ApiVersionsRequest greeting;
+    greeting.client_software_name = software;
+    greeting.client_software_version = "1";
+    ASSERT_TRUE((*client)->any().call<wire::ApiVersionsResponse>(greeting, 3).ok());
+    EXPECT_EQ(ask_for((*client)->any(), software).value().topics.at(0).partitions.empty(),
+              software == "apache-kafka-java");
+  }
+}
+
 TEST(Node, CreatesATopicThatMetadataAsksForAndServesIt) {
   BrokerThread broker;
   ASSERT_EQ(broker.failure(), "");
