@@ -1,5 +1,6 @@
-"""The options, fixtures and hooks for pytest, which finds them in odradek.testing."""
+"""The options, fixtures and hooks for pytest, which finds them through odradek.testing.  PYTEST_DONT_REWRITE: it may be imported earlier."""
 import os
+import traceback
 import warnings
 from typing import Any, Dict, Generator, Iterator, List, Optional, Tuple
 
@@ -13,11 +14,19 @@ from odradek._program import Login, Program, last_lines
 from odradek._scratch import Scratch
 from odradek.controls import BrokerError
 
-__all__ = ['pytest_addoption', 'pytest_configure', 'pytest_generate_tests', 'pytest_itemcollected', 'pytest_runtest_setup', 'pytest_runtest_protocol',
-           'pytest_runtest_makereport', 'pytest_terminal_summary', 'odradek_settings', 'odradek_schema_registry', 'odradek_seed', 'odradek_release',
-           'odradek_broker', 'odradek_secure_broker', 'odradek_fresh_broker', '_odradek_matrix', '_odradek_fresh']
-
 MATRIX = '_odradek_matrix'
+
+
+def register_with_importer() -> None:
+    """For a run without autoload.  While pytest imports a conftest.py or a test, only the stack leads to its plugins."""
+    for frame, _ in traceback.walk_stack(None):
+        if not frame.f_globals.get('__name__', '').startswith('_pytest.'):
+            continue
+        caller = frame.f_locals.get('self')
+        plugins = caller.config.pluginmanager if isinstance(caller, pytest.Collector) else caller
+        if plugins is not None and hasattr(plugins, 'import_plugin'):
+            plugins.import_plugin(__name__)
+            return
 
 
 def pytest_addoption(parser: Any) -> None:
@@ -36,7 +45,7 @@ def pytest_configure(config: Any) -> None:
     config.addinivalue_line('markers', 'odradek_seed(folder): odradek_fresh_broker starts with the data of this folder, relative to the rootdir')
     if config.getini('odradek_isolate_consumers') not in ISOLATIONS:
         raise pytest.UsageError('odradek_isolate_consumers is %r; it takes %s' % (config.getini('odradek_isolate_consumers'), ', '.join(ISOLATIONS)))
-    given = config.getoption('odradek_as_version')
+    given = config.getoption('odradek_as_version', None)
     try:
         releases = _releases.choose(given and ','.join(given), ','.join(config.getini('odradek_as_version')))
     except ValueError as error:
@@ -133,7 +142,7 @@ def _attached(arguments: Dict[str, Any]) -> Program:
 
 def _broker_for(request: Any, fixture: str, arguments: Dict[str, Any]) -> Program:
     """It has not started yet, and ends with the fixture of `request`."""
-    broker = _attached(arguments) if request.config.getoption('odradek_attach') else Broker(**arguments)
+    broker = _attached(arguments) if request.config.getoption('odradek_attach', None) else Broker(**arguments)
     broker._fixture = fixture
     request.addfinalizer(broker.close)
     return broker
@@ -159,7 +168,7 @@ def odradek_secure_broker(request: Any, odradek_settings: Any, odradek_schema_re
 
 @pytest.fixture(scope='session')
 def _odradek_fresh(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> FreshBroker:
-    if request.config.getoption('odradek_attach') and int(os.environ.get('PYTEST_XDIST_WORKER_COUNT', '1')) > 1:
+    if request.config.getoption('odradek_attach', None) and int(os.environ.get('PYTEST_XDIST_WORKER_COUNT', '1')) > 1:
         raise BrokerError('with --odradek-attach, the workers of pytest-xdist would reset the broker under each other: leave -n out')
     arguments = _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release)
     return FreshBroker(_broker_for(request, 'odradek_fresh_broker', arguments), request.config.getini('odradek_isolate_consumers'))
@@ -177,7 +186,7 @@ def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, odradek_sett
         return
     if len(marker.args) != 1 or marker.kwargs:
         raise TypeError("the marker takes one folder, or None: @pytest.mark.odradek_seed('tests/seed')")
-    if request.config.getoption('odradek_attach'):
+    if request.config.getoption('odradek_attach', None):
         raise BrokerError('--odradek-attach cannot give a running broker the seed of a marker: leave these tests out with -m "not odradek_seed"')
     yield _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, marker.args[0], odradek_release))
 

@@ -22,6 +22,7 @@ reset before each test.  Their settings are what the fixture `odradek_settings` 
 `pytest --odradek-as-version 2.8,4.4` runs these tests once for each release, which the fixture `odradek_release` names.
 """
 import importlib.util
+from typing import Any
 
 from odradek import PROGRAM as PROGRAM
 from odradek._arguments import Topics as Topics
@@ -37,8 +38,18 @@ from odradek.controls import Clock as Clock
 from odradek.controls import Faults as Faults
 from odradek.controls import Tap as Tap
 
-# Without the hooks: a conftest.py that imports * would add the options of pytest a second time.
 __all__ = ['PROGRAM', 'Attached', 'Broker', 'BrokerError', 'Clock', 'Cluster', 'Faults', 'Login', 'Record', 'Sent', 'Tap', 'Topics', 'attach']
 
+pytest_plugins = ['odradek._plugin']
+
 if importlib.util.find_spec('pytest'):
-    from odradek._plugin import *  # noqa: F403
+    __all__ += ['odradek_broker', 'odradek_fresh_broker', 'odradek_schema_registry', 'odradek_secure_broker', 'odradek_settings']  # noqa: F822
+
+
+def __getattr__(name: str) -> Any:
+    """Whoever imports a fixture also needs the plugin's options, hooks and other fixtures."""
+    if name.startswith(('odradek_', '_odradek_', 'pytest_runtest_')) and importlib.util.find_spec('pytest'):
+        from odradek import _plugin
+        _plugin.register_with_importer()
+        return getattr(_plugin, {'_odradek_reused_broker': '_odradek_fresh'}.get(name, name))  # its name in 0.2.0
+    raise AttributeError('module %r has no attribute %r' % (__name__, name))
