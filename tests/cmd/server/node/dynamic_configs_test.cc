@@ -15,6 +15,7 @@
 #include "cluster/telemetry/client_instances.h"
 #include "cmd/client/admin/configs.h"
 #include "cmd/client/client.h"
+#include "cmd/console/seed/seed_state.h"
 #include "cmd/os/text_file.h"
 #include "cmd/security/kerberos/gssapi_server.h"
 #include "cmd/server/node/node_broker.h"
@@ -220,7 +221,12 @@ std::vector<Change> changes_of_all_brokers() {
   const auto limits = [](auto holds) {
     return [holds](const Node& node) { return holds(sockets_of(node).clients().limits()); };
   };
+  const auto is_seeded = [](const Node& node) {
+    const auto step = console::next_seed_step(node.services().image->configs(), {1}, 1);
+    return step.kind == console::SeedStep::Kind::kDone;
+  };
   return {
+      {{{console::kSeedStateConfig, console::kSeedLoaded}}, is_seeded},
       assignment_intervals("group."),
       of_dead_letters(Scope::kBroker, "auto.create.topics.enable", "true"),
       of_dead_letters(Scope::kBroker, "topic.name.prefix", "dead."),
