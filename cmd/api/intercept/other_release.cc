@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -11,12 +12,16 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/config/config_layers.h"
 #include "cluster/config/releases.h"
+#include "cluster/metadata/topic_name.h"
 #include "cmd/api/api_dispatch.h"
+#include "cmd/api/controller_call.h"
 #include "cmd/api/intercept/interceptor.h"
 #include "cmd/api/intercept/release_configs.h"
 #include "cmd/api/security/login.h"
+#include "cmd/api/topics/image_watch.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/describe_configs.h"
+#include "wire/api/describe_quorum.h"
 #include "wire/api/share_group_heartbeat.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -87,6 +92,62 @@ bool has_passed_login(const Intercepted& request) {
   return login == nullptr || login->is_done();
 }
 
+bool is_metadata_change(wire::ApiKey key) {
+  using wire::ApiKey;
+  constexpr std::array kChanges = {ApiKey::kCreateTopics,
+                                   ApiKey::kCreatePartitions,
+                                   ApiKey::kDeleteTopics,
+                                   ApiKey::kCreateAcls,
+                                   ApiKey::kDeleteAcls,
+                                   ApiKey::kAlterConfigs,
+                                   ApiKey::kIncrementalAlterConfigs,
+                                   ApiKey::kAlterClientQuotas,
+                                   ApiKey::kAlterUserScramCredentials};
+  return std::find(kChanges.begin(), kChanges.end(), key) != kChanges.end();
+}
+
+// Waits until this broker's image has reached the controller's high watermark.  The outcome is true
+// in any case, so it is also delivered if the controller does not tell, or the image is late.
+void deliver_when_caught_up(Services& services, const ForwardedClient& client, Outcome outcome) {
+  constexpr wire::DurationMs kCatchUpMs = 5'000;
+  wire::DescribeQuorumRequest request;
+  auto& topic = request.topics.emplace_back();
+  topic.topic_name = cluster::metadata::kMetadataTopicName;
+  topic.partitions.emplace_back();
+  auto wait = [&services, outcome = std::move(outcome)](
+                  std::optional<wire::DescribeQuorumResponse> quorum) mutable {
+    if (!quorum || quorum->topics.empty() || quorum->topics[0].partitions.empty())
+      return outcome.deliver();
+    services.image_watch->wait(
+        services.image,
+        [end = quorum->topics[0].partitions[0].high_watermark](const auto& image) {
+          return image.provenance().last_offset + 1 >= end;
+        },
+        kCatchUpMs, [outcome = std::move(outcome)](bool) mutable { outcome.deliver(); });
+  };
+  forward(*services.quorum.forwarding, client, 0, std::move(request),
+          wire::Reply<wire::DescribeQuorumResponse>(std::move(wait)));
+}
+
+// A broker with ZooKeeper makes a change itself, so the client's next request sees it.  Returns a slot
+// that holds back the response to a forwarded change until that is true here too.
+ResponseSlot& hold_until_applied(const Intercepted& request, ResponseSlot& slot) {
+  Services& services = request.services;
+  if (!is_metadata_change(request.key) || !has_passed_login(request) ||
+      !is_forwarded(services, request.connection.kind))
+    return slot;
+  ForwardedClient client{request.client_id, request.connection.principal,
+                         request.connection.client_host, nullptr};
+  auto hold = [&services, client = std::move(client),
+               lifetime = services.quorum.forwarding->lifetime()](Outcome outcome) {
+    if (outcome.has_failed || lifetime.expired() ||
+        outcome.errors.has(wire::ErrorCode::kRequestTimedOut))
+      return outcome.deliver();
+    deliver_when_caught_up(services, client, std::move(outcome));
+  };
+  return catch_outcome(slot, std::move(hold));
+}
+
 class OtherRelease final : public Interceptor {
  public:
   OtherRelease(const Release& release, const cluster::config::BrokerConfig& config)
@@ -109,8 +170,13 @@ class OtherRelease final : public Interceptor {
         !has_feature("share.version"))
       return refuse_share_group(request, slot);
     if (refuse_later_resource(request, slot)) return;
+    pass_on_known(request, has_zookeeper(release_) ? hold_until_applied(request, slot) : slot);
+  }
+
+ private:
+  void pass_on_known(Intercepted& request, ResponseSlot& slot) const {
     const bool describes = request.key == wire::ApiKey::kDescribeConfigs;
-    if (describes && request.version == 0 && known.max < 3)
+    if (describes && request.version == 0 && versions_of(request.key).max < 3)
       return describe_with_is_default(request, slot, min_isr_);
     if ((request.key == wire::ApiKey::kCreateTopics || (describes && request.version > 0)) &&
         !has_feature("eligible.leader.replicas.version")) {
@@ -124,7 +190,6 @@ class OtherRelease final : public Interceptor {
     }));
   }
 
- private:
   const ReleasedVersions& versions_of(wire::ApiKey key) const {
     return apis_[static_cast<size_t>(key)];
   }

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 import confluent_kafka
 import harness
 import kafka
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka.admin import AclBinding, AclBindingFilter, AdminClient, ConfigResource, NewTopic
 from story import expect, StoryError
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'other-releases')
@@ -143,11 +143,37 @@ def check_cluster_and_commands() -> None:
             expect('before 0.11' in refusal, 'kcat %s says: %s', mode, refusal)
 
 
+def check_changes_are_visible() -> None:
+    """With ZooKeeper, a broker shows a change as soon as it has responded, although here another node is the controller."""
+    cluster = harness.Cluster(harness.Odradek, os.path.join(HOME, 'changes'), {
+        'odradek.as.version': '2.4', 'super.users': 'User:ANONYMOUS',
+        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'}, {1: 'broker', 2: 'controller'})
+    cluster.start()
+    try:
+        admin = AdminClient({'bootstrap.servers': cluster.bootstrap, 'log_level': 0})
+        admin.create_topics([NewTopic('events', 1, 1)])['events'].result(SECONDS)
+        # The broker needs longer to apply a large change.
+        acls = [AclBinding('TOPIC', 'events', 'LITERAL', f'User:{number}', '*', 'READ', 'ALLOW') for number in range(20)]
+        same = AclBindingFilter('TOPIC', 'events', 'LITERAL', None, '*', 'READ', 'ALLOW')
+        for attempt in map(str, range(30)):
+            admin.create_acls(acls)[acls[0]].result(SECONDS)
+            expect(len(admin.describe_acls(same).result(SECONDS)) == len(acls), 'a new ACL is missing in attempt %s', attempt)
+            admin.delete_acls([same])[same].result(SECONDS)
+            expect(admin.describe_acls(same).result(SECONDS) == [], 'a deleted ACL is listed in attempt %s', attempt)
+            topic = ConfigResource('TOPIC', 'events', {'retention.ms': attempt})
+            admin.alter_configs([topic])[topic].result(SECONDS)
+            value = admin.describe_configs([topic])[topic].result(SECONDS)['retention.ms'].value
+            expect(value == attempt, 'retention.ms is %s after a change to %s', value, attempt)
+    finally:
+        cluster.stop()
+
+
 def main() -> int:
     harness.claim(HOME)
     shutil.rmtree(HOME, ignore_errors=True)
     os.makedirs(HOME)
-    checks = [check for check in (check_probing_clients, check_java, check_later_start, check_small_segments, check_cluster_and_commands)
+    checks = [check for check in (check_probing_clients, check_java, check_later_start, check_small_segments, check_cluster_and_commands,
+                                  check_changes_are_visible)
               if len(sys.argv) == 1 or check.__name__.removeprefix('check_') in sys.argv]
     failed = 0
     for check in checks:
