@@ -19,6 +19,8 @@
 #include "wire/api/find_coordinator.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/metadata.h"
+#include "wire/api/offset_commit.h"
+#include "wire/api/offset_fetch.h"
 #include "wire/api/produce.h"
 #include "wire/api/share_group_heartbeat.h"
 #include "wire/base/text.h"
@@ -44,6 +46,15 @@ class AsVersion : public ::testing::Test {
     wire::ApiVersionsRequest request;
     request.client_software_name = request.client_software_version = "1";
     return node_->call<wire::ApiVersionsResponse>(request, version).value();
+  }
+  template <typename Response, typename Request>
+  Response call_and_wait(const Request& request, int16_t version) {
+    const auto result = std::make_shared<std::optional<Response>>();
+    node_->network().request<Response>(
+        {}, request, version, [result](std::optional<Response> response) { *result = response; });
+    node_->settle();
+    node_->advance(100);
+    return result->value();
   }
   // "0-2"; empty if it is not advertised.
   std::string advertised(wire::ApiKey key) {
@@ -328,6 +339,40 @@ TEST_F(AsVersion, HasNoGroupCoordinatorForTheRequestThatCreatesItsTopic) {
   EXPECT_EQ(find(0), wire::ErrorCode::kCoordinatorNotAvailable);
   EXPECT_EQ(find(0), wire::ErrorCode::kNone);
   EXPECT_EQ(find(1), wire::ErrorCode::kNone);
+}
+
+TEST_F(AsVersion, KeepsOffsetsOfVersion0ApartWithZooKeeper) {
+  using wire::ErrorCode;
+  const auto commit = [this](int16_t version, wire::Offset offset, const std::string& group = "g") {
+    wire::OffsetCommitRequest request;
+    request.group_id = group;
+    request.topics.emplace_back().name = "topic";
+    request.topics[0].partitions.emplace_back().committed_offset = offset;
+    return call_and_wait<wire::OffsetCommitResponse>(request, version)
+        .topics.at(0)
+        .partitions.at(0)
+        .error_code;
+  };
+  const auto fetch = [this](int16_t version, const std::string& group = "g") {
+    wire::OffsetFetchRequest request;
+    request.group_id = group;
+    auto& topic = request.topics->emplace_back();
+    topic.name = "topic";
+    topic.partition_indexes = {0};
+    return call_and_wait<wire::OffsetFetchResponse>(request, version).topics.at(0).partitions.at(0);
+  };
+  start("2.8");
+  ASSERT_EQ(create({}), ErrorCode::kNone);
+  EXPECT_EQ(commit(0, 7), ErrorCode::kNone);
+  EXPECT_EQ(commit(1, 9), ErrorCode::kNone);
+  EXPECT_EQ(commit(0, 7, std::string(INT16_MAX, 'g')), ErrorCode::kUnsupportedVersion);
+  start("0.10.0");
+  EXPECT_EQ(fetch(0).committed_offset, 7);
+  EXPECT_EQ(fetch(1).committed_offset, 9);
+  EXPECT_EQ(fetch(0, "other").error_code, ErrorCode::kUnknownTopicOrPartition);
+  start("3.3");
+  EXPECT_EQ(commit(0, 8), ErrorCode::kUnsupportedVersion);
+  EXPECT_EQ(fetch(0).error_code, ErrorCode::kUnsupportedVersion);
 }
 
 TEST_F(AsVersion, OldConsumerGetsTheBeginningOfALargeBatchBeforeKafka3) {

@@ -11,6 +11,7 @@
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
 #include "cmd/api/groups/unknown_partitions.h"
+#include "cmd/api/groups/zookeeper_offsets.h"
 
 namespace api {
 namespace {
@@ -44,25 +45,18 @@ std::optional<OffsetCommitResponse> refuse_zookeeper_commit(const OffsetCommitRe
   return response;
 }
 
-}  // namespace
-
-void handle_offset_commit(RequestContext& context, OffsetCommitRequest request,
-                          wire::Reply<OffsetCommitResponse> reply) {
-  const MetadataImage& image = *context.services.image;
-  if (context.api_version == kZooKeeperCommitVersion) {
-    auto refused = refuse_zookeeper_commit(request, image);
-    if (refused) return reply(*std::move(refused));
-  }
+void commit_at_coordinator(Services& services, const cluster::groups::RequestIdentity& identity,
+                           OffsetCommitRequest request, wire::Reply<OffsetCommitResponse> reply) {
   auto refused = resolve_topics<OffsetCommitResponse::OffsetCommitResponseTopic>(
-      request.topics, image, context.api_version >= kCommitByIdVersion);
+      request.topics, *services.image, identity.api_version >= kCommitByIdVersion);
   if (request.topics.empty()) {
     OffsetCommitResponse response;
     add_unknown_partitions(response.topics, std::move(refused));
     return reply(std::move(response));
   }
   if (refused.empty()) {
-    return context.services.coordinators.groups->commit_offsets(
-        std::move(request), group_identity(context), std::move(reply));
+    return services.coordinators.groups->commit_offsets(std::move(request), identity,
+                                                        std::move(reply));
   }
   wire::Reply<OffsetCommitResponse> merged(
       [refused = std::move(refused),
@@ -71,8 +65,27 @@ void handle_offset_commit(RequestContext& context, OffsetCommitRequest request,
         add_unknown_partitions(response->topics, std::move(refused));
         reply(std::move(*response));
       });
-  context.services.coordinators.groups->commit_offsets(std::move(request), group_identity(context),
-                                                       std::move(merged));
+  services.coordinators.groups->commit_offsets(std::move(request), identity, std::move(merged));
+}
+
+}  // namespace
+
+void handle_offset_commit(RequestContext& context, OffsetCommitRequest request,
+                          wire::Reply<OffsetCommitResponse> reply) {
+  Services& services = context.services;
+  if (context.api_version == kZooKeeperCommitVersion) {
+    if (const auto group = zookeeper_group(services, request.group_id)) {
+      request.group_id = *group;
+      auto commit = [&services, identity = group_identity(context), request = std::move(request),
+                     reply = std::move(reply)]() mutable {
+        commit_at_coordinator(services, identity, std::move(request), std::move(reply));
+      };
+      return await_zookeeper_group(services, *group, std::move(commit));
+    }
+    auto refused = refuse_zookeeper_commit(request, *services.image);
+    if (refused) return reply(*std::move(refused));
+  }
+  commit_at_coordinator(services, group_identity(context), std::move(request), std::move(reply));
 }
 
 }  // namespace api

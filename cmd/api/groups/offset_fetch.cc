@@ -13,6 +13,7 @@
 #include "cmd/api/description.h"
 #include "cmd/api/groups/group_identity.h"
 #include "cmd/api/groups/handlers.h"
+#include "cmd/api/groups/zookeeper_offsets.h"
 
 namespace api {
 namespace {
@@ -146,6 +147,13 @@ struct PendingOffsetFetch {
       auto& fetched = response.topics.emplace_back();
       fetched.name = std::move(topic.name);
       for (auto& partition : topic.partitions) {
+        if (version == kZooKeeperFetchVersion) {
+          // ZooKeeper has no metadata, and a missing offset is an error there.
+          partition.metadata = "";
+          if (partition.error_code == ErrorCode::kNone &&
+              partition.committed_offset == kInvalidOffset)
+            partition.error_code = ErrorCode::kUnknownTopicOrPartition;
+        }
         fetched.partitions.push_back({partition.partition_index, partition.committed_offset,
                                       partition.committed_leader_epoch,
                                       std::move(partition.metadata), partition.error_code});
@@ -184,11 +192,27 @@ void fetch_group(const std::shared_ptr<PendingOffsetFetch>& pending, size_t inde
                                                        wire::Reply<FetchedGroup>(std::move(done)));
 }
 
+void fetch_zookeeper_offsets(RequestContext& context, OffsetFetchRequest request,
+                             wire::Reply<OffsetFetchResponse> reply) {
+  Services& services = context.services;
+  const auto group = zookeeper_group(services, request.group_id);
+  if (!group) return reply(refuse_zookeeper_fetch(request));
+  request.group_id = *group;
+  auto fetch = [&services, groups = groups_of(request, kZooKeeperFetchVersion),
+                identity = group_identity(context), reply = std::move(reply)]() mutable {
+    const auto pending = std::make_shared<PendingOffsetFetch>(services, kZooKeeperFetchVersion,
+                                                              groups.size(), std::move(reply));
+    fetch_group(pending, 0, std::move(groups.front()), /*require_stable=*/false, identity);
+  };
+  await_zookeeper_group(services, *group, std::move(fetch));
+}
+
 }  // namespace
 
 void handle_offset_fetch(RequestContext& context, OffsetFetchRequest request,
                          wire::Reply<OffsetFetchResponse> reply) {
-  if (context.api_version == kZooKeeperFetchVersion) return reply(refuse_zookeeper_fetch(request));
+  if (context.api_version == kZooKeeperFetchVersion)
+    return fetch_zookeeper_offsets(context, std::move(request), std::move(reply));
   std::vector<FetchGroup> groups = groups_of(request, context.api_version);
   const auto pending = std::make_shared<PendingOffsetFetch>(context.services, context.api_version,
                                                             groups.size(), std::move(reply));
