@@ -75,7 +75,7 @@ void add_export(CLI::App& app, int& exit_code) {
   command->footer(R"(
 The folder gets odradek.json, records/TOPIC.jsonl and schemas/. `odradek import` and
 `odradek dev --seed` load it. It has only committed records: a partition ends at its first open
-transaction. A second export replaces the first one; with --topic it replaces only those topics.
+transaction. A second export replaces the files of its topics, and keeps other records.
 
 Examples:
   odradek export backup

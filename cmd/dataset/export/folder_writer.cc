@@ -1,5 +1,6 @@
 #include "cmd/dataset/export/folder_writer.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -91,7 +92,7 @@ wire::Status FolderWriter::keep_last_schemas(Schemas& schemas) const {
     const registry::Content& kept = schemas.versions.emplace(name, entry).first->second.content;
     if (kept.text == entry.content.text && kept.references == entry.content.references) continue;
     return file_error(fmt::format(
-        "{} has another schema {}, which its other topics may need. Export to a new folder",
+        "{} has another schema {}, which its other files may need. Export to a new folder",
         root_.string(), wire::log::printable(name.text())));
   }
   return {};
@@ -104,14 +105,28 @@ wire::Status FolderWriter::commit(Manifest manifest, Others others) {
     const auto file = last_.files.find(topic);
     const bool is_exported =
         file != last_.files.end() && file->second.format == FileFormat::kRecords;
-    if (!manifest.topics.contains(topic) && (others == Others::kKeep || !is_exported)) {
-      manifest.topics[topic] = entry;
-      keeps_topics = true;
-    } else if (is_exported) {
-      outdated.insert(file->second.path);
+    if (manifest.topics.contains(topic)) {
+      if (is_exported) outdated.insert(file->second.path);
+      continue;
     }
+    if (is_exported && others == Others::kRemove) {
+      // Records may be written by hand, and the file may be their only copy.
+      if (std::error_code error; fs::is_empty(file->second.path, error)) {
+        outdated.insert(file->second.path);
+        continue;
+      }
+      warn_(
+          fmt::format("kept {}, whose topic is not in this export. To drop it, delete the file and "
+                      "its entry in {}",
+                      file->second.path, kManifestFile));
+    }
+    manifest.topics[topic] = entry;
+    keeps_topics = true;
   }
-  if (keeps_topics) {
+  const auto is_not_replaced = [&](const auto& version) {
+    return !manifest.schemas.versions.contains(version.first);
+  };
+  if (keeps_topics || std::ranges::any_of(last_.manifest.schemas.versions, is_not_replaced)) {
     if (auto kept = keep_last_schemas(manifest.schemas); !kept) return kept;
   }
   for (const auto& [name, entry] : last_.manifest.schemas.versions)

@@ -95,7 +95,11 @@ def copy_and_choose() -> None:
     equal(values(target, 'last'), [b'second', b'third'])
     equal(set(values(target, 'odd')), set(ODD_VALUES[2:4]))
     odradek(target, 'export second', says='stamped.jsonl')
-    assert 'records/stamped.jsonl' not in files_of('second')
+    equal(files_of('second')['records/stamped.jsonl'], files_of('first')['records/stamped.jsonl'])
+    save({'hand/odradek.json': {'format': 1, 'topics': {'own': {}}}, 'hand/records/own.jsonl': [{'value': 'by hand'}]})
+    odradek(source, 'export hand', says='kept hand/records/own.jsonl')
+    odradek(target, 'import hand -t own')
+    equal(values(target, 'own'), [b'by hand'])
     save({'mine/odd.json': []})
     odradek(source, 'export mine', 1, 'is not from an export')
 
