@@ -71,25 +71,46 @@ std::optional<TransactionCoordinator::AddResult> refuse_partitions(
   return refused;
 }
 
-// The producer repeats its request, and sends no records, until these partitions exist.
-[[gnu::cold]] void handle_unknown_partitions(RequestContext& context,
-                                             TransactionCoordinator::AddResult& refused) {
-  std::vector<std::string> names;
-  for (const auto& topic : refused.topic_results) {
-    names.push_back(topic.name);
-    const auto& log = context.services.records.refusal_log;
-    if (log == nullptr) continue;
-    for (const auto& partition : topic.results_by_partition)
-      log->note_refused(topic.name, partition.partition_index, partition.partition_error_code);
-  }
-  if (!create_forgotten_topics(context, std::move(names))) return;
-  // At OPERATION_NOT_ATTEMPTED librdkafka gives up the transaction, though a retry would succeed.
-  for (auto& topic : refused.topic_results) {
+void replace_add_error(TransactionCoordinator::AddResult& result, ErrorCode from, ErrorCode to) {
+  for (auto& topic : result.topic_results) {
     for (auto& partition : topic.results_by_partition) {
-      if (partition.partition_error_code == ErrorCode::kOperationNotAttempted)
-        partition.partition_error_code = ErrorCode::kConcurrentTransactions;
+      if (partition.partition_error_code == from) partition.partition_error_code = to;
     }
   }
+}
+
+// The producer repeats its request, and sends no records, until these partitions exist.
+[[gnu::cold]] void handle_unknown_partitions(
+    RequestContext& context, TransactionCoordinator::AddResult refused,
+    wire::Callback<void(TransactionCoordinator::AddResult)> done) {
+  const auto& log = context.services.records.refusal_log;
+  std::vector<std::string> names;
+  std::vector<storage::TopicPartition> missing;
+  for (const auto& topic : refused.topic_results) {
+    names.push_back(topic.name);
+    for (const auto& partition : topic.results_by_partition) {
+      const ErrorCode error = partition.partition_error_code;
+      if (error != ErrorCode::kUnknownTopicOrPartition) continue;
+      missing.push_back({topic.name, partition.partition_index});
+      if (log != nullptr) log->note_refused(topic.name, partition.partition_index, error);
+    }
+  }
+  const std::string id = refused.transactional_id;
+  const bool is_creating = create_forgotten_topics(context, std::move(names));
+  if (!is_creating && (missing.empty() || !is_forgotten_producer(context.services, id)))
+    return done(std::move(refused));
+  auto respond = [refused = std::move(refused), done = std::move(done)](ErrorCode error) mutable {
+    if (error == ErrorCode::kUnknownTopicOrPartition) {
+      // At OPERATION_NOT_ATTEMPTED librdkafka gives up the transaction, though a retry would succeed.
+      replace_add_error(refused, ErrorCode::kOperationNotAttempted,
+                        ErrorCode::kConcurrentTransactions);
+    } else {
+      replace_add_error(refused, ErrorCode::kUnknownTopicOrPartition, error);
+    }
+    done(std::move(refused));
+  };
+  if (is_creating) return respond(ErrorCode::kUnknownTopicOrPartition);
+  await_forgotten_partitions(context.services, id, std::move(missing), std::move(respond));
 }
 
 // Gathers the results of the transactions of one request; responds with the last one.
@@ -153,14 +174,18 @@ void handle_add_partitions_to_txn(RequestContext& context, wire::AddPartitionsTo
   const auto results = std::make_shared<AddResults>(context.services, transactions.size(), version,
                                                     std::move(reply));
   for (auto& transaction : transactions) {
-    if (auto refused = refuse_partitions(*image, version, transaction)) {
-      if (version < kAddBatchVersion) handle_unknown_partitions(context, *refused);
-      results->add(std::move(*refused));
-      continue;
+    auto add = [results](TransactionCoordinator::AddResult result) {
+      results->add(std::move(result));
+    };
+    auto refused = refuse_partitions(*image, version, transaction);
+    if (!refused) {
+      context.services.coordinators.transactions->add_partitions(std::move(transaction), version,
+                                                                 std::move(add));
+    } else if (version < kAddBatchVersion) {
+      handle_unknown_partitions(context, *std::move(refused), std::move(add));
+    } else {
+      add(*std::move(refused));
     }
-    context.services.coordinators.transactions->add_partitions(
-        std::move(transaction), version,
-        [results](TransactionCoordinator::AddResult result) { results->add(std::move(result)); });
   }
 }
 

@@ -1,11 +1,17 @@
 #include "cmd/api/transactions/forgotten_topics.h"
 
+#include <memory>
+#include <utility>
+
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/topic_name.h"
 #include "cluster/options/coordinator_options.h"
+#include "cluster/transactions/transaction_coordinator.h"
 #include "cmd/api/access/access.h"
 #include "cmd/api/internal_topics.h"
+#include "cmd/api/topics/image_watch.h"
 #include "cmd/api/topics/topic_creator.h"
+#include "wire/base/log.h"
 
 namespace api {
 
@@ -28,6 +34,46 @@ namespace api {
   if (names.empty()) return false;
   services.topic_creator->create_automatic(context, names, [](const TopicCreator::Failures&) {});
   return true;
+}
+
+[[gnu::cold]] bool is_forgotten_producer(const Services& services,
+                                         const std::string& transactional_id) {
+  constexpr int32_t kAdoptedTimeoutMs = 59'999;  // see ProducerAdoption::adopt()
+  if (services.image_watch == nullptr || services.config == nullptr ||
+      !cluster::options::transaction_options(*services.config).adopts_producers) {
+    return false;
+  }
+  if (services.image->topic(cluster::transactions::kTransactionTopic) == nullptr) return true;
+  const auto known = services.coordinators.transactions->describe(transactional_id);
+  return known.error_code == wire::ErrorCode::kTransactionalIdNotFound ||
+         known.transaction_timeout_ms == kAdoptedTimeoutMs;
+}
+
+[[gnu::cold]] void await_forgotten_partitions(const Services& services,
+                                              const std::string& transactional_id,
+                                              std::vector<storage::TopicPartition> partitions,
+                                              wire::Callback<void(wire::ErrorCode)> done) {
+  constexpr wire::DurationMs kWaitMs = 5'000;
+  const auto missing =
+      std::make_shared<std::vector<storage::TopicPartition>>(std::move(partitions));
+  const auto has_all = [missing](const cluster::metadata::MetadataImage& image) {
+    std::erase_if(*missing, [&](const storage::TopicPartition& each) {
+      const auto topic = image.topic(each.topic);
+      return topic != nullptr && topic->partition(each.partition) != nullptr;
+    });
+    return missing->empty();
+  };
+  auto respond = [missing, id = wire::log::printable(transactional_id),
+                  done = std::move(done)](bool) mutable {
+    if (missing->empty()) return done(wire::ErrorCode::kUnknownTopicOrPartition);
+    wire::log::warn(
+        "the producer \"{}\" fails with INVALID_TXN_STATE: it is from before a reset or restart, "
+        "and {}-{} does not exist. Create that partition after each reset, or use a new producer",
+        id, wire::log::printable(missing->front().topic), missing->front().partition);
+    // A fatal error: after an abortable one, the commit of kafka-python still waits.
+    done(wire::ErrorCode::kInvalidTxnState);
+  };
+  services.image_watch->wait(services.image, has_all, kWaitMs, std::move(respond));
 }
 
 }  // namespace api

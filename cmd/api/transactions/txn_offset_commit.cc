@@ -3,6 +3,7 @@
 // (KIP-890).  v6: topic ids, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH.
 #include "wire/api/txn_offset_commit.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -80,6 +81,28 @@ void verify_and_commit(Services& services, TxnOffsetCommitRequest request, int16
       });
 }
 
+// Commits nothing: the producer either repeats the whole request or fails.
+[[gnu::cold]] void refuse_forgotten_offsets(
+    const Services& services, const TxnOffsetCommitRequest& request,
+    std::vector<TxnOffsetCommitResponse::TxnOffsetCommitResponseTopic> unknown,
+    wire::Reply<TxnOffsetCommitResponse> reply) {
+  std::vector<storage::TopicPartition> missing;
+  for (const auto& topic : unknown) {
+    for (const auto& partition : topic.partitions)
+      missing.push_back({topic.name, partition.partition_index});
+  }
+  auto response = refuse_all(request, ErrorCode::kUnknownTopicOrPartition);
+  add_unknown_partitions(response.topics, std::move(unknown));
+  await_forgotten_partitions(
+      services, request.transactional_id, std::move(missing),
+      [response = std::move(response), reply = std::move(reply)](ErrorCode error) mutable {
+        for (auto& topic : response.topics) {
+          for (auto& partition : topic.partitions) partition.error_code = error;
+        }
+        reply(std::move(response));
+      });
+}
+
 }  // namespace
 
 void handle_txn_offset_commit(RequestContext& context, TxnOffsetCommitRequest request,
@@ -92,7 +115,13 @@ void handle_txn_offset_commit(RequestContext& context, TxnOffsetCommitRequest re
     std::vector<std::string> names;
     names.reserve(refused.size());
     for (const auto& topic : refused) names.push_back(topic.name);
-    create_forgotten_topics(context, std::move(names));
+    // A topic id never comes back, so the client must hear at once that it is unknown.
+    const bool has_names = std::ranges::count(names, std::string()) == 0;
+    if (!create_forgotten_topics(context, std::move(names)) && has_names &&
+        is_forgotten_producer(context.services, request.transactional_id)) {
+      return refuse_forgotten_offsets(context.services, request, std::move(refused),
+                                      std::move(reply));
+    }
   }
   if (request.topics.empty()) {
     TxnOffsetCommitResponse response;
