@@ -15,10 +15,9 @@ std::optional<TransactionMetadata> ProducerAdoption::adopt(const std::string& id
   TransactionMetadata adopted;
   adopted.producer_id = producer.id;
   adopted.producer_epoch = producer.epoch;
-  // The odd timeout marks the producer for api::is_forgotten_producer(), also after a failover.
   adopted.timeout_ms = expired != expired_.end()
                            ? expired->second.timeout_ms
-                           : std::min(kUsualTimeoutMs - 1, options_.transaction_max_timeout_ms);
+                           : std::min(kAdoptedTimeoutMs, options_.transaction_max_timeout_ms);
   adopted.state = TransactionState::kOngoing;
   adopted.start_ms = adopted.last_update_ms = now_ms;
   return adopted;

@@ -14,6 +14,10 @@
 
 namespace cluster::transactions {
 
+// Only InitProducerId tells a producer's own timeout.  This is 1 ms below the default of all clients,
+// so the stored state shows that its producer was adopted, also to the next coordinator.
+inline constexpr int32_t kAdoptedTimeoutMs = 59'999;
+
 class ProducerAdoption {
  public:
   // REQUIRES: options outlive this.
@@ -34,8 +38,6 @@ class ProducerAdoption {
  private:
   // Beyond so many, no producer is adopted.
   static constexpr size_t kExpiredMax = 100'000;
-  // The default of all clients.  Only InitProducerId tells a producer's own.
-  static constexpr int32_t kUsualTimeoutMs = 60'000;
 
   struct Expired {
     ProducerIdAndEpoch producer;

@@ -6,6 +6,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/topic_name.h"
 #include "cluster/options/coordinator_options.h"
+#include "cluster/transactions/producer_adoption.h"
 #include "cluster/transactions/transaction_coordinator.h"
 #include "cmd/api/access/access.h"
 #include "cmd/api/internal_topics.h"
@@ -38,7 +39,6 @@ namespace api {
 
 [[gnu::cold]] bool is_forgotten_producer(const Services& services,
                                          const std::string& transactional_id) {
-  constexpr int32_t kAdoptedTimeoutMs = 59'999;  // see ProducerAdoption::adopt()
   if (services.image_watch == nullptr || services.config == nullptr ||
       !cluster::options::transaction_options(*services.config).adopts_producers) {
     return false;
@@ -46,7 +46,7 @@ namespace api {
   if (services.image->topic(cluster::transactions::kTransactionTopic) == nullptr) return true;
   const auto known = services.coordinators.transactions->describe(transactional_id);
   return known.error_code == wire::ErrorCode::kTransactionalIdNotFound ||
-         known.transaction_timeout_ms == kAdoptedTimeoutMs;
+         known.transaction_timeout_ms == cluster::transactions::kAdoptedTimeoutMs;
 }
 
 [[gnu::cold]] void await_forgotten_partitions(const Services& services,
