@@ -42,9 +42,14 @@ endfunction()
 set(commit "")
 if(EXISTS "${ROOT}/.git")
   # With --git-dir, git does not look for a repository above the sources.
-  execute_process(COMMAND git --git-dir=.git describe --always --dirty --abbrev=40 --exclude=* WORKING_DIRECTORY "${ROOT}"
+  execute_process(COMMAND git --git-dir=.git describe --always --abbrev=40 --exclude=* WORKING_DIRECTORY "${ROOT}"
     OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
-  if(NOT commit AND EXISTS "${ROOT}/.git/HEAD")
+  # ./dev check writes its results while other checks run the program, which must not be linked again then.
+  execute_process(COMMAND git --git-dir=.git diff --name-only HEAD -- :!.ci/release-check.tsv :!compat/results.tsv :!docs
+    WORKING_DIRECTORY "${ROOT}" OUTPUT_VARIABLE changes ERROR_QUIET)
+  if(commit AND changes)
+    string(APPEND commit -dirty)
+  elseif(NOT commit AND EXISTS "${ROOT}/.git/HEAD")
     read_head(commit)
   endif()
 elseif(EXISTS "${ROOT}/cmake/commit.txt")

@@ -40,6 +40,13 @@ class Commit(unittest.TestCase):
         (self.root / 'cmake/commit.txt').write_text('changed')
         self.assertEqual(self.commit(), self.head + '-dirty')
 
+    def test_of_a_clone_in_which_checks_record_their_results(self):
+        for name in ('.ci/release-check.tsv', 'compat/results.tsv', 'docs/reference/compatibility.md'):
+            (self.root / name).parent.mkdir(parents=True)
+            (self.root / name).write_text('passed')
+        self.git('add', '.')
+        self.assertEqual(self.commit(), self.head)
+
     def test_of_the_part_of_a_clone_that_docker_gets(self):
         shutil.rmtree(self.root / '.git/objects')
         self.assertEqual(self.commit(), self.head)
