@@ -594,6 +594,7 @@ def a_producer_says_that_it_waits_for_its_id(broker: Broker) -> None:
     cluster = harness.Cluster(harness.Odradek, os.path.abspath(new_name()), {'odradek.durability': 'relaxed'}, {1: 'controller', 2: 'broker'})
     cluster.start()
     until('there is a topic', lambda: not broker.call(broker.words(f'topic create t --if-not-exists -b {cluster.bootstrap}')).returncode)
+    until('the broker has it', lambda: not broker.call(broker.words(f'topic offsets t -b {cluster.bootstrap}')).returncode)
     cluster.nodes[1].kill()
     producer = broker.start(f'produce t -b {cluster.bootstrap}')
     producer.type(b'1\n')

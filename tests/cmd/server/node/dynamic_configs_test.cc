@@ -221,12 +221,12 @@ std::vector<Change> changes_of_all_brokers() {
   const auto limits = [](auto holds) {
     return [holds](const Node& node) { return holds(sockets_of(node).clients().limits()); };
   };
-  const auto is_seeded = [](const Node& node) {
+  const auto makes_no_claim = [](const Node& node) {
     const auto step = console::next_seed_step(node.services().image->configs(), {1}, 1);
-    return step.kind == console::SeedStep::Kind::kDone;
+    return step.kind != console::SeedStep::Kind::kClaim;
   };
   return {
-      {{{console::kSeedStateConfig, console::kSeedLoaded}}, is_seeded},
+      {{{console::kSeedStateConfig, console::kSeedLoaded}}, makes_no_claim},
       assignment_intervals("group."),
       of_dead_letters(Scope::kBroker, "auto.create.topics.enable", "true"),
       of_dead_letters(Scope::kBroker, "topic.name.prefix", "dead."),
