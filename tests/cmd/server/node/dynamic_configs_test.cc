@@ -1,7 +1,6 @@
 // Every row of the config table that claims a dynamic effect has it in a running node, and after a restart.
 #include <filesystem>
 #include <fstream>
-#include <functional>
 #include <set>
 
 #include <gmock/gmock.h>
@@ -24,6 +23,7 @@
 #include "tests/cmd/client/test_caller.h"
 #include "tests/cmd/eventually.h"
 #include "tests/cmd/server/node/broker_thread.h"
+#include "tests/cmd/server/node/config_change.h"
 #include "tests/source_folder.h"
 #include "wire/api/metadata.h"
 
@@ -33,14 +33,6 @@ namespace {
 using cluster::config::Properties;
 using cluster::config::Scope;
 using cluster::replica::PartitionOptions;
-using Probe = std::function<bool(const Node&)>;
-
-// Configs that are set together, and how to see that they are in force.
-struct Change {
-  Properties configs;
-  Probe is_in_force;
-  Properties in_file = {};
-};
 
 std::string store_path(const char* name) {
   return source_folder() + "/tests/cmd/tls/stores/" + name;
@@ -221,12 +213,7 @@ std::vector<Change> changes_of_all_brokers() {
   const auto limits = [](auto holds) {
     return [holds](const Node& node) { return holds(sockets_of(node).clients().limits()); };
   };
-  const auto makes_no_claim = [](const Node& node) {
-    const auto step = console::next_seed_step(node.services().image->configs(), {1}, 1);
-    return step.kind != console::SeedStep::Kind::kClaim;
-  };
   return {
-      {{{console::kSeedStateConfig, console::kSeedLoaded}}, makes_no_claim},
       assignment_intervals("group."),
       of_dead_letters(Scope::kBroker, "auto.create.topics.enable", "true"),
       of_dead_letters(Scope::kBroker, "topic.name.prefix", "dead."),
@@ -437,6 +424,14 @@ Change change_of_client_metrics() {
           }};
 }
 
+// Only as the default of all brokers: a start removes the broker's own state.
+Change loaded_seed() {
+  return {{{console::kSeedStateConfig, console::kSeedLoaded}}, [](const Node& node) {
+            const auto step = console::next_seed_step(node.services().image->configs(), {1}, 1);
+            return step.kind == console::SeedStep::Kind::kDone;
+          }};
+}
+
 class DynamicConfigs : public ::testing::Test {
  protected:
   DynamicConfigs() {
@@ -519,8 +514,8 @@ TEST_F(DynamicConfigs, EveryRowThatClaimsAnEffectIsTried) {
     }
   };
   expect_all(Scope::kTopic, {changes_of_topics()});
-  expect_all(Scope::kBroker,
-             {defaults_of_topics(), changes_of_all_brokers(), changes_of_one_broker(folder_)});
+  expect_all(Scope::kBroker, {defaults_of_topics(), changes_of_all_brokers(),
+                              changes_of_one_broker(folder_), std::vector{loaded_seed()}});
   expect_all(Scope::kGroup, {changes_of_groups()});
   expect_all(Scope::kClientMetrics, {{change_of_client_metrics()}});
 }
@@ -528,6 +523,10 @@ TEST_F(DynamicConfigs, EveryRowThatClaimsAnEffectIsTried) {
 TEST_F(DynamicConfigs, OfClientMetricsTakeEffect) {
   expect_effect(change_of_client_metrics(), file(), client::ConfigResourceType::kClientMetrics,
                 "apps");
+}
+
+TEST_F(DynamicConfigs, OfASeedTakeEffect) {
+  expect_effect(loaded_seed(), file(), client::ConfigResourceType::kBroker, "");
 }
 
 TEST_F(DynamicConfigs, OfATopicTakeEffect) {
