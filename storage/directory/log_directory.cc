@@ -29,6 +29,10 @@ wire::Status write_probe(FileSystem& files, const std::string& path) {
 
 }  // namespace
 
+int64_t reserved_bytes(const DiskSpace& space) {
+  return std::min(space.total_bytes / 10, int64_t{256} << 20);
+}
+
 LogDirectory::LogDirectory(StorageServices& services, const std::string& path, wire::Uuid id)
     : LogDirectory(services, path, id, threads_of(services, path)) {}
 
@@ -218,6 +222,17 @@ void LogDirectory::check_in_place() {
 
 std::optional<DiskSpace> LogDirectory::space() const {
   return is_queuing() ? space_ : services_.files.space(path_);
+}
+
+void LogDirectory::ask_room(wire::Callback<void(int64_t)> done) {
+  const auto room = std::make_shared<int64_t>(INT64_MAX);
+  jobs(Job::kBackground)
+      .run(
+          [room, &files = services_.files, path = path_] {
+            if (const auto space = files.space(path))
+              *room = std::max<int64_t>(space->free_bytes - reserved_bytes(*space), 0);
+          },
+          [room, done = std::move(done)]() mutable { done(*room); });
 }
 
 wire::DurationMs LogDirectory::longest_read_ms() const {

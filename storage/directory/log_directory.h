@@ -30,6 +30,9 @@
 
 namespace storage {
 
+// What a copy leaves free for producers: a write that finds no room takes the directory offline.
+int64_t reserved_bytes(const DiskSpace& space);
+
 class LogDirectory {
  public:
   using Done = wire::Callback<void(wire::Status)>;
@@ -119,6 +122,8 @@ class LogDirectory {
   bool is_on_probation() const { return health_.is_on_probation(); }
   // While queuing, as of the last check_in_place().  Nothing if the system does not tell.
   std::optional<DiskSpace> space() const;
+  // Asks in a job how many bytes are free beyond reserved_bytes(): at least 0, and INT64_MAX if unknown.
+  void ask_room(wire::Callback<void(int64_t)> done);
   // Several times a second: writes the queue, ends short waits, and logs a hang.
   void watch();
   // As often: a directory that was deleted, moved or unmounted has failed.  One on probation is probed.

@@ -145,24 +145,67 @@ wire::Result<size_t> Log::apply_retention() {
   return *count;
 }
 
-void Log::set_incomplete(bool is_incomplete) {
-  if (markers_.is_incomplete() == is_incomplete) return;
-  folder_.activity().take();
-  if (auto status = markers_.set_incomplete(is_incomplete); !status) folder_.fail(status.error());
+// --- Suspect logs --------------------------------------------------------------------------------
+
+void Log::mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
+                       wire::Offset end_offset) {
+  if (end_offset == wire::kNoOffset) end_offset = log_end_offset();
+  if (auto status = markers_.mark_suspect(cause, first_offset, end_offset); !status)
+    folder_.fail(status.error());
+}
+
+std::vector<OffsetRange> Log::missing_offsets() const {
+  std::vector<OffsetRange> missing;
+  const auto add = [&](wire::Offset first, wire::Offset end) {
+    first = std::max(first, log_start_offset());
+    if (first >= end) return;
+    if (missing.empty() || missing.back().end != first) missing.push_back({.first = first});
+    missing.back().end = end;
+  };
+  for (size_t i = 0; i < segments_.size(); ++i) {
+    if (const auto& loss = segments_[i].loss()) add(loss->first_offset, segments_.end_of(i));
+  }
+  if (suspect_mark()) add(log_end_offset(), suspect_mark()->end_offset);
+  return missing;
+}
+
+wire::Status Log::begin_copy(wire::Offset leader_start) {
+  if (auto status = folder_.check_appendable(); !status) return status;
+  CHECK(suspect_mark().has_value());
+  if (suspect_mark()->is_copying) return {};
+  wire::Status status = truncator_.begin_copy(leader_start);
+  return status || is_being_read(status.error()) ? status : folder_.fail(status.error());
+}
+
+wire::Status Log::end_copy(KeptFiles kept) {
+  if (auto status = folder_.check_appendable(); !status) return status;
+  CHECK(suspect_mark().value_or(SuspectMark{}).is_copying);
+  return remove_mark(kept);
 }
 
 wire::Status Log::accept_damage() {
-  if (auto status = checks_.trust(); !status) return folder_.fail(status.error());
-  if (!checks_.has_missing_records()) return {};
-  for (const auto& segment : segments_.all()) segment->set_loss(std::nullopt);
-  folder_.activity().take();
+  if (!suspect_mark()) return {};
+  if (auto status = folder_.check_appendable(); !status) return status;
   // As in Apache Kafka, the log starts with the first segment that is left.
-  size_t first = 0;
-  while (first + 1 < segments_.size() && segments_[first].size() == 0) ++first;
+  size_t first = segments_.index_of(log_start_offset());
+  while (first + 1 < segments_.size() && segments_[first].loss() && segments_[first].size() == 0)
+    ++first;
   const wire::Offset start = segments_[first].base_offset();
   if (start > noted_high_watermark()) note_high_watermark(start);
-  const auto moved = increment_log_start_offset(start);
-  return moved ? wire::Status() : moved.error();
+  if (const auto moved = increment_log_start_offset(start); !moved) return moved.error();
+  // The next start must not find the losses in the manifest, nor replay producers from the damage.
+  for (const auto& segment : segments_.all()) segment->set_loss(std::nullopt);
+  if (auto status = folder_.clear_manifest(); !status) return folder_.fail(status.error());
+  syncs_.update_manifest();
+  if (auto status = producers_.take_snapshot(); !status) return status;
+  return remove_mark(KeptFiles::kKeep);
+}
+
+// The mark goes last, so that a crash leaves no kept segment without it.
+wire::Status Log::remove_mark(KeptFiles kept) {
+  wire::Status status = release_kept_segments(folder_, kept);
+  if (status) status = markers_.set_suspect(std::nullopt);
+  return status ? status : folder_.fail(status.error());
 }
 
 // --- Upkeep --------------------------------------------------------------------------------------
@@ -184,13 +227,12 @@ void Log::sweep() {
   markers_.allow_checkpoints(true);
   markers_.checkpoint_truncation();
   syncs_.update_manifest();
-  checks_.ask_for_missing_records();
   const bool are_files_released = release_unused_files();
   const bool do_producers_rest = producers_.sweep();
   folder_.remove_due(folder_.clock().monotonic_ms());
   const bool rests = are_files_released && do_producers_rest && !folder_.has_removals() &&
                      does_reader_rest && !syncs_.sync_in_progress() && !syncs_.needs_checkpoint() &&
-                     is_checkpointed() && !(checks_.is_on() && checks_.has_lasting_damage());
+                     is_checkpointed();
   rests ? folder_.activity().leave() : folder_.activity().take();
 }
 

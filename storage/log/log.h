@@ -30,6 +30,7 @@
 #include <utility>
 #include <vector>
 
+#include "storage/log/kept_segments.h"
 #include "storage/log/log_appender.h"
 #include "storage/log/log_manifest.h"
 #include "storage/log/time_lookup.h"
@@ -184,7 +185,8 @@ class Log {
   // Drops everything at or behind `offset`, and the batch that holds it: the log then ends behind its
   // last record, which may be below `offset`.  False if there was nothing to drop.  Appends may follow
   // at once.  A power cut before the next sync may undo a truncation, but only together with all that
-  // was appended after it (recovery_markers.h).
+  // was appended after it (recovery_markers.h).  In a log with other replicas, damage that hides the
+  // cut or misleads the producers marks the log as suspect.
   wire::Result<bool> truncate_to(wire::Offset offset);
   // Drops everything; the log goes on, empty, at `offset`.
   wire::Status truncate_fully_and_start_at(wire::Offset offset);
@@ -195,10 +197,24 @@ class Log {
   // that holds a record at or above the high watermark noted.  Returns how many.
   wire::Result<size_t> apply_retention();
 
-  // For a log without other replicas: it goes on without missing segments, and is trusted again.
+  // --- Suspect logs: see suspect_mark.h.  A power cut before the next sync may undo a change of the mark,
+  // but only together with all that followed it.
+
+  const std::optional<SuspectMark>& suspect_mark() const { return markers_.suspect(); }
+  // Adds a finding to the mark.  `end_offset` is the log end offset by default.  An error fails the directory.
+  void mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
+                    wire::Offset end_offset = wire::kNoOffset);
+  // The lost segments, and what lies between the log end and the mark's end offset.  Rising.
+  std::vector<OffsetRange> missing_offsets() const;
+  // About how much the copy will still write in the place of the dropped segments.
+  int64_t bytes_to_copy() const { return truncator_.bytes_to_copy(); }
+  // Ends the log before its first damaged segment, and keeps the dropped ones (kept_segments.h).  If nothing
+  // of use is left, the log starts at `leader_start`.  Does nothing if it is copying.  REQUIRES: it is marked.
+  wire::Status begin_copy(wire::Offset leader_start);
+  // Removes the mark.  REQUIRES: the log is copying, has caught up with its leader, and is synced.
+  wire::Status end_copy(KeptFiles kept);
+  // Removes the mark, if there is one.  The log goes on with what it has; kept segments become *.damaged.
   wire::Status accept_damage();
-  // Whether other replicas may have records that it has lost.  An error fails the directory.
-  void set_incomplete(bool is_incomplete);
 
   // --- Upkeep.
 
@@ -220,10 +236,10 @@ class Log {
 
  private:
   friend class LogLoader;
-  friend class SegmentMerge;
 
   Log(LogDirectory& directory, LogOpen how);
 
+  wire::Status remove_mark(KeptFiles kept);
   // True if none is left open.
   bool release_unused_files();
 
@@ -234,7 +250,7 @@ class Log {
   LogProducers producers_{folder_, segments_};
   LogMarkers markers_{folder_};
   LogManifest manifest_{folder_, segments_, epochs_.table()};
-  LogChecks checks_{folder_, segments_, epochs_.table()};
+  LogChecks checks_{folder_, segments_, epochs_.table(), markers_};
   LogAborts aborts_{folder_, segments_, producers_, checks_};
   LogReader reader_{folder_, segments_, checks_, aborts_};
   SegmentSwaps swaps_{folder_, segments_, producers_, reader_};

@@ -1,11 +1,9 @@
 #include "storage/log/log_aborts.h"
 
-#include <string>
 #include <utility>
 
 #include <fmt/core.h>
 
-#include "storage/log/recovery_markers.h"
 #include "wire/base/log.h"
 
 namespace storage {
@@ -14,25 +12,22 @@ namespace {
 // A rebuild reads the headers of a whole segment.
 constexpr wire::DurationMs kRetryMs = 5'000;
 
-wire::Error untrusted(const std::string& folder) {
-  return {wire::ErrorCode::kKafkaStorageError,
-          fmt::format("{} has had damage, and may not know which transactions were aborted. "
-                      "read_committed consumers wait for another replica: start one, or restart "
-                      "this broker if it is a follower. To read anyway, stop it and delete *{}",
-                      folder, kUntrustedMarkerSuffix)};
-}
-
 }  // namespace
 
 wire::Result<bool> LogAborts::collect(size_t segment, wire::Offset from, wire::Offset below,
                                       std::vector<AbortedTransaction>& aborted) {
-  if (checks_.is_distrusted() && checks_.is_on()) [[unlikely]]
-    return untrusted(folder_.path());
+  if (checks_.withholds_aborted()) [[unlikely]] {
+    return wire::Error{
+        wire::ErrorCode::kKafkaStorageError,
+        fmt::format("{} has had damage, and may not know which transactions were aborted. "
+                    "read_committed consumers wait until a whole replica leads",
+                    folder_.path())};
+  }
   const auto is_damaged = segments_[segment].is_transaction_index_damaged();
   if (!is_damaged) return is_damaged.error();
   // The markers may be among what is lost.
   const auto& loss = segments_[segment].loss();
-  if (*is_damaged && (!loss || checks_.has_given_up(segment))) [[unlikely]] {
+  if (*is_damaged && (!loss || checks_.passes_gaps(/*is_for_replica=*/false))) [[unlikely]] {
     const auto rebuilt = rebuild(segment);
     if (!rebuilt) return rebuilt.error();
     if (*rebuilt) {
@@ -48,7 +43,7 @@ wire::Result<bool> LogAborts::rebuild(size_t index) {
   const wire::TimestampMs now_ms = folder_.clock().monotonic_ms();
   if (failure_ && now_ms < failure_->retry_ms &&
       segments_.index_of(failure_->damaged_offset) == index) {
-    checks_.suspect(failure_->damaged_offset);
+    checks_.report_damage(failure_->damaged_offset);
     return false;
   }
   const auto replayed = replay(index);
@@ -57,7 +52,7 @@ wire::Result<bool> LogAborts::rebuild(size_t index) {
   const wire::Offset damage = replayed ? replayed->last_damage : segment.base_offset();
   if (damage >= segment.base_offset()) {
     failure_ = Failure{now_ms + kRetryMs, damage};
-    checks_.suspect(damage);
+    checks_.report_damage(damage);
     return false;
   }
   std::vector<AbortedTransaction> aborted;

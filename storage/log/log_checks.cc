@@ -26,10 +26,6 @@ bool has_confirmed_start(size_t batches, Offset first_offset, Offset offset, boo
   return batches > 1 ? first_offset <= offset : continues && first_offset == offset;
 }
 
-bool is_wholly_lost(const Segment& segment) {
-  return segment.loss() && segment.size() == 0;
-}
-
 // The repair goes on without it, for example on a full disk.
 void keep_aside(FileSystem& files, const std::string& path, const wire::Bytes& bytes) {
   if (files.exists(path)) return;
@@ -147,22 +143,42 @@ wire::Result<std::optional<LogChecks::Range>> LogChecks::find_valid(Offset offse
     if (!walked->damage) return walked->valid;
     const Damage& damage = *walked->damage;
     const Finding finding = finding_at(damage.start.offset);
-    const bool is_missing = damage.is_gap && !walked->valid && segments_[walked->segment].loss();
-    if (!finding.is_harmless && !is_missing) listener_(damage.start.offset);
+    const bool is_lost = ends_at_loss(*walked);
+    if (!finding.is_harmless && !is_lost) listener_(damage.start.offset);
     if (walked->valid) return walked->valid;
-    if (!finding.is_harmless && !(is_missing && has_given_up(walked->segment, is_for_replica)))
+    if (is_lost ? !passes_gaps(is_for_replica) : !finding.is_harmless)
       return refusal(*walked, finding);
     if (!damage.is_gap || walked->segment + 1 == segments_.size()) return walked->valid;
     // An unchecked read would pass the next gap, too.
-    size_t next = walked->segment + 1;
-    while (!finding.is_harmless && next + 1 < segments_.size() && is_wholly_lost(segments_[next]))
-      ++next;
-    offset = segments_[next].base_offset();
+    offset = segments_.end_of(walked->segment);
   }
+}
+
+bool LogChecks::ends_at_loss(const Walk& walked) const {
+  return walked.damage->is_gap && segments_[walked.segment].loss();
+}
+
+bool LogChecks::withholds_aborted() const {
+  const auto& mark = markers_.suspect();
+  return mark && mark->cause == SuspectMark::Cause::kWrongState && !mark->is_copying && is_on() &&
+         !passes_gaps(/*is_for_replica=*/false);
+}
+
+std::optional<LogChecks::UnconfirmedBatch> LogChecks::unconfirmed() const {
+  const bool is_last = unconfirmed_ && unconfirmed_->log_end_offset == segments_.end_offset &&
+                       segments_.truncations() == 0 &&
+                       segments_.start_offset < segments_.end_offset;
+  return is_last ? unconfirmed_ : std::nullopt;
 }
 
 wire::Error LogChecks::refusal(const Walk& walked, const Finding& finding) const {
   const Damage& damage = *walked.damage;
+  if (ends_at_loss(walked)) {
+    return {
+        ErrorCode::kKafkaStorageError,
+        fmt::format("{} has lost the offsets {} to {}. Readers wait until a whole replica leads",
+                    folder_.path(), damage.start.offset, segments_.end_of(walked.segment) - 1)};
+  }
   const bool is_overdue = folder_.clock().monotonic_ms() - finding.found_ms >= kRepairPatienceMs;
   return wire::Error{
       is_overdue ? ErrorCode::kCorruptMessage : ErrorCode::kKafkaStorageError,
@@ -193,11 +209,11 @@ wire::Status LogChecks::check_scan(Offset offset, int64_t end_position) {
 wire::Result<std::optional<Offset>> LogChecks::locate_damage(Offset offset) const {
   const Offset from = std::max(offset, segments_.start_offset);
   if (from >= segments_.end_offset) return std::optional<Offset>();
-  if (from == first_untrusted()) return std::optional(from);
   const auto walked = walk(from, kScannedBytesMax);
   if (!walked && is_being_read(walked.error())) return walked.error();
   if (!walked) return std::optional(offset);  // it cannot be read
-  return walked->damage ? std::optional(walked->damage->start.offset) : std::nullopt;
+  return walked->damage && !ends_at_loss(*walked) ? std::optional(walked->damage->start.offset)
+                                                  : std::nullopt;
 }
 
 LogChecks::Finding& LogChecks::finding_at(Offset offset) {
@@ -302,13 +318,6 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
 // --- Repairing it --------------------------------------------------------------------------------
 
 wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Bytes& records) {
-  auto repaired = repair_in_place(offset, records);
-  const bool needs_new_copy = repaired && *repaired == Repair::kDone && offset == first_untrusted();
-  return needs_new_copy ? Repair::kImpossible : repaired;
-}
-
-wire::Result<LogChecks::Repair> LogChecks::repair_in_place(Offset offset,
-                                                           const wire::Bytes& records) {
   if (auto status = folder_.check_appendable(); !status) return status.error();
   // The log may have changed since the listener was called.
   const Offset from = std::max(offset, segments_.start_offset);
@@ -318,12 +327,7 @@ wire::Result<LogChecks::Repair> LogChecks::repair_in_place(Offset offset,
   auto repaired = walked ? overwrite(walked->segment, *walked->damage, records) : walked.error();
   // What cannot be read cannot be compared.
   if (!repaired && !is_being_read(repaired.error()) && folder_.directory().online())
-    repaired = Repair::kImpossible;
-  // Damage among deleted records may hide the first ones of the log.
-  if (repaired && *repaired == Repair::kImpossible) {
-    const Offset first = walked ? walked->damage->start.offset : from;
-    finding_at(std::max(first, segments_.start_offset)).is_lasting = true;
-  }
+    return Repair::kImpossible;
   return repaired;
 }
 
@@ -341,7 +345,7 @@ wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage&
   std::vector<LogEntry> copies = list_copies(records, damage.start.offset);
   if (copies.empty()) return Repair::kBadCopies;
   Segment& segment = segments_[index];
-  if (damage.is_gap && segment.loss() && folder_.options().compact) return Repair::kImpossible;
+  if (damage.is_gap && segment.loss()) return Repair::kImpossible;
   const auto file = segment.file();
   if (!file) return file.error();
   const auto size = std::min(copies.back().end(), segment.size() - damage.start.position);
@@ -359,12 +363,9 @@ wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage&
   const bool begins_epoch = !has_expected_epoch(first, epochs_) &&
                             epochs_.epoch_of(first.last_offset) < first.leader_epoch &&
                             first.leader_epoch <= epochs_.latest_epoch();
-  // Also if the bytes are the same: the batch would count as damaged again when the copy is gone.
-  if (begins_epoch && is_distrusted() && !damage.is_gap) return Repair::kImpossible;
   if (damage.is_gap ? copies.front().base_offset >= segments_.end_of(index)
                     : size >= copies.front().end() && local->view() == copied) {
     finding_at(damage.start.offset).is_harmless = true;
-    if (damage.is_gap) segment.set_loss(std::nullopt);
     return Repair::kDone;
   }
   const auto is_of_this_log = [this](const LogEntry& each) {

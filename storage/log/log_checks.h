@@ -14,6 +14,7 @@
 
 #include "storage/log/batch_extent.h"
 #include "storage/log/damage_repair.h"
+#include "storage/log/log_markers.h"
 #include "storage/log/log_segments.h"
 
 namespace storage {
@@ -38,14 +39,15 @@ class LogChecks {
     kImpossible,  // the other replica has the records, but they do not fit here
   };
 
-  LogChecks(LogFolder& folder, LogSegments& segments, const LeaderEpochs& epochs)
-      : folder_(folder), segments_(segments), epochs_(epochs) {}
+  LogChecks(LogFolder& folder, LogSegments& segments, const LeaderEpochs& epochs,
+            const LogMarkers& markers)
+      : folder_(folder), segments_(segments), epochs_(epochs), markers_(markers) {}
 
   // Null turns the checks off.
   void set_listener(Listener listener) { listener_ = std::move(listener); }
   bool is_on() const { return listener_ != nullptr; }
-  // For who has read the files by itself: there is damage in the first batches from `offset` on.
-  void suspect(wire::Offset offset) const {
+  // For a caller that reads the files itself: there is damage in the first batches from `offset` on.
+  void report_damage(wire::Offset offset) const {
     if (is_on()) listener_(offset);
   }
   // Where the damage begins that the listener was told of; nothing if there is none.  Fails only with
@@ -55,45 +57,17 @@ class LogChecks {
   // see the repair after LogDirectory::after_writes().  Fails only with being_read() or a failed directory.
   wire::Result<Repair> repair(wire::Offset offset, const wire::Bytes& records);
 
-  // --- What only a new copy of the log or a SegmentMerge brings back: the records of a missing or short
-  // segment, and batches that cannot be overwritten.
+  // --- A suspect log that leads.  The start has reported its lost segments, so the listener and
+  // locate_damage() leave them out.
 
-  struct Gap {
-    wire::Offset first_offset = 0;  // a truncation to there reads nothing that is damaged
-    wire::Offset end_offset = 0;
-    // If another replica has no records there either.  Not so with damaged bytes, nor in a compacted log:
-    // what it has lost may be the tombstone or the marker of older records.
-    bool may_be_harmless = false;
-  };
-  // The first one that reaches beyond `offset`.
-  std::optional<Gap> find_gap(wire::Offset offset) const;
-  // REQUIRES: it may be harmless.
-  void forget_gap(const Gap& gap);
-  // For a start, after Segment::set_loss().
-  void note_missing_records() { may_miss_records_ = true; }
-  // Producers or epochs were taken from a damaged batch there.  Its repair would leave them wrong, and
-  // snapshots pass them on, so a marker file keeps the log a gap until it is copied again.
-  wire::Status distrust(wire::Offset offset);
-  bool is_distrusted() const { return untrusted_.has_value(); }
-  // The log ends there now, so what was taken from later batches is gone.
-  wire::Status trust_if_cut(wire::Offset end_offset);
-  // For a log that has no other replica.
-  wire::Status trust();
-  bool has_lasting_damage() const;
-  // Whether repair() has found that the damage at `offset` cannot be overwritten.
-  bool is_lasting(wire::Offset offset) const;
-  bool has_missing_records();
-  // Tells the listener of them, or of what is distrusted, now and then.
-  void ask_for_missing_records();
-  // The other replicas have answered, and the records at `offset` are still missing.  Only time with such
-  // answers counts as waiting.
-  void note_vain_repair(wire::Offset offset);
-  // Another replica may yet lead with the missing records below `offset`, so the wait of readers begins again.
-  void keep_waiting_below(wire::Offset offset) {
-    waits_.erase(waits_.begin(), waits_.upper_bound(offset));
+  // Which readers skip a lost segment.  The others get KAFKA_STORAGE_ERROR there.
+  enum class GapReaders : uint8_t { kNone, kFollowers, kAll };
+  void let_pass_gaps(GapReaders readers) { gap_readers_ = readers; }
+  bool passes_gaps(bool is_for_replica) const {
+    return gap_readers_ >= (is_for_replica ? GapReaders::kFollowers : GapReaders::kAll);
   }
-  // Whether readers have waited long enough for those of that segment.  REQUIRES: it has a loss.
-  bool has_given_up(size_t segment, bool is_for_replica = false);
+  // Whether the aborted transactions may be wrong, and consumers have to wait for a whole replica.
+  bool withholds_aborted() const;
 
   // --- No checksum covers the offset and the epoch of a batch, and no later batch confirms those of the
   // last one.  So a follower compares it with its leader's if it follows a gap or begins an epoch.
@@ -143,19 +117,12 @@ class LogChecks {
   struct Finding {
     wire::TimestampMs found_ms = 0;  // monotonic
     bool is_harmless = false;
-    bool is_lasting = false;  // another replica has the records, but they do not fit here
-  };
-
-  struct VainRepairs {
-    wire::TimestampMs first_ms = 0;  // monotonic
-    wire::TimestampMs last_ms = 0;
   };
 
   bool is_old(wire::Offset offset);
-  // The last of the segments with a loss that follow this one, or this one.
-  size_t last_of_gap(size_t segment) const;
-  // REQUIRES: the walk has ended at damage.
+  // REQUIRES, for both: the walk has ended at damage.
   wire::Error refusal(const Walk& walked, const Finding& finding) const;
+  bool ends_at_loss(const Walk& walked) const;
   SegmentBounds bounds_of(size_t segment) const;
   // Through as many segments as it takes to find a batch, or damage.
   wire::Result<Walk> walk(wire::Offset offset, int64_t max_bytes) const;
@@ -168,9 +135,6 @@ class LogChecks {
   wire::Result<std::optional<Walk>> walk_from_indexed(size_t segment, wire::Offset offset,
                                                       int64_t max_bytes) const;
   Finding& finding_at(wire::Offset offset);
-  // Within the log; nothing if all is trusted, or the log is empty.
-  std::optional<wire::Offset> first_untrusted() const;
-  wire::Result<Repair> repair_in_place(wire::Offset offset, const wire::Bytes& records);
   // Another replica has the same batch.
   wire::Result<Repair> correct_index(Segment& segment, int64_t position, const LogEntry& copy);
   wire::Result<Repair> overwrite(size_t segment, const Damage& damage, const wire::Bytes& records);
@@ -178,18 +142,15 @@ class LogChecks {
   LogFolder& folder_;
   LogSegments& segments_;
   const LeaderEpochs& epochs_;
+  const LogMarkers& markers_;
   Listener listener_;
+  GapReaders gap_readers_ = GapReaders::kNone;
   std::map<wire::Offset, Finding> findings_;
-  std::optional<wire::Offset> untrusted_;  // as its marker says
   std::optional<UnconfirmedBatch> unconfirmed_;
   wire::Offset recent_offset_ = 0;
   // The log end offset at that time: the next recent_offset_.
   wire::Offset marked_offset_ = 0;
   std::optional<wire::TimestampMs> marked_ms_;
-  bool may_miss_records_ = false;
-  wire::TimestampMs next_ask_ms_ = 0;  // monotonic
-  // For each gap at which readers wait, by its end offset.
-  std::map<wire::Offset, std::optional<VainRepairs>> waits_;
 };
 
 }  // namespace storage

@@ -25,6 +25,7 @@ struct Unsynced {
   bool parent = false;  // the log's directory was created
   // partition.metadata, as a process wrote it that did not come to its sync.
   bool topic_id = false;
+  bool suspect_mark = false;         // is among `names`, and must not wait long
   bool truncation = false;           // its marker; `edits` must wait for that
   std::vector<FileEdit> edits;       // cut the segments that were truncated
   std::optional<wire::Offset> swap;  // the segment that loses .swap after the sync

@@ -82,11 +82,24 @@ wire::Status LogMarkers::remove_truncation() {
   return folder_.directory().remove(path);
 }
 
-wire::Status LogMarkers::set_incomplete(bool is_incomplete) {
-  if (std::exchange(is_incomplete_, is_incomplete) == is_incomplete) return {};
-  folder_.unsynced().names = true;
-  const std::string path = folder_.path_of(kIncompleteMarker);
-  return is_incomplete ? folder_.create_marker(path) : folder_.directory().remove(path);
+wire::Status LogMarkers::mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
+                                      wire::Offset end_offset) {
+  // The name has no room for a sign.
+  const SuspectMark finding{.cause = cause,
+                            .first_offset = std::max<wire::Offset>(first_offset, 0),
+                            .end_offset = std::max<wire::Offset>(end_offset, 0)};
+  return set_suspect(suspect_ ? suspect_->merged_with(finding) : finding);
+}
+
+wire::Status LogMarkers::set_suspect(const std::optional<SuspectMark>& mark) {
+  const auto old = std::exchange(suspect_, mark);
+  if (old == mark) return {};
+  folder_.unsynced().names = folder_.unsynced().suspect_mark = true;
+  folder_.activity().take();
+  if (!old) return folder_.create_marker(folder_.path_of(mark->file_name()));
+  const std::string path = folder_.path_of(old->file_name());
+  return mark ? folder_.directory().rename(path, folder_.path_of(mark->file_name()))
+              : folder_.directory().remove(path);
 }
 
 }  // namespace storage

@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "storage/log/log_folder.h"
 #include "storage/log/recovery_markers.h"
+#include "storage/log/suspect_mark.h"
 
 namespace storage {
 
@@ -49,10 +51,15 @@ class LogMarkers {
   void checkpoint_truncation();
   wire::Status remove_truncation();
 
-  // --- Records that damage has taken.  The checkpoints soon forget them, and other replicas may come later.
+  // --- The mark of a suspect log.
 
-  bool is_incomplete() const { return is_incomplete_; }
-  wire::Status set_incomplete(bool is_incomplete);
+  const std::optional<SuspectMark>& suspect() const { return suspect_; }
+  void note_found_suspect(const SuspectMark& mark) { suspect_ = mark; }
+  // Adds a finding to the mark.
+  wire::Status mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
+                            wire::Offset end_offset);
+  // Creates, renames or removes the file.
+  wire::Status set_suspect(const std::optional<SuspectMark>& mark);
 
  private:
   struct Truncation {
@@ -66,7 +73,7 @@ class LogMarkers {
 
   LogFolder& folder_;
   std::vector<wire::Offset> rolls_;
-  bool is_incomplete_ = false;
+  std::optional<SuspectMark> suspect_;
   std::shared_ptr<Truncation> truncation_;  // another object after each truncation
 };
 

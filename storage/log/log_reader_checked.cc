@@ -83,7 +83,7 @@ wire::Result<FetchedRecords> LogReader::read_checked(ReadRequest request) {
       confine(request, std::min(request.max_bytes - 1, request.memory.bytes) + 1);
   if (status) return try_read(request);
   if (!hides_failure(status.error(), fetched)) return status.error();
-  checks_.suspect(request.offset);
+  checks_.report_damage(request.offset);
   return fetched;
 }
 
@@ -115,7 +115,7 @@ wire::Result<ListedBatches> LogReader::list_checked(ReadRequest request, wire::O
   const wire::Status status = confine(request, listed_bytes);
   if (status) return try_listing(request, std::max(last_offset, request.offset));
   if (!hides_failure(status.error(), listed)) return status.error();
-  checks_.suspect(request.offset);
+  checks_.report_damage(request.offset);
   return listed;
 }
 

@@ -25,11 +25,6 @@ wire::Status LogSegments::write_gathered() const {
   return {};
 }
 
-void LogSegments::insert(size_t index, std::unique_ptr<Segment> segment) {
-  list_.insert(list_.begin() + static_cast<ptrdiff_t>(index), std::move(segment));
-  ++renames_;
-}
-
 void LogSegments::erase(size_t first, size_t count) {
   const auto begin = list_.begin() + static_cast<ptrdiff_t>(first);
   list_.erase(begin, begin + static_cast<ptrdiff_t>(count));

@@ -41,7 +41,6 @@ class LogSegments {
   wire::Status write_gathered() const;
 
   void push_back(std::unique_ptr<Segment> segment) { list_.push_back(std::move(segment)); }
-  void insert(size_t index, std::unique_ptr<Segment> segment);
   // Takes segments out of the list; their files are the caller's.
   void erase(size_t first, size_t count);
   void replace(size_t index, std::unique_ptr<Segment> segment);

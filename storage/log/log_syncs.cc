@@ -94,7 +94,8 @@ bool LogSyncs::has_grown_much() const {
 }
 
 bool LogSyncs::needs_checkpoint_soon() const {
-  if (has_files_to_sync() || folder_.unsynced().truncation) return true;
+  if (has_files_to_sync() || folder_.unsynced().truncation || folder_.unsynced().suspect_mark)
+    return true;
   // Compaction waits for it.
   if (recovery_point_ < segments_.active().base_offset()) return true;
   const wire::DurationMs flush_ms = folder_.options().flush_ms;

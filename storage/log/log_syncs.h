@@ -58,7 +58,7 @@ class LogSyncs {
   bool sync_in_progress() const { return sync_in_progress_; }
   // A checkpoint would move the recovery point, or something else waits to be synced.
   bool needs_checkpoint() const;
-  // And soon: files are held open for it, it was truncated, or flush.ms is over.
+  // And soon: files are held open for it, it was truncated or marked, or flush.ms is over.
   bool needs_checkpoint_soon() const;
   // Since the last checkpoint.
   bool has_grown_much() const;

@@ -32,11 +32,21 @@ class LogTruncator {
   wire::Result<bool> truncate_to(wire::Offset offset);
   // Drops everything; the only segment begins at `base_offset`, which is at most `log_start_offset`.
   wire::Status restart_at(wire::Offset base_offset, wire::Offset log_start_offset);
+  // See Log.  The caller fails the directory.
+  wire::Status begin_copy(wire::Offset leader_start);
+  int64_t bytes_to_copy() const;
 
  private:
+  // How many segments at the front a copy leaves in place.  REQUIRES: the log is marked.
+  size_t count_sound_segments() const;
+  // The size of the log without its damage.  REQUIRES: the log is marked.
+  int64_t whole_bytes() const;
+  wire::Status drop_unsound_segments(wire::Offset leader_start);
   wire::Status truncate(size_t index, const Segment::Cut& cut, ReplayedProducers producers);
   // Keeps the first `keep` segments, whose records end at or below `offset`, and goes on there.
   wire::Status continue_at(size_t keep, wire::Offset offset, wire::Offset log_start_offset);
+  // Takes away the files of all segments but the first `keep`.
+  wire::Status drop_files(size_t keep, wire::Offset offset);
 
   const Parts log_;
 };

@@ -4,8 +4,7 @@
 //   <offset>-<log start offset>.truncated   the log was truncated to <offset>
 //   <offset>-<log start offset>.rewound     the same, and its log start offset was lowered
 //   <offset>.unsynced                       the log rolled at <offset>, with records below not synced
-//   <offset>.untrusted                      see LogChecks::distrust()
-//   incomplete                              damage has taken records that other replicas may have
+//   *.suspect                               see suspect_mark.h
 //
 // A marker is created before the segment that takes the next records.  File systems with a journal
 // keep the order of changes within one directory, so no crash leaves these records without it.
@@ -28,8 +27,6 @@
 namespace storage {
 
 inline constexpr std::string_view kRollMarkerSuffix = ".unsynced";
-inline constexpr std::string_view kUntrustedMarkerSuffix = ".untrusted";
-inline constexpr std::string_view kIncompleteMarker = "incomplete";
 
 struct TruncationMarker {
   wire::Offset offset = 0;  // the lowest, of several truncations

@@ -166,10 +166,8 @@ std::optional<Cleanable> LogCleaner::examine(Log& log) {
   }
   if (directories_.future(log.name()) != nullptr || directories_.is_promoting(log.name()))
     return std::nullopt;
-  // A compaction would hide where the records are missing.
-  if (log.checks().has_missing_records() || log.checks().is_distrusted()) return std::nullopt;
-  // It would copy a wrong leader epoch, and the log would forget that it needs a new copy.
-  if (log.checks().is_on() && log.checks().has_lasting_damage()) return std::nullopt;
+  // A compaction would hide the damage, and delete files that a suspect log has to keep.
+  if (log.suspect_mark()) return std::nullopt;
   const auto rolled = roll_overdue(log);
   const auto found = rolled ? find_cleanable(log) : rolled.error();
   if (!found) {
@@ -261,13 +259,13 @@ void LogCleaner::finish(const std::shared_ptr<Run>& run) {
           "cleaner tries again in {} s",
           log.name().to_string(), why.detail, kPostponedMs / 1000);
       postponed_until_ms_[&log] = services_.clock.monotonic_ms() + kPostponedMs;
-      log.checks().suspect(done.suspect_offset());
+      log.checks().report_damage(done.suspect_offset());
     } else if (log.directory().online()) {
       give_up(log, why);
     }
     return look_later();
   }
-  if (const auto offset = done.unexpected_epoch_offset()) log.checks().suspect(*offset);
+  if (const auto offset = done.unexpected_epoch_offset()) log.checks().report_damage(*offset);
   if (done.interrupted()) return look_later();
   log.swaps().compacted_offset = done.end_offset();
   count_completed(*run);

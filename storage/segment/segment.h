@@ -215,6 +215,8 @@ class Segment {
     bool refuses_damage = false;      // see LogOpen
     bool has_later_segments = false;  // that are not empty
     wire::Offset synced_offset = 0;   // no crash has torn a batch below
+    // Called before damage is cut off, with the offset at which the segment will end.
+    std::function<wire::Status(wire::Offset next_offset)> on_damage = nullptr;
   };
   struct Recovered {
     int64_t cut_bytes = 0;

@@ -114,6 +114,8 @@ wire::Result<Segment::Recovered> Segment::recover(const Recovery& how, const Vis
                        fmt::format("{} is damaged at byte {}", path(kLogSuffix), size_)};
   }
   if (*is_damaged) {
+    if (auto status = how.on_damage ? how.on_damage(next_offset) : wire::Status(); !status)
+      return status.error();
     const std::string aside = join_path(folder_, segment_file_name(next_offset, kDamagedSuffix));
     keep_damaged_bytes(directory_.services().files, **open, size_, aside);
   }
