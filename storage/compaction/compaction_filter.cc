@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "wire/base/elapsed.h"
 #include "wire/records/record_batch_builder.h"
 
 namespace storage {
@@ -81,6 +82,20 @@ bool CompactionFilter::is_last_of_producer(const wire::RecordBatchView& batch) c
   return batch.is_control() && batch.producer_epoch() == last->second.epoch;
 }
 
+bool CompactionFilter::is_past_horizon(const wire::RecordBatchView& batch) const {
+  const auto horizon = batch.delete_horizon();
+  if (!horizon || limits_.now_ms + limits_.skipped_ms < *horizon) return false;
+  return !limits_.proven_ms ||
+         wire::elapsed_ms(batch.max_timestamp(), *limits_.proven_ms) >= limits_.delete_retention_ms;
+}
+
+wire::TimestampMs CompactionFilter::new_horizon(wire::TimestampMs newest) const {
+  const wire::TimestampMs from_ms =
+      limits_.proven_ms ? std::max(limits_.now_ms, newest) : limits_.now_ms;
+  return std::min(from_ms, kTimestampLimit) +
+         std::min(limits_.delete_retention_ms, kTimestampLimit);
+}
+
 bool CompactionFilter::stays(wire::Offset offset, std::optional<std::string_view> key,
                              bool is_tombstone, bool retain_tombstones) const {
   if (offset >= limits_.indexed_end_offset) return true;
@@ -96,9 +111,7 @@ KeptBatch CompactionFilter::apply(const wire::RecordBatchView& batch) {
   const bool keep_empty =
       is_last_of_producer(batch) || batch.next_offset() == limits_.upper_bound_offset;
   const auto horizon = batch.delete_horizon();
-  const bool drop_records =
-      superfluous &&
-      (!batch.is_control() || (horizon && *horizon <= limits_.now_ms + limits_.skipped_ms));
+  const bool drop_records = superfluous && (!batch.is_control() || is_past_horizon(batch));
   if (drop_records) {
     return keep_empty ? kept_empty(batch, batch.record_count())
                       : KeptBatch{.records_read = batch.record_count()};
@@ -110,12 +123,12 @@ KeptBatch CompactionFilter::apply(const wire::RecordBatchView& batch) {
   if (!walk_records(batch, limits_.inflate_limit, [&](const auto&) { kept_.push_back(true); })) {
     return kept_as_it_is(batch, batch.record_count());
   }
-  return rebuild(batch, limits_.now_ms + limits_.delete_retention_ms);
+  return rebuild(batch, new_horizon(batch.max_timestamp()));
 }
 
 KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, bool keep_empty) {
   const auto horizon = batch.delete_horizon();
-  const bool retain_tombstones = !horizon || limits_.now_ms + limits_.skipped_ms < *horizon;
+  const bool retain_tombstones = !is_past_horizon(batch);
   kept_.clear();
   int64_t kept_count = 0;
   bool tombstones = false;
@@ -139,8 +152,7 @@ KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, boo
   if (kept_count == read_count && !needs_horizon && is_right) {
     return kept_as_it_is(batch, read_count);
   }
-  return rebuild(
-      batch, needs_horizon ? std::optional(limits_.now_ms + limits_.delete_retention_ms) : horizon);
+  return rebuild(batch, needs_horizon ? std::optional(new_horizon(newest)) : horizon);
 }
 
 KeptBatch CompactionFilter::rebuild(const wire::RecordBatchView& batch,

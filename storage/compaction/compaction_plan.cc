@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "storage/log/retention.h"
+#include "wire/base/elapsed.h"
 
 namespace storage {
 
@@ -15,6 +16,38 @@ constexpr wire::DurationMs kIdleMs = 60'000;
 // Undecided transactions, and what is not replicated, lie behind it.
 wire::Offset last_stable_offset(const Log& log) {
   return std::min(log.noted_high_watermark(), log.first_unstable_offset().value_or(INT64_MAX));
+}
+
+// Shows the log's ExpiryBound the newest timestamps.  A segment that cannot be read proves no time.
+wire::Status note_newest_timestamps(Log& log) {
+  wire::Status status;
+  if (log.expiry().trusts_wall_clock()) return status;
+  for (const auto& segment : log.segments().all()) {
+    if (segment->size() == 0) continue;
+    if (const auto newest = segment->retention_timestamp()) {
+      log.expiry().note_timestamp(*newest);
+    } else if (is_being_read(newest.error())) {
+      status = newest.error();
+    }
+  }
+  return status;
+}
+
+// Where the first closed segment from the `first`th on begins that is younger than
+// min.compaction.lag.ms; INT64_MAX if none is.
+wire::Result<wire::Offset> find_too_young(Log& log, size_t first) {
+  const wire::DurationMs lag_ms = log.options().min_compaction_lag_ms;
+  if (lag_ms <= 0) return INT64_MAX;
+  if (auto status = note_newest_timestamps(log); !status) return status.error();
+  const LogSegments& segments = log.segments();
+  for (size_t i = first; i + 1 < segments.size(); ++i) {
+    const auto newest = segments[i].retention_timestamp();
+    if (!newest) return newest.error();
+    wire::TimestampMs now_ms = expiry_now_ms(log.folder().clock(), lag_ms, segments[i], *newest);
+    if (segments[i].size() > 0) now_ms = std::min(now_ms, log.expiry().latest_ms());
+    if (wire::elapsed_ms(*newest, now_ms) < lag_ms) return segments[i].base_offset();
+  }
+  return INT64_MAX;
 }
 
 }  // namespace
@@ -36,18 +69,12 @@ wire::Result<Cleanable> find_cleanable(Log& log) {
   // read again, nothing younger than min.compaction.lag.ms.
   wire::Offset bound = std::min(
       {last_stable_offset(log), segments.active().base_offset(), log.syncs().recovery_point()});
-  const wire::DurationMs least_age =
-      std::max<wire::DurationMs>(log.options().min_compaction_lag_ms, 0);
   const wire::DurationMs most_age =
       std::max<wire::DurationMs>(log.options().max_compaction_lag_ms, 0);
   const size_t first = segments.index_of(first_dirty);
-  for (size_t i = first; least_age > 0 && i + 1 < segments.size(); ++i) {
-    const auto newest = segments[i].retention_timestamp();
-    if (!newest) return newest.error();
-    if (*newest <= expiry_now_ms(clock, least_age, segments[i], *newest) - least_age) continue;
-    bound = std::min(bound, segments[i].base_offset());
-    break;
-  }
+  const auto too_young = find_too_young(log, first);
+  if (!too_young) return too_young.error();
+  bound = std::min(bound, *too_young);
   // A recovery must be able to tell what a truncation, or the last compaction, has left to do.
   const bool is_unsettled = log.markers().truncation() != nullptr || log.swaps().awaits_sync();
   bound = is_unsettled ? first_dirty : std::max(bound, first_dirty);
@@ -106,6 +133,8 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
                       .epochs = log.leader_epochs(),
                       .has_other_replicas = log.checks().is_on(),
                       .truncations = segments.truncations()};
+  if (auto status = note_newest_timestamps(log); !status) return status.error();
+  if (!log.expiry().trusts_wall_clock()) plan.proven_ms = log.expiry().latest_ms();
   for (size_t i = 0; i + 1 < segments.size(); ++i) {
     if (segments[i].base_offset() >= what.upper_bound_offset) break;
     plan.sources.push_back({.base_offset = segments[i].base_offset(),

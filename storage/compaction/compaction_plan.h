@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,7 @@ struct CompactionPlan {
   wire::Offset upper_bound_offset = 0;
   wire::TimestampMs now_ms = 0;
   wire::DurationMs skipped_ms = 0;  // by a test: delete horizons are over so much sooner
+  std::optional<wire::TimestampMs> proven_ms = {};  // of a follower: see ExpiryBound
   LogOptions options = {};
   std::vector<CompactionSource> sources = {};    // every segment below the upper bound
   std::vector<AbortedTransaction> aborted = {};  // that have records in the sources

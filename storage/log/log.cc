@@ -14,6 +14,7 @@ namespace storage {
 
 Log::Log(LogDirectory& directory, LogOpen how)
     : folder_(directory, *this, std::move(how.name), std::move(how.path), std::move(how.options)) {
+  folder_.expiry().set_role(how.role);
   segments_.start_offset = how.log_start_offset;
   segments_.high_watermark = how.high_watermark;
   if (how.keeps_manifest) folder_.set_manifest_state(LogFolder::ManifestState::kAbsent);

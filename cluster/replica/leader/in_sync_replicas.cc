@@ -23,6 +23,12 @@ std::vector<NodeId> followers_of(const metadata::PartitionImage& image, NodeId l
   return followers;
 }
 
+std::vector<NodeId> electable_replicas_of(const metadata::PartitionImage& image) {
+  std::vector<NodeId> replicas = image.isr;
+  replicas.insert(replicas.end(), image.elr.begin(), image.elr.end());
+  return replicas;
+}
+
 // False after a new disk, until the follower has told the controller where its replica is.
 bool has_online_directory(const metadata::MetadataImage& image, const Partition& partition,
                           NodeId follower) {
@@ -41,7 +47,8 @@ InSyncReplicas::InSyncReplicas(const Partition& partition, const PartitionServic
       leader_epoch_(image.leader_epoch),
       listener_(std::move(listener)),
       replica_count_(image.replicas.size()),
-      adding_count_(image.adding_replicas.size()) {
+      adding_count_(image.adding_replicas.size()),
+      electable_(electable_replicas_of(image)) {
   set_.reset(image.isr, image.partition_epoch);
   followers_.reset(followers_of(image, services.node_id), image.isr, services.clock.monotonic_ms());
 }
@@ -49,6 +56,7 @@ InSyncReplicas::InSyncReplicas(const Partition& partition, const PartitionServic
 void InSyncReplicas::update(const metadata::PartitionImage& image) {
   replica_count_ = image.replicas.size();
   adding_count_ = image.adding_replicas.size();
+  electable_ = electable_replicas_of(image);
   followers_.assign(followers_of(image, services_.node_id));
   commit(image.isr, image.partition_epoch);
 }
@@ -116,6 +124,11 @@ bool InSyncReplicas::is_eligible(NodeId follower, int64_t broker_epoch) const {
   const metadata::BrokerImage* const broker = services_.image->broker(follower);
   return broker != nullptr && broker->active() &&
          (broker_epoch < 0 || broker_epoch == broker->epoch);
+}
+
+bool InSyncReplicas::may_be_elected(NodeId follower) const {
+  return std::ranges::count(set_.possible_members(), follower) > 0 ||
+         std::ranges::count(electable_, follower) > 0;
 }
 
 bool InSyncReplicas::may_join(NodeId follower, int64_t broker_epoch) const {

@@ -63,6 +63,8 @@ class InSyncReplicas {
   // The smallest log start offset of the followers that are alive, in sync or not.
   wire::Offset followers_log_start() const;
 
+  // Whether a clean election may choose it: it is in sync, proposed to be, or in the ELR (KIP-966).
+  bool may_be_elected(wire::NodeId follower) const;
   // Whether the controller would accept it: its broker is active, and its log directory online.
   bool may_join(wire::NodeId follower, int64_t broker_epoch) const;
   // Proposes to add the follower if it has no records below `required_start`, and all below
@@ -96,6 +98,8 @@ class InSyncReplicas {
   size_t replica_count_;
   size_t adding_count_;
   InSyncSet set_;
+  // The ISR and the ELR of the last image.  A response of the controller does not name the ELR.
+  std::vector<wire::NodeId> electable_;
   std::vector<InSyncEvent> lagging_;  // the followers that the pending proposal removes
   FollowerStates followers_;
   wire::DurationMs refused_until_ms_ = 0;  // monotonic
