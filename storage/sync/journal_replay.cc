@@ -86,15 +86,13 @@ wire::Result<size_t> replay_entries(const std::string& path, std::span<const Jou
     }
     if (log->log_end_offset() != recovered_end) ++extended_logs;
     if (is_damaged && chain.back().first_offset > log->log_end_offset()) {
+      // The log is not marked as suspect.  Syncs overlap, so one power cut can leave such a gap on all replicas.
       ++gaps;
-      log->mark_suspect(SuspectMark::Cause::kLostEnd, log->log_end_offset(),
-                        chain.back().first_offset);
       wire::log::warn("{} ends at offset {}: its later records in the journal lie behind a gap",
                       log->path(), log->log_end_offset());
     }
-    // Also if nothing was missing: after a kill the batches may be only in the page cache.  And a
-    // mark must be on the disk before the journal goes.
-    if (log->syncs().synced_offset() == log->log_end_offset() && !log->suspect_mark()) continue;
+    // Also if nothing was missing: after a kill the batches may be only in the page cache.
+    if (log->syncs().synced_offset() == log->log_end_offset()) continue;
     if (auto work = log->syncs().begin_sync()) syncs.emplace_back(log, std::move(*work));
     if (syncs.size() < kReplayedAtOnce) continue;
     if (auto status = sync_replayed(syncs, helpers); !status) return status.error();
