@@ -4,6 +4,7 @@
 
 #include "cluster/controller/brokers.h"
 #include "cluster/controller/partitions.h"
+#include "cluster/metadata/offline_directory.h"
 
 namespace cluster::controller {
 
@@ -22,6 +23,13 @@ ErrorCode assign(const ControllerState& state, wire::NodeId broker, const wire::
   // Only the broker knows of a loss. A replica that leaves an offline directory may have its log: the
   // target of its move has failed, or an operator has moved its files.
   if (directory == wire::kLostDirectory) change.lost_replica(broker);
+  // A suspect replica stays the last known leader, so that it is elected if its loss is accepted.
+  if (directory == kSuspectDirectory)
+    change.target_isr(without(partition->isr, {broker})).unclean_shutdown(broker);
+  // A suspect replica that offers itself again is the last resort.
+  if (partition->directory(broker) == kSuspectDirectory &&
+      state.unclean_election_enabled(topic->name))
+    change.elect(Election::kUnclean);
   if (auto record = change.directory(broker, directory).build())
     records.push_back(std::move(*record));
   return ErrorCode::kNone;
@@ -56,7 +64,7 @@ Decision<wire::AssignReplicasToDirsResponse> assign_replicas_to_dirs(
         answer.error_code = assign(state, broker.id, directory.id, topic.get(),
                                    partition.partition_index, decision.records);
         if (answer.error_code == ErrorCode::kNone && !broker.has_online_dir(directory.id) &&
-            directory.id != wire::kLostDirectory) {
+            directory.id != wire::kLostDirectory && directory.id != kSuspectDirectory) {
           offline.push_back(topic->partition(partition.partition_index));
         }
       }

@@ -1,6 +1,7 @@
 #include "cluster/metadata/topics.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "cluster/metadata/delta.h"
 #include "cluster/metadata/snapshot.h"
@@ -46,6 +47,19 @@ bool PartitionImage::has_replica(wire::NodeId id) const {
 
 bool PartitionImage::is_in_sync(wire::NodeId id) const {
   return contains(isr, id);
+}
+
+bool PartitionImage::is_eligible(wire::NodeId id) const {
+  return is_in_sync(id) || std::ranges::find(elr, id) != elr.end();
+}
+
+bool PartitionImage::operator==(const PartitionImage& other) const {
+  const auto recorded = [](const PartitionImage& image) {
+    return std::tie(image.replicas, image.directories, image.isr, image.removing_replicas,
+                    image.adding_replicas, image.elr, image.last_known_elr, image.leader,
+                    image.leader_recovery_state, image.leader_epoch, image.partition_epoch);
+  };
+  return recorded(*this) == recorded(other);
 }
 
 wire::Uuid PartitionImage::directory(wire::NodeId replica) const {
@@ -178,7 +192,7 @@ wire::Status MetadataDelta::apply(const wire::PartitionRecord& record, wire::Off
   if (record.last_known_elr) partition->last_known_elr = *record.last_known_elr;
   partition->leader = record.leader;
   partition->leader_recovery_state = static_cast<LeaderRecoveryState>(record.leader_recovery_state);
-  partition->leader_epoch = record.leader_epoch;
+  partition->leader_epoch = partition->clean_since_epoch = record.leader_epoch;
   partition->partition_epoch = record.partition_epoch;
 
   const auto index = static_cast<size_t>(record.partition_id);
@@ -216,6 +230,8 @@ wire::Result<PartitionImage> merged(const PartitionImage& partition,
   if (change.leader_recovery_state >= 0) {
     next.leader_recovery_state = static_cast<LeaderRecoveryState>(change.leader_recovery_state);
   }
+  if (next.leader_recovery_state == LeaderRecoveryState::kRecovering)
+    next.clean_since_epoch = next.leader_epoch;
   ++next.partition_epoch;
   return next;
 }

@@ -29,6 +29,9 @@ struct PartitionImage {
   LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::kRecovered;
   wire::Epoch leader_epoch = wire::kNoEpoch;
   int32_t partition_epoch = -1;
+  // No later leader epoch has begun with an unclean election.  Not part of a snapshot, so it starts at the
+  // snapshot's epoch, and is not compared.
+  wire::Epoch clean_since_epoch = 0;
 
   bool has_leader() const { return leader != wire::kNoNode; }
   wire::NodeId preferred_replica() const {
@@ -38,10 +41,12 @@ struct PartitionImage {
   bool is_reassigning() const { return !removing_replicas.empty() || !adding_replicas.empty(); }
   bool has_replica(wire::NodeId id) const;
   bool is_in_sync(wire::NodeId id) const;
+  // In the ISR or the ELR: the replica has all committed records.
+  bool is_eligible(wire::NodeId id) const;
   // The directory of a replica; migrating (zero) if it is none.
   wire::Uuid directory(wire::NodeId replica) const;
 
-  bool operator==(const PartitionImage&) const = default;
+  bool operator==(const PartitionImage& other) const;
 };
 
 using PartitionPtr = std::shared_ptr<const PartitionImage>;

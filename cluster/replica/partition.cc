@@ -5,15 +5,12 @@
 
 #include "cluster/metadata/topics.h"
 #include "cluster/replica/follower/follower.h"
-#include "cluster/replica/follower/repair_fetch.h"
-#include "cluster/replica/follower/tail_fetcher.h"
 #include "cluster/replica/leader/leader.h"
 #include "cluster/replica/offset_lookup.h"
 #include "cluster/replica/partition_services.h"
 #include "cluster/replica/produce/pending_produces.h"
 #include "cluster/replica/produce/produce_queue.h"
 #include "cluster/replica/replica_log.h"
-#include "storage/log/segment_merge.h"
 #include "wire/base/check.h"
 
 namespace cluster::replica {
@@ -134,9 +131,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
     enter(ReplicaState::kLeader);
   }
   set_leader(services_.node_id, image.leader_epoch);
-  wire::Status status = is_replicated_ ? wire::Status() : log()->accept_damage();
-  if (status) status = leader_->apply(image);
-  if (!status) {
+  if (auto status = leader_->apply(image); !status) {
     take_offline();
     return status;
   }
@@ -146,8 +141,9 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
   return {};
 }
 
-void Partition::prepare_to_lead(const metadata::PartitionImage& image) {
+void Partition::prepare_to_lead(const metadata::PartitionImage& image, bool is_brief) {
   if (!accepts(image)) return;
+  is_brief_take_over_ = is_brief;
   set_replicated(image.replicas.size() > 1);
   set_leader(image.leader, image.leader_epoch);
   follower_ = std::make_unique<Follower>(*this, services_, *log_);
@@ -161,23 +157,20 @@ void Partition::follow(const metadata::PartitionImage& image) {
     follower_.reset();
   } else if (follower_ == nullptr || image.leader_epoch != leader_epoch_) {
     follower_ = std::make_unique<Follower>(*this, services_, *log_);
-    const auto has_this = [this](const auto& nodes) {
-      return std::ranges::find(nodes, services_.node_id) != nodes.end();
-    };
-    const bool is_eligible = has_this(image.isr) || has_this(image.elr);
-    is_eligible ? follower_->compare_last_batch() : follower_->compare_gaps();
+    follower_->compare_last_batch(image.is_eligible(services_.node_id));
   }
   set_leader(image.leader, image.leader_epoch);
+  if (log()->suspect_mark()) return enter_without_leadership(ReplicaState::kSuspect);
   enter_without_leadership(image.has_leader() ? ReplicaState::kFollower
                                               : ReplicaState::kLeaderless);
 }
 
-void Partition::wait_to_follow(const metadata::PartitionImage& image) {
+void Partition::wait_as_suspect(const metadata::PartitionImage& image) {
   if (!accepts(image)) return;
   set_replicated(image.replicas.size() > 1);
   follower_.reset();
   set_leader(image.leader, image.leader_epoch);
-  enter_without_leadership(ReplicaState::kLeaderless);
+  enter_without_leadership(ReplicaState::kSuspect);
 }
 
 void Partition::hand_over() {
@@ -321,13 +314,9 @@ void Partition::read_for_successor(const FetchPartition& request, ReadLimits& li
   if (data.error_code == ErrorCode::kOffsetOutOfRange &&
       log()->epochs().last_known().value_or(wire::kNoEpoch) >= request.last_fetched_epoch)
     data.log_start_offset = log()->log_start_offset();
-  if (log()->markers().is_incomplete()) data.last_stable_offset = kOfIncompleteLog;
-  // A leader with a gap asks again there: see MergeFetcher.
-  if (is_damage(data.error_code) && log()->directory().online()) {
-    const auto end = storage::SegmentMerge::end_of_damage(*log(), request.fetch_offset);
-    if (end) data.log_start_offset = *end;
-    if (!end) data.error_code = end.error().code;
-  }
+  // A suspect log gives its valid batches, but cannot say that there are no more.
+  if (log()->suspect_mark() && data.records->empty())
+    data.error_code = ErrorCode::kKafkaStorageError;
   // A response without records would say that there are no more.
   const bool lacks_memory = limits.wanted_memory_bytes > 0 && data.records->empty() &&
                             data.error_code == ErrorCode::kNone;
@@ -344,8 +333,9 @@ wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request
     return data;
   }
   const bool from_follower = limits.replica_id >= 0;
-  data.error_code =
-      from_follower || limits.only_from_leader ? check_leader(epoch) : check_epoch(epoch);
+  const bool needs_leader =
+      from_follower || limits.only_from_leader || state_ == ReplicaState::kSuspect;
+  data.error_code = needs_leader ? check_leader(epoch) : check_epoch(epoch);
   if (data.error_code != ErrorCode::kNone) return data;
   if (from_follower) {
     leader_->read_for_follower(request, limits, data);

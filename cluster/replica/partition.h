@@ -4,6 +4,7 @@
 //   state                                log()   as_leader()   as_follower()
 //   kLeader                               yes       yes            -
 //   kFollower, kTakingOver                yes        -            yes
+//   kSuspect                              yes        -       while it copies
 //   kLeaderless, kHandedOver, kRetired    yes        -             -
 //   kOffline, kClosed                      -         -             -
 //
@@ -59,6 +60,10 @@ class Partition : public std::enable_shared_from_this<Partition> {
 
   ReplicaState state() const { return state_; }
   bool is_leader() const { return state_ == ReplicaState::kLeader; }
+  // Whether it fetches from leader().
+  bool is_following() const { return follower_ != nullptr && state_ != ReplicaState::kTakingOver; }
+  // Whether produce requests wait for the end of a take-over.
+  bool holds_produces() const { return state_ == ReplicaState::kTakingOver && is_brief_take_over_; }
   // As of the last image that applied.  kNoNode: there is no leader.
   wire::NodeId leader() const { return leader_id_; }
   wire::Epoch leader_epoch() const { return leader_epoch_; }
@@ -82,12 +87,12 @@ class Partition : public std::enable_shared_from_this<Partition> {
   bool accepts(const metadata::PartitionImage& image) const;
   // To kLeader, or to kOffline with an error of the log.
   wire::Status lead(const metadata::PartitionImage& image);
-  // To kTakingOver.
-  void prepare_to_lead(const metadata::PartitionImage& image);
-  // To kFollower, or to kLeaderless if the image has no leader.
+  // To kTakingOver.  Unless that `is_brief`, produce requests are refused meanwhile.
+  void prepare_to_lead(const metadata::PartitionImage& image, bool is_brief = true);
+  // To kFollower, or to kLeaderless if the image has no leader.  To kSuspect if the log has a mark.
   void follow(const metadata::PartitionImage& image);
-  // To kLeaderless, although the image has a leader: the replica must not fetch from it, or be it, yet.
-  void wait_to_follow(const metadata::PartitionImage& image);
+  // To kSuspect, without fetching.
+  void wait_as_suspect(const metadata::PartitionImage& image);
   // From kLeader to kHandedOver.
   void hand_over();
   // To kRetired.
@@ -164,6 +169,7 @@ class Partition : public std::enable_shared_from_this<Partition> {
   wire::NodeId previous_leader_ = wire::kNoNode;
   wire::Epoch leader_epoch_ = wire::kNoEpoch;
   bool is_replicated_ = false;
+  bool is_brief_take_over_ = true;
 
   ParkedFetches parked_;
   std::unique_ptr<ProduceQueue> queue_;

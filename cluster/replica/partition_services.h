@@ -5,6 +5,7 @@
 
 #include "cluster/replica/hand_overs.h"
 #include "cluster/replica/read_error_log.h"
+#include "cluster/replica/repair/replica_report.h"
 #include "cluster/replica/replica_state.h"
 #include "cluster/replica/traffic.h"
 #include "cluster/timers.h"
@@ -38,6 +39,8 @@ class PartitionObserver {
   virtual void on_unavailable(Partition& /*partition*/) {}
   // A read has found the log damaged from `offset` on.  Called in the middle of that read.
   virtual void on_damage(Partition& /*partition*/, wire::Offset /*offset*/) {}
+  // The log has got a storage::SuspectMark.  The partition's state follows in the next turn.
+  virtual void on_suspect(Partition& /*partition*/) {}
 };
 
 // Owned by the ReplicaSet.  A partition that has a log must not outlive it.
@@ -64,6 +67,7 @@ struct PartitionServices {
   Traffic traffic = {};  // includes partitions that have left
   ReplicaStateCounts state_counts = {};
   ReadErrorLog read_errors = {};
+  RepairCounts repair_counts = {};
 };
 
 }  // namespace cluster::replica

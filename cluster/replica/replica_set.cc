@@ -5,8 +5,8 @@
 
 #include "cluster/replica/follower/follower.h"
 #include "cluster/replica/follower/replica_fetchers.h"
-#include "cluster/replica/follower/resyncs.h"
 #include "cluster/replica/leader/leader.h"
+#include "cluster/replica/repair/batch_repairs.h"
 #include "wire/base/log.h"
 
 namespace cluster::replica {
@@ -20,6 +20,10 @@ constexpr Backlog::Micros kChangeMicros = 20;
 constexpr Backlog::Micros kOpenMicros = 130;
 constexpr Backlog::Micros kRemovalMicros = 40;
 constexpr Backlog::Micros kTopicMicros = 20;  // and one for each partition
+
+bool is_marked(const Partition& partition) {
+  return is_in_service(partition.state()) && partition.log()->suspect_mark();
+}
 
 // Whether an empty log would replace one that is gone, also with its directory.
 bool is_given_up(const storage::LogDirectories& directories,
@@ -48,7 +52,7 @@ void warn_of_absent_journal(const storage::Log* log, const storage::LogDirectori
                             const metadata::PartitionImage& wanted) {
   if (log == nullptr || wanted.replicas.size() > 1) return;
   const wire::Uuid assigned = wanted.directory(wanted.replicas.front());
-  if (assigned.is_reserved() || assigned == kAnyOfflineDirectory ||
+  if (assigned.is_reserved() || assigned == kAnyOfflineDirectory || assigned == kSuspectDirectory ||
       directories.find(assigned) != nullptr)
     return;
   wire::log::warn(
@@ -56,17 +60,6 @@ void warn_of_absent_journal(const storage::Log* log, const storage::LogDirectori
       "records from offset {} on may be only there: see "
       "docs/operate/recover.md#rescue-a-log-directory",
       log->path(), log->log_end_offset());
-}
-
-// Those on other brokers than `self` that are not fenced.
-std::vector<wire::NodeId> living_replicas(const metadata::PartitionImage& partition,
-                                          const metadata::MetadataImage& image, wire::NodeId self) {
-  std::vector<wire::NodeId> living = partition.replicas;
-  std::erase_if(living, [&](wire::NodeId replica) {
-    const metadata::BrokerImage* const broker = image.broker(replica);
-    return replica == self || broker == nullptr || broker->fenced;
-  });
-  return living;
 }
 
 }  // namespace
@@ -83,7 +76,6 @@ ReplicaSet::ReplicaSet(wire::NodeId node_id, const wire::Clock& clock, Timers& t
       directories_(directories),
       options_of_(std::move(options_of)),
       moves_(timers, directories),
-      unproven_(node_id),
       changes_(timers, "applying metadata", [this] { report_backlog(); }),
       log_changes_(timers, "opening and deleting partitions", [this] { report_backlog(); }),
       in_sync_checks_(timers, "checking in-sync replicas") {}
@@ -91,7 +83,7 @@ ReplicaSet::ReplicaSet(wire::NodeId node_id, const wire::Clock& clock, Timers& t
 ReplicaSet::~ReplicaSet() {
   services_.timers.cancel(failure_timer_);
   services_.timers.cancel(in_sync_timer_);
-  services_.timers.cancel(incomplete_timer_);
+  services_.timers.cancel(awaited_timer_);
   for (const auto& [key, timer] : released_partitions_) services_.timers.cancel(timer);
   for (const auto& partition : all()) {
     if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
@@ -102,7 +94,7 @@ ReplicaSet::~ReplicaSet() {
 void ReplicaSet::replicate(ReplicaFetchers& fetchers, InSyncChanges& changes,
                            wire::DurationMs lag_time_max_ms) {
   fetchers_ = &fetchers;
-  resyncs_ = std::make_unique<Resyncs>(services_, moves_, fetchers);
+  batch_repairs_ = std::make_unique<BatchRepairs>(services_, fetchers);
   services_.in_sync_changes = &changes;
   services_.replica_lag_time_max_ms = lag_time_max_ms;
   check_in_sync_later();
@@ -255,34 +247,39 @@ void ReplicaSet::apply_partition(TopicReplicas& replicas, wire::PartitionIndex i
   }
   if (!strays_checked_) {
     // With syncs even a crash leaves an epoch.  A restored backup has none.
-    const bool is_suspect =
-        directories_.is_damaged() ||
-        (partition->log() != nullptr && partition->log()->markers().is_incomplete()) ||
+    const bool is_unproven =
+        directories_.has_crashed() || directories_.is_damaged() ||
         (services_.sync_queue != nullptr && directories_.previous_broker_epoch() < 0) ||
         stands_in(partition->log(), directories_, wanted.directory(services_.node_id));
-    if (is_suspect || directories_.has_crashed()) unproven_.add(*partition, is_suspect);
+    if (is_unproven) unproven_.add(*partition);
     if (services_.sync_queue != nullptr)
       warn_of_absent_journal(partition->log(), directories_, wanted);
   }
-  if (image.features().metadata_version().directory_assignment_supported())
-    report_directory(partition, wanted.directory(services_.node_id));
+  using Role = SuspectReplicas::Role;
+  // An error has failed the log directory.
+  if (wanted.replicas.size() == 1 && is_marked(*partition)) (void)accept(partition);
+  const auto role =
+      is_marked(*partition) ? std::optional(suspects_.apply(partition, wanted)) : std::nullopt;
+  const bool may_lead = !role || role == Role::kLastResort;
+  if (image.features().metadata_version().directory_assignment_supported()) {
+    const wire::Uuid assigned = wanted.directory(services_.node_id);
+    if (may_lead) report_directory(partition, assigned);
+    if (!may_lead && assigned != kSuspectDirectory)
+      moves_.report_missing(replicas.id, index, kSuspectDirectory);
+  }
   // Its directory may have failed before the partition was opened.
   if (partition->log() != nullptr && !partition->log()->directory().online())
     partition->take_offline();
   if (!partition->accepts(wanted)) return;
-  if (wanted.leader != services_.node_id) {
-    unproven_.note_following(*partition, wanted);
-    return follow_partition(partition, wanted);
-  }
-  if (partition->state() == ReplicaState::kTakingOver &&
-      partition->leader_epoch() == wanted.leader_epoch)
-    return;
-  if (const auto others = unproven_.witnesses(*partition, wanted);
-      fetchers_ != nullptr && !others.ids.empty())
-    return take_over(partition, others, TailReason::kCrash, wanted);
-  if (const auto others = predecessors(*partition, wanted); !others.empty())
-    return take_over(partition, {.ids = others}, TailReason::kHandOver, wanted);
-  lead_partition(partition, wanted);
+  if (may_lead && wanted.leader == services_.node_id) return take_over(partition, wanted);
+  follow_partition(partition, wanted, !role || role == Role::kCopying);
+}
+
+void ReplicaSet::apply_again(const Partition& partition) {
+  services_.timers.schedule(0, [this, alive = std::weak_ptr(alive_), id = partition.topic_id(),
+                                index = partition.name().partition] {
+    if (!alive.expired() && is_running_) apply_change(id, index);
+  });
 }
 
 const metadata::PartitionImage* ReplicaSet::newest_image_of(const wire::Uuid& topic_id,
@@ -294,7 +291,6 @@ const metadata::PartitionImage* ReplicaSet::newest_image_of(const wire::Uuid& to
 // While the controller knows no directory, a new log whose disk fails can still begin on another one.
 void ReplicaSet::report_directory(const std::shared_ptr<Partition>& partition,
                                   const wire::Uuid& assigned) {
-  if (resyncs_ != nullptr && resyncs_->contains(*partition)) return;
   const storage::Log* const log = partition->log();
   if (assigned != wire::kUnassignedDirectory || log == nullptr || !log->directory().is_queuing())
     return moves_.on_assignment(*partition, assigned);
@@ -335,8 +331,7 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
   const bool is_only_candidate = wanted.replicas.size() == 1 || (!image.features().elr_enabled() &&
                                                                  wanted.isr == std::vector{self});
   // The controller would elect it with its empty log.
-  const bool is_candidate = wanted.is_in_sync(self) || std::ranges::count(wanted.elr, self) > 0 ||
-                            wanted.last_known_elr == std::vector{self};
+  const bool is_candidate = wanted.is_eligible(self) || wanted.last_known_elr == std::vector{self};
   const storage::LogDirectories::Assignment assignment{
       .name = name,
       .topic_id = replicas.id,
@@ -414,6 +409,7 @@ void ReplicaSet::close_partition(TopicReplicas& replicas, wire::PartitionIndex i
   replicas.partitions.erase(found);
   replicas.former_traffic += partition->traffic();
   unproven_.remove(*partition);
+  awaited_.erase(partition->name());
   const auto released = released_partitions_.find({replicas.id, index});
   if (released != released_partitions_.end()) {
     services_.timers.cancel(released->second);
@@ -486,21 +482,37 @@ void ReplicaSet::on_truncated(Partition& partition, wire::Offset offset) {
 }
 
 void ReplicaSet::on_unavailable(Partition& partition) {
+  awaited_.erase(partition.name());
   if (fetchers_ != nullptr) fetchers_->unfollow(partition);
   LeadershipListener* listener = listener_of(partition.name().topic);
   if (listener != nullptr) listener->on_resigned(partition.name().partition);
 }
 
 void ReplicaSet::on_damage(Partition& partition, wire::Offset offset) {
-  if (fetchers_ == nullptr || services_.image == nullptr) return;
-  const metadata::MetadataImage& image = *services_.image;
-  const metadata::TopicPtr topic = image.topics().find(partition.topic_id());
-  const auto* const assigned = topic ? topic->partition(partition.name().partition) : nullptr;
-  if (assigned == nullptr) return;
-  const std::vector<wire::NodeId> living = living_replicas(*assigned, image, services_.node_id);
-  fetchers_->repairs().add(partition.shared_from_this(), offset, living,
-                           /*are_all=*/living.size() + 1 >= assigned->replicas.size());
-  if (assignments_ != nullptr && resyncs_ != nullptr) resyncs_->add(partition.shared_from_this());
+  if (batch_repairs_ != nullptr) batch_repairs_->add(partition.shared_from_this(), offset);
+}
+
+ReplicaReport ReplicaSet::report_of(const std::shared_ptr<Partition>& partition) const {
+  ReplicaReport report{.partition = partition,
+                       .lacking_bytes = suspects_.lacking_bytes(*partition)};
+  if (batch_repairs_ != nullptr) report.damaged_batch = batch_repairs_->first_unmended(*partition);
+  if (const auto found = awaited_.find(partition->name()); found != awaited_.end())
+    report.awaited = found->second;
+  if (const Follower* const follower = partition->as_follower())
+    report.refuses_truncation = follower->refuses_truncation();
+  return report;
+}
+
+std::vector<ReplicaReport> ReplicaSet::reports() const {
+  std::vector<ReplicaReport> reports;
+  for (const auto& partition : all()) {
+    if (partition->log() == nullptr) continue;
+    ReplicaReport report = report_of(partition);
+    if (is_marked(*partition) || report.damaged_batch || !report.awaited.empty() ||
+        report.refuses_truncation)
+      reports.push_back(std::move(report));
+  }
+  return reports;
 }
 
 bool ReplicaSet::has_unproven_logs() const {
@@ -543,7 +555,8 @@ void ReplicaSet::shut_down() {
     remove_partition(*by_id_.at(topic), index, ErrorCode::kNotLeaderOrFollower);
   }
   moves_.stop();
-  resyncs_.reset();
+  batch_repairs_.reset();
+  awaited_.clear();
   for (const auto& partition : all()) {
     if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
     partition->retire();

@@ -26,7 +26,8 @@
 #include "cluster/replica/partition.h"
 #include "cluster/replica/partition_services.h"
 #include "cluster/replica/produce/gathered_appends.h"
-#include "cluster/replica/unproven_logs.h"
+#include "cluster/replica/repair/suspect_replicas.h"
+#include "cluster/replica/repair/unproven_logs.h"
 #include "storage/manager/log_directories.h"
 #include "wire/base/hash_map.h"
 #include "wire/base/iterable_map.h"
@@ -35,9 +36,8 @@ namespace cluster::replica {
 
 using coordinator::LeadershipListener;
 
+class BatchRepairs;
 class ReplicaFetchers;
-class Resyncs;
-enum class TailReason : uint8_t;
 
 class ReplicaSet final : public metadata::ImageListener, public PartitionObserver {
  public:
@@ -98,6 +98,7 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   void on_truncated(Partition& partition, wire::Offset offset) override;
   void on_unavailable(Partition& partition) override;
   void on_damage(Partition& partition, wire::Offset offset) override;
+  void on_suspect(Partition& partition) override { apply_again(partition); }
   // Its logs answer KAFKA_STORAGE_ERROR already.  On the next turn of the loop its partitions go
   // offline and their listeners are told: a directory fails in the middle of some append, and who made it
   // may be among those to be destroyed.
@@ -124,6 +125,20 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   Traffic traffic_of(const wire::Uuid& topic_id) const;
   const ReplicaStateCounts& state_counts() const { return services_.state_counts; }
 
+  // --- Damage.
+
+  // The election of a suspect replica could end the eligibility of whole ones, so a starting broker stays
+  // fenced until `done` is called.  REQUIRES: after the first image.
+  void when_suspects_are_reported(wire::Callback<void()> done) {
+    suspects_.when_reported(std::move(done));
+  }
+  ReplicaReport report_of(const std::shared_ptr<Partition>& partition) const;
+  // Of the replicas that are suspect, or have something else to report.  All have a log.
+  std::vector<ReplicaReport> reports() const;
+  const RepairCounts& repair_counts() const { return services_.repair_counts; }
+  // An operator gives up the records that the replica lacks, awaits, or refuses to truncate.
+  wire::Status accept(const std::shared_ptr<Partition>& partition);
+
  private:
   struct TopicReplicas {
     std::string name;
@@ -143,21 +158,23 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   void apply_partition(TopicReplicas& replicas, wire::PartitionIndex index,
                        const metadata::PartitionImage& wanted,
                        const metadata::MetadataImage& image);
+  // In the next turn.
+  void apply_again(const Partition& partition);
   void follow_partition(const std::shared_ptr<Partition>& partition,
-                        const metadata::PartitionImage& wanted);
+                        const metadata::PartitionImage& wanted, bool may_fetch);
   void lead_partition(const std::shared_ptr<Partition>& partition,
                       const metadata::PartitionImage& wanted);
-  // Whether the replica is to leave the eligible leader replicas before it follows.
-  bool must_leave_eligible(const Partition& partition,
-                           const metadata::PartitionImage& wanted) const;
   // The brokers that can still give the last records of the partition's former leaders.
   std::vector<wire::NodeId> predecessors(const Partition& partition,
                                          const metadata::PartitionImage& wanted) const;
-  void take_over(const std::shared_ptr<Partition>& partition, const TailSources& sources,
-                 TailReason reason, const metadata::PartitionImage& wanted);
-  // For a replica that is elected, and must not lead yet: see UnprovenLogs::awaited().
-  void ask_awaited_later(const std::shared_ptr<Partition>& partition);
-  void ask_awaited(const std::shared_ptr<Partition>& partition, size_t waiting_count);
+  // Leads once the replica has the last records of the others.
+  void take_over(const std::shared_ptr<Partition>& partition,
+                 const metadata::PartitionImage& wanted);
+  // See UnprovenLogs::awaited().
+  void await_replicas(const std::shared_ptr<Partition>& partition,
+                      const std::vector<wire::NodeId>& awaited,
+                      const metadata::PartitionImage& wanted);
+  void check_awaited_later();
   // Tells the controller if it has the replica in another directory.
   void report_directory(const std::shared_ptr<Partition>& partition, const wire::Uuid& assigned);
   // The directory that this broker has chosen has made the log, or has failed to.
@@ -214,7 +231,7 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   ReplicaFetchers* fetchers_ = nullptr;  // null: this broker is alone
   TimerId in_sync_timer_ = kNoTimer;
   ReplicaMoves moves_;
-  std::unique_ptr<Resyncs> resyncs_;  // with fetchers_, until a stop
+  std::unique_ptr<BatchRepairs> batch_repairs_;  // with fetchers_, until a stop
   bool strays_checked_ = false;
   std::vector<const storage::LogDirectory*> failed_;  // since the last turn
   TimerId failure_timer_ = kNoTimer;
@@ -222,10 +239,12 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   std::map<std::pair<wire::Uuid, wire::PartitionIndex>, TimerId> released_partitions_;
   // By the topic's name in lower case.
   std::map<std::string, std::set<std::pair<wire::Uuid, wire::PartitionIndex>>> refused_;
-  UnprovenLogs unproven_;
-  std::set<std::pair<wire::Uuid, wire::PartitionIndex>> incomplete_leaders_;
-  TimerId incomplete_timer_ = kNoTimer;
-  wire::TimestampMs next_incomplete_warning_ms_ = 0;  // monotonic
+  SuspectReplicas suspects_{services_, [this](const Partition& changed) { apply_again(changed); }};
+  UnprovenLogs unproven_{services_};
+  // The brokers that elected replicas are asking after a crash.
+  std::map<storage::TopicPartition, std::vector<wire::NodeId>> awaited_;
+  TimerId awaited_timer_ = kNoTimer;
+  int awaited_checks_ = 0;
   std::function<void(bool)> on_behind_;
   bool was_behind_ = false;  // as on_behind_ was told
   Backlog changes_;          // of open partitions: they do not wait for those of logs

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cluster/replica/directories/directory_assignments.h"
 #include "cluster/replica/follower/follower.h"
 #include "cluster/replica/follower/replica_fetchers.h"
 #include "cluster/replica/leader/leader.h"
@@ -15,57 +14,38 @@ namespace {
 
 using wire::ErrorCode;
 
-constexpr wire::DurationMs kAskAwaitedEveryMs = 1'000;
-constexpr wire::DurationMs kAwaitedPatienceMs = 5'000;
-constexpr wire::DurationMs kWarnOfAwaitedEveryMs = 30'000;
+constexpr wire::DurationMs kCheckAwaitedEveryMs = 1'000;
+// The brokers of a cluster that has lost its power start together, so the first checks are quiet.
+constexpr int kQuietChecks = 5;
+constexpr int kChecksPerWarning = 30;
 
-void erase_fenced(std::vector<wire::NodeId>& brokers, const metadata::MetadataImage& image) {
-  std::erase_if(brokers, [&](wire::NodeId id) {
-    const metadata::BrokerImage* const broker = image.broker(id);
-    return broker == nullptr || broker->fenced;
-  });
+// Records of the old formats have no epochs, by which two logs are compared.
+bool is_comparable(const storage::Log& log) {
+  return !log.leader_epochs().empty() || log.empty();
 }
 
 }  // namespace
 
-// A log with lasting damage is cut and copied again, which no replica may do that can be elected.  Only
-// before its first fetch in an epoch is it certain that the leader does not take it for in sync.
-bool ReplicaSet::must_leave_eligible(const Partition& partition,
-                                     const metadata::PartitionImage& wanted) const {
-  const bool may_have_fetched =
-      partition.as_follower() != nullptr && partition.leader_epoch() == wanted.leader_epoch;
-  return wanted.has_leader() && std::ranges::count(wanted.elr, services_.node_id) > 0 &&
-         !may_have_fetched && assignments_ != nullptr &&
-         wanted.directory(services_.node_id) != wire::kLostDirectory &&
-         partition.log()->checks().has_lasting_damage();
-}
-
 void ReplicaSet::follow_partition(const std::shared_ptr<Partition>& partition,
-                                  const metadata::PartitionImage& wanted) {
+                                  const metadata::PartitionImage& wanted, bool may_fetch) {
   const bool was_leader = partition->is_leader();
-  if (must_leave_eligible(*partition, wanted)) {
-    partition->wait_to_follow(wanted);
-    // Offline first: a replica that was elected meanwhile would take the partition with it.
-    const bool is_offline = wanted.directory(services_.node_id) == kAnyOfflineDirectory;
-    moves_.report_missing(partition->topic_id(), partition->name().partition,
-                          is_offline ? wire::kLostDirectory : kAnyOfflineDirectory);
-  } else {
-    partition->follow(wanted);
-  }
+  unproven_.note_following(*partition, wanted);
+  awaited_.erase(partition->name());
+  may_fetch ? partition->follow(wanted) : partition->wait_as_suspect(wanted);
   if (LeadershipListener* listener = listener_of(partition->name().topic)) {
     if (was_leader) listener->on_resigned(partition->name().partition);
     listener->on_replicated(partition->name().partition);
   }
   if (fetchers_ == nullptr) return;
-  partition->state() == ReplicaState::kFollower ? fetchers_->follow(partition, wanted.leader)
-                                                : fetchers_->unfollow(*partition);
+  partition->is_following() ? fetchers_->follow(partition, wanted.leader)
+                            : fetchers_->unfollow(*partition);
 }
 
 void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
                                 const metadata::PartitionImage& wanted) {
   if (fetchers_ != nullptr) fetchers_->unfollow(*partition);
   const wire::PartitionIndex index = partition->name().partition;
-  unproven_.note_proven(*partition);
+  unproven_.remove(*partition);
   const bool was_leader = partition->is_leader();
   const wire::Epoch old_epoch = partition->leader_epoch();
   const auto led = partition->lead(wanted);
@@ -81,65 +61,98 @@ void ReplicaSet::lead_partition(const std::shared_ptr<Partition>& partition,
 
 std::vector<wire::NodeId> ReplicaSet::predecessors(const Partition& partition,
                                                    const metadata::PartitionImage& wanted) const {
-  // Coordinators acknowledge nothing that only their leader has, and must not wait.
-  if (fetchers_ == nullptr || listener_of(partition.name().topic) != nullptr) return {};
-  std::vector<wire::NodeId> sources = hand_over_sources(partition, services_.node_id, wanted);
-  erase_fenced(sources, *services_.image);
-  return sources;
-}
-
-void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition, const TailSources& sources,
-                           TailReason reason, const metadata::PartitionImage& wanted) {
-  partition->prepare_to_lead(wanted);
-  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
-  if (reason == TailReason::kCrash) (void)partition->as_follower()->start();
-  fetchers_->copy_tail(partition, sources, reason, [this, partition](const auto& answered) {
-    unproven_.note_answers(*partition, answered);
-    // Who is in sync may have changed since.
-    const auto* const newest = newest_image_of(partition->topic_id(), partition->name().partition);
-    if (newest == nullptr || newest->leader != services_.node_id) return;
-    if (partition->log() == nullptr || unproven_.awaited(*partition, *newest).empty())
-      return lead_partition(partition, *newest);
-    // Produce requests that went on waiting would hold up their connections.
-    partition->wait_to_follow(*newest);
-    ask_awaited_later(partition);
-  });
-}
-
-void ReplicaSet::ask_awaited_later(const std::shared_ptr<Partition>& partition) {
-  incomplete_leaders_.emplace(partition->topic_id(), partition->name().partition);
-  if (incomplete_timer_ != kNoTimer) return;
-  incomplete_timer_ = services_.timers.schedule(kAskAwaitedEveryMs, [this] {
-    incomplete_timer_ = kNoTimer;
-    const auto keys = std::exchange(incomplete_leaders_, {});
-    for (const auto& [topic_id, index] : keys) {
-      if (const auto waiting = find(topic_id, index); waiting && is_running_)
-        ask_awaited(waiting, keys.size());
-    }
-  });
-}
-
-void ReplicaSet::ask_awaited(const std::shared_ptr<Partition>& partition, size_t waiting_count) {
-  const auto* const wanted = newest_image_of(partition->topic_id(), partition->name().partition);
-  if (wanted == nullptr || wanted->leader != services_.node_id ||
-      wanted->leader_epoch != partition->leader_epoch() ||
-      partition->state() != ReplicaState::kLeaderless)
-    return;
-  std::vector<wire::NodeId> awaited = unproven_.awaited(*partition, *wanted);
-  if (awaited.empty()) return lead_partition(partition, *wanted);
-  if (const auto now_ms = services_.clock.monotonic_ms(); now_ms >= next_incomplete_warning_ms_) {
-    next_incomplete_warning_ms_ = now_ms + kWarnOfAwaitedEveryMs;
-    wire::log::warn(
-        "{} is not served: its log has lost records, and the brokers [{}] may have them. Start "
-        "these; if they run, their logs say why they give none. Or give the records up with "
-        "unclean.leader.election.enable=true for the topic. "
-        "Partitions that wait like this: {}",
-        partition->name().to_string(), wire::join(awaited, ", "), waiting_count);
+  if (fetchers_ == nullptr || partition.is_leader()) return {};
+  // A partition that waits for no replica still takes the records of those that run.
+  const storage::Log& log = *partition.log();
+  if (log.suspect_mark()) return other_whole_replicas(services_, wanted);
+  if (unproven_.contains(partition)) {
+    if (is_protected(partition, services_, wanted) || !is_comparable(log)) return {};
+    return without_fenced(other_whole_replicas(services_, wanted), *services_.image);
   }
-  erase_fenced(awaited, *services_.image);
-  if (awaited.empty()) return ask_awaited_later(partition);
-  take_over(partition, {.ids = awaited, .patience_ms = kAwaitedPatienceMs}, TailReason::kCrash,
-            *wanted);
+  // Coordinators acknowledge nothing that only their leader has, and must not wait.
+  if (listener_of(partition.name().topic) != nullptr) return {};
+  return without_fenced(hand_over_sources(partition, services_.node_id, wanted), *services_.image);
+}
+
+void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
+                           const metadata::PartitionImage& wanted) {
+  const auto awaited = unproven_.awaited(*partition, wanted);
+  if (fetchers_ != nullptr && !awaited.empty() && is_comparable(*partition->log()))
+    return await_replicas(partition, awaited, wanted);
+  awaited_.erase(partition->name());
+  if (partition->holds_produces() && partition->leader_epoch() == wanted.leader_epoch) return;
+  const auto sources = predecessors(*partition, wanted);
+  if (sources.empty()) return lead_partition(partition, wanted);
+  partition->prepare_to_lead(wanted);
+  fetchers_->copy_tail(partition, sources, TailReason::kHandOver,
+                       [this, partition](wire::NodeId, bool) {
+                         // Who is in sync may have changed since.
+                         const auto* const newest = image_of(*partition, services_);
+                         if (newest != nullptr && newest->leader == services_.node_id)
+                           lead_partition(partition, *newest);
+                       });
+}
+
+void ReplicaSet::await_replicas(const std::shared_ptr<Partition>& partition,
+                                const std::vector<wire::NodeId>& awaited,
+                                const metadata::PartitionImage& wanted) {
+  const bool is_same_epoch = partition->leader_epoch() == wanted.leader_epoch;
+  if (std::exchange(awaited_[partition->name()], awaited) == awaited && is_same_epoch) return;
+  partition->prepare_to_lead(wanted, /*is_brief=*/false);
+  // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
+  (void)partition->as_follower()->start();
+  const bool are_eligible = wanted.is_eligible(awaited.front());
+  if (are_eligible) partition->as_follower()->compare_last_batch(/*is_eligible=*/true);
+  fetchers_->copy_tail(partition, awaited,
+                       are_eligible ? TailReason::kCrashWithEligible : TailReason::kCrash,
+                       [this, partition](wire::NodeId source, bool is_complete) {
+                         unproven_.note_response(*partition, source, is_complete);
+                         apply_again(*partition);
+                       });
+  check_awaited_later();
+}
+
+// Whom a replica awaits also depends on configs and brokers, whose changes name no partition.
+void ReplicaSet::check_awaited_later() {
+  if (awaited_timer_ != kNoTimer || awaited_.empty()) return;
+  awaited_timer_ = services_.timers.schedule(kCheckAwaitedEveryMs, [this] {
+    awaited_timer_ = kNoTimer;
+    if (!awaited_.empty() && ++awaited_checks_ % kChecksPerWarning == kQuietChecks) {
+      const auto& [name, brokers] = *awaited_.begin();
+      wire::log::warn(
+          "{} is not served: after the crash of this broker, the brokers [{}] may have records "
+          "that it lacks. Start them. If they are lost, run `odradek cluster elect --unclean`. "
+          "Partitions that wait like this: {}",
+          name.to_string(), wire::join(brokers, ", "), awaited_.size());
+    }
+    for (const auto& [name, brokers] : awaited_) apply_again(*find(name.topic, name.partition));
+    check_awaited_later();
+  });
+}
+
+wire::Status ReplicaSet::accept(const std::shared_ptr<Partition>& partition) {
+  const metadata::PartitionImage* const image = image_of(*partition, services_);
+  if (image == nullptr || !is_in_service(partition->state()))
+    return wire::Error{ErrorCode::kReplicaNotAvailable, "the replica is offline"};
+  const ReplicaReport report = report_of(partition);
+  if (report.refuses_truncation) {
+    partition->as_follower()->accept_truncation();
+  } else if (!partition->log()->suspect_mark() && report.awaited.empty()) {
+    return {};
+  } else if (image->has_leader() && image->leader != services_.node_id) {
+    return wire::Error{
+        ErrorCode::kInvalidRequest,
+        fmt::format("broker {} leads, and this replica copies its records", image->leader)};
+  } else {
+    if (auto status = partition->log()->accept_damage(); !status) return status;
+    unproven_.remove(*partition);
+    apply_again(*partition);
+  }
+  ++services_.repair_counts.accepted_losses;
+  wire::log::error("{}: the loss is accepted, because {}", partition->name().to_string(),
+                   image->replicas.size() == 1 ? "the partition has no other replica"
+                                               : "an operator has asked for it");
+  return {};
 }
 
 void ReplicaSet::release_partition(TopicReplicas& replicas, wire::PartitionIndex index,

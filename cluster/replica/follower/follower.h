@@ -2,7 +2,7 @@
 // does to the log, the high watermark and the consumers that read here (KIP-392).
 //
 // LogFollower has the rules for the log; ReplicaFetcher and TailFetcher send the requests.  Exists
-// for one leader epoch while its Partition is in kFollower or kTakingOver; get it from
+// for one leader epoch while its Partition is in kFollower, kTakingOver or kSuspect; get it from
 // Partition::as_follower() on each turn.
 #pragma once
 
@@ -29,27 +29,23 @@ class Follower {
   using Progress = LogFollower::Progress;
 
   // REQUIRES: all of them outlive this.
-  Follower(Partition& partition, const PartitionServices& services, ReplicaLog& log)
+  Follower(Partition& partition, PartitionServices& services, ReplicaLog& log)
       : partition_(partition), services_(services), log_(log) {}
 
-  // If the log has a gap (LogChecks::Gap), the first fetch asks for its records.  If the leader has any,
-  // and can serve what follows, the log is copied again from there.  Likewise for a
-  // LogChecks::UnconfirmedBatch, if the leader has another.
-  // Before that, a log without epochs is truncated to where those of the leader begin.
-  // REQUIRES: the replica is neither in sync nor eligible, and no fetch that was sent can change that.
-  void compare_gaps();
-  // For a replica that is in sync or eligible: only the last batch is compared.  A log without epochs is
-  // truncated as above, but not below its high watermark.
-  void compare_last_batch();
-  bool is_comparing() const { return comparison_.has_value(); }
+  // The first fetch asks for the log's LogChecks::UnconfirmedBatch, which is dropped if the leader has
+  // another.  Before that, a log without epochs is truncated to where those of the leader begin; that of an
+  // eligible replica not below its high watermark.
+  void compare_last_batch(bool is_eligible);
+  bool is_comparing() const { return last_batch_.has_value(); }
+  // REQUIRES: is_comparing().
+  wire::Result<Progress> receive_last_batch(const SourceResponse& response);
   // Before the first fetch from the leader: see LogFollower::start().
   wire::Status start();
 
   FetchPosition position() const;
   FetchPartition request(int32_t max_bytes) const;
-  // Applies a response without an error to a fetch at position().  `is_crowded`: other partitions may
-  // have taken the room for its records.
-  wire::Result<Progress> receive(wire::FetchResponse::PartitionData data, bool is_crowded = false);
+  // Applies a response without an error to a fetch at position().
+  wire::Result<Progress> receive(wire::FetchResponse::PartitionData data);
   wire::Result<Progress> apply(SourceResponse response);
   // After OFFSET_OUT_OF_RANGE, with the offsets of the leader's log.
   wire::Result<Progress> reset(wire::Offset leader_start, wire::Offset leader_end);
@@ -66,39 +62,27 @@ class Follower {
   bool has_heard_leader() const { return has_heard_leader_; }
   // Whether the leader has accepted the log end, so that it has all that this log has.
   bool has_matched_leader() const { return has_matched_leader_; }
+  // Whether a suspect log has all that the leader had when the copy from it began.
+  bool has_copied() const;
+  // The leader lacks committed records of this log.
+  bool refuses_truncation() const { return refuses_truncation_; }
+  void accept_truncation() { accepts_truncation_ = true; }
   // How many committed records were missing here at the last response.
   wire::Offset lag() const { return lag_; }
   // Whether it pauses while the quota of followers is used up.  One that is caught up never does.
   bool is_throttled() const { return !is_caught_up_ && partition_.is_throttled_as_follower(); }
 
  private:
-  // What the leader is asked for before the log grows: the records of a gap, or the last batch.
-  struct Comparison {
-    wire::Offset fetch_offset = 0;
-    storage::LogChecks::Gap gap = {};
-    std::optional<storage::LogChecks::UnconfirmedBatch> last_batch = {};
-    bool is_eligible = false;
-    bool is_checking_leader = false;  // the leader has records of the gap
-    bool is_asking_epoch_end = false;
-    // Both logs may have the records below, which are of earlier epochs than the leader's.
-    std::optional<wire::Offset> common_end = {};
-    std::optional<wire::Epoch> served_epoch = {};  // of the leader's batch before fetch_offset
-  };
-
+  // A suspect log first asks where the leader's log ends.  It changes nothing before a leader has responded.
+  bool needs_leader_end() const;
+  wire::Result<Progress> receive_leader_end(const SourceResponse& response);
   bool needs_first_epoch() const;
-  bool is_asking_epoch_end() const { return comparison_ && comparison_->is_asking_epoch_end; }
-  // The last one of this log before the leader's.
-  wire::Epoch last_earlier_epoch() const;
   wire::Result<Progress> receive_first_epoch(const SourceResponse& response);
-  void find_gap(wire::Offset from);
-  wire::Result<Progress> receive_gap(const SourceResponse& response, bool is_crowded);
-  wire::Result<Progress> receive_last_batch(const SourceResponse& response);
   // Whether the leader's header of the same records differs, and could be right.
   bool corrects(const wire::RecordBatchView& other,
                 const storage::LogChecks::UnconfirmedBatch& own) const;
-  wire::Result<Progress> check_leader(const SourceResponse& response);
-  wire::Result<Progress> receive_epoch_end(const SourceResponse& response);
-  wire::Result<Progress> copy_gap_again();
+  // Whether a truncation below the high watermark is refused.
+  bool keeps_committed(wire::Offset leader_high_watermark) const;
   wire::Offset fetch_offset() const;
   // Begins a search if the response needs one.  Its records are then fetched again.
   bool begin_epoch_search(const SourceResponse& response);
@@ -107,13 +91,17 @@ class Follower {
   wire::Result<Progress> change_log(absl::FunctionRef<wire::Result<Progress>(LogFollower&)> step);
 
   Partition& partition_;
-  const PartitionServices& services_;
+  PartitionServices& services_;
   ReplicaLog& log_;
   std::optional<EpochSearch> epoch_search_;  // while there is one, the fetches are its own
-  std::optional<Comparison> comparison_;     // likewise
+  std::optional<storage::LogChecks::UnconfirmedBatch> last_batch_;  // likewise
+  std::optional<wire::Offset> copy_end_;
   // Until the leader has named its first epoch: a log without epochs is not truncated below this.
   std::optional<wire::Offset> kept_without_epochs_;
   wire::Offset lag_ = 0;
+  bool was_eligible_ = false;  // when this leader epoch began
+  bool refuses_truncation_ = false;
+  bool accepts_truncation_ = false;
   bool is_caught_up_ = false;
   bool has_heard_leader_ = false;
   bool has_matched_leader_ = false;

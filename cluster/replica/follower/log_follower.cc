@@ -6,7 +6,6 @@
 #include <fmt/core.h>
 
 #include "storage/log/log.h"
-#include "storage/log/segment_merge.h"
 #include "wire/base/log.h"
 #include "wire/records/record_batch.h"
 
@@ -23,15 +22,6 @@ bool begins_below(const wire::Bytes& records, Offset offset) {
   return batches.next() && batches.batch().base_offset() < offset;
 }
 
-// Epochs that a start has taken from the batches lack those behind a header that was repaired later.
-bool has_unlisted_batch(const storage::Log& log, Offset end_offset, wire::Epoch epoch) {
-  if (end_offset <= log.log_start_offset()) return false;
-  const Offset last = end_offset - 1;
-  if (!storage::SegmentMerge::doubtful_epoch(log, last)) return false;
-  const auto batch = log.segments()[log.segments().index_of(last)].find(last);
-  return batch && *batch && (*batch)->last_offset == last && (*batch)->leader_epoch == epoch;
-}
-
 }  // namespace
 
 std::optional<storage::EpochEndOffset> find_divergence(const storage::Log& source,
@@ -43,9 +33,7 @@ std::optional<storage::EpochEndOffset> find_divergence(const storage::Log& sourc
   if (end.epoch == wire::kNoEpoch || end.end_offset == wire::kNoOffset)
     return storage::EpochEndOffset{};
   const bool diverges = end.epoch < last_fetched_epoch || end.end_offset < fetch_offset;
-  if (!diverges || has_unlisted_batch(source, fetch_offset, last_fetched_epoch))
-    return std::nullopt;
-  return end;
+  return diverges ? std::optional(end) : std::nullopt;
 }
 
 // A truncation to the log end drops an epoch that this broker began as a leader and never appended
@@ -133,17 +121,11 @@ Result<LogFollower::Progress> LogFollower::start_again_at(Offset source_start) {
   return Progress{.truncated = true};
 }
 
-Result<LogFollower::Progress> LogFollower::copy_again_from(Offset offset) {
-  const Offset start = log_.log_start_offset();
-  if (offset <= start) {
-    if (auto status = log_.truncate_fully_and_start_at(start); !status) return status.error();
-  } else if (const auto truncated = log_.truncate_to(offset); !truncated) {
-    return truncated.error();
-  }
+Result<LogFollower::Progress> LogFollower::begin_copy(Offset source_start) {
+  if (auto status = log_.begin_copy(source_start); !status) return status.error();
   truncated_to_ = log_.log_end_offset();
   log_.epochs().set_source(std::nullopt);
-  wire::log::warn("{} lacks records that its leader has, and is copied again from offset {}",
-                  log_.path(), log_.log_end_offset());
+  wire::log::info("{} is copied again from offset {}", log_.path(), log_.log_end_offset());
   return Progress{.truncated = true};
 }
 
@@ -159,13 +141,20 @@ Result<LogFollower::Progress> LogFollower::drop_last_batch(Offset offset) {
 
 Status LogFollower::truncate_to(Offset offset) {
   const Offset high_watermark = log_.noted_high_watermark();
-  const bool has_committed = high_watermark > log_.log_start_offset();
+  const bool drops_committed = offset < high_watermark && high_watermark > log_.log_start_offset();
+  if (drops_committed && keeps_committed_) {
+    return wire::Error{
+        wire::ErrorCode::kPolicyViolation,
+        fmt::format("the leader lacks the committed offsets {} to {}, and no unclean election has "
+                    "given them up. This replica keeps them: see `odradek cluster damage`",
+                    offset, high_watermark - 1)};
+  }
   const auto truncated = log_.truncate_to(offset);
   if (!truncated) return truncated.error();
-  if (offset < high_watermark && has_committed) {
-    // Only an unclean election brings a leader that lacks committed records.
-    wire::log::warn("{} is truncated to offset {}, below its high watermark {}", log_.path(),
-                    offset, high_watermark);
+  if (drops_committed) {
+    wire::log::error(
+        "{} is truncated to offset {}, below its high watermark {}: its source lacks these records",
+        log_.path(), offset, high_watermark);
   }
   if (!*truncated) return {};
   truncated_to_ = log_.log_end_offset();

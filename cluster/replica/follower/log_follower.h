@@ -50,6 +50,9 @@ class LogFollower {
 
   explicit LogFollower(storage::Log& log) : log_(log) {}
 
+  // From now on apply() and reset() refuse a truncation below the high watermark with POLICY_VIOLATION.
+  void keep_committed() { keeps_committed_ = true; }
+
   // Before the first fetch from a source: drops the end of the log that epochs cannot compare.
   wire::Status start();
 
@@ -65,8 +68,8 @@ class LogFollower {
   // After OFFSET_OUT_OF_RANGE: truncates a log that is longer than the source, and empties one that
   // ends before the source starts.
   wire::Result<Progress> reset(wire::Offset source_start, wire::Offset source_end);
-  // Drops the log from `offset` on, where it lacks records that the source has.
-  wire::Result<Progress> copy_again_from(wire::Offset offset);
+  // See Log::begin_copy().
+  wire::Result<Progress> begin_copy(wire::Offset source_start);
   wire::Result<Progress> drop_last_batch(wire::Offset offset);
 
   // The log end offset after the last truncation by this object, also if a later step failed.
@@ -80,6 +83,7 @@ class LogFollower {
 
   storage::Log& log_;
   std::optional<wire::Offset> truncated_to_;
+  bool keeps_committed_ = false;
 };
 
 }  // namespace cluster::replica

@@ -92,7 +92,7 @@ ReplicaFetcher::~ReplicaFetcher() {
 void ReplicaFetcher::add(const std::shared_ptr<Partition>& partition) {
   const Key key = key_of(*partition);
   remove(*partition);
-  if (partition->state() != ReplicaState::kFollower) return;
+  if (!partition->is_following()) return;
   Followed& followed =
       followers_.emplace(key, Followed{.partition = partition, .needs_start = true}).first->second;
   resume(key, followed);
@@ -134,7 +134,7 @@ wire::Offset ReplicaFetcher::lag_max() const {
 ReplicaFetcher::Followed* ReplicaFetcher::find(const Key& key) {
   const auto found = followers_.find(key);
   if (found == followers_.end()) return nullptr;
-  if (found->second.partition->state() == ReplicaState::kFollower) return &found->second;
+  if (found->second.partition->is_following()) return &found->second;
   session_.forget(key);
   return nullptr;
 }
@@ -249,14 +249,16 @@ void ReplicaFetcher::receive(const Key& key, Followed& followed,
   if (data.error_code != ErrorCode::kNone)
     return on_failed(key, followed, refused(data.error_code), is_routine_error(data.error_code));
   const size_t received_bytes = data.records ? data.records->size() : 0;
-  const auto progress = follower.receive(data, is_crowded_);
+  const auto progress = follower.receive(data);
   if (!progress) {
     session_.on_ignored(key);
-    return on_log_error(key, followed, progress.error(),
-                        [data = std::move(data), is_crowded = is_crowded_](Follower& again) {
-                          return status_of(again.receive(data, is_crowded));
-                        });
+    return on_log_error(key, followed, progress.error(), [data = std::move(data)](Follower& again) {
+      return status_of(again.receive(data));
+    });
   }
+  // The copy needs a response to its next fetch, also if that has no records.
+  if (progress->truncated && followed.partition->state() == ReplicaState::kSuspect)
+    session_.on_ignored(key);
   if (ports_.quota != nullptr && followed.partition->is_throttled_as_follower())
     ports_.quota->record(received_bytes);
   // Beside the records of other partitions, the leader may not even have looked at its damage.

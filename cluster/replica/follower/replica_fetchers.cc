@@ -42,33 +42,21 @@ void ReplicaFetchers::follow(const std::shared_ptr<Partition>& partition, wire::
 }
 
 void ReplicaFetchers::copy_tail(const std::shared_ptr<Partition>& partition,
-                                const TailSources& sources, TailReason reason, TailCopied done) {
+                                const std::vector<wire::NodeId>& sources, TailReason reason,
+                                TailCopied done) {
   unfollow(*partition);
   struct Copy {
-    TailSources sources;
     size_t sources_left;
     TailCopied done;
-    TailAnswers answers = {};
   };
-  const auto copy = std::make_shared<Copy>(Copy{sources, sources.ids.size(), std::move(done)});
-  for (const wire::NodeId source : sources.ids) {
+  const auto copy = std::make_shared<Copy>(
+      Copy{reason == TailReason::kHandOver ? sources.size() : 1, std::move(done)});
+  for (const wire::NodeId source : sources) {
     TailFetcher& fetcher = tails_.try_emplace(source, ports_, options_, source).first->second;
-    fetcher.add(partition, reason, sources, [=, this](TailFetcher::Outcome outcome) {
-      const TailSources& asked = copy->sources;
-      const bool is_whole = outcome.is_complete && outcome.is_source_whole;
-      if (outcome.is_complete) copy->answers.all.push_back(source);
-      if (is_whole) copy->answers.whole.push_back(source);
-      const bool has_all = is_whole && asked.are_eligible;
-      if (--copy->sources_left > 0 && !has_all) return;
+    fetcher.add(partition, reason, [=, this](bool is_complete) {
+      if (--copy->sources_left > 0) return;
       forget_tail(*partition);
-      if (has_all || asked.fallback.empty() || partition->state() != ReplicaState::kTakingOver)
-        return copy->done(std::move(copy->answers));
-      copy_tail(partition, {.ids = asked.fallback, .patience_ms = asked.patience_ms}, reason,
-                [copy](TailAnswers answers) {
-                  const std::vector<wire::NodeId>& earlier = copy->answers.all;
-                  answers.all.insert(answers.all.end(), earlier.begin(), earlier.end());
-                  copy->done(std::move(answers));
-                });
+      copy->done(source, is_complete);
     });
   }
 }

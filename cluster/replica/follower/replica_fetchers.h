@@ -11,7 +11,6 @@
 #include <utility>
 #include <vector>
 
-#include "cluster/replica/follower/damage_repairs.h"
 #include "cluster/replica/follower/replica_fetcher.h"
 #include "cluster/replica/follower/tail_fetcher.h"
 #include "wire/base/hash_map.h"
@@ -20,7 +19,7 @@ namespace cluster::replica {
 
 class ReplicaFetchers {
  public:
-  using TailCopied = wire::Callback<void(TailAnswers)>;
+  using TailCopied = wire::Callback<void(wire::NodeId source, bool is_complete)>;
 
   // REQUIRES: the ports outlive this.
   ReplicaFetchers(ReplicaFetcher::Ports ports, ReplicaFetchOptions options)
@@ -30,10 +29,10 @@ class ReplicaFetchers {
 
   // `leader` leads the partition in its present epoch.
   void follow(const std::shared_ptr<Partition>& partition, wire::NodeId leader);
-  // It is to be led here: calls `done` when it has all that an eligible source has, or none gives more.  See
-  // TailFetcher.  REQUIRES: there is a source.
-  void copy_tail(const std::shared_ptr<Partition>& partition, const TailSources& sources,
-                 TailReason reason, TailCopied done);
+  // It is to be led here: see TailFetcher.  Calls `done` after the last source of a hand-over, and after a
+  // crash already after the first.  REQUIRES: there is a source.
+  void copy_tail(const std::shared_ptr<Partition>& partition,
+                 const std::vector<wire::NodeId>& sources, TailReason reason, TailCopied done);
   // It leads here, has no leader, or is gone.
   void unfollow(const Partition& partition);
   // num.replica.fetchers has changed: spreads the partitions over so many fetchers for each leader.
@@ -41,7 +40,7 @@ class ReplicaFetchers {
   // Of the partition that is furthest behind its leader, in records.
   wire::Offset lag_max() const;
   const ReplicaFetchOptions& options() const { return options_; }
-  DamageRepairs& repairs() { return repairs_; }
+  const ReplicaFetcher::Ports& ports() const { return ports_; }
 
  private:
   using Slot = std::pair<wire::NodeId, size_t>;  // a leader, and which of its fetchers
@@ -65,7 +64,6 @@ class ReplicaFetchers {
   std::map<Slot, Fetchers> fetchers_;
   std::map<wire::NodeId, TailFetcher> tails_;
   wire::HashMap<const Partition*, Following> following_;
-  DamageRepairs repairs_{ports_, options_};
 };
 
 }  // namespace cluster::replica

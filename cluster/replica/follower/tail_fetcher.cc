@@ -23,26 +23,22 @@ constexpr size_t kPartitionsPerMs = 5;
 constexpr wire::DurationMs kTailRetryMs = 2;
 // While it answers that it has not read it yet, it acknowledges records, and is waited for longer.
 constexpr wire::DurationMs kUninformedPatienceMs = 5'000;
-constexpr wire::DurationMs kCrashRetryMs = 20;
+constexpr wire::DurationMs kCrashRetryMs = 100;
 
 bool brings_records(const wire::FetchResponse::PartitionData& data) {
   return data.records && !data.records->empty();
 }
 
 // The source has not heard of this election yet, or this broker has not heard of the next one.
-bool has_other_metadata(const wire::FetchResponse::PartitionData& data, TailReason reason) {
+bool has_other_metadata(const wire::FetchResponse::PartitionData& data) {
   return data.error_code == ErrorCode::kUnknownLeaderEpoch ||
-         (data.error_code == ErrorCode::kFencedLeaderEpoch && reason == TailReason::kHandOver);
+         data.error_code == ErrorCode::kFencedLeaderEpoch;
 }
 
-// The next read may succeed, or the source may restart, so it gets as much time as a silent one.  For an
-// incomplete log ReplicaSet asks again by itself, and refuses produce requests meanwhile.
-bool waits_for_disk(const storage::Log& log, const wire::FetchResponse::PartitionData& source,
-                    TailReason reason) {
-  if (reason != TailReason::kCrash || log.markers().is_incomplete()) return false;
-  // A broker whose log directory was offline at its start has not opened the partition.
-  return source.error_code == ErrorCode::kKafkaStorageError ||
-         source.error_code == ErrorCode::kNotLeaderOrFollower;
+// Whether the source has looked at its log.  Other errors come from a broker that starts or stops.
+bool is_from_log(ErrorCode code) {
+  return code == ErrorCode::kNone || code == ErrorCode::kOffsetOutOfRange ||
+         code == ErrorCode::kKafkaStorageError || code == ErrorCode::kCorruptMessage;
 }
 
 // For an empty log that has named no epoch by which the source could find a divergence.  Without an
@@ -51,11 +47,11 @@ bool may_have_diverged(const storage::Log& log, const wire::FetchResponse::Parti
   return log.empty() && source.high_watermark < log.log_end_offset();
 }
 
-// Whether the source has committed records of a later epoch where this log has uncommitted ones.  An
-// incomplete log may have copied those from a deposed leader that answered first.
+// Whether the source has committed records of a later epoch where this log has uncommitted ones.  The
+// log may have copied those from a deposed leader that answered first.
 bool supersedes_end(const storage::Log& log, const wire::FetchResponse::PartitionData& source) {
   const auto& diverging = source.diverging_epoch;
-  if (!log.markers().is_incomplete() || source.high_watermark <= diverging.end_offset) return false;
+  if (source.high_watermark <= diverging.end_offset) return false;
   const wire::Offset end = log.log_end_offset();
   const wire::Offset agreed = std::min(
       diverging.end_offset, log.leader_epochs().end_offset_for(diverging.epoch, end).end_offset);
@@ -88,18 +84,16 @@ TailFetcher::Key TailFetcher::key_of(const Partition& partition) {
 TailFetcher::~TailFetcher() {
   ports_.timers.cancel(timer_);
   ports_.timers.cancel(progress_timer_);
-  for (const auto& [key, tail] : tails_) ports_.timers.cancel(tail.deadline);
 }
 
-void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason reason,
-                      const TailSources& sources, Done done) {
+void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason reason, Done done) {
   CHECK(partition->state() == ReplicaState::kTakingOver);
   const Key key = key_of(*partition);
   remove(*partition);
   Tail& tail = tails_
                    .emplace(key, Tail{.partition = partition,
                                       .reason = reason,
-                                      .is_source_eligible = sources.are_eligible,
+
                                       .done = std::move(done)})
                    .first->second;
   if (reason == TailReason::kHandOver) {
@@ -110,8 +104,6 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
       progress_timer_ = ports_.timers.schedule(kTailPatienceMs, [this] { check_progress(); });
     }
     ++hand_overs_;
-  } else {
-    set_deadline(key, sources.patience_ms);
   }
   session_.put(request_for(tail));
   fetch_soon(0);
@@ -126,22 +118,6 @@ FetchPartition TailFetcher::request_for(const Tail& tail) const {
     request.last_fetched_epoch = epoch.value_or(wire::kNoEpoch);
   }
   return request;
-}
-
-void TailFetcher::set_deadline(const Key& key, wire::DurationMs patience_ms) {
-  tails_.at(key).deadline = ports_.timers.schedule(patience_ms, [=, this] {
-    Tail& tail = tails_.at(key);
-    tail.deadline = kNoTimer;
-    const std::string name = tail.partition->name().to_string();
-    if (std::exchange(tail.has_answered, false)) {
-      wire::log::info("{} is not led until its copy from broker {} is complete", name, source_);
-      return set_deadline(key, patience_ms);
-    }
-    wire::log::info(
-        "{}: broker {} does not give its last records in time, after the crash of this one", name,
-        source_);
-    finish(key, false);
-  });
 }
 
 void TailFetcher::check_progress() {
@@ -172,7 +148,6 @@ void TailFetcher::check_progress() {
 void TailFetcher::remove(const Partition& partition) {
   const auto found = tails_.find(key_of(partition));
   if (found == tails_.end()) return;
-  ports_.timers.cancel(found->second.deadline);
   session_.forget(found->first);
   tails_.erase(found);
 }
@@ -181,11 +156,9 @@ void TailFetcher::finish(const Key& key, bool is_complete) {
   const auto found = tails_.find(key);
   if (found == tails_.end()) return;
   auto done = std::move(found->second.done);
-  const Outcome outcome{is_complete, found->second.is_source_whole};
-  ports_.timers.cancel(found->second.deadline);
   session_.forget(key);
   tails_.erase(found);
-  done(outcome);
+  done(is_complete);
 }
 
 void TailFetcher::fetch_soon(wire::DurationMs delay_ms) {
@@ -236,9 +209,8 @@ void TailFetcher::receive(wire::Result<PeerResponse> result) {
         const auto tail = tails_.find(key);
         // What was added since the request is asked for by the next one.
         if (tail == tails_.end() || !session_.sent(key)) continue;
-        const bool is_after_crash = tail->second.reason == TailReason::kCrash;
-        if (has_other_metadata(data, tail->second.reason) && !is_after_crash)
-          not_yet_ns_ = ports_.clock.precise_ns();
+        const bool is_after_crash = tail->second.reason != TailReason::kHandOver;
+        if (has_other_metadata(data) && !is_after_crash) not_yet_ns_ = ports_.clock.precise_ns();
         const Next next = take(key, tail->second, std::move(data), is_full);
         if (next == Next::kFetchLater) delay_ms = is_after_crash ? kCrashRetryMs : kTailRetryMs;
         has_progress |= next != Next::kFetchLater && !is_after_crash;
@@ -255,11 +227,10 @@ TailFetcher::Next TailFetcher::take(const Key& key, Tail& tail,
                                     wire::FetchResponse::PartitionData data, bool is_full) {
   Follower* const follower = tail.partition->as_follower();
   if (follower == nullptr) return Next::kGiveUp;
-  if (has_other_metadata(data, tail.reason) || data.error_code == ErrorCode::kOffsetNotAvailable)
+  if (has_other_metadata(data) || data.error_code == ErrorCode::kOffsetNotAvailable)
     return Next::kFetchLater;
-  if (waits_for_disk(*tail.partition->log(), data, tail.reason)) return Next::kFetchLater;
-  tail.has_answered = true;
-  tail.is_source_whole &= data.last_stable_offset != kOfIncompleteLog;
+  if (tail.reason != TailReason::kHandOver && !is_from_log(data.error_code))
+    return Next::kFetchLater;
   // Otherwise another source was quicker.
   const Next next = session_.sent(key) == follower->position()
                         ? apply(tail, std::move(data), is_full)
@@ -279,12 +250,17 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
                      tail.partition->name().to_string(), source_, progress.error().detail);
     return Next::kGiveUp;
   };
+  if (follower.is_comparing()) {
+    if (is_full && !brings_records(data)) return Next::kFetch;
+    return go_on(follower.receive_last_batch({.records = data.records.value_or(wire::Bytes())}));
+  }
   if (data.error_code == ErrorCode::kOffsetOutOfRange) {
     if (data.log_start_offset <= log.log_end_offset()) return Next::kComplete;
     return go_on(follower.reset(data.log_start_offset, INT64_MAX));
   }
+  if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
   if (data.diverging_epoch.epoch != wire::kNoEpoch) {
-    if (supersedes_end(log, data)) {
+    if (tail.reason != TailReason::kHandOver && supersedes_end(log, data)) {
       const storage::EpochEndOffset end{data.diverging_epoch.epoch,
                                         data.diverging_epoch.end_offset};
       return go_on(follower.apply({.diverging = end}));
@@ -293,9 +269,9 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
     const bool asks_again = log.empty() && !std::exchange(tail.has_source_later_epoch, true);
     return asks_again ? Next::kFetch : Next::kComplete;
   }
-  if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
   if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
-  if (!tail.is_source_eligible && may_have_diverged(log, data)) return Next::kComplete;
+  if (tail.reason != TailReason::kCrashWithEligible && may_have_diverged(log, data))
+    return Next::kComplete;
   const bool has_whole_batch = wire::BatchIterator(*data.records).next();
   const auto progress = follower.apply(
       {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});

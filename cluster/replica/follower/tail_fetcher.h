@@ -9,8 +9,7 @@
 // another make that serves followers no longer: then the new one leads with what it has, as in Apache
 // Kafka.
 //
-// The same serves a broker that is elected after its crash.  Damage to the end of its log looks like a torn
-// write, so it first copies what other replicas have beyond that.  They may still be starting.
+// The same serves a broker that is elected after its crash (UnprovenLogs).  Then no time limit applies.
 //
 // One for each broker that is asked; lives on the partitions' shard.
 #pragma once
@@ -29,27 +28,10 @@
 
 namespace cluster::replica {
 
-enum class TailReason : uint8_t { kHandOver, kCrash };
-
-// The last stable offset by which a source says that it has lost records itself.  The metadata does not
-// tell: the change that ends its eligibility may be the one that elects this broker.
-inline constexpr wire::Offset kOfIncompleteLog = -2;
-
-// The sources that have nothing more to give.
-struct TailAnswers {
-  std::vector<wire::NodeId> all = {};
-  std::vector<wire::NodeId> whole = {};  // those of them that know of no loss of their own
-};
-
-// The brokers that are asked for the last records of one partition.
-struct TailSources {
-  std::vector<wire::NodeId> ids;
-
-  // After a crash:
-  bool are_eligible = false;  // each has all committed records, so one that is whole is enough
-  wire::DurationMs patience_ms = 0;  // for one that is silent
-  // Asked only if no eligible one gives its records.  Theirs may be uncommitted, and would be in the way.
-  std::vector<wire::NodeId> fallback = {};
+enum class TailReason : uint8_t {
+  kHandOver,
+  kCrash,
+  kCrashWithEligible,  // the source has all committed records
 };
 
 // The brokers that may have records which this one, `self`, lacks when it is elected in `elected`.  That is the
@@ -59,11 +41,8 @@ std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::No
 
 class TailFetcher {
  public:
-  struct Outcome {
-    bool is_complete = false;  // the source has nothing more that continues this log
-    bool is_source_whole = true;
-  };
-  using Done = wire::Callback<void(Outcome)>;
+  // `is_complete`: the source has nothing more that continues this log.
+  using Done = wire::Callback<void(bool is_complete)>;
 
   // REQUIRES: ports and options outlive this.
   TailFetcher(const ReplicaFetcher::Ports& ports, const ReplicaFetchOptions& options,
@@ -74,9 +53,8 @@ class TailFetcher {
   TailFetcher& operator=(const TailFetcher&) = delete;
 
   // Calls `done` when the partition has all that the source has, or that cannot be had.
-  // REQUIRES: partition->prepare_to_lead() was called, and the source is one of `sources`.
-  void add(const std::shared_ptr<Partition>& partition, TailReason reason,
-           const TailSources& sources, Done done);
+  // REQUIRES: partition->prepare_to_lead() was called.
+  void add(const std::shared_ptr<Partition>& partition, TailReason reason, Done done);
   // `done` is not called.
   void remove(const Partition& partition);
 
@@ -85,19 +63,13 @@ class TailFetcher {
   struct Tail {
     std::shared_ptr<Partition> partition;
     TailReason reason;
-    bool is_source_eligible;
     Done done;
-    TimerId deadline = kNoTimer;          // after a crash; hand-overs share one
-    bool has_answered = false;            // since the deadline was set
     bool has_source_later_epoch = false;  // than the last one of this log, which is empty
-    bool is_source_whole = true;
   };
   enum class Next : uint8_t { kFetch, kFetchLater, kComplete, kGiveUp };
 
   static Key key_of(const Partition& partition);
   FetchPartition request_for(const Tail& tail) const;
-  // Gives up after a crash if the source stays silent for so long.
-  void set_deadline(const Key& key, wire::DurationMs patience_ms);
   // Gives up all hand-overs if the source has long brought none of them further.
   void check_progress();
   void fetch_soon(wire::DurationMs delay_ms);

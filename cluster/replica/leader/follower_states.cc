@@ -46,17 +46,6 @@ void FollowerStates::on_fetch(wire::NodeId follower, wire::Offset fetch_offset,
   state.broker_epoch = broker_epoch;
 }
 
-void FollowerStates::note_at_damage(wire::NodeId follower) {
-  const auto found = followers_.find(follower);
-  if (found != followers_.end()) found->second.damaged_offset = found->second.log_end_offset;
-}
-
-bool FollowerStates::is_held_up_by(wire::NodeId follower, wire::Offset offset) const {
-  const FollowerState* const state = find(follower);
-  return state != nullptr && state->log_end_offset != wire::kNoOffset &&
-         (state->log_end_offset <= offset || state->log_end_offset == state->damaged_offset);
-}
-
 void FollowerStates::was_caught_up(wire::NodeId follower, wire::TimestampMs fetched_at_ms) {
   const auto found = followers_.find(follower);
   if (found == followers_.end()) return;
@@ -75,12 +64,6 @@ bool FollowerStates::tell_log_start_offset(wire::NodeId follower, wire::Offset o
   const auto found = followers_.find(follower);
   return found != followers_.end() &&
          std::exchange(found->second.told_log_start_offset, offset) != offset;
-}
-
-bool FollowerStates::all_lack(wire::Offset offset) const {
-  return std::ranges::all_of(followers_, [offset](const auto& each) {
-    return each.second.log_end_offset != wire::kNoOffset && each.second.log_end_offset <= offset;
-  });
 }
 
 wire::Offset FollowerStates::min_log_start_offset(Suits counts) const {
@@ -102,16 +85,6 @@ wire::NodeId FollowerStates::most_advanced(wire::Offset offset, Suits suits) con
     furthest = progress;
   }
   return chosen;
-}
-
-wire::Offset FollowerStates::max_log_end_offset(Suits counts) const {
-  wire::Offset greatest = wire::kNoOffset;
-  for (const auto& [id, state] : followers_) {
-    if (!counts(id)) continue;
-    if (state.log_end_offset == wire::kNoOffset) return INT64_MAX;
-    greatest = std::max(greatest, state.log_end_offset);
-  }
-  return greatest;
 }
 
 bool FollowerStates::is_caught_up(wire::NodeId follower, wire::Offset leader_end_offset,

@@ -21,7 +21,6 @@ struct FollowerState {
   int64_t broker_epoch = -1;
   wire::Offset told_high_watermark = wire::kNoOffset;
   wire::Offset told_log_start_offset = wire::kNoOffset;
-  wire::Offset damaged_offset = wire::kNoOffset;  // of its last fetch that has met damage
 };
 
 class FollowerStates {
@@ -40,11 +39,6 @@ class FollowerStates {
   void on_fetch(wire::NodeId follower, wire::Offset fetch_offset, wire::Offset log_start_offset,
                 wire::Offset leader_end_offset, int64_t broker_epoch, wire::TimestampMs now_ms);
 
-  // The leader could not serve that fetch.
-  void note_at_damage(wire::NodeId follower);
-  // Whether it waits at any damage, or has yet to fetch that at `offset`.
-  bool is_held_up_by(wire::NodeId follower, wire::Offset offset) const;
-
   // A follower that was caught up at its last fetch has fetched again, last at this time.
   void was_caught_up(wire::NodeId follower, wire::TimestampMs fetched_at_ms);
 
@@ -56,11 +50,6 @@ class FollowerStates {
   // kNoNode: none does.  Among equals the one that was caught up last, then the one with the greatest id.
   using Suits = absl::FunctionRef<bool(wire::NodeId follower)>;
   wire::NodeId most_advanced(wire::Offset offset, Suits suits) const;
-  // Whether all have fetched, and none has the record at `offset`.
-  bool all_lack(wire::Offset offset) const;
-  // The greatest log end offset of those that `counts`; INT64_MAX if one has not fetched yet, and kNoOffset
-  // if there is none.
-  wire::Offset max_log_end_offset(Suits counts) const;
   // The smallest log start offset of those that `counts`; kNoOffset if one has not fetched yet, and
   // INT64_MAX if there is none.
   wire::Offset min_log_start_offset(Suits counts) const;

@@ -8,8 +8,6 @@
 
 #include "cluster/metadata/topics.h"
 #include "cluster/replica/fetch/parked_fetch.h"
-#include "cluster/replica/follower/epoch_search.h"
-#include "cluster/replica/follower/repair_fetch.h"
 #include "cluster/replica/produce/gathered_appends.h"
 #include "cluster/replica/produce/pending_produces.h"
 #include "wire/base/log.h"
@@ -37,22 +35,6 @@ bool is_compressed(const wire::Bytes& batch) {
 wire::TimestampType timestamp_type(const PartitionOptions& options) {
   return options.log.log_append_time ? wire::TimestampType::kLogAppendTime
                                      : wire::TimestampType::kCreateTime;
-}
-
-// For epochs that were taken from the batches: the damaged offset whose repair will show whether the
-// follower has diverged.  Until then it must neither go on behind the damage, nor truncate into it.
-std::optional<Offset> find_undecided_offset(storage::Log& log, const FetchPartition& request) {
-  const wire::Epoch last = request.last_fetched_epoch;
-  if (last < 0 || last >= log.leader_epochs().latest_epoch() ||
-      request.fetch_offset == EpochSearch::kFetchOffset)
-    return std::nullopt;
-  const auto end = log.leader_epochs().end_offset_for(last, log.log_end_offset());
-  const bool depends_on_end = end.epoch < last || request.fetch_offset == end.end_offset;
-  const Offset offset = end.end_offset - 1;
-  if (!depends_on_end || offset < log.log_start_offset() ||
-      log.checks().find_valid(offset, 1, /*is_for_replica=*/true).ok())
-    return std::nullopt;
-  return offset;
 }
 
 }  // namespace
@@ -318,61 +300,6 @@ void Leader::on_checkpoint_overdue(Offset log_start) {
       [log_start](const FollowerState& state) { return state.log_start_offset >= log_start; });
 }
 
-void Leader::keep_readers_before_gaps(bool is_any_absent) {
-  if (partition_.options().unclean_leader_election) return;
-  if (is_any_absent) return log_.log().checks().keep_waiting_below(INT64_MAX);
-  log_.log().checks().keep_waiting_below(in_sync_->followers().max_log_end_offset(
-      [this](wire::NodeId id) { return !in_sync_->contains(id); }));
-}
-
-void Leader::on_lasting_damage(Offset offset, const std::vector<wire::NodeId>& holders) {
-  if (holders.empty()) return give_up_uncommitted_from(offset);
-  const auto holder = std::ranges::find_first_of(holders, in_sync_->members());
-  if (holder == holders.end()) return;
-  wire::log::error(
-      "{}: the log is damaged at offset {}, and the batches of broker {} do not fit in there. The "
-      "followers are asked to lead, so that this broker can copy the partition again. Check the "
-      "disk",
-      partition_.name().to_string(), offset, *holder);
-  in_sync_->hand_over(
-      [offset](const FollowerState& state) { return state.log_end_offset > offset; });
-}
-
-bool Leader::may_be_relieved(Offset offset, const std::vector<wire::NodeId>& holders) const {
-  return std::ranges::any_of(holders, [&](wire::NodeId id) {
-    return in_sync_->contains(id) || !in_sync_->followers().is_held_up_by(id, offset);
-  });
-}
-
-// No follower gets past damage that only the leader has, so nothing would be committed again.
-void Leader::give_up_uncommitted_from(Offset damage) {
-  const FollowerStates& followers = in_sync_->followers();
-  const bool may_be_committed =
-      in_sync_->minimum() < 2 || log_.high_watermark() > damage || !followers.all_lack(damage);
-  if (may_be_committed) return;
-  // The start has set the high watermark of such a log back, perhaps by many segments.  The follower
-  // that had them may have lost its disk since.
-  if (log().checks().is_distrusted() && is_high_watermark_stale() &&
-      damage < log().segments().active().base_offset())
-    return;
-  const wire::NodeId member =
-      followers.most_advanced(damage, [this](wire::NodeId id) { return in_sync_->contains(id); });
-  if (member == wire::kNoNode) {
-    const wire::NodeId any = followers.most_advanced(damage, [&](wire::NodeId id) {
-      return in_sync_->may_join(id, followers.find(id)->broker_epoch);
-    });
-    // It has all that was committed.
-    if (any != wire::kNoNode) in_sync_->expand(any, deletes_.acknowledged(), damage);
-    return;
-  }
-  wire::log::error(
-      "{}: the log is damaged at offset {}, which no follower has. A follower is asked to lead. "
-      "Records from there on that were acknowledged with acks=1 are lost. Check the disk",
-      partition_.name().to_string(), damage);
-  in_sync_->hand_over(
-      [damage](const FollowerState& state) { return state.log_end_offset == damage; });
-}
-
 Offset Leader::committed_end() const {
   // KIP-966: below min.insync.replicas nothing new becomes visible.
   if (in_sync_->is_under_minimum()) return log_.high_watermark();
@@ -403,22 +330,13 @@ void Leader::read_for_follower(const FetchPartition& request, ReadLimits& limits
     return;
   }
   const Offset end = log().log_end_offset();
-  const storage::LogChecks& checks = log_.log().checks();
-  if (checks.is_distrusted() && checks.is_on() && !in_sync_->contains(follower)) {
-    if (const auto offset = find_undecided_offset(log_.log(), request)) {
-      response.error_code = ErrorCode::kKafkaStorageError;
-      followers.on_fetch(follower, std::min(request.fetch_offset, *offset),
-                         request.log_start_offset, end, limits.replica_epoch,
-                         services_.clock.monotonic_ms());
-      return followers.note_at_damage(follower);
-    }
-  }
   const bool is_read =
       log_.read(request, is_throttled(follower) ? request.fetch_offset : end, limits, response);
-  if (!is_read && !is_damage(response.error_code)) return;
+  const bool is_at_damage = response.error_code == ErrorCode::kKafkaStorageError ||
+                            response.error_code == ErrorCode::kCorruptMessage;
+  if (!is_read && !is_at_damage) return;
   followers.on_fetch(follower, request.fetch_offset, request.log_start_offset, end,
                      limits.replica_epoch, services_.clock.monotonic_ms());
-  if (!is_read) return followers.note_at_damage(follower);
   // Below the start of this epoch the logs may still differ.
   in_sync_->expand(follower, deletes_.acknowledged(),
                    std::max(log_.high_watermark(), epoch_start_offset_));

@@ -94,15 +94,6 @@ class Leader {
   bool is_throttled(wire::NodeId follower) const;
   // Called at least twice in replica.lag.time.max.ms.
   void remove_lagging_followers();
-  // No reader skips missing records while a follower that may have them is not in sync.  Another follower
-  // would copy the gap, and pass for whole.  An absent one may have more than its last fetch said: it may have
-  // been comparing its log.
-  void keep_readers_before_gaps(bool is_any_absent);
-  // The log cannot be repaired at `offset`.  Hands over if an in-sync follower is among the `holders` of
-  // those records.
-  void on_lasting_damage(wire::Offset offset, const std::vector<wire::NodeId>& holders);
-  // Whether one of them is in sync, or can get there without what is damaged here.
-  bool may_be_relieved(wire::Offset offset, const std::vector<wire::NodeId>& holders) const;
   // The most advanced in-sync follower near the consumer that has the offset (KIP-392); kNoNode if
   // the consumer should read here.
   wire::NodeId preferred_read_replica(wire::Offset fetch_offset,
@@ -140,7 +131,6 @@ class Leader {
   void on_synced(const wire::Status& status);
   void on_sync_overdue();
   void on_checkpoint_overdue(wire::Offset log_start);
-  void give_up_uncommitted_from(wire::Offset damage);
   // The high watermark that the in-sync replicas allow.
   wire::Offset committed_end() const;
 

@@ -15,7 +15,7 @@ void ProduceQueue::push(wire::Bytes records, const AppendRequest& request, Appen
 
 void ProduceQueue::drain() {
   if (std::exchange(is_busy_, true)) return;
-  while (!entries_.empty() && partition_.state() != ReplicaState::kTakingOver) {
+  while (!entries_.empty() && !partition_.holds_produces()) {
     // The entry stays first during its response, so an append from that response queues behind it.
     Entry& next = entries_.front();
     Leader* const leader = partition_.as_leader();

@@ -280,8 +280,11 @@ void Node::start_replicas() {
   quorum_->loader().add_listener(image_watch_);
   state_ = State::kFenced;
   access_.when_clients_can_connect([this] {
-    broker_->lifecycle().ready(
-        [this] { timers_.schedule(0, [this] { startup_topics_.start([this] { serve(); }); }); });
+    services_.records.replicas->when_suspects_are_reported([this] {
+      if (state_ != State::kFenced) return;
+      broker_->lifecycle().ready(
+          [this] { timers_.schedule(0, [this] { startup_topics_.start([this] { serve(); }); }); });
+    });
   });
 }
 

@@ -1,0 +1,173 @@
+#include "cluster/replica/repair/suspect_replicas.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/metadata/offline_directory.h"
+#include "cluster/replica/follower/follower.h"
+#include "wire/base/log.h"
+
+namespace cluster::replica {
+namespace {
+
+constexpr wire::DurationMs kCheckSuspectsEveryMs = 100;
+
+bool has_directory_ids(const PartitionServices& services) {
+  return services.image->features().metadata_version().directory_assignment_supported();
+}
+
+bool is_reported(const PartitionServices& services, const metadata::PartitionImage& image) {
+  return image.directory(services.node_id) == kSuspectDirectory || !has_directory_ids(services);
+}
+
+// Null unless the replica is in service, and its log has a mark.
+storage::Log* suspect_log(const std::shared_ptr<Partition>& partition) {
+  if (partition == nullptr || !is_in_service(partition->state())) return nullptr;
+  return partition->log()->suspect_mark() ? partition->log() : nullptr;
+}
+
+bool has_copied(const Partition& partition) {
+  return partition.as_follower() != nullptr && partition.as_follower()->has_copied();
+}
+
+}  // namespace
+
+SuspectReplicas::Role SuspectReplicas::apply(const std::shared_ptr<Partition>& partition,
+                                             const metadata::PartitionImage& image) {
+  storage::Log& log = *partition->log();
+  std::shared_ptr<Suspect>& suspect = suspects_[partition->name()];
+  if (suspect == nullptr || suspect->partition.lock() != partition) {
+    suspect = std::make_shared<Suspect>(Suspect{partition, log.epochs().last_known().value_or(0)});
+    ++services_.repair_counts.suspect_replicas;
+    wire::log::error(
+        "{} is suspect from offset {}: the log {}. The replica leaves the in-sync replicas, and "
+        "copies the records from a whole replica. Check the disk",
+        log.name().to_string(), log.suspect_mark()->first_offset,
+        describe(log.suspect_mark()->cause));
+    check_later();
+  }
+  suspect->was_reported |= is_reported(services_, image);
+  return suspect->role = role_of(*suspect, image);
+}
+
+// A last resort is reported first, too: its election then counts as unclean, so the others keep their files.
+SuspectReplicas::Role SuspectReplicas::role_of(const Suspect& suspect,
+                                               const metadata::PartitionImage& image) const {
+  if (suspect.was_reported && is_last_resort(*suspect.partition.lock(), image))
+    return Role::kLastResort;
+  const bool may_copy = suspect.has_room && image.has_leader() && is_reported(services_, image) &&
+                        !image.is_in_sync(services_.node_id);
+  return may_copy ? Role::kCopying : Role::kWaiting;
+}
+
+bool SuspectReplicas::is_last_resort(const Partition& partition,
+                                     const metadata::PartitionImage& image) const {
+  const wire::NodeId self = services_.node_id;
+  if (!has_directory_ids(services_)) return image.leader == self;
+  if (is_protected(partition, services_, image)) return false;
+  if (!image.has_leader() && partition.options().unclean_leader_election) return true;
+  return (image.is_eligible(self) || image.last_known_elr == std::vector{self}) &&
+         std::ranges::none_of(other_whole_replicas(services_, image),
+                              [&](wire::NodeId id) { return image.is_eligible(id); });
+}
+
+void SuspectReplicas::when_reported(wire::Callback<void()> done) {
+  if (std::ranges::all_of(suspects_, [](const auto& each) { return each.second->was_reported; }))
+    return done();
+  on_reported_ = std::move(done);
+}
+
+int64_t SuspectReplicas::lacking_bytes(const Partition& partition) const {
+  const auto found = suspects_.find(partition.name());
+  return found == suspects_.end() ? 0 : found->second->lacking_bytes;
+}
+
+void SuspectReplicas::check_later() {
+  if (timer_ != kNoTimer || suspects_.empty()) return;
+  timer_ = services_.timers.schedule(kCheckSuspectsEveryMs, [this] {
+    timer_ = kNoTimer;
+    std::erase_if(suspects_, [this](const auto& each) { return !advance(each.second); });
+    if (on_reported_) when_reported(std::exchange(on_reported_, nullptr));
+    check_later();
+  });
+}
+
+bool SuspectReplicas::advance(const std::shared_ptr<Suspect>& suspect) {
+  const auto partition = suspect->partition.lock();
+  storage::Log* const log = suspect_log(partition);
+  const auto* const image = log != nullptr ? image_of(*partition, services_) : nullptr;
+  if (image == nullptr) return false;
+  using Readers = storage::LogChecks::GapReaders;
+  log->checks().let_pass_gaps(Readers::kNone);
+  if (role_of(*suspect, *image) != suspect->role) {
+    listener_(*partition);
+  } else if (suspect->role == Role::kLastResort) {
+    if (!partition->is_leader()) return true;
+    // A replica that runs soon leads, perhaps with the records that consumers would skip here.
+    const auto running = without_fenced(other_whole_replicas(services_, *image), *services_.image);
+    log->checks().let_pass_gaps(running.empty() ? Readers::kAll : Readers::kFollowers);
+    log_error(*partition, "leads although it is suspect, so the records that it lacks may be lost");
+  } else if (!image->has_leader()) {
+    log_error(
+        *partition,
+        "is stopped: this replica is suspect, and no whole one leads. Start the other replicas");
+  } else if (!suspect->has_room && !std::exchange(suspect->awaits_disk, true)) {
+    log->directory().ask_room([this, weak = std::weak_ptr(suspect)](int64_t free_bytes) {
+      if (const auto asking = weak.lock()) reserve_room(*asking, free_bytes);
+    });
+  } else if (has_copied(*partition) && !std::exchange(suspect->awaits_disk, true)) {
+    services_.flush_queue->sync_all(
+        *log, [this, weak = std::weak_ptr(suspect)](const wire::Status& status) {
+          const auto synced = weak.lock();
+          if (synced == nullptr) return;
+          synced->awaits_disk = false;
+          if (status) end_copy(*synced);
+        });
+  }
+  return true;
+}
+
+void SuspectReplicas::reserve_room(Suspect& suspect, int64_t free_bytes) {
+  suspect.awaits_disk = false;
+  const auto partition = suspect.partition.lock();
+  const storage::Log* const log = suspect_log(partition);
+  if (log == nullptr) return;
+  const int64_t needed = log->bytes_to_copy();
+  for (auto other = suspects_.begin(); needed > 0 && other != suspects_.end(); ++other) {
+    const auto* const copy =
+        other->second->has_room ? suspect_log(other->second->partition.lock()) : nullptr;
+    if (copy != nullptr && &copy->directory() == &log->directory())
+      free_bytes -= copy->bytes_to_copy();
+  }
+  suspect.lacking_bytes = needed > 0 ? std::max<int64_t>(needed - free_bytes, 0) : 0;
+  suspect.has_room = suspect.lacking_bytes == 0;
+  if (suspect.has_room) return;
+  log_error(*partition,
+            fmt::format("has no room for its new copy beside the suspect one. Free {} bytes in {}. "
+                        "Or, while the partition has a leader, stop this broker and delete {}",
+                        suspect.lacking_bytes, log->directory().path(), log->path()));
+}
+
+void SuspectReplicas::end_copy(const Suspect& suspect) {
+  const auto partition = suspect.partition.lock();
+  storage::Log* const log = suspect_log(partition);
+  const auto* const image = log != nullptr ? image_of(*partition, services_) : nullptr;
+  if (image == nullptr || !has_copied(*partition)) return;
+  // After an unclean election the old segments may have records that the leader lacks.
+  const bool keeps = image->clean_since_epoch > suspect.last_epoch;
+  // An error has failed the log directory.
+  if (!log->end_copy(keeps ? storage::KeptFiles::kKeep : storage::KeptFiles::kDelete)) return;
+  ++services_.repair_counts.copied_replicas;
+  wire::log::info("{} is whole again: it has copied the records of broker {}{}",
+                  log->name().to_string(), image->leader,
+                  keeps ? ". Segments that it has replaced stay as *.damaged" : "");
+  listener_(*partition);
+}
+
+void SuspectReplicas::log_error(const Partition& partition, std::string_view text) {
+  const std::string name = partition.name().to_string();
+  if (lines_.admits(name + text.front(), services_.clock.monotonic_ms()))
+    wire::log::error("{} {}. See `odradek cluster damage`", name, text);
+}
+
+}  // namespace cluster::replica
