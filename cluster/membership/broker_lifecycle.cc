@@ -300,7 +300,7 @@ void BrokerLifecycle::send_registration(wire::NodeId controller) {
   request.cluster_id = options_.cluster_id;
   request.incarnation_id = options_.incarnation_id;
   metadata::copy_listeners(options_.listeners, request.listeners);
-  metadata::list_own_features(loader_.latest()->features(), request.features);
+  metadata::list_broker_features(loader_.latest()->features(), request.features);
   request.rack = options_.rack;
   request.log_dirs = options_.log_dirs;
   request.previous_broker_epoch = previous_epoch_.value_or(-1);

@@ -56,6 +56,18 @@ void list_controller_features(const FeaturesImage& finalized, std::vector<To>& t
   feature.max_supported_version = 1;
 }
 
+// Never finalised.  A broker names it if it reports its suspect replicas, and gives its last records to a
+// leader that has crashed.
+inline constexpr std::string_view kSuspectReplicasFeature = "odradek.suspect.replicas";
+
+template <typename To>
+void list_broker_features(const FeaturesImage& finalized, std::vector<To>& to) {
+  list_own_features(finalized, to);
+  To& feature = to.emplace_back();
+  feature.name = kSuspectReplicasFeature;
+  feature.max_supported_version = 1;
+}
+
 template <typename Request, typename Record>
 void copy_registration(const Request& request, Record& record) {
   record.incarnation_id = request.incarnation_id;

@@ -492,6 +492,10 @@ void ReplicaSet::on_damage(Partition& partition, wire::Offset offset) {
   if (batch_repairs_ != nullptr) batch_repairs_->add(partition.shared_from_this(), offset);
 }
 
+bool ReplicaSet::is_repairing(const Partition& partition) const {
+  return batch_repairs_ != nullptr && batch_repairs_->is_repairing(partition);
+}
+
 ReplicaReport ReplicaSet::report_of(const std::shared_ptr<Partition>& partition) const {
   ReplicaReport report{.partition = partition,
                        .lacking_bytes = suspects_.lacking_bytes(*partition)};

@@ -132,6 +132,8 @@ class ReplicaSet final : public metadata::ImageListener, public PartitionObserve
   void when_suspects_are_reported(wire::Callback<void()> done) {
     suspects_.when_reported(std::move(done));
   }
+  // Whether on_damage() would ignore another finding.
+  bool is_repairing(const Partition& partition) const;
   ReplicaReport report_of(const std::shared_ptr<Partition>& partition) const;
   // Of the replicas that are suspect, or have something else to report.  All have a log.
   std::vector<ReplicaReport> reports() const;

@@ -46,6 +46,11 @@ void BatchRepairs::add(const std::shared_ptr<Partition>& partition, wire::Offset
   if (!repair->is_busy) enqueue(repair, offset);
 }
 
+bool BatchRepairs::is_repairing(const Partition& partition) const {
+  const auto found = repairs_.find({partition.topic_id(), partition.name().partition});
+  return found != repairs_.end() && found->second->is_busy;
+}
+
 std::optional<wire::Offset> BatchRepairs::first_unmended(const Partition& partition) const {
   const auto found = repairs_.find({partition.topic_id(), partition.name().partition});
   if (found == repairs_.end() || found->second->unmended.empty()) return std::nullopt;

@@ -28,6 +28,7 @@ class BatchRepairs {
 
   // Looks for damage from `offset` on, in a later turn.  Does nothing while the partition is being repaired.
   void add(const std::shared_ptr<Partition>& partition, wire::Offset offset);
+  bool is_repairing(const Partition& partition) const;
   std::optional<wire::Offset> first_unmended(const Partition& partition) const;
 
  private:

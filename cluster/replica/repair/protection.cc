@@ -8,18 +8,18 @@ namespace cluster::replica {
 
 bool is_protected(const Partition& partition, const PartitionServices& services,
                   const metadata::PartitionImage& image) {
-  // Apache Kafka and Odradek 0.1.0 give their records to no other leader.
-  const auto gives_no_records = [&](wire::NodeId id) {
+  // Apache Kafka, or Odradek before 0.3.0.
+  const auto is_other_program = [&](wire::NodeId id) {
     const metadata::BrokerImage* const broker = services.image->broker(id);
     return broker != nullptr &&
-           std::ranges::count(broker->features, metadata::kJointEligibilityFeature,
+           std::ranges::count(broker->features, metadata::kSuspectReplicasFeature,
                               &metadata::SupportedFeature::name) == 0;
   };
   return services.sync_queue != nullptr && partition.options().min_insync_replicas > 1 &&
          image.replicas.size() > image.adding_replicas.size() + 1 &&
          !partition.options().unclean_leader_election &&
          services.image->features().metadata_version().directory_assignment_supported() &&
-         std::ranges::none_of(image.replicas, gives_no_records);
+         std::ranges::none_of(image.replicas, is_other_program);
 }
 
 const metadata::PartitionImage* image_of(const Partition& partition,

@@ -166,7 +166,9 @@ void SuspectReplicas::end_copy(const Suspect& suspect) {
 
 void SuspectReplicas::log_error(const Partition& partition, std::string_view text) {
   const std::string name = partition.name().to_string();
-  if (lines_.admits(name + text.front(), services_.clock.monotonic_ms()))
+  // The first word tells the messages apart.
+  if (lines_.admits(name + std::string(text.substr(0, text.find(' '))),
+                    services_.clock.monotonic_ms()))
     wire::log::error("{} {}. See `odradek cluster damage`", name, text);
 }
 
