@@ -290,13 +290,12 @@ wire::Status Compaction::group_sources() {
 // A write that finds no room takes the log directory offline, so a copy leaves some to producers.  But
 // a small copy goes on: it may be what frees the disk.
 bool Compaction::is_short_of_room() {
-  constexpr int64_t kReserveMax = int64_t{256} << 20;
   const auto space = files_.space(plan_.path);
   if (!space) return false;
   most_free_bytes_ = std::max(most_free_bytes_, space->free_bytes);
   const int64_t kept_free =
       std::max(2 * kTurnBytes, std::min(most_free_bytes_ / 2, stats_.bytes_written));
-  return space->free_bytes < std::min({kept_free, space->total_bytes / 10, kReserveMax});
+  return space->free_bytes < std::min(kept_free, reserved_bytes(*space));
 }
 
 wire::Status Compaction::clean_turn() {

@@ -163,7 +163,8 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
 
 bool holds(const Log& log, const CompactionPlan& plan, size_t first_source) {
   const LogSegments& segments = log.segments();
-  if (log.folder().is_closed() || segments.truncations() != plan.truncations) return false;
+  if (log.folder().is_closed() || log.suspect_mark() || segments.truncations() != plan.truncations)
+    return false;
   if (first_source == plan.sources.size()) return true;
   size_t at = segments.index_of(plan.sources[first_source].base_offset);
   for (size_t i = first_source; i < plan.sources.size(); ++i, ++at) {
