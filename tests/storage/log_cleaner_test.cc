@@ -439,13 +439,13 @@ TEST_F(LogCleanerTest, ALogIsNotCompactedWhileItMoves) {
   fill(*log, 5);
   start_cleaner();
   ASSERT_TRUE(directories_->cleaner()->is_compacting(*log));
-  ASSERT_TRUE(directories_->create_future(log->name(), *directories_->find_path("/other")).ok());
+  ASSERT_TRUE(directories_->futures().create(log->name(), *directories_->find_path("/other")).ok());
   cleaner_disk_.run_all();
   pass_time();
   cleaner_disk_.run_all();
   EXPECT_EQ(contents(*log).size(), 10U);
 
-  directories_->discard_future(log->name());
+  directories_->futures().discard(log->name());
   pass_time();
   cleaner_disk_.run_all();
   EXPECT_EQ(contents(*log).size(), 2U);

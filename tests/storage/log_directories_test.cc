@@ -78,12 +78,12 @@ TEST_F(LogDirectoriesTest, NamesInTwoCasesGetTwoDirectoriesWhereDisksIgnoreCase)
   EXPECT_NE(&(*in_first("Orders"))->directory(), &first);
   EXPECT_EQ(in_first("ORDERS").error().code, ErrorCode::kInvalidTopicException);
   EXPECT_EQ(in_first("__Cluster_metadata").error().code, ErrorCode::kInvalidTopicException);
-  EXPECT_THAT(directories->create_future({"Orders", 0}, first).error().detail,
+  EXPECT_THAT(directories->futures().create({"Orders", 0}, first).error().detail,
               HasSubstr("folder of orders-0"));
   EXPECT_TRUE(first.online());
 
   ASSERT_TRUE(directories->remove({"orders", 0}).ok());
-  ASSERT_TRUE(directories->create_future({"Orders", 0}, first).ok());
+  ASSERT_TRUE(directories->futures().create({"Orders", 0}, first).ok());
   EXPECT_FALSE(in_first("orders").ok());
 }
 

@@ -45,7 +45,7 @@ wire::Status copy_rest(LogDirectories& directories) {
 
 wire::Status sync_future(LogDirectories& directories, ManualDiskExecutor& disk) {
   wire::Status result = wire::Error{wire::ErrorCode::kRequestTimedOut, "no response"};
-  directories.sync_future(kName, [&](wire::Status status) { result = std::move(status); });
+  directories.futures().sync(kName, [&](wire::Status status) { result = std::move(status); });
   disk.run_all();
   return result;
 }
@@ -134,7 +134,7 @@ class MoveWorkload final : public CrashWorkload {
   wire::Status script(FaultyFileSystem& files) {
     if (auto status = start(files); !status) return status;
     if (auto status = fill(); !status) return status;
-    auto future = directories_->create_future(kName, directory(1));
+    auto future = directories_->futures().create(kName, directory(1));
     if (!future) return future.error();
     if (auto status = copy_rest(*directories_); !status) return status;
     if (auto status = sync_future(*directories_, disk_); !status) return status;
@@ -142,10 +142,10 @@ class MoveWorkload final : public CrashWorkload {
     directories_->sync_queue().hold(*directories_->find(kName));
     if (auto status = produce(); !status) return status;
     if (auto status = copy_rest(*directories_); !status) return status;
-    if (!directories_->may_promote(kName)) {
+    if (!directories_->futures().may_promote(kName)) {
       return wire::Error{wire::ErrorCode::kKafkaStorageError, "it may not be promoted"};
     }
-    if (auto promoted = directories_->promote_future(kName); !promoted) return promoted.error();
+    if (auto promoted = directories_->futures().promote(kName); !promoted) return promoted.error();
     if (auto status = produce(); !status) return status;
     disk_.run_all();
     if (directory(1).online()) {
@@ -200,7 +200,7 @@ class LogMoveTest : public LogFixture {
     return opened ? *opened : nullptr;
   }
   void copy_and_sync() {
-    ASSERT_TRUE(directories_->create_future(kName, to()).ok());
+    ASSERT_TRUE(directories_->futures().create(kName, to()).ok());
     ASSERT_TRUE(copy_rest(*directories_).ok());
     ASSERT_TRUE(sync_future(*directories_, disk_).ok());
   }
@@ -219,7 +219,7 @@ class LogMoveTest : public LogFixture {
     ASSERT_FALSE(from().online());
     ASSERT_TRUE(replace_file(files_, path, whole).ok());
   }
-  Log& promote() { return **directories_->promote_future(kName); }
+  Log& promote() { return **directories_->futures().promote(kName); }
   LogDirectory& from() { return *directories_->all().at(0); }
   LogDirectory& to() { return *directories_->all().at(1); }
 
@@ -273,27 +273,29 @@ TEST_F(LogMoveTest, AVerificationOutlastsThePromotion) {
 }
 
 TEST_F(LogMoveTest, IsNotPromotedBeforeItIsAsDurableAsTheLog) {
-  ASSERT_TRUE(directories_->create_future(kName, to()).ok());
-  EXPECT_FALSE(directories_->may_promote(kName)) << "its directory is not synced";
+  ASSERT_TRUE(directories_->futures().create(kName, to()).ok());
+  EXPECT_FALSE(directories_->futures().may_promote(kName)) << "its directory is not synced";
   ASSERT_TRUE(sync_future(*directories_, disk_).ok());
-  EXPECT_TRUE(directories_->may_promote(kName));
+  EXPECT_TRUE(directories_->futures().may_promote(kName));
 
   append(*log_);
   sync(*log_);
   ASSERT_TRUE(copy_rest(*directories_).ok());
-  EXPECT_FALSE(directories_->may_promote(kName)) << "its record is not synced";
+  EXPECT_FALSE(directories_->futures().may_promote(kName)) << "its record is not synced";
   ASSERT_TRUE(sync_future(*directories_, disk_).ok());
 
   log_->note_high_watermark(1);
   ASSERT_TRUE(log_->increment_log_start_offset(1).ok());
   ASSERT_TRUE(copy_rest(*directories_).ok());
-  EXPECT_FALSE(directories_->may_promote(kName)) << "its log start offset is in no checkpoint";
+  EXPECT_FALSE(directories_->futures().may_promote(kName))
+      << "its log start offset is in no checkpoint";
   ASSERT_TRUE(sync_future(*directories_, disk_).ok());
 
   directories_->future(kName)->epochs().set_source(log_->leader_epochs());
-  EXPECT_FALSE(directories_->may_promote(kName)) << "the epochs in its gaps are in no file";
+  EXPECT_FALSE(directories_->futures().may_promote(kName))
+      << "the epochs in its gaps are in no file";
   ASSERT_TRUE(sync_future(*directories_, disk_).ok());
-  EXPECT_TRUE(directories_->may_promote(kName));
+  EXPECT_TRUE(directories_->futures().may_promote(kName));
 }
 
 TEST_F(LogMoveTest, APromotionDoesNotWaitForEverForTheOldDirectory) {
@@ -331,9 +333,25 @@ TEST_F(LogMoveTest, AFutureLogIsResumedWhereItEnds) {
   copy_and_sync();
   restart();
   ASSERT_NE(open_log(from().id()), nullptr);
-  const Log* const future = directories_->resume_future(kName);
+  const Log* const future = directories_->futures().resume(kName);
   ASSERT_NE(future, nullptr);
   EXPECT_EQ(future->log_end_offset(), 3);
+}
+
+TEST_F(LogMoveTest, ASuspectFutureLogStartsOver) {
+  append(*log_, {.count = 3});
+  for (const auto cause : {SuspectMark::Cause::kLostSegment, SuspectMark::Cause::kWrongState}) {
+    copy_and_sync();
+    directories_->future(kName)->mark_suspect(cause, 0);
+    EXPECT_FALSE(directories_->futures().may_promote(kName));
+    restart();
+    ASSERT_NE(open_log(from().id()), nullptr);
+    const Log* const future = directories_->futures().resume(kName);
+    ASSERT_NE(future, nullptr);
+    EXPECT_EQ(future->log_end_offset(), 0);
+    EXPECT_FALSE(future->suspect_mark());
+    directories_->futures().discard(kName);
+  }
 }
 
 TEST_F(LogMoveTest, TheFutureLogOfACompactedLogStartsOver) {
@@ -342,7 +360,7 @@ TEST_F(LogMoveTest, TheFutureLogOfACompactedLogStartsOver) {
   copy_and_sync();
   restart();
   ASSERT_NE(open_log(from().id()), nullptr);
-  const Log* const future = directories_->resume_future(kName);
+  const Log* const future = directories_->futures().resume(kName);
   ASSERT_NE(future, nullptr);
   EXPECT_EQ(future->log_end_offset(), 0);
 }
@@ -354,7 +372,7 @@ TEST_F(LogMoveTest, TheFutureLogOfAnotherTopicIdIsAStray) {
   const Log* const log = open_log(to().id(), wire::Uuid{9, 9});
   ASSERT_NE(log, nullptr);
   EXPECT_EQ(log->log_end_offset(), 0);
-  EXPECT_EQ(directories_->resume_future(kName), nullptr);
+  EXPECT_EQ(directories_->futures().resume(kName), nullptr);
   EXPECT_THAT(names("/a"), Contains(EndsWith("-stray")));
   EXPECT_THAT(names("/b"), Contains(EndsWith("-stray")));
 }
@@ -448,8 +466,8 @@ TEST_F(LogMoveTest, OfTwoLogsOfAReplicaTheAssignedOneIsServed) {
 
 TEST_F(LogMoveTest, ADiscardedFutureLogLeavesNothing) {
   append(*log_);
-  ASSERT_TRUE(directories_->create_future(kName, to()).ok());
-  directories_->discard_future(kName);
+  ASSERT_TRUE(directories_->futures().create(kName, to()).ok());
+  directories_->futures().discard(kName);
   EXPECT_EQ(directories_->future(kName), nullptr);
   directories_->checkpoint();
   disk_.run_all();

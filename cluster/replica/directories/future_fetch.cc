@@ -81,8 +81,7 @@ namespace {
 
 wire::Status truncate_future(storage::Log& source, storage::Log& future) {
   if (auto status = LogFollower(future).start(); !status) return status;
-  if (future.checks().has_missing_records() || future.checks().is_distrusted() ||
-      (source.leader_epochs().empty() && !future.leader_epochs().empty())) {
+  if (source.leader_epochs().empty() && !future.leader_epochs().empty()) {
     return future.truncate_fully_and_start_at(source.log_start_offset());
   }
   for (;;) {

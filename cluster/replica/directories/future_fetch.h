@@ -34,6 +34,7 @@ struct FutureFetch {
 wire::Result<FutureFetch> fetch_future(storage::Log& source, storage::Log& future, FutureRead read);
 
 // Before the first fetch, and before `source` grows: truncates `future` until the logs agree.
+// REQUIRES: neither is suspect.
 wire::Status start_future(storage::Log& source, storage::Log& future);
 
 }  // namespace cluster::replica

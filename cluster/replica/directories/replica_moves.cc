@@ -33,6 +33,14 @@ constexpr wire::DurationMs kSlowSyncMs = 30'000;
 // Only leader epochs that contradict the log's own batches truncate a future log again and again.
 constexpr int kDivergencesMax = 100;
 
+// A move copies neither the mark nor the kept segments, so its result would pass for whole.
+void log_refused_move(const storage::Log& log) {
+  wire::log::warn(
+      "{} does not move to another log directory: the replica is suspect, because its log {}. Move "
+      "it when it is whole again",
+      log.name().to_string(), storage::describe(log.suspect_mark()->cause));
+}
+
 }  // namespace
 
 struct ReplicaMoves::Move {
@@ -87,7 +95,11 @@ ErrorCode ReplicaMoves::begin(const std::shared_ptr<Partition>& partition,
     end(move, FutureLog::kDelete);
   }
   if (&log->directory() == &directory) return ErrorCode::kNone;
-  if (const auto created = directories_.create_future(name, directory); !created) {
+  if (log->suspect_mark()) {
+    log_refused_move(*log);
+    return ErrorCode::kKafkaStorageError;
+  }
+  if (const auto created = directories_.futures().create(name, directory); !created) {
     return created.error().code;
   }
   wire::log::info("moving {} from {} to {}", name.to_string(), log->directory().path(),
@@ -97,7 +109,14 @@ ErrorCode ReplicaMoves::begin(const std::shared_ptr<Partition>& partition,
 }
 
 void ReplicaMoves::resume(const std::shared_ptr<Partition>& partition) {
-  if (stopped_ || directories_.resume_future(partition->name()) == nullptr) return;
+  const storage::TopicPartition& name = partition->name();
+  storage::FutureLogs& futures = directories_.futures();
+  if (stopped_ || !futures.may_resume(name)) return;
+  if (const storage::Log& log = *directories_.find(name); log.suspect_mark()) {
+    log_refused_move(log);
+    return futures.discard(name);
+  }
+  if (futures.resume(name) == nullptr) return;
   const MovePtr move = add(partition);
   if (auto status = start_future(move->source, move->future); !status) {
     return fail(move, status.error().detail);
@@ -200,6 +219,7 @@ void ReplicaMoves::step_later(const MovePtr& move, wire::DurationMs delay_ms) {
 void ReplicaMoves::step(const MovePtr& move) {
   for (const storage::Log* log : {&move->source, &move->future}) {
     if (!log->directory().online()) return fail(move, log->directory().path() + " is offline");
+    if (log->suspect_mark()) return fail(move, log->path() + " is suspect");
   }
   if (move->partition->log() == nullptr) return fail(move, "the replica is offline");
   if (move->is_prefetching) return;
@@ -277,7 +297,7 @@ void ReplicaMoves::on_caught_up(const MovePtr& move) {
     // The previous move must have ended on the disk before the controller hears of this one.
     if (!move->is_syncing && !directories_.is_promoting(move->name())) assign_target(move);
   } else if (move->state == MoveState::kFinishing) {
-    if (directories_.may_promote(move->name())) return promote(move);
+    if (directories_.futures().may_promote(move->name())) return promote(move);
     if (!std::exchange(move->holds_syncs, true)) directories_.sync_queue().hold(move->source);
     sync(move);
   }
@@ -286,12 +306,13 @@ void ReplicaMoves::on_caught_up(const MovePtr& move) {
 void ReplicaMoves::sync(const MovePtr& move) {
   if (std::exchange(move->is_syncing, true)) return;
   // A failure takes the directory offline, which the next step sees.
-  directories_.sync_future(move->name(), [this, weak = std::weak_ptr(move)](const wire::Status&) {
-    const MovePtr waiting = weak.lock();
-    if (!waiting || waiting->state == MoveState::kCancelled) return;
-    waiting->is_syncing = false;
-    step_later(waiting, 1);
-  });
+  directories_.futures().sync(move->name(),
+                              [this, weak = std::weak_ptr(move)](const wire::Status&) {
+                                const MovePtr waiting = weak.lock();
+                                if (!waiting || waiting->state == MoveState::kCancelled) return;
+                                waiting->is_syncing = false;
+                                step_later(waiting, 1);
+                              });
 }
 
 void ReplicaMoves::assign_target(const MovePtr& move) {
@@ -322,7 +343,7 @@ void ReplicaMoves::promote(const MovePtr& move) {
   const std::string target = move->future.directory().path();
   bool is_promoted = false;
   const wire::Status replaced = move->partition->replace_log([&] {
-    auto promoted = directories_.promote_future(name);
+    auto promoted = directories_.futures().promote(name);
     if (!promoted) return promoted;
     // The source is destroyed, and the partition's next steps may call back.
     is_promoted = true;
@@ -353,9 +374,9 @@ void ReplicaMoves::end(const MovePtr& move, FutureLog future_log) {
   timers_.cancel(move->step_timer);
   fall_back(*move, MoveState::kCancelled);
   if (future_log == FutureLog::kDelete) {
-    directories_.discard_future(name);
+    directories_.futures().discard(name);
   } else if (!stopped_) {
-    directories_.suspend_future(name);
+    directories_.futures().suspend(name);
   }
 }
 

@@ -13,6 +13,7 @@
 //   any state --> Cancelled:
 //     a move to the source or to a third directory     the future log is deleted
 //     the replica leaves, or its topic is deleted      the future log is deleted
+//     either log is marked as suspect                  the future log is deleted
 //     the log cannot be read, or the target fails      the future log is deleted if it can be
 //     the source fails, or the broker stops            the future log stays for the next start
 //
@@ -79,7 +80,7 @@ class ReplicaMoves {
   void use(ReplicationQuota& quota) { quota_ = &quota; }
 
   // Moves the replica to `directory`, and cancels a move of it to another one.
-  // KAFKA_STORAGE_ERROR: one of the two directories is offline.
+  // KAFKA_STORAGE_ERROR: one of the two directories is offline, or the log is suspect.
   wire::ErrorCode begin(const std::shared_ptr<Partition>& partition,
                         storage::LogDirectory& directory);
   // The replica was opened.  Resumes its move if the start has found a future log.

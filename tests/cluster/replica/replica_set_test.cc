@@ -60,7 +60,7 @@ TEST_F(ReplicaSetTest, AStartTakesBackTheAssignmentOfAMoveWhoseSourceIsOffline) 
   start({"/data", "/other"});
   publish_topic("tweets");
   const wire::Uuid source = directories_->all().front()->id();
-  ASSERT_TRUE(directories_->create_future({"tweets", 0}, *directories_->all().back()).ok());
+  ASSERT_TRUE(directories_->futures().create({"tweets", 0}, *directories_->all().back()).ok());
   damage("/data");
   start({"/data", "/other"});
   AssignmentRecorder controller;

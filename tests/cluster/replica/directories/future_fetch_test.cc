@@ -68,25 +68,6 @@ TEST_F(FutureFetchTest, AStartTruncatesEveryEpochThatHasDiverged) {
   EXPECT_THAT(future_values(), ElementsAre("kept-0"));
 }
 
-TEST_F(FutureFetchTest, AStartBeginsAgainIfTheCopyHasLostASegment) {
-  append(*source_);
-  catch_up();
-  ASSERT_TRUE(future_->roll().ok());
-  future_->segments()[0].set_loss(storage::Segment::Loss{.whole_size = 1'000, .first_offset = 0});
-  future_->checks().note_missing_records();
-  ASSERT_TRUE(start_future(*source_, *future_).ok());
-  EXPECT_EQ(future_->log_end_offset(), 0);
-}
-
-TEST_F(FutureFetchTest, AStartBeginsAgainIfTheCopyHasTakenItsProducersFromDamage) {
-  append(*source_);
-  catch_up();
-  ASSERT_TRUE(future_->checks().distrust(0).ok());
-  ASSERT_TRUE(start_future(*source_, *future_).ok());
-  EXPECT_EQ(future_->log_end_offset(), 0);
-  EXPECT_FALSE(future_->checks().is_distrusted());
-}
-
 TEST_F(FutureFetchTest, FollowsALogStartOffsetInsideABatch) {
   append(*source_, {.count = 3, .tag = "a"});
   delete_records(1);

@@ -137,6 +137,31 @@ TEST_F(ReplicaMovesTest, WaitsUntilTheLastBatchIsConfirmed) {
   EXPECT_EQ(place(), "/b");
 }
 
+TEST_F(ReplicaMovesTest, RefusesToMoveASuspectLog) {
+  log_->mark_suspect(storage::SuspectMark::Cause::kLostEnd, 0);
+  EXPECT_EQ(moves_->begin(partition_, *directory(1)), ErrorCode::kKafkaStorageError);
+  EXPECT_TRUE(moves_->idle());
+  EXPECT_FALSE(has_future_directory("/b"));
+}
+
+TEST_F(ReplicaMovesTest, DoesNotResumeTheMoveOfASuspectLog) {
+  ASSERT_TRUE(directories_->futures().create(name_, *directory(1)).ok());
+  directories_->futures().suspend(name_);
+  log_->mark_suspect(storage::SuspectMark::Cause::kLostEnd, 0);
+  moves_->resume(partition_);
+  EXPECT_TRUE(moves_->idle());
+  EXPECT_FALSE(has_future_directory("/b"));
+}
+
+TEST_F(ReplicaMovesTest, AMarkCancelsTheMove) {
+  ASSERT_EQ(moves_->begin(partition_, *directory(1)), ErrorCode::kNone);
+  log_->mark_suspect(storage::SuspectMark::Cause::kLostEnd, 0);
+  settle();
+  EXPECT_EQ(place(), "/a");
+  EXPECT_TRUE(moves_->idle());
+  EXPECT_FALSE(has_future_directory("/b"));
+}
+
 TEST_F(ReplicaMovesTest, TheReplicaGoesOnInTheOtherDirectory) {
   require_sync();
   std::optional<AppendOutcome> first;
