@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include <fmt/core.h>
+
 #include "storage/log/kept_segments.h"
 #include "wire/base/log.h"
 
@@ -13,6 +15,18 @@ namespace {
 // Unlike Segment::find_cut(), it reads nothing of a segment that may be damaged.
 Segment::Cut cut_before(const Segment& segment) {
   return {.offset = segment.base_offset(), .next_offset = segment.base_offset()};
+}
+
+// CORRUPT_MESSAGE also if the cut lies too early: a raised base offset looks like a gap that reaches `offset`.
+wire::Result<Segment::Cut> find_checked_cut(Segment& segment, const LogChecks& checks,
+                                            wire::Offset offset) {
+  auto cut = segment.find_cut(offset);
+  if (!cut || cut->next_offset >= offset) return cut;
+  const auto damage = checks.locate_damage(cut->next_offset);
+  if (!damage) return damage.error();
+  if (damage->value_or(offset) >= offset) return cut;
+  return wire::Error{wire::ErrorCode::kCorruptMessage,
+                     fmt::format("{} is damaged at offset {}", segment.path(kLogSuffix), **damage)};
 }
 
 }  // namespace
@@ -31,8 +45,12 @@ wire::Result<bool> LogTruncator::truncate_to(wire::Offset offset) {
   };
   const size_t index = segments.index_of(offset);
   wire::Result<Segment::Cut> cut = Segment::Cut{.next_offset = offset};
-  if (offset >= segments.start_offset) cut = segments[index].find_cut(offset);
   const bool can_copy = log_.checks.is_on() || log_.markers.suspect();
+  if (offset >= segments.start_offset) {
+    cut = can_copy ? find_checked_cut(segments[index], log_.checks, offset)
+                   : segments[index].find_cut(offset);
+  }
+  // A replica that cannot reach `offset` keeps that whole segment aside, and copies it again.
   const bool is_hidden = can_copy && !cut && cut.error().code == wire::ErrorCode::kCorruptMessage;
   const std::string damage = is_hidden ? cut.error().detail : "";
   if (is_hidden) cut = cut_before(segments[index]);

@@ -1,4 +1,5 @@
 // A follower appends any bytes: it refuses them whole, or a recovery finds the same log again.
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <vector>
@@ -31,6 +32,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view name(reinterpret_cast<const char*>(data), size);
   if (const auto marker = storage::TruncationMarker::parse(name)) {
     CHECK(storage::TruncationMarker::parse(marker->file_name()) == marker);
+  }
+  if (const auto mark = storage::SuspectMark::parse(name)) {
+    CHECK(mark->file_name() == name);
+    CHECK(std::min({mark->first_offset, mark->end_offset, mark->whole_bytes}) >= 0);
   }
   repair_checksums(bytes);
 

@@ -401,7 +401,8 @@ TEST_F(LogChecksTest, ALogIsCopiedAgainIfTheFirstBatchOfAnEpochHasAWrongOne) {
   for (const size_t byte : {12U, 13U}) {
     flip((5 * batch_size() + byte) * 8 + 7);
     log_ = open();
-    EXPECT_EQ(log_->checks().find_gap(0).value().first_offset, 0);
+    EXPECT_EQ(log_->suspect_mark().value().cause, SuspectMark::Cause::kWrongState);
+    EXPECT_EQ(log_->bytes_to_copy(), log_->size_bytes());
     write(0, whole_);
   }
 }
@@ -412,7 +413,7 @@ TEST_F(LogChecksTest, ARepairNoticesAnEpochThatBeginsWithinTheDamage) {
   log_ = open();
   ASSERT_TRUE(log_->close().ok());
   log_ = open(/*clean=*/true, 28);
-  ASSERT_TRUE(log_->checks().trust().ok());  // as when it was the only replica
+  ASSERT_TRUE(log_->accept_damage().ok());  // as when it was the only replica
   log_->checks().set_listener([this](Offset offset) { damage_ = offset; });
   EXPECT_EQ(error_at(10), ErrorCode::kKafkaStorageError);
   EXPECT_EQ(repair(), Repair::kImpossible);
