@@ -129,6 +129,7 @@ wire::Status Partition::lead(const metadata::PartitionImage& image) {
     leader_ =
         std::make_unique<Leader>(Leader::Parts{*this, services_, *log_, *produces_, traffic_});
     enter(ReplicaState::kLeader);
+    log()->expiry().set_role(storage::LogRole::kLeader);
   }
   set_leader(services_.node_id, image.leader_epoch);
   if (auto status = leader_->apply(image); !status) {
@@ -191,6 +192,7 @@ void Partition::enter_without_leadership(ReplicaState state) {
   // still succeed once the disk has them (KIP-966).  That ends when another broker leads.
   bool keeps_produces = state == ReplicaState::kLeaderless || state == ReplicaState::kRetired;
   if (const std::unique_ptr<Leader> leader = std::move(leader_)) {
+    log()->expiry().set_role(storage::LogRole::kFollower);
     leader->resign();
     const bool has_successor = leader_id_ != wire::kNoNode && leader_id_ != services_.node_id;
     note_successor_at(has_successor ? high_watermark() : log()->log_end_offset());

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/replica/leader/late_start.h"
 #include "cluster/replica/repair/protection.h"
 #include "wire/base/log.h"
 #include "wire/records/record_batch.h"
@@ -109,6 +110,11 @@ Result<Follower::Progress> Follower::receive(wire::FetchResponse::PartitionData 
     progress = receive_leader_end(response);
   } else if (needs_first_epoch()) {
     progress = receive_first_epoch(response);
+  } else if (response.diverging && is_late_start_refused(partition_, data)) {
+    progress = change_log([&](LogFollower&) -> Result<Progress> {
+      log_.log().mark_suspect(storage::SuspectMark::Cause::kLateStart, response.log_start_offset);
+      return Progress{};
+    });
   } else if (last_batch_) {
     progress = receive_last_batch(response);
   } else if (epoch_search_) {

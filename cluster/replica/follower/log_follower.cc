@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "storage/log/log.h"
+#include "storage/log/retention.h"
 #include "wire/base/log.h"
 #include "wire/records/record_batch.h"
 
@@ -90,6 +91,11 @@ Result<LogFollower::Progress> LogFollower::apply(SourceResponse response) {
     if (has_other_leader && log_.noted_high_watermark() < end) return start_again_at(end);
     // Only an empty log takes a batch from its middle.
     if (begins_below(response.records, end)) return start_again_at(end);
+  }
+  // Before the append, for which a full disk has no room.
+  if (response.log_start_offset > log_.log_start_offset()) {
+    if (auto status = follow_offsets(response.high_watermark, response.log_start_offset); !status)
+      return status.error();
   }
   Progress progress;
   if (!response.records.empty()) {
@@ -183,7 +189,7 @@ Status LogFollower::follow_offsets(Offset high_watermark, Offset log_start_offse
   const Offset start = std::min(log_start_offset, log_.noted_high_watermark());
   if (start <= log_.log_start_offset()) return {};
   const auto moved = log_.increment_log_start_offset(start);
-  return moved ? Status() : moved.error();
+  return moved ? storage::delete_segments_below_start(log_) : moved.error();
 }
 
 }  // namespace cluster::replica

@@ -32,8 +32,7 @@ bool admit_late_start(Partition& partition, const ReplicaLog& replica,
   // The partition may need this follower's records, so it must not truncate.
   if (leader.in_sync().may_be_elected(follower) || log.suspect_mark()) return true;
   // These fetches bring no follower in sync.
-  if (!leader.in_sync().may_join(follower, limits.replica_epoch) ||
-      request.fetch_offset > log.log_end_offset() ||
+  if (request.fetch_offset > log.log_end_offset() ||
       find_divergence(log, request.fetch_offset, request.last_fetched_epoch))
     return true;
 

@@ -8,6 +8,7 @@
 
 #include "cluster/metadata/topics.h"
 #include "cluster/replica/fetch/parked_fetch.h"
+#include "cluster/replica/leader/late_start.h"
 #include "cluster/replica/produce/gathered_appends.h"
 #include "cluster/replica/produce/pending_produces.h"
 #include "wire/base/log.h"
@@ -86,6 +87,7 @@ wire::Status Leader::begin_epoch(const metadata::PartitionImage& image) {
 
 wire::Status Leader::on_log_replaced() {
   was_log_replaced_ = true;
+  log().expiry().set_role(storage::LogRole::kLeader);
   // An epoch without records is in no batch that was copied.
   if (auto status = log().assign_epoch(epoch_); !status) return status;
   if (log_.needs_sync()) request_sync();
@@ -329,6 +331,9 @@ void Leader::read_for_follower(const FetchPartition& request, ReadLimits& limits
                                                            : ErrorCode::kUnknownLeaderEpoch;
     return;
   }
+  if (request.log_start_offset > log().log_start_offset() &&
+      !admit_late_start(partition_, log_, request, limits, response))
+    return;
   const Offset end = log().log_end_offset();
   const bool is_read =
       log_.read(request, is_throttled(follower) ? request.fetch_offset : end, limits, response);
