@@ -61,6 +61,8 @@ struct Arguments {
 
 constexpr size_t kTraceLines = 200;
 constexpr uint64_t kSeedsForCoverage = 500;
+constexpr uint64_t kDamagePercentMin = 25;
+constexpr uint64_t kStopPercentMax = 2;
 // A seed that takes longer spins without letting simulated time pass.
 #ifdef __OPTIMIZE__
 constexpr unsigned kProcessorSecondsMax = 60;
@@ -174,6 +176,22 @@ int tell(const Arguments& arguments, uint64_t seed, const std::deque<std::string
   return 1;
 }
 
+// False if too few runs test the fault model, or too many of them need an operator.
+bool check_shares(const Totals& totals, uint64_t seeds) {
+  const auto seeds_with = [&totals](const std::string& situation) -> uint64_t {
+    const auto found = totals.reached.find("situation: " + situation);
+    return found == totals.reached.end() ? 0 : found->second.seeds;
+  };
+  const bool has_damage = 100 * seeds_with(sim::kDamageInside) >= kDamagePercentMin * seeds;
+  const bool stops_rarely =
+      100 * seeds_with(sim::kStopInside) <= kStopPercentMax * seeds_with(sim::kRunInside);
+  if (!has_damage)
+    fmt::print("fewer than {} % of the seeds have damage inside the model\n", kDamagePercentMin);
+  if (!stops_rarely)
+    fmt::print("more than {} % of the seeds inside the model need an operator\n", kStopPercentMax);
+  return has_damage && stops_rarely;
+}
+
 // False if something was never reached that should have been.
 bool print_coverage(const Arguments& arguments, const Totals& totals, uint64_t seeds) {
   if (seeds < 2 || arguments.run.fault != PlantedFault::kNone) return true;
@@ -182,7 +200,7 @@ bool print_coverage(const Arguments& arguments, const Totals& totals, uint64_t s
     fmt::print("{:9} {:6}  {}\n", reached.times, reached.seeds, name);
   if (seeds < kSeedsForCoverage || !arguments.run.without.empty() || arguments.run.is_directed())
     return true;
-  bool is_complete = true;
+  bool is_complete = check_shares(totals, seeds);
   for (const auto& [name, reached] : totals.reached) {
     if (reached.times > 0) continue;
     fmt::print("never reached in {} seeds: {}\n", seeds, name);

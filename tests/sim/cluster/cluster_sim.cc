@@ -14,7 +14,6 @@ namespace {
 
 constexpr wire::DurationMs kBeginningMs = 1'500;
 constexpr wire::DurationMs kWorkAfterHealingMs = 1'000;
-// A leader that has crashed may wait 30 s for the other replicas.
 constexpr wire::DurationMs kCopingPhaseMs = 40'000;
 constexpr wire::DurationMs kRepairPhaseMs = 30'000;
 constexpr wire::DurationMs kProgressMs = 5'000;
@@ -43,6 +42,14 @@ void draw_limits(wire::Random& random, SimSettings& drawn) {
   if (percent < 10) drawn.open_files_max = 4 + random.below(30);
   if (percent >= 90) drawn.descriptors = 32 + random.below(10);
   if (random.below(100) < 30) drawn.journal_blocks_max = 2 + random.below(2);
+}
+
+void move_inside_model(wire::Random& random, SimSettings& drawn) {
+  drawn.brokers = std::max(drawn.brokers, 3);
+  drawn.replicas_max = 3;
+  drawn.min_insync_replicas = 2;
+  drawn.syncs = true;
+  drawn.power_cut_percent = random.below(101);
 }
 
 SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
@@ -77,6 +84,9 @@ SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
   drawn.has_streams_group = random.below(100) < 20;
   if (drawn.has_share_group && random.below(100) < 30) drawn.favourite_topic = kShareStateTopic;
   draw_limits(random, drawn);
+  drawn.scrubs = random.below(100) < 30;
+  if (random.below(100) < 60 && !drawn.one_by_one && !options.scenario)
+    move_inside_model(random, drawn);
   if (options.scenario) options.scenario->apply(drawn);
   // As long as by default, so that it is noticed who waits for what never comes.
   if (drawn.one_by_one || random.below(2) == 0) drawn.transaction_timeout_ms = 60'000;
@@ -210,6 +220,9 @@ std::string ClusterSim::run() {
     watch_clients();
   }
   if (run_for(kFaultPhaseMs)) heal();
+  while (!world_.settings.one_by_one && std::ranges::any_of(operations_, &Operation::is_busy)) {
+    if (!run_for(250)) break;
+  }
   run_for(kWorkAfterHealingMs);
   await("after the faults have ended", kCopingPhaseMs, &ClusterSim::why_not_coping);
   for (const auto& client : clients_) client->wind_down();
@@ -219,6 +232,7 @@ std::string ClusterSim::run() {
   for (const auto& operation : operations_) {
     if (!world_.history.is_over() && operation->begin_finale()) run_for(kFinaleMs);
   }
+  world_.model.count_run();
   return world_.history.failure();
 }
 

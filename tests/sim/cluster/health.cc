@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/controller/controller.h"
+#include "cluster/replica/follower/follower.h"
 #include "cluster/replica/replica_set.h"
 #include "sim/cluster/sim_node.h"
 #include "storage/directory/partition_directory.h"
@@ -43,6 +44,7 @@ std::string why_not_equal(const SimWorld& world, const PartitionKey& key,
   for (const wire::NodeId id : partition.replicas) {
     const storage::Log* const log = online_log(*world.node(id), key);
     if (log == nullptr) return fmt::format("node {} has no log", id);
+    if (log->suspect_mark()) return fmt::format("the log of node {} is suspect", id);
     const auto replica = world.node(id)->services().records.replicas->find(key.topic, key.index);
     if (replica->high_watermark() != end || log->log_end_offset() != end)
       return fmt::format("the log of node {} ends at {}, high watermark {}, not {}", id,
@@ -150,6 +152,29 @@ std::string why_not_converged(const SimWorld& world) {
                          [&world](const PartitionKey& key, const PartitionImage& partition) {
                            return why_not_equal(world, key, partition);
                          });
+}
+
+bool is_whole_replica(SimWorld& world, SimNode& broker, const PartitionKey& key) {
+  if (!broker.is_running()) return false;
+  const auto topic = broker.services().image->topic(key.topic);
+  if (topic == nullptr || !topic->partition(key.index)->has_replica(broker.id())) return true;
+  const storage::Log* const log = online_log(broker, key);
+  if (log == nullptr || log->suspect_mark() ||
+      !topic->partition(key.index)->is_in_sync(broker.id()))
+    return false;
+  const auto replica = broker.services().records.replicas->find(key.topic, key.index);
+  const auto* const follower = replica->as_follower();
+  if (!replica->is_leader() && (follower == nullptr || !follower->has_heard_leader())) return false;
+  // Until a truncation is on the disk, a kill brings the damage back.
+  if (log->markers().has_unsynced_truncation()) return false;
+  return log->log_end_offset() >= world.history.log(key, topic->name).end();
+}
+
+bool has_whole_replicas(SimWorld& world, SimNode& broker) {
+  const auto check = [&](const PartitionKey& key, const PartitionImage& /*partition*/) {
+    return std::string(is_whole_replica(world, broker, key) ? "" : "not whole");
+  };
+  return broker.is_running() && first_complaint(*broker.services().image, check).empty();
 }
 
 bool is_redundant(const SimWorld& world, const SimNode& node) {

@@ -29,6 +29,10 @@ std::string why_not_placed(SimNode& broker);
 // The cluster is whole, and the replicas are equal, in their places and without open transactions.
 std::string why_not_converged(const SimWorld& world);
 
+// The replica is in sync, is not suspect, and has all committed records. Also true if the broker runs,
+// and is no replica any more.
+bool is_whole_replica(SimWorld& world, SimNode& broker, const PartitionKey& key);
+bool has_whole_replicas(SimWorld& world, SimNode& broker);
 // Whether other brokers have all that this node has.
 bool is_redundant(const SimWorld& world, const SimNode& node);
 

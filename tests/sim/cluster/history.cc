@@ -40,16 +40,12 @@ void History::on_committed(wire::NodeId who, CommittedLog& log, const LogEntry& 
   log.append(entry, scheduler_.now());
 }
 
-void History::on_leader(wire::NodeId who, CommittedLog& log, wire::Epoch epoch,
-                        wire::Offset log_end) {
+bool History::on_leader(wire::NodeId who, CommittedLog& log, wire::Epoch epoch) {
   const auto [leader, is_new] = log.leaders.emplace(epoch, who);
   if (leader->second != who)
     fail("{}: nodes {} and {} lead in epoch {}", log.name(), leader->second, who, epoch);
   // A broker that was paused may learn late that it was elected, and that another has followed.
-  const bool is_latest = log.leaders.rbegin()->first == epoch;
-  if (is_new && is_latest && log_end < log.end())
-    fail("{}: node {} leads in epoch {} with a log up to {}, but {} was committed", log.name(), who,
-         epoch, log_end, log.end());
+  return is_new && log.leaders.rbegin()->first == epoch;
 }
 
 // --- The end -------------------------------------------------------------------------------------

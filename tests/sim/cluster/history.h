@@ -51,8 +51,6 @@ class History {
   void fail(fmt::format_string<Args...> format, Args&&... args) {
     if (!is_over()) failure_ = fmt::format(format, std::forward<Args>(args)...);
   }
-  // The cluster has left what Kafka promises. The run ends without a failure.
-  void abandon() { is_abandoned_ = true; }
   bool is_over() const { return is_abandoned_ || !failure_.empty(); }
 
   std::vector<SentRecord> records;
@@ -67,10 +65,14 @@ class History {
 
   // `who` counts the entry as committed, or is a consumer that was given it.
   void on_committed(wire::NodeId who, CommittedLog& log, const LogEntry& entry);
-  // A broker leads in this epoch, with a log up to `log_end`.
-  void on_leader(wire::NodeId who, CommittedLog& log, wire::Epoch epoch, wire::Offset log_end);
+  // A broker leads in this epoch. True if that is news, and no later epoch has had a leader.
+  bool on_leader(wire::NodeId who, CommittedLog& log, wire::Epoch epoch);
 
  private:
+  friend class FaultModel;
+  // The run ends without a failure.
+  void abandon() { is_abandoned_ = true; }
+
   const Scheduler& scheduler_;
   std::string failure_;
   bool is_abandoned_ = false;

@@ -50,7 +50,7 @@ void LogComparison::advance(storage::Log& log, wire::Offset high_watermark) {
         log, {.offset = compared_, .max_bytes = 1 << 20, .upper_bound_offset = high_watermark});
     if (!log.directory().online()) return;
     // To refuse is right while it waits for its repair.
-    const bool is_rotten = world_.rotten_node == node_ && log.name().topic == world_.rotten_topic;
+    const bool is_rotten = log.suspect_mark() || world_.model.is_damaged(node_, log.name().topic);
     if (is_rotten && (!read.ok() || read->records.empty())) {
       // What it commits meanwhile lies behind the damage.
       const auto refused = committed_.from(compared_);
@@ -71,11 +71,6 @@ void LogComparison::advance(storage::Log& log, wire::Offset high_watermark) {
                                  read.ok() ? "no records" : read.error().detail);
     }
     for (const LogEntry& entry : entries) {
-      // A kill has taken back a new log start offset.  Nothing tells the epochs below it any more.
-      const auto committed = committed_.from(entry.base);
-      if (is_rotten && entry.next <= committed_.highest_start && !committed.empty() &&
-          committed.front().epoch != entry.epoch && !log.leader_epochs().epoch_of(entry.next - 1))
-        return world_.history.abandon();
       check_epochs_in_gap(log, entry.base);
       compare(entry);
     }
@@ -134,8 +129,8 @@ void LogComparison::check_gap(wire::Offset end) {
   for (const CommittedEntry& entry : committed_.from(compared_)) {
     if (entry.base >= end) return;
     if (!committed_.is_compacted())
-      return world_.history.fail("{}: node {} lacks offset {}", committed_.name(), node_,
-                                 entry.base);
+      return world_.model.on_loss(committed_,
+                                  fmt::format("node {} lacks offset {}", node_, entry.base));
     check_kept(entry, {});
   }
 }
@@ -170,11 +165,13 @@ void LogComparison::check_removed(const CommittedEntry& entry, const KeyedRecord
     return awaiting_marker_.push_back({record, furthest_});
   }
   if (entry.kind == Kind::kData && record.value) {
-    return world_.history.fail("{}: node {} lacks offset {}, the latest value of its key",
-                               committed_.name(), node_, record.offset);
+    return world_.model.on_loss(
+        committed_,
+        fmt::format("node {} lacks offset {}, the latest value of its key", node_, record.offset));
   }
   const wire::DurationMs age_ms = world_.scheduler.now() - entry.committed_ms;
-  if (age_ms < world_.settings.delete_retention_ms && !world_.has_clock_jumped) {
+  if (age_ms < world_.settings.delete_retention_ms &&
+      !world_.model.has_left(FaultModel::Departure::kLeaderClock)) {
     return world_.history.fail("{}: node {} lacks the tombstone or marker at {} after only {} ms",
                                committed_.name(), node_, record.offset, age_ms);
   }
@@ -187,11 +184,12 @@ void LogComparison::check_removed_tombstone(const KeyedRecord& tombstone) {
   if (value == keys_.end() || value->second < committed_.highest_start) return;
   if (value->second > tombstone.offset) return;
   if (tombstone.offset >= furthest_) {
+    world_.model.leave(FaultModel::Departure::kLagBeyondTombstones);
     committed_.keys_without_tombstone.insert(tombstone.key);
     // The coordinator on this node would know a deleted group.
     if (!is_internal(committed_.name())) return;
     ++world_.coverage.situation(kMissedEnd);
-    return world_.history.abandon();
+    return world_.model.end_run(committed_.name() + ": a follower has missed a tombstone");
   }
   if (committed_.keys_without_tombstone.contains(tombstone.key)) return;
   world_.history.fail(
@@ -206,7 +204,8 @@ void LogComparison::check_removed_marker(const CommittedEntry& marker) {
   if (marker.base >= furthest_) {
     // The transaction stays open on this node, or ends as the next one does.
     ++world_.coverage.situation(kMissedEnd);
-    return world_.history.abandon();
+    world_.model.leave(FaultModel::Departure::kLagBeyondTombstones);
+    return world_.model.end_run(committed_.name() + ": a follower has missed a marker");
   }
   if (data->second < committed_.highest_start) return;
   world_.history.fail("{}: node {} has offset {} of a transaction, and has lost its marker {}",

@@ -19,8 +19,6 @@ constexpr uint64_t kLogWindowLinesMax = 200;
 constexpr std::pair<const char*, const char*> kSituations[] = {
     {"restored the last records", "a start restores records from the journal"},
     {"are copied from another replica", "damaged batches are overwritten"},
-    {"is copied again from offset", "a damaged log is copied again"},
-    {"This follower leaves the in-sync", "a damaged follower leaves the in-sync replicas"},
     {"but its last batch has the offset", "a last batch with a wrong offset is cut off"},
     {"does not have its last batch", "a last batch that the leader lacks is dropped"},
 };
@@ -61,6 +59,7 @@ ssize_t LogWatch::write(void* /*cookie*/, const char* data, size_t size) {
 void LogWatch::on_line(std::string_view line) {
   ++uncharged_;
   last_line_ = line;
+  if (line.starts_with("ERROR")) world_.model.note_error_line(line);
   for (const auto& [text, name] : kSituations) {
     if (line.find(text) != std::string_view::npos) ++world_.coverage.situation(name);
   }

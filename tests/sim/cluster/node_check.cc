@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "cluster/raft/driver.h"
-#include "cluster/replica/leader/leader.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/server/node/node.h"
 #include "sim/cluster/health.h"
@@ -199,61 +198,39 @@ bool may_be_elected(const SimWorld& world, wire::NodeId node,
 
 void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& partition,
                                 Replica& known) {
+  if (partition.leader() == node) world_.on_elected(node);
   storage::Log* const log = partition.log();
   if (log == nullptr || !log->directory().online()) return;
   CommittedLog& committed = known.committed;
   const wire::Offset high_watermark = partition.high_watermark();
-  if (world_.has_rotten_last_epoch && node == world_.rotten_node && partition.is_leader() &&
-      log->name().topic == world_.rotten_topic && log->segments().truncations() == 0)
-    return world_.history.abandon();
+  look_at_mark(node, partition, known);
+  if (known.is_suspect && !partition.is_leader()) {
+    // It serves no client. All of it is compared when it is whole.
+    known.directory = nullptr;
+    known.high_watermark = known.log_start = 0;
+    known.comparison.note_log_end(log->log_end_offset());
+    if (log->empty()) known.deleted_below = std::min(known.deleted_below, log->log_start_offset());
+    return;
+  }
   if (high_watermark < known.high_watermark) {
     // An empty log goes back to the base of the batch in which its leader's starts. A follower
     // whose last epoch the leader has lost by compaction copies that epoch again, as in Kafka.
-    const bool may_go_back = known.is_empty ||
-                             (committed.is_compacted() && !partition.is_leader()) ||
-                             (known.has_gap && !may_be_elected(world_, node, partition));
+    const bool may_go_back =
+        known.is_empty || (committed.is_compacted() && !partition.is_leader()) ||
+        (known.has_unconfirmed_batch && !may_be_elected(world_, node, partition));
     if (!may_go_back)
       world_.history.fail("{}: the high watermark of node {} goes back from {} to {}",
                           committed.name(), node, known.high_watermark, high_watermark);
     known.directory = nullptr;
-    known.has_gap = false;
+    known.has_unconfirmed_batch = false;
   }
-  // A repair in place may come before the leader's response.
-  // And a truncation ends before a damaged header.
-  const bool is_rotten = node == world_.rotten_node && log->name().topic == world_.rotten_topic;
-  known.has_gap |= log->checks().find_gap(0) || log->checks().unconfirmed() || is_rotten;
-  if (partition.is_leader() && partition.leader_epoch() != known.led_epoch) {
-    known.led_epoch = partition.leader_epoch();
-    world_.exposed = node;
-    world_.trace("node {} leads {} in epoch {}, log start {}, end {}, high watermark {}", node,
-                 committed.name(), known.led_epoch, log->log_start_offset(), log->log_end_offset(),
-                 high_watermark);
-    // Producers that have waited for the take-over have appended already.
-    const auto& epochs = log->leader_epochs().entries();
-    const wire::Offset inherited_end =
-        epochs.empty() ? log->log_end_offset() : epochs.back().start_offset;
-    const auto only_copy = only_on_rotten_disk_.find({node, committed.name()});
-    const bool had_only_copy =
-        only_copy != only_on_rotten_disk_.end() && inherited_end >= only_copy->second;
-    if (inherited_end < committed.end() && (had_only_copy || world_.leads_with_known_loss(node)))
-      return world_.history.abandon();
-    world_.history.on_leader(node, committed, known.led_epoch, log->log_end_offset());
-    // It has all that was committed.
-    std::erase_if(only_on_rotten_disk_, [&](const auto& each) {
-      return each.first.first != node && each.first.second == committed.name();
-    });
-  }
-  if (partition.is_leader() && high_watermark > committed.end()) {
-    if (node == world_.rotten_node && partition.as_leader()->in_sync().is_leader_alone()) {
-      only_on_rotten_disk_.try_emplace({node, committed.name()}, committed.end());
-    } else {
-      only_on_rotten_disk_.erase({node, committed.name()});
-    }
-  }
+  known.has_unconfirmed_batch |= log->checks().unconfirmed().has_value();
+  if (partition.is_leader() && partition.leader_epoch() != known.led_epoch)
+    look_at_new_leader(node, partition, known);
   // After a jump of the clock, a single replica may commit records and delete them within one turn.
   if (world_.settings.replication_factor() == 1 && log->log_start_offset() > committed.end() &&
       log->log_start_offset() <= high_watermark && known.directory == &log->directory())
-    return world_.history.abandon();
+    return world_.model.end_run(committed.name() + ": records expire before they are compared");
   known.comparison.note_log_end(log->log_end_offset());
   const bool is_other_log = known.directory != &log->directory();
   if (is_other_log) {
@@ -265,6 +242,75 @@ void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& 
     known.comparison.advance(*log, high_watermark);
   known.high_watermark = high_watermark;
   check_log_start(node, *log, known);
+}
+
+void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partition& partition,
+                             Replica& known) {
+  const auto& mark = partition.log()->suspect_mark();
+  const bool was_copying = std::exchange(known.is_copying, false);
+  known.is_suspect = mark.has_value();
+  if (!mark) {
+    copied_ += was_copying ? 1 : 0;
+    return;
+  }
+  const std::string& name = known.committed.name();
+  if (mark->cause != storage::SuspectMark::Cause::kLateStart &&
+      !world_.model.was_ever_damaged(node))
+    world_.history.fail("{}: node {} has no damage, and says that its log {}", name, node,
+                        describe(mark->cause));
+  const auto topic = world_.node(node)->services().image->topic(partition.topic_id());
+  if (topic == nullptr) return;
+  const auto& image = *topic->partition(partition.name().partition);
+  known.is_copying = mark->is_copying && !image.is_in_sync(node);
+  if (world_.settings.is_protected()) {
+    if (partition.is_leader()) world_.history.fail("{}: node {} is suspect, and leads", name, node);
+    if (was_copying && image.is_in_sync(node))
+      world_.history.fail("{}: node {} is suspect, and gets in sync", name, node);
+  } else if (partition.is_leader()) {
+    if (!world_.model.has_error_line(known.committed, "leads"))
+      world_.history.fail("{}: node {} is suspect, and leads without an error line", name, node);
+    world_.model.allow_loss(known.committed);
+  }
+}
+
+void NodeCheck::look_at_new_leader(wire::NodeId node, const cluster::replica::Partition& partition,
+                                   Replica& known) {
+  const storage::Log& log = *partition.log();
+  CommittedLog& committed = known.committed;
+  known.led_epoch = partition.leader_epoch();
+  world_.exposed = node;
+  world_.trace("node {} leads {} in epoch {}, log start {}, end {}, high watermark {}", node,
+               committed.name(), known.led_epoch, log.log_start_offset(), log.log_end_offset(),
+               partition.high_watermark());
+  if (!world_.history.on_leader(node, committed, known.led_epoch)) return;
+  // Producers that have waited for the take-over have appended already.
+  const auto& epochs = log.leader_epochs().entries();
+  const bool has_own_epoch = !epochs.empty() && epochs.back().epoch == known.led_epoch;
+  const wire::Offset inherited_end =
+      has_own_epoch ? epochs.back().start_offset : log.log_end_offset();
+  if (inherited_end >= committed.end()) return;
+  // Damage to the last records looks like an interrupted write, and this leader waits for nobody.
+  if (!world_.settings.is_protected() &&
+      (world_.model.is_damaged(node, log.name().topic) || world_.model.has_cut_logs(node)))
+    world_.model.allow_loss(committed);
+  world_.model.on_loss(
+      committed, fmt::format("node {} leads in epoch {} with a log up to {}, but {} was committed",
+                             node, known.led_epoch, inherited_end, committed.end()));
+}
+
+// By the true time, whatever the clock of a follower says.
+void NodeCheck::check_expired(wire::NodeId node, const storage::Log& log,
+                              const CommittedLog& committed) {
+  ++expired_;
+  if (committed.is_compacted() || world_.model.has_left(FaultModel::Departure::kLeaderClock))
+    return;
+  const CommittedEntry& last = committed.from(log.log_start_offset() - 1).front();
+  if (!last.batch) return;
+  const wire::DurationMs age_ms =
+      SimClock(world_.scheduler).wall_ms() - last.batch->max_timestamp();
+  if (age_ms >= 0 && age_ms < log.options().retention_ms)
+    world_.history.fail("{}: node {} has deleted offset {} after only {} ms", committed.name(),
+                        node, last.base, age_ms);
 }
 
 void NodeCheck::check_log_start(wire::NodeId node, const storage::Log& log, Replica& known) {
@@ -286,10 +332,12 @@ void NodeCheck::check_log_start(wire::NodeId node, const storage::Log& log, Repl
   if (log.name().topic == kShareStateTopic && start <= committed.end()) {
     ++world_.coverage.situation("share state is pruned");
   } else if (has_retention(log.name().topic) && start <= committed.end()) {
-    ++expired_;
+    check_expired(node, log, committed);
   } else {
-    world_.history.fail("{}: the log of node {} starts at {}, and nobody has deleted those records",
-                        committed.name(), node, start);
+    world_.model.on_loss(
+        committed,
+        fmt::format("the log of node {} starts at {}, and nobody has deleted those records", node,
+                    start));
   }
 }
 

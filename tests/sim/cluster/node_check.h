@@ -46,7 +46,9 @@ class NodeCheck {
     wire::Offset high_watermark = 0;
     wire::Offset log_start = 0;
     bool is_empty = true;
-    bool has_gap = false;  // it may copy its log again
+    bool has_unconfirmed_batch = false;
+    bool is_suspect = false;
+    bool is_copying = false;  // and is not in sync
     wire::Offset deleted_below = 0;
     wire::Epoch led_epoch = wire::kNoEpoch;
   };
@@ -67,17 +69,21 @@ class NodeCheck {
   void look_at_new_topics(SimNode& node, Node& known);
   void count_states(cluster::replica::ReplicaSet& replicas, Node& known);
   void look_at_replica(wire::NodeId node, cluster::replica::Partition& partition, Replica& known);
+  void look_at_mark(wire::NodeId node, const cluster::replica::Partition& partition,
+                    Replica& known);
+  void look_at_new_leader(wire::NodeId node, const cluster::replica::Partition& partition,
+                          Replica& known);
+  void check_expired(wire::NodeId node, const storage::Log& log, const CommittedLog& committed);
   void check_log_start(wire::NodeId node, const storage::Log& log, Replica& known);
 
   SimWorld& world_;
   SimDisks& disks_;
   std::map<wire::NodeId, Node> nodes_;
-  // From where on a leader with a damaged segment has committed alone, by min.insync.replicas=1.
-  std::map<std::pair<wire::NodeId, std::string>, wire::Offset> only_on_rotten_disk_;
   // Of the coverage: the states of replicas, then those of moves.
   std::vector<uint64_t*> states_;
   uint64_t& expired_ = world_.coverage.situation("retention has deleted a segment");
   uint64_t& starts_in_batch_ = world_.coverage.situation("a log starts within a batch");
+  uint64_t& copied_ = world_.coverage.situation("a suspect replica has copied its log");
   uint64_t& promoted_ = world_.coverage.situation("a replica has moved to another log directory");
 };
 

@@ -40,6 +40,8 @@ constexpr ScriptedSetting kScriptedSettings[] = {
     {"segment-bytes", 1'500, 1'000'000, set_member<&SimSettings::segment_bytes>},
     {"delete-retention-ms", 100, 86'400'000, set_member<&SimSettings::delete_retention_ms>},
     {"descriptors", 32, 1'000'000, set_member<&SimSettings::descriptors>},
+    {"scrub", 0, 1, set_member<&SimSettings::scrubs>},
+    {"damaged-replicas", 1, 2, set_member<&SimSettings::damaged_replicas>},
     {"consumer-group", 0, 1, set_member<&SimSettings::has_consumer_group>},
     {"share-group", 0, 1, set_member<&SimSettings::has_share_group>},
     {"streams-group", 0, 1, set_member<&SimSettings::has_streams_group>},

@@ -73,6 +73,9 @@ Properties timings_of(const SimSettings& settings) {
           {"offsets.commit.timeout.ms", to_string(settings.request_timeout_ms)},
           {"transaction.abort.timed.out.transaction.cleanup.interval.ms", "500"},
 
+          {"odradek.scrub.bytes.per.second", settings.scrubs ? "4194304" : "0"},
+          {"odradek.scrub.interval.ms", "2000"},
+
           {"log.index.interval.bytes", "500"},
           {"log.retention.ms", "-1"},
           {"log.retention.check.interval.ms", "1000"},

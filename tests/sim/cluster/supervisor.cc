@@ -1,5 +1,7 @@
 #include "sim/cluster/supervisor.h"
 
+#include "sim/cluster/health.h"
+
 namespace sim {
 
 void Supervisor::adopt(SimNode& node) {
@@ -8,7 +10,7 @@ void Supervisor::adopt(SimNode& node) {
 }
 
 void Supervisor::start(SimNode& node) {
-  if (node.is_up() || processes_[node.address()].is_held) return;
+  if (node.is_up() || processes_[node.address()].holds > 0) return;
   disks_.attach(node);
   node.start();
 }
@@ -20,6 +22,7 @@ void Supervisor::start_within(SimNode& node, uint64_t most_ms) {
 
 void Supervisor::stop(SimNode& node, SimNode::Stop how) {
   if (!node.is_up()) return;
+  if (node.is_broker() && world_.model.has_damage_beside(node.id())) ++crashes_beside_damage_;
   node.stop(how);
   if (how == SimNode::Stop::kNewDisk) note_data_loss(node);
 }
@@ -30,7 +33,7 @@ void Supervisor::restart(SimNode& node) {
 }
 
 void Supervisor::release(SimNode& node) {
-  processes_[node.address()].is_held = false;
+  processes_[node.address()].holds -= 1;
   start(node);
 }
 
@@ -50,13 +53,22 @@ void Supervisor::allow_exits(const SimNode& node, bool allowed) {
   processes_[node.address()].may_always_exit = allowed;
 }
 
-void Supervisor::note_data_loss(const SimNode& node) {
+void Supervisor::note_data_loss(SimNode& node) {
   check_.forget(node);
-  processes_[node.address()].has_lost_data = node.is_broker();
+  if (!node.is_broker()) return;
+  processes_[node.address()].has_lost_data = true;
+  world_.model.begin_damage(node.id(), FaultModel::kAllTopics);
+  await_whole(node);
+}
+
+void Supervisor::await_whole(SimNode& node) {
+  if (has_whole_replicas(world_, node))
+    return world_.model.end_damage(node.id(), FaultModel::kAllTopics);
+  world_.scheduler.after(100, [this, &node] { await_whole(node); });
 }
 
 bool Supervisor::hides_data_loss() {
-  bool hides = world_.rotten_node != wire::kNoNode;
+  bool hides = world_.model.has_damaged_segments();
   for (const SimNode* node : world_.members) {
     bool& has_lost_data = processes_[node->address()].has_lost_data;
     has_lost_data = has_lost_data && !node->is_running();

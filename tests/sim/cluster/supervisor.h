@@ -28,8 +28,8 @@ class Supervisor {
   void stop(SimNode& node, SimNode::Stop how);
   // Kills the process, and starts it again soon.
   void restart(SimNode& node);
-  // The node stays down once it is down, until release().
-  void hold(const SimNode& node) { processes_[node.address()].is_held = true; }
+  // The node stays down once it is down, until each hold() has its release().
+  void hold(const SimNode& node) { processes_[node.address()].holds += 1; }
   void release(SimNode& node);
 
   // The present process may exit with an error.
@@ -41,28 +41,32 @@ class Supervisor {
   // So may all processes of the node.
   void allow_exits(const SimNode& node, bool allowed);
 
-  // The node, which is down, has lost a disk.
-  void note_data_loss(const SimNode& node);
-  // A node has lost a disk, and the controller has not heard of it. If the others crash meanwhile,
-  // each leaves the in-sync replicas as it comes back, and the lost disk is the last of them. Then
-  // Kafka loses records, too.
+  // The node, which is down, has lost a disk, or records of any topic.
+  void note_data_loss(SimNode& node);
+  // A node has damaged segments, or has lost a disk and the controller has not heard of it.
   bool hides_data_loss();
+  // Protected partitions survive any crash. Of others, each replica leaves the in-sync replicas as
+  // it comes back, and a damaged one may be the last of them. Then Kafka loses records, too.
+  bool may_crash() { return world_.settings.is_protected() || !hides_data_loss(); }
 
  private:
   struct Process {
-    bool is_held = false;
+    int holds = 0;
     bool may_always_exit = false;
     uint64_t may_exit = 0;  // an incarnation
     bool has_failed_write_back = false;
     bool has_lost_data = false;
   };
 
+  void await_whole(SimNode& node);
   void on_exit(SimNode& node, const wire::Error* why);
 
   SimWorld& world_;
   SimDisks& disks_;
   NodeCheck& check_;
   std::map<wire::NodeId, Process> processes_;
+  uint64_t& crashes_beside_damage_ =
+      world_.coverage.situation("a broker crashes while another has damage");
 };
 
 }  // namespace sim

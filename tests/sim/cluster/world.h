@@ -18,6 +18,7 @@
 
 #include "cluster/metadata/image.h"
 #include "sim/cluster/coverage.h"
+#include "sim/cluster/fault_model.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/sim_network.h"
 #include "sim/cluster/topics.h"
@@ -77,6 +78,8 @@ struct SimSettings {
   bool has_consumer_group = false;
   bool has_share_group = false;
   bool has_streams_group = false;
+  bool scrubs = false;
+  int damaged_replicas = 1;  // of one partition at a time
 
   wire::DurationMs session_timeout_ms = 1'500;  // broker.session.timeout.ms
   wire::DurationMs heartbeat_interval_ms = 400;
@@ -86,6 +89,8 @@ struct SimSettings {
   wire::DurationMs peer_timeout_ms = 1'000;
 
   int replication_factor() const { return std::min(replicas_max, brokers); }
+  // Two disks have each committed record, as the fault model demands.
+  bool is_protected() const { return syncs && min_insync_replicas > 1 && replication_factor() > 1; }
 };
 
 // A leader that no other node hears. What it appends will be truncated.
@@ -130,6 +135,7 @@ struct SimWorld {
   SimNetwork network{streams};
   History history{scheduler};
   Coverage coverage;
+  FaultModel model{*this};
   std::vector<std::unique_ptr<SimNode>> nodes;
   // The nodes that belong to the cluster: all but one that duplicates an id.
   std::vector<SimNode*> members;
@@ -137,15 +143,7 @@ struct SimWorld {
   bool is_healed = false;
   // A broker stays down, or a disk goes on hanging, after that. One such fault is enough.
   bool has_lasting_fault = false;
-  // It has a damaged segment, whose records only the others can give.
-  wire::NodeId rotten_node = wire::kNoNode;
-  std::string rotten_topic;
-  // No checkpoint tells the right epoch of its last batch.
-  bool has_rotten_last_epoch = false;
-  // Whether this broker has damage, and has waited in vain for the replicas that have its last records.
-  std::function<bool(wire::NodeId)> leads_with_known_loss = [](wire::NodeId) { return false; };
   bool has_dynamic_quorum = false;
-  bool has_clock_jumped = false;
   // An operation prepares this topic, and nobody else may use it yet.
   std::string reserved_topic;
   // Who has just voted, begun to lead or proposed who is in sync: the worst moment to end.  kNoNode if nobody has.
@@ -153,6 +151,8 @@ struct SimWorld {
   std::optional<CutOffLeader> cut_off_leader;
   // When a paused process last went on.
   wire::DurationMs resumed_at_ms = std::numeric_limits<wire::DurationMs>::min() / 2;
+  // Is called after each turn of a broker that knows itself as the leader of a partition.
+  std::function<void(wire::NodeId)> on_elected = [](wire::NodeId) {};
   // Is told of each proposal of a leader who is in sync: by how much it comes later.
   std::function<wire::DurationMs(SimNode& leader, const wire::AlterPartitionRequest& proposal)>
       delay_proposal = [](SimNode&, const wire::AlterPartitionRequest&) { return 0; };

@@ -1,9 +1,11 @@
 // A coordinator's broker fails, and stays down when all else heals. The next coordinator must load its
 // groups, even if too few replicas are in sync for commits.
+#include <algorithm>
 #include <utility>
 
 #include "cluster/coordinator/partition_hash.h"
 #include "cluster/groups/group_coordinator.h"
+#include "cluster/replica/replica_set.h"
 #include "sim/cluster/operations/kinds.h"
 #include "wire/api/offset_fetch.h"
 
@@ -41,7 +43,7 @@ class BrokerOutage final : public Operation {
     const auto count = static_cast<int32_t>(topic->partitions.size());
     const wire::NodeId next =
         topic->partition(cluster::coordinator::partition_for_key(kGroup, count))->leader;
-    if (next == wire::kNoNode) return {};
+    if (next == wire::kNoNode || awaits_absent_broker(*world_.node(next))) return {};
     wire::OffsetFetchRequest request;
     request.groups.emplace_back().group_id = kGroup;
     call<wire::OffsetFetchResponse>(
@@ -62,6 +64,16 @@ class BrokerOutage final : public Operation {
 
  private:
   static constexpr char kGroup[] = "outage";
+
+  // It has crashed, and only the absent broker can confirm the end of its log.
+  bool awaits_absent_broker(SimNode& leader) const {
+    if (!world_.settings.is_protected() || !leader.is_running()) return false;
+    return std::ranges::any_of(
+        leader.services().records.replicas->reports(), [this](const auto& report) {
+          return report.partition->name().topic == cluster::groups::kOffsetsTopic &&
+                 std::ranges::count(report.awaited, down_->id()) > 0;
+        });
+  }
 
   SimNode* down_ = nullptr;
   bool has_loaded_ = false;

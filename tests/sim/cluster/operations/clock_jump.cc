@@ -1,4 +1,4 @@
-// The wall clock of a node jumps by up to ten minutes.
+// The wall clock of a node jumps by up to ten minutes. A broker goes on leading with it.
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {
@@ -13,7 +13,7 @@ class ClockJump final : public Operation {
     const wire::DurationMs by = random_.up_to(1'200'000) - 600'000;
     ++jumps_;
     world_.trace("the clock of node {} jumps by {} ms", node.id(), by);
-    world_.has_clock_jumped = true;
+    if (node.is_broker()) world_.model.leave(FaultModel::Departure::kLeaderClock);
     node.jump_clock(by);
   }
 

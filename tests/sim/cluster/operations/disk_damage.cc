@@ -1,4 +1,4 @@
-// All nodes lose power, and one disk has damaged what was synced. The other replicas have every record,
+// All nodes lose power, and one disk has damaged what was synced. Another replica has every record,
 // so none may be lost, in whatever order the nodes return.
 #include <algorithm>
 #include <string>
@@ -17,21 +17,20 @@ class DiskDamage final : public Operation {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || has_acted_ || !world_.settings.syncs || !may_lose_disk(*broker))
+    if (broker == nullptr || outages_ == kOutagesMax || !world_.settings.syncs ||
+        !may_damage(*broker))
       return;
-    has_acted_ = true;
+    ++outages_;
     for (SimNode* node : world_.members) supervisor_.stop(*node, SimNode::Stop::kPowerCut);
     supervisor_.note_data_loss(*broker);
-    world_.leads_with_known_loss = [this, id = broker->id(),
-                                    before = timeouts_](wire::NodeId leader) {
-      return leader == id && timeouts_ > before;
-    };
+    world_.model.note_cut_logs(broker->id());
     damage(*broker, random_.pick(disks_.log_directories()));
     for (SimNode* node : world_.members) supervisor_.start_within(*node, 1'000);
   }
 
  private:
   static constexpr int64_t kSectorBytes = 512;
+  static constexpr int kOutagesMax = 2;  // more would leave no time for other operations
 
   void damage(SimNode& broker, const std::string& directory) {
     const SimDisks::Inspection inspection(disks_);
@@ -80,9 +79,7 @@ class DiskDamage final : public Operation {
     sync(*file);
   }
 
-  // A second disk that is damaged before the first has healed may take the last copy.
-  bool has_acted_ = false;
-  const uint64_t& timeouts_ = log_.mentions("after the crash of this one");
+  int outages_ = 0;
   uint64_t& journals_ = counter("damage a journal");
   uint64_t& segments_ = counter("lose the end of a segment");
 };

@@ -2,19 +2,18 @@
 // with other disks goes on without it, often until the cluster has shown that it copes.
 #include <utility>
 
-#include "sim/cluster/operations/disk_outage.h"
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {
 namespace {
 
-class DiskFailure final : public DiskOutage {
+class DiskFailure final : public Operation {
  public:
-  using DiskOutage::DiskOutage;
+  using Operation::Operation;
 
   void act() override {
     SimNode& node = any_member();
-    if (!node.is_up() || supervisor_.hides_data_loss()) return;
+    if (!node.is_up() || !may_fail_disk(node)) return;
     supervisor_.allow_exit(node);
     if (random_.chance(30)) {
       ++single_calls_;

@@ -2,15 +2,14 @@
 // without the disk, but it must not take the mount point for a new disk.
 #include <utility>
 
-#include "sim/cluster/operations/disk_outage.h"
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {
 namespace {
 
-class DiskMissing final : public DiskOutage {
+class DiskMissing final : public Operation {
  public:
-  using DiskOutage::DiskOutage;
+  using Operation::Operation;
 
   void act() override {
     SimNode* const broker = running_broker();

@@ -11,7 +11,7 @@ class DiskReplacement final : public Operation {
   void act() override {
     SimNode* const broker = running_broker();
     const std::string directory = random_.pick(disks_.log_directories());
-    if (broker == nullptr || directory == disks_.metadata_directory() || !may_lose_disk(*broker))
+    if (broker == nullptr || directory == disks_.metadata_directory() || !may_damage(*broker))
       return;
     ++replacements_;
     world_.trace("{} of node {} is replaced", directory, broker->id());

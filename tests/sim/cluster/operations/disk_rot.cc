@@ -16,11 +16,8 @@ class DiskRot final : public SegmentDamage {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || !may_lose_disk(*broker)) return;
-    const auto partition = any_partition(metadata().get());
-    if (!partition) return;
-    choose({partition->topic, partition->key.index});
-    const storage::Log* const log = log_of(*broker);
+    if (broker == nullptr || !may_damage(*broker)) return;
+    const storage::Log* const log = choose_log(*broker);
     if (log == nullptr) return;
     // A leader that may commit alone can have the only copy of later records.
     const wire::Offset end =
@@ -44,7 +41,7 @@ class DiskRot final : public SegmentDamage {
     broker->files().evict_all();
     // Otherwise its newest records are served from memory.
     if (random_.chance(50)) supervisor_.restart(*broker);
-    after(random_.up_to(3'000), [this, broker] { watch(*broker); });
+    watch(*broker, random_.up_to(3'000));
   }
 
  private:

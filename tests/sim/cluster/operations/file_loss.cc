@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "cluster/replica/replica_set.h"
 #include "sim/cluster/operations/kinds.h"
+#include "sim/cluster/operations/segment_damage.h"
 #include "sim/cluster/operations/stored_manifest.h"
 #include "storage/directory/checkpoints.h"
 #include "storage/log/log.h"
@@ -13,15 +13,14 @@
 namespace sim {
 namespace {
 
-class FileLoss final : public Operation {
+class FileLoss final : public SegmentDamage {
  public:
-  using Operation::Operation;
+  using SegmentDamage::SegmentDamage;
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || !may_lose_disk(*broker)) return;
-    index_ = static_cast<wire::PartitionIndex>(random_.up_to(2));
-    const storage::Log* const log = log_of(*broker);
+    if (broker == nullptr || !may_damage(*broker)) return;
+    const storage::Log* const log = choose_log(*broker);
     if (log == nullptr) return;
     const std::string folder = log->path();
     supervisor_.stop(*broker, SimNode::Stop::kKill);
@@ -30,48 +29,14 @@ class FileLoss final : public Operation {
       raise_log_start(broker->files(), storage::parent_path(folder));
     } else if (random_.chance(25)) {
       damage_epochs(broker->files(), folder);
-    } else if (lose_segment(broker->files(), folder)) {
-      world_.rotten_node = broker->id();
-      world_.rotten_topic = kLastingTopic;
-      is_waiting_ = true;
-      after(250, [this, broker] { watch(*broker); });
+    } else if (lose_segment(*broker, folder)) {
+      begin_damage(*broker);
+      watch(*broker);
     }
     supervisor_.start_within(*broker, 150);
   }
 
-  std::string repair() override {
-    if (!is_waiting_) return {};
-    return fmt::format("node {} has not copied its lost segment again", world_.rotten_node);
-  }
-
  private:
-  // Null if it has no online replica.
-  storage::Log* log_of(SimNode& broker) const {
-    const auto partition = broker.services().records.replicas->find(kLastingTopic, index_);
-    storage::Log* const log = partition == nullptr ? nullptr : partition->log();
-    return log != nullptr && log->directory().online() ? log : nullptr;
-  }
-
-  bool lose_segment(storage::FaultyFileSystem& files, const std::string& folder) {
-    const auto manifest = stored_manifest(files, folder);
-    if (!manifest || manifest->segments.size() < 2) return false;
-    const auto& lost = manifest->segments[random_.below(manifest->segments.size() - 1)];
-    const auto path = [&](std::string_view suffix) {
-      return storage::join_path(folder, storage::segment_file_name(lost.base_offset, suffix));
-    };
-    if (!files.remove(path(storage::kLogSuffix)).ok()) return false;
-    if (random_.chance(50)) {
-      for (const auto suffix : {storage::kOffsetIndexSuffix, storage::kTimeIndexSuffix,
-                                storage::kTransactionIndexSuffix}) {
-        (void)files.remove(path(suffix));  // it may not exist
-      }
-    }
-    (void)files.sync_directory(folder);
-    world_.trace("{} is lost", path(storage::kLogSuffix));
-    ++segments_;
-    return true;
-  }
-
   void raise_log_start(storage::FaultyFileSystem& files, const std::string& directory) {
     const std::string path = storage::join_path(directory, storage::kLogStartOffsetFile);
     const auto starts = storage::read_offset_checkpoint(files, path);
@@ -105,25 +70,6 @@ class FileLoss final : public Operation {
     ++epochs_;
   }
 
-  void watch(SimNode& broker) {
-    if (broker.is_running() && !broker.is_paused()) {
-      storage::Log* const log = log_of(broker);
-      // Until the truncation is on the disk, a kill brings the gap back.
-      const bool is_whole = log == nullptr ? !has_offline_directory(broker)
-                                           : !log->checks().has_missing_records() &&
-                                                 !log->markers().has_unsynced_truncation();
-      if (is_whole) {
-        is_waiting_ = false;
-        world_.rotten_node = wire::kNoNode;
-        return;
-      }
-    }
-    after(250, [this, &broker] { watch(broker); });
-  }
-
-  wire::PartitionIndex index_ = 0;
-  bool is_waiting_ = false;
-  uint64_t& segments_ = counter("lose an old segment");
   uint64_t& starts_ = counter("damage a log start offset");
   uint64_t& epochs_ = counter("turn a bit in the leader epochs");
 };

@@ -6,7 +6,6 @@
 
 #include "sim/cluster/operations/kinds.h"
 #include "sim/cluster/operations/segment_damage.h"
-#include "storage/segment/segment_scanner.h"
 
 namespace sim {
 namespace {
@@ -17,13 +16,9 @@ class HeaderDamage final : public SegmentDamage {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || broker->is_paused() || !may_lose_disk(*broker)) return;
-    const auto partition = any_partition(metadata().get());
-    if (!partition) return;
-    choose({partition->topic, partition->key.index});
-    const storage::Log* const log = log_of(*broker);
+    if (broker == nullptr || broker->is_paused() || !may_damage(*broker)) return;
+    const storage::Log* const log = choose_log(*broker);
     if (log == nullptr || log->empty()) return;
-    key_ = partition->key;
     folder_ = log->path();
     begin_damage(*broker);
     if (random_.chance(50)) {
@@ -39,17 +34,14 @@ class HeaderDamage final : public SegmentDamage {
   static constexpr int64_t kLastByteOfOffset = 7;
   static constexpr int64_t kLastByteOfEpoch = 15;
 
-  struct Batch {
-    std::string path;
-    storage::LogEntry entry;
-  };
-
   void await_stop(SimNode& broker, uint64_t incarnation) {
     if (broker.is_up() && broker.incarnation() == incarnation)
       return after(10, [this, &broker, incarnation] { await_stop(broker, incarnation); });
-    const bool is_damaged = !broker.is_up() && has_other_in_sync(broker) && damage(broker);
+    const bool is_damaged = !broker.is_up() &&
+                            (world_.settings.is_protected() || has_other_in_sync(broker)) &&
+                            damage(broker);
     supervisor_.start_within(broker, 150);
-    if (!is_damaged) return end_damage();
+    if (!is_damaged) return end_damage(broker);
     check_.forget(broker);
     watch(broker);
   }
@@ -57,28 +49,11 @@ class HeaderDamage final : public SegmentDamage {
   // A clean stop takes its time, and the broker may have committed records alone meanwhile.
   bool has_other_in_sync(const SimNode& broker) const {
     SimNode* const controller = active_controller(world_);
-    const auto topic = controller ? controller->services().image->topic(key_.topic) : nullptr;
+    const auto topic =
+        controller ? controller->services().image->topic(chosen().key.topic) : nullptr;
     return topic != nullptr &&
-           std::ranges::any_of(topic->partition(key_.index)->isr,
+           std::ranges::any_of(topic->partition(chosen().key.index)->isr,
                                [&broker](wire::NodeId id) { return id != broker.id(); });
-  }
-
-  std::vector<Batch> list_batches(storage::FileSystem& files) const {
-    std::vector<Batch> batches;
-    const auto entries = files.list(folder_);
-    if (!entries) return batches;
-    for (const storage::DirectoryEntry& entry : *entries) {
-      if (!entry.name.ends_with(storage::kLogSuffix)) continue;
-      const std::string path = storage::join_path(folder_, entry.name);
-      const auto file = files.open(path, storage::OpenMode::kRead);
-      if (!file) return {};
-      storage::SegmentScanner scanner(**file, 0, *(*file)->size(),
-                                      storage::SegmentScanner::Read::kHeaders);
-      for (auto more = scanner.next(); more && *more; more = scanner.next()) {
-        if (scanner.entry().magic == 2) batches.push_back({path, scanner.entry()});
-      }
-    }
-    return batches;
   }
 
   // The low bits of these two give values that look right.
@@ -99,7 +74,7 @@ class HeaderDamage final : public SegmentDamage {
   bool damage(SimNode& broker) {
     storage::FileSystem& files = broker.files();
     const SimDisks::Inspection inspection(disks_);
-    const std::vector<Batch> batches = list_batches(files);
+    const std::vector<Batch> batches = list_batches(broker, folder_);
     if (batches.empty()) return false;
     const size_t choices = random_.chance(40) ? 1 : std::min<size_t>(kLastBatches, batches.size());
     const size_t from_end = random_.below(choices);
@@ -112,7 +87,8 @@ class HeaderDamage final : public SegmentDamage {
         batch.entry.last_offset >= recovery_point(broker, storage::parent_path(folder_))) {
       const auto turned = static_cast<wire::Epoch>(1U << (bit + 8 * (kLastByteOfEpoch - byte)));
       if (fits_between(batches, at, batch.entry.leader_epoch ^ turned)) return false;
-      world_.has_rotten_last_epoch = from_end == 0;
+      // Only another replica shows it in the last batch, and an unprotected leader waits for none.
+      if (from_end == 0 && !world_.settings.is_protected()) return false;
     }
     const auto file = files.open(batch.path, storage::OpenMode::kUpdate);
     std::vector<uint8_t> bytes(1);
@@ -126,7 +102,6 @@ class HeaderDamage final : public SegmentDamage {
     return true;
   }
 
-  PartitionKey key_;
   std::string folder_;
   uint64_t& last_batches_ = counter("turn a bit in the header of the last batch");
   uint64_t& earlier_batches_ = counter("turn a bit in the header of a recent batch");

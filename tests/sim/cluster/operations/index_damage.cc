@@ -16,7 +16,7 @@ class IndexDamage final : public Operation {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || supervisor_.hides_data_loss()) return;
+    if (broker == nullptr || !may_fail_disk(*broker)) return;
     const auto index = static_cast<wire::PartitionIndex>(random_.up_to(2));
     // Not a share of it, which would outlive the process.
     const auto* const partition =

@@ -11,7 +11,7 @@ class Kill final : public Operation {
   void configure() override { new_disk_percent_ = random_.chance(50) ? random_.below(81) : 0; }
 
   void act() override {
-    if (supervisor_.hides_data_loss()) return;
+    if (!supervisor_.may_crash()) return;
     const SimNode::Stop how = crash();
     if (random_.chance(15)) {
       ++all_;
@@ -20,7 +20,7 @@ class Kill final : public Operation {
     }
     SimNode& node = any_member();
     const bool loses_disk =
-        random_.chance(new_disk_percent_) && !node.is_controller() && may_lose_disk(node);
+        random_.chance(new_disk_percent_) && !node.is_controller() && may_damage(node);
     stop(node, loses_disk ? SimNode::Stop::kNewDisk : how);
   }
 

@@ -20,7 +20,7 @@ class KillExposed final : public Operation {
     SimNode* const node = world_.node(world_.exposed);
     if (node == nullptr) return;
     after(random_.up_to(60), [this, node] {
-      if (world_.is_healed || !node->is_up() || supervisor_.hides_data_loss()) return;
+      if (world_.is_healed || !node->is_up() || !supervisor_.may_crash()) return;
       ++kills_;
       supervisor_.stop(*node, crash());
       supervisor_.start_within(*node, 150);

@@ -26,6 +26,7 @@ std::span<const OperationKind> operation_kinds() {
   constexpr bool kOwnTiming = true;
   static constexpr OperationKind kKinds[] = {
       {"first-topics", make_first_topics, Use::kAlways, 0, nullptr, kOwnTiming},
+      {"stopped-partitions", make_stopped_partitions, Use::kAlways, 0, nullptr, kOwnTiming},
       {"network-faults", make_network_faults, Use::kFault, 10, nullptr, kOwnTiming},
       {"leader-cut-off", make_leader_cut_off, Use::kFault, 20},
       {"kill", make_kill, Use::kFault, 12},
@@ -33,7 +34,9 @@ std::span<const OperationKind> operation_kinds() {
       {"lose-newcomer", make_lose_newcomer, Use::kFault, 20, nullptr, kOwnTiming},
       {"clean-stop", make_clean_stop, Use::kFault, 8},
       {"pause", make_pause, Use::kFault, 8},
-      {"clock-jump", make_clock_jump, Use::kFault, 5},
+      {"clock-jump", make_clock_jump, Use::kRareWork, 5},
+      {"follower-clock", make_follower_clock, Use::kFault, 30},
+      {"long-absence", make_long_absence, Use::kFault, 20},
       {"disk-failure", make_disk_failure, Use::kFault, 4},
       {"disk-hang", make_disk_hang, Use::kFault, 3},
       {"read-errors", make_read_errors, Use::kFault, 3},
@@ -42,6 +45,7 @@ std::span<const OperationKind> operation_kinds() {
       {"disk-rot", make_disk_rot, Use::kStormyWork, 20},
       {"header-damage", make_header_damage, Use::kStormyWork, 40},
       {"file-loss", make_file_loss, Use::kStormyWork, 40},
+      {"replica-damage", make_replica_damage, Use::kFault, 20},
       {"index-damage", make_index_damage, Use::kFault, 5},
       {"metadata-damage", make_metadata_damage, Use::kFault, 3},
       {"write-back-failure", make_write_back_failure, Use::kFault, 4},

@@ -38,20 +38,6 @@ class LoseNewcomer final : public Operation {
 
   void heal() override { world_.network.heal(); }
 
-  // The late proposal may be accepted before the newcomer registers again. If the others crash
-  // then, it is the last leader, and only an operator can choose among them.
-  std::string repair() override {
-    SimNode* const controller = active_controller(world_);
-    if (lost_newcomers_ == 0 || controller == nullptr) return {};
-    for (const auto& [id, topic] : controller->services().image->topics().by_id()) {
-      for (const auto& partition : topic->partitions) {
-        if (!partition->has_leader() && partition->elr.empty() && partition->last_known_elr.empty())
-          world_.history.abandon();
-      }
-    }
-    return {};
-  }
-
  private:
   static constexpr wire::DurationMs kLateMs = 300;
 
@@ -74,7 +60,8 @@ class LoseNewcomer final : public Operation {
   bool is_possible() {
     SimNode* const controller = active_controller(world_);
     if (lost_ == nullptr || lost_ == leader_ || lost_->is_controller() || controller == nullptr ||
-        controller == leader_ || supervisor_.hides_data_loss())
+        controller == leader_ || supervisor_.hides_data_loss() ||
+        world_.model.has_damage_beside(lost_->id()))
       return false;
     for (SimNode* node : world_.members) {
       if (node->is_broker() && !node->is_running()) return false;

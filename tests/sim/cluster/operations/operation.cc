@@ -64,8 +64,31 @@ std::optional<ChosenPartition> Operation::any_partition(
 
 bool Operation::may_lose_disk(const SimNode& node) {
   const auto has_fault = [this](const SimNode* member) { return disks_.has_fault(*member); };
-  return !supervisor_.hides_data_loss() && std::ranges::none_of(world_.members, has_fault) &&
+  return !world_.model.has_damage() && std::ranges::none_of(world_.members, has_fault) &&
          is_redundant(world_, node);
+}
+
+bool Operation::may_damage(const SimNode& node) {
+  if (!world_.settings.is_protected()) return may_lose_disk(node);
+  const auto has_fault = [this](SimNode* member) {
+    return disks_.has_fault(*member) || has_offline_directory(*member);
+  };
+  SimNode* const controller = active_controller(world_);
+  if (controller == nullptr || world_.model.has_damage() ||
+      std::ranges::any_of(world_.members, has_fault))
+    return false;
+  // An old log begins with one replica.
+  for (const auto& [id, topic] : controller->services().image->topics().by_id()) {
+    const auto& first = *topic->partition(0);
+    if (first.has_replica(node.id()) && first.replicas.size() < first.adding_replicas.size() + 2)
+      return false;
+  }
+  return true;
+}
+
+bool Operation::may_fail_disk(const SimNode& node) {
+  return !supervisor_.hides_data_loss() ||
+         (world_.settings.is_protected() && !world_.model.has_damage_beside(node.id()));
 }
 
 SimNode::Stop Operation::crash() {

@@ -48,7 +48,7 @@ class Operation : public Requester {
   virtual void begin();
   // May find that this is not the moment, and do nothing.
   virtual void act() = 0;
-  // Of a step of a calm run: the next one waits.
+  // Of a step of a calm run: the next one waits. In other runs the coping phase waits.
   virtual bool is_busy() const { return false; }
   virtual void heal() {}
   // These two return what is still missing, or nothing.
@@ -68,8 +68,12 @@ class Operation : public Requester {
   SimNode* running_broker() const { return world_.node(any_broker()); }
   // Of any topic, mostly of the favourite.
   std::optional<ChosenPartition> any_partition(const cluster::metadata::MetadataImage* image);
-  // Whether the node can lose a disk, and the cluster no record.
+  // The cluster is whole, and the node can lose a disk without the loss of a record.
   bool may_lose_disk(const SimNode& node);
+  // In the fault model it is enough that no other disk has a fault. Other replicas may be down or lag.
+  bool may_damage(const SimNode& node);
+  // Whether a disk of the node may fail calls: damage elsewhere would make that a second fault.
+  bool may_fail_disk(const SimNode& node);
   // The power is cut only where Odradek promises to survive that.
   SimNode::Stop crash();
 

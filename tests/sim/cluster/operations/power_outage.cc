@@ -2,6 +2,7 @@
 // that has a replica among them must get a leader without an operator.
 #include <utility>
 
+#include "cluster/replica/replica_set.h"
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {
@@ -24,7 +25,7 @@ class PowerOutage final : public Operation {
           return fmt::format("{} has no leader after the outage", topic->name);
       }
     }
-    return {};
+    return why_not_serving();
   }
 
   std::string repair() override {
@@ -33,6 +34,19 @@ class PowerOutage final : public Operation {
   }
 
  private:
+  // Two of three replicas are enough.
+  std::string why_not_serving() const {
+    if (world_.settings.replication_factor() < 3) return {};
+    for (SimNode* node : world_.members) {
+      if (!node->is_running()) continue;
+      for (const auto& replica : node->services().records.replicas->all()) {
+        if (replica->leader() == node->id() && !replica->is_leader())
+          return fmt::format("{} is not served after the outage", replica->name().to_string());
+      }
+    }
+    return {};
+  }
+
   void cut_power() {
     SimNode* const broker = running_broker();
     if (broker == nullptr || !world_.settings.syncs || world_.has_lasting_fault ||

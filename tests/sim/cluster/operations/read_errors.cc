@@ -10,7 +10,7 @@ class ReadErrors final : public Operation {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || supervisor_.hides_data_loss()) return;
+    if (broker == nullptr || !may_fail_disk(*broker)) return;
     const std::string directory = random_.pick(disks_.log_directories());
     const wire::DurationMs duration_ms = 200 + random_.up_to(1'500);
     world_.trace("{} of node {} fails reads for {} ms", directory, broker->id(), duration_ms);

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "cluster/replica/follower/follower.h"
-#include "cluster/replica/replica_set.h"
+#include "sim/cluster/operations/stored_manifest.h"
+#include "sim/cluster/stored_batches.h"
 #include "storage/directory/checkpoints.h"
 #include "storage/log/checked_scanner.h"
 
@@ -42,66 +42,124 @@ std::optional<wire::Offset> find_damage(SimNode& broker, storage::Log& log) {
 }  // namespace
 
 std::string SegmentDamage::repair() {
-  if (!is_damaged_) return {};
-  return fmt::format("node {} has not repaired its damaged segment of {}", world_.rotten_node,
-                     partition_.to_string());
+  if (damaged_.empty()) return {};
+  return fmt::format("node {} has not repaired its damaged segment of {}", damaged_.begin()->first,
+                     partition_.name());
 }
 
-storage::Log* SegmentDamage::log_of(SimNode& broker) const {
-  const auto partition =
-      broker.services().records.replicas->find(partition_.topic, partition_.partition);
-  storage::Log* const log = partition == nullptr ? nullptr : partition->log();
-  return log != nullptr && log->directory().online() ? log : nullptr;
+std::vector<SegmentDamage::Batch> SegmentDamage::list_batches(SimNode& broker,
+                                                              const std::string& folder) {
+  storage::FileSystem& files = broker.files();
+  std::vector<Batch> batches;
+  const auto entries = files.list(folder);
+  if (!entries) return batches;
+  for (const storage::DirectoryEntry& entry : *entries) {
+    if (!entry.name.ends_with(storage::kLogSuffix)) continue;
+    const std::string path = storage::join_path(folder, entry.name);
+    const auto file = files.open(path, storage::OpenMode::kRead);
+    if (!file) return {};
+    storage::SegmentScanner scanner(**file, 0, *(*file)->size(),
+                                    storage::SegmentScanner::Read::kHeaders);
+    for (auto more = scanner.next(); more && *more; more = scanner.next()) {
+      if (scanner.entry().magic == 2) batches.push_back({path, scanner.entry()});
+    }
+  }
+  return batches;
+}
+
+storage::Log* SegmentDamage::choose_log(SimNode& broker) {
+  const auto& image = broker.services().image;
+  const auto partition = any_partition(image.get());
+  if (!partition) return nullptr;
+  partition_ = *partition;
+  replicas_ = image->topic(partition_.key.topic)->partition(partition_.key.index)->replicas;
+  return log_of(broker);
 }
 
 wire::Offset SegmentDamage::recovery_point(SimNode& broker, const std::string& directory) const {
   auto points = storage::read_offset_checkpoint(
       broker.files(), storage::join_path(directory, storage::kRecoveryPointFile));
-  return points ? (*points)[partition_] : 0;
+  return points ? (*points)[{partition_.topic, partition_.key.index}] : 0;
+}
+
+bool SegmentDamage::lose_segment(SimNode& broker, const std::string& folder) {
+  storage::FaultyFileSystem& files = broker.files();
+  const auto manifest = stored_manifest(files, folder);
+  if (!manifest || manifest->segments.size() < 2) return false;
+  const auto& lost = manifest->segments[random_.below(manifest->segments.size() - 1)];
+  const auto path = [&](std::string_view suffix) {
+    return storage::join_path(folder, storage::segment_file_name(lost.base_offset, suffix));
+  };
+  if (!files.remove(path(storage::kLogSuffix)).ok()) return false;
+  if (random_.chance(50)) {
+    for (const auto suffix : {storage::kOffsetIndexSuffix, storage::kTimeIndexSuffix,
+                              storage::kTransactionIndexSuffix}) {
+      (void)files.remove(path(suffix));  // it may not exist
+    }
+  }
+  (void)files.sync_directory(folder);
+  world_.trace("{} of node {} is lost", path(storage::kLogSuffix), broker.id());
+  ++lost_segments_;
+  return true;
 }
 
 void SegmentDamage::begin_damage(const SimNode& broker) {
-  is_damaged_ = true;
-  world_.rotten_node = broker.id();
-  world_.rotten_topic = partition_.topic;
+  damaged_.try_emplace(broker.id());
+  world_.model.begin_damage(broker.id(), partition_.topic);
 }
 
-void SegmentDamage::end_damage() {
-  is_damaged_ = false;
-  world_.rotten_node = wire::kNoNode;
-  world_.has_rotten_last_epoch = false;
+void SegmentDamage::end_damage(const SimNode& broker) {
+  damaged_.erase(broker.id());
+  world_.model.end_damage(broker.id(), partition_.topic);
 }
 
-bool SegmentDamage::awaits_leader(SimNode& broker) const {
-  const auto partition =
-      broker.services().records.replicas->find(partition_.topic, partition_.partition);
-  storage::LogChecks& checks = partition->log()->checks();
-  const auto* const follower = partition->as_follower();
-  const bool has_compared =
-      follower != nullptr && follower->has_heard_leader() && !follower->is_comparing();
-  return checks.has_lasting_damage() || (checks.unconfirmed() && !has_compared);
+void SegmentDamage::watch(SimNode& broker, wire::DurationMs delay_ms) {
+  const CommittedLog& committed = world_.history.log(partition_);
+  if (world_.settings.is_protected() && !committed.is_compacted())
+    damaged_[broker.id()] = stored_batches(disks_, broker, committed);
+  after(delay_ms, [this, &broker] { look_at(broker); });
 }
 
-void SegmentDamage::watch(SimNode& broker) {
+void SegmentDamage::look_at(SimNode& broker) {
   if (broker.is_running() && !broker.is_paused()) {
-    const SimDisks::Inspection inspection(disks_);
-    storage::Log* const log = log_of(broker);
-    const auto offset = log == nullptr ? std::nullopt : find_damage(broker, *log);
-    const bool awaits_copy = log == nullptr ? has_offline_directory(broker) : awaits_leader(broker);
+    check_kept_batches(broker);
     // For a second the broker may still have the damaged bytes in its memory.
-    if (!offset && !awaits_copy) return after(1'500, [this] { end_damage(); });
-    if (offset && world_.has_clock_jumped && world_.is_healed) {
-      // Retention has taken the records from the other replicas, and this one has an earlier time.
-      const PartitionKey key{log->topic_id(), partition_.partition};
-      if (*offset < world_.history.log(key, partition_.topic).highest_start)
-        return world_.history.abandon();
-    }
-    if (offset) {
-      const auto read = log->read({.offset = *offset, .max_bytes = 1});
-      if (read && !read->cold) supervisor_.restart(broker);  // it has come from memory
+    if (is_mended(broker)) {
+      return after(1'500,
+                   [this, &broker] { is_mended(broker) ? end_damage(broker) : look_at(broker); });
     }
   }
-  after(250, [this, &broker] { watch(broker); });
+  after(100, [this, &broker] { look_at(broker); });
+}
+
+bool SegmentDamage::is_mended(SimNode& broker) {
+  const SimDisks::Inspection inspection(disks_);
+  storage::Log* const log = log_of(broker);
+  if (broker.is_paused() || (log != nullptr && log->suspect_mark())) return false;
+  const auto offset = log == nullptr ? std::nullopt : find_damage(broker, *log);
+  if (!offset) return is_whole_replica(world_, broker, partition_.key);
+  if (world_.settings.scrubs) {
+    ++left_to_scrub_;
+    return false;
+  }
+  const auto read = log->read({.offset = *offset, .max_bytes = 1});
+  if (read && !read->cold) supervisor_.restart(broker);  // it has come from memory
+  return false;
+}
+
+void SegmentDamage::check_kept_batches(SimNode& broker) {
+  std::set<wire::Offset>& kept = damaged_[broker.id()];
+  const auto topic = broker.services().image->topic(partition_.key.topic);
+  if (topic == nullptr || topic->partition(partition_.key.index)->replicas != replicas_)
+    kept.clear();
+  if (kept.empty() || log_of(broker) == nullptr) return;
+  const CommittedLog& committed = world_.history.log(partition_);
+  const std::set<wire::Offset> stored = stored_batches(disks_, broker, committed);
+  for (const wire::Offset offset : kept) {
+    if (offset < committed.highest_start || stored.contains(offset)) continue;
+    return world_.history.fail("{}: node {} has damage, and has deleted its copy of offset {}",
+                               committed.name(), broker.id(), offset);
+  }
 }
 
 }  // namespace sim

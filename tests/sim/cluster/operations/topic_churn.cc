@@ -58,7 +58,7 @@ class TopicChurn final : public Operation {
 
   // The broker starts with a future log of the deleted topic.
   void remove_during_outage(const cluster::metadata::TopicImage& topic, SimNode& broker) {
-    if (supervisor_.hides_data_loss()) return;
+    if (!supervisor_.may_crash()) return;
     ++interrupted_moves_;
     supervisor_.stop(broker, crash());
     supervisor_.start_within(broker, 1'500);

@@ -11,7 +11,7 @@ class WriteBackFailure final : public Operation {
 
   void act() override {
     SimNode* const broker = running_broker();
-    if (broker == nullptr || !world_.settings.syncs || supervisor_.hides_data_loss()) return;
+    if (broker == nullptr || !world_.settings.syncs || !may_fail_disk(*broker)) return;
     world_.trace("the write-back of node {} fails", broker->id());
     ++failures_;
     supervisor_.allow_exit(*broker);
@@ -25,7 +25,7 @@ class WriteBackFailure final : public Operation {
 
  private:
   void cut_power(SimNode& broker) {
-    if (world_.is_healed || supervisor_.hides_data_loss()) return;
+    if (world_.is_healed || !supervisor_.may_crash()) return;
     supervisor_.stop(broker, SimNode::Stop::kPowerCut);
     supervisor_.start_within(broker, 150);
   }

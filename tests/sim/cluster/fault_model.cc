@@ -1,0 +1,72 @@
+#include "sim/cluster/fault_model.h"
+
+#include <algorithm>
+
+#include "sim/cluster/world.h"
+
+namespace sim {
+
+FaultModel::FaultModel(SimWorld& world)
+    : world_(world),
+      later_damages_(world.coverage.situation("damage follows damage that has healed")),
+      early_ends_(world.coverage.situation("a run is outside the model, and ends early")) {}
+
+bool FaultModel::is_inside() const {
+  return world_.settings.is_protected() && departures_.empty();
+}
+
+void FaultModel::end_run(const std::string& what) {
+  if (is_inside() || world_.history.is_over()) return world_.history.fail("{}", what);
+  world_.trace("--- the run ends outside the model: {}", what);
+  ++early_ends_;
+  world_.history.abandon();
+}
+
+void FaultModel::count_run() {
+  world_.coverage.situation(kRunInside) = is_inside() ? 1 : 0;
+  world_.coverage.situation(kDamageInside) = is_inside() && !ever_damaged_.empty() ? 1 : 0;
+  if (is_inside() && has_stopped_) ++world_.coverage.situation(kStopInside);
+}
+
+void FaultModel::begin_damage(wire::NodeId node, const std::string& topic) {
+  if (has_damage_beside(node)) leave(Departure::kSecondDamage);
+  if (!has_damage() && !ever_damaged_.empty()) ++later_damages_;
+  damages_.emplace(node, topic);
+  ever_damaged_.insert(node);
+}
+
+void FaultModel::end_damage(wire::NodeId node, const std::string& topic) {
+  if (node == cut_node_) cut_node_ = wire::kNoNode;
+  if (damages_.erase({node, topic}) > 0) world_.trace("node {} is whole again", node);
+}
+
+bool FaultModel::has_damage_beside(wire::NodeId node) const {
+  return std::ranges::any_of(damages_, [node](const auto& each) { return each.first != node; });
+}
+
+bool FaultModel::has_damaged_segments() const {
+  return std::ranges::any_of(damages_, [](const auto& each) { return each.second != kAllTopics; });
+}
+
+bool FaultModel::is_damaged(wire::NodeId node, const std::string& topic) const {
+  return has_damage() && damages_.contains({node, topic});
+}
+
+void FaultModel::allow_loss(const CommittedLog& log) {
+  // The other departures explain no loss of this kind.
+  if (!world_.settings.is_protected() || has_left(Departure::kSecondDamage))
+    may_lose_.insert(log.name());
+}
+
+void FaultModel::on_loss(const CommittedLog& log, const std::string& what) {
+  const std::string message = log.name() + ": " + what;
+  may_lose_.contains(log.name()) ? end_run(message) : world_.history.fail("{}", message);
+}
+
+bool FaultModel::has_error_line(const CommittedLog& log, std::string_view text) const {
+  return std::ranges::any_of(error_lines_, [&](const std::string& line) {
+    return line.find(log.name()) != std::string::npos && line.find(text) != std::string::npos;
+  });
+}
+
+}  // namespace sim
