@@ -204,7 +204,7 @@ void NodeCheck::look_at_replica(wire::NodeId node, cluster::replica::Partition& 
   CommittedLog& committed = known.committed;
   const wire::Offset high_watermark = partition.high_watermark();
   look_at_mark(node, partition, known);
-  if (known.is_suspect && !partition.is_leader()) {
+  if (log->suspect_mark() && !partition.is_leader()) {
     // It serves no client. All of it is compared when it is whole.
     known.directory = nullptr;
     known.high_watermark = known.log_start = 0;
@@ -248,7 +248,7 @@ void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partitio
                              Replica& known) {
   const auto& mark = partition.log()->suspect_mark();
   const bool was_copying = std::exchange(known.is_copying, false);
-  known.is_suspect = mark.has_value();
+  if (!mark || !partition.is_leader()) known.led_as_suspect_ms.clear();
   if (!mark) {
     copied_ += was_copying ? 1 : 0;
     return;
@@ -262,15 +262,17 @@ void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partitio
   if (topic == nullptr) return;
   const auto& image = *topic->partition(partition.name().partition);
   known.is_copying = mark->is_copying && !image.is_in_sync(node);
-  if (world_.settings.is_protected()) {
-    if (partition.is_leader()) world_.history.fail("{}: node {} is suspect, and leads", name, node);
-    if (was_copying && image.is_in_sync(node))
-      world_.history.fail("{}: node {} is suspect, and gets in sync", name, node);
-  } else if (partition.is_leader()) {
-    if (!world_.model.has_error_line(known.committed, "leads"))
-      world_.history.fail("{}: node {} is suspect, and leads without an error line", name, node);
-    world_.model.allow_loss(known.committed);
-  }
+  const bool is_protected = world_.settings.is_protected();
+  if (is_protected && was_copying && image.is_in_sync(node))
+    world_.history.fail("{}: node {} is suspect, and gets in sync", name, node);
+  if (!partition.is_leader()) return;
+  // A leader that finds damage resigns in one of its next turns.
+  known.led_as_suspect_ms.insert(world_.scheduler.now());
+  if (partition.leader_epoch() == known.led_epoch && known.led_as_suspect_ms.size() < 5) return;
+  if (is_protected) return world_.history.fail("{}: node {} is suspect, and leads", name, node);
+  if (!world_.model.has_error_line(known.committed, "leads although it is suspect"))
+    world_.history.fail("{}: node {} is suspect, and leads without an error line", name, node);
+  world_.model.allow_loss(known.committed);
 }
 
 void NodeCheck::look_at_new_leader(wire::NodeId node, const cluster::replica::Partition& partition,

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "sim/cluster/log_comparison.h"
@@ -47,7 +48,7 @@ class NodeCheck {
     wire::Offset log_start = 0;
     bool is_empty = true;
     bool has_unconfirmed_batch = false;
-    bool is_suspect = false;
+    std::set<wire::DurationMs> led_as_suspect_ms;  // the times of such looks
     bool is_copying = false;  // and is not in sync
     wire::Offset deleted_below = 0;
     wire::Epoch led_epoch = wire::kNoEpoch;
