@@ -63,7 +63,7 @@ ssize_t LogWatch::write(void* /*cookie*/, const char* data, size_t size) {
 void LogWatch::on_line(std::string_view line) {
   ++uncharged_;
   last_line_ = line;
-  if (line.starts_with("ERROR")) world_.model.note_error_line(line);
+  if (line.starts_with("error")) world_.model.note_error_line(line);
   for (const auto& [text, name] : kSituations) {
     if (line.find(text) != std::string_view::npos) ++world_.coverage.situation(name);
   }

@@ -49,7 +49,7 @@ class NodeCheck {
     bool is_empty = true;
     bool has_unconfirmed_batch = false;
     std::set<wire::DurationMs> led_as_suspect_ms;  // the times of such looks
-    bool is_copying = false;  // and is not in sync
+    bool is_copying = false;                       // and is not in sync
     wire::Offset deleted_below = 0;
     wire::Epoch led_epoch = wire::kNoEpoch;
   };
