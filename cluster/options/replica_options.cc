@@ -134,6 +134,15 @@ replica::PartitionOptions partition_options(const metadata::ConfigMap& topic,
   return options;
 }
 
+replica::ScrubOptions scrub_options(const Layers& layers) {
+  const std::string rate = "odradek.scrub.bytes.per.second";
+  const bool is_wanted = layers.file.durability() != config::Durability::kMemory ||
+                         layers.file.given().contains(rate) ||
+                         find_dynamic_value(rate, layers).has_value();
+  return {.bytes_per_second = is_wanted ? to_long(broker_value(rate, layers)) : 0,
+          .interval_ms = to_long(broker_value("odradek.scrub.interval.ms", layers))};
+}
+
 replica::ReplicationLimits replication_limits(const Layers& layers) {
   return {
       .as_leader = limit_of("leader.replication.throttled.rate", layers),

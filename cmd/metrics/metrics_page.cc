@@ -14,6 +14,7 @@
 #include "cmd/metrics/high_watermarks.h"
 #include "cmd/metrics/metric_sections.h"
 #include "cmd/metrics/partition_metrics.h"
+#include "cmd/metrics/repair_metrics.h"
 #include "cmd/os/process_facts.h"
 #include "storage/disk_executor.h"
 
@@ -63,6 +64,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
     write_node(services_, page_);
     write_storage(services_, page_);
     write_replication(options_.replication(), page_);
+    if (services_.records.replicas != nullptr) write_repairs(*services_.records.replicas, page_);
     if (services_.quorum.controller != nullptr)
       write_controller_events(services_.quorum.controller->counts(), page_);
     if (services_.image == nullptr) return finish();

@@ -1,6 +1,7 @@
 #include "cmd/metrics/replication_metrics.h"
 
 #include "cmd/metrics/exposition.h"
+#include "cmd/metrics/repair_metrics.h"
 
 namespace metrics {
 
@@ -28,6 +29,7 @@ void write_replication(const ReplicationFacts& facts, std::vector<std::string>& 
              "Records that the replica which is furthest behind its leader lacks.");
   lag.sample({{"clientid", "Replica"}}, replicas.lag_max);
   page.push_back(lag.take());
+  write_scrubs(facts.scrubs, page);
 }
 
 void write_controller_events(const cluster::controller::ControllerCounts& counts,

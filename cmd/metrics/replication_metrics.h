@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cluster/controller/controller.h"
+#include "cluster/replica/repair/scrub_options.h"
 
 namespace metrics {
 
@@ -21,6 +22,7 @@ struct ReplicationFacts {
     int64_t lag_max = 0;  // of the partitions that follow a leader, in records
   };
   std::optional<Replicas> replicas;
+  std::vector<cluster::replica::ScrubProgress> scrubs = {};
 };
 
 void write_replication(const ReplicationFacts& facts, std::vector<std::string>& page);

@@ -415,6 +415,11 @@ wire::Result<std::shared_ptr<File>> DescriptorCache::open(const std::string& pat
   return std::shared_ptr<File>(std::move(cached));
 }
 
+wire::Result<std::shared_ptr<ReadableFile>> DescriptorCache::open_uncached(
+    const std::string& path) {
+  return table_->with_descriptor([&](FileSystem& files) { return files.open_uncached(path); });
+}
+
 wire::Status DescriptorCache::rename(const std::string& from, const std::string& to) {
   const Table::Files moved = table_->find_tree(from);
   const Table::Files replaced = table_->find(to);

@@ -36,11 +36,14 @@ class DescriptorCache final : public FileSystem {
   size_t open_files() const;
 
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
+  // The file keeps its descriptor, so it is for a short use.
+  wire::Result<std::shared_ptr<ReadableFile>> open_uncached(const std::string& path) override;
   wire::Status rename(const std::string& from, const std::string& to) override;
   wire::Status remove(const std::string& path) override;
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
   wire::Status sync_directory(const std::string& path) override;
 
+  void drop_cached_pages(const std::string& path) override { files_->drop_cached_pages(path); }
   bool exists(const std::string& path) override { return files_->exists(path); }
   wire::Result<FileInfo> info(const std::string& path) override { return files_->info(path); }
   std::optional<DiskSpace> space(const std::string& path) override { return files_->space(path); }

@@ -22,6 +22,12 @@ wire::Result<std::shared_ptr<File>> write_temporary(FileSystem& files, const std
 
 }  // namespace
 
+wire::Result<std::shared_ptr<ReadableFile>> FileSystem::open_uncached(const std::string& path) {
+  auto file = open(path, OpenMode::kRead);
+  if (!file) return file.error();
+  return std::shared_ptr<ReadableFile>(std::move(*file));
+}
+
 wire::Error file_failure(std::string_view operation, std::string_view path, std::string_view why) {
   return {wire::ErrorCode::kKafkaStorageError, fmt::format("{} {}: {}", operation, path, why)};
 }

@@ -141,6 +141,11 @@ class FileSystem {
   virtual ~FileSystem() = default;
 
   virtual wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) = 0;
+  // Its reads come from the disk and leave the page cache as it is, where the system allows that.  They
+  // see all earlier writes.
+  virtual wire::Result<std::shared_ptr<ReadableFile>> open_uncached(const std::string& path);
+  // Later reads of the file come from the disk.  A hint.
+  virtual void drop_cached_pages(const std::string& /*path*/) {}
   // True for a file or a directory.
   virtual bool exists(const std::string& path) = 0;
   virtual wire::Result<FileInfo> info(const std::string& path) = 0;

@@ -28,6 +28,8 @@ bool is_surely_not_cached(int fd, int64_t position, int64_t size);
 
 // As pread().  EAGAIN if it would wait for the disk, and EOPNOTSUPP if the system cannot tell.
 ssize_t read_without_waiting(int fd, int64_t position, std::span<uint8_t> into);
+// Whether reads pass the page cache by (O_DIRECT).  False if the system or the file system refuses.
+bool set_direct_reads(int fd, bool is_on);
 // See File::version().
 std::optional<FileVersion> version_without_waiting(int fd);
 

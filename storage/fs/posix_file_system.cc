@@ -23,6 +23,7 @@
 #include "storage/fs/disk_share.h"
 #include "storage/fs/file_calls.h"
 #include "storage/fs/page_cache.h"
+#include "storage/fs/uncached_file.h"
 
 namespace storage {
 
@@ -314,6 +315,17 @@ wire::Result<std::shared_ptr<File>> PosixFileSystem::open(const std::string& pat
   // If this fails, so will the first use of the file.
   const uint64_t device = ::fstat(fd, &info) == 0 ? static_cast<uint64_t>(info.st_dev) : 0;
   return std::shared_ptr<File>(std::make_shared<PosixFile>(fd, path, shares_->of(device)));
+}
+
+wire::Result<std::shared_ptr<ReadableFile>> PosixFileSystem::open_uncached(
+    const std::string& path) {
+  auto file = open(path, OpenMode::kRead);
+  if (!file) return file.error();
+  return uncached_file(std::move(*file), path);
+}
+
+void PosixFileSystem::drop_cached_pages(const std::string& path) {
+  if (const auto file = open(path, OpenMode::kRead)) drop_clean_pages((*file)->descriptor());
 }
 
 bool PosixFileSystem::exists(const std::string& path) {

@@ -16,6 +16,8 @@ class PosixFileSystem final : public FileSystem {
   PosixFileSystem();
 
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
+  wire::Result<std::shared_ptr<ReadableFile>> open_uncached(const std::string& path) override;
+  void drop_cached_pages(const std::string& path) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
   std::optional<DiskSpace> space(const std::string& path) override;

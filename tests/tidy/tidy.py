@@ -16,7 +16,7 @@ from collections.abc import Iterator
 LEVELS = ['wire', 'storage', 'cluster', 'cmd']  # each sees itself and those to its left
 # The order of the folders within a folder. Each sees itself and those to its left; '' is the files of the folder itself.
 FOLDER_ORDERS = {
-    'storage': ['', 'fs', 'directory', 'kv', 'segment', 'producer', 'log', 'recovery', 'sync', 'compaction', 'manager'],
+    'storage': ['', 'fs', 'directory', 'kv', 'segment', 'producer', 'log', 'recovery', 'sync', 'compaction', 'scrub', 'manager'],
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
                 'share_state', 'groups', 'share',
                 'transactions', 'telemetry', 'membership', 'options'],

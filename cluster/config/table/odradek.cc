@@ -13,6 +13,13 @@ constexpr ConfigDef kOdradekRows[] = {
      "Directory of the database of offsets and groups, which is made anew from the logs if it is "
      "missing. If not set, __cluster_metadata-0/coordinators in metadata.log.dir; if there is a "
      "directory named as the first of log.dirs with .odradek behind it, that one."},
+    {"odradek.scrub.bytes.per.second", Type::kLong, "4194304", at_least(0), Update::kClusterWide,
+     Effect::kYes,
+     "How fast the scrub reads each log directory in search of damage. 0 turns it off. Unless this "
+     "is set, it is off with odradek dev, odradek up and odradek.durability=memory."},
+    {"odradek.scrub.interval.ms", Type::kLong, "86400000", at_least(100), Update::kClusterWide,
+     Effect::kYes,
+     "The least time between the starts of two passes of the scrub over a log directory."},
     {"odradek.cluster.id", Type::kString, kNull, valid(Valid::Kind::kNotEmpty), Update::kReadOnly,
      Effect::kYes,
      "Id of the cluster that a node which is alone founds on empty log directories. If not set, a "

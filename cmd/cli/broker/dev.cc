@@ -64,6 +64,7 @@ Properties dev_defaults(const std::string& data, bool memory) {
       {"log.dirs", data + "/logs"},
       {"odradek.state.dir", data + "/state"},
       {"odradek.durability", memory ? "memory" : "relaxed"},
+      {"odradek.scrub.bytes.per.second", "0"},
       {"odradek.shards", "1"},
       {"odradek.test.faults", "true"},
       {"odradek.http.console", "true"},
@@ -405,9 +406,9 @@ Differs from `serve` in: listeners on 127.0.0.1 and ::1 (the controller's on any
 log.dirs and odradek.state.dir under --data, odradek.durability=relaxed, odradek.log.hints=true,
 odradek.advertised.rescue=auto, odradek.http.listener=127.0.0.1:9644 (another port if that is in
 use, or if --port is not 9092), odradek.http.console=true (the web console on that port, if that is
-on loopback), odradek.shards=1, group.initial.rebalance.delay.ms=100, one replica of internal
-topics. Each can be set back with --set. Listeners that you set replace that of --port; the
-controller's is added to them.
+on loopback), odradek.shards=1, odradek.scrub.bytes.per.second=0,
+group.initial.rebalance.delay.ms=100, one replica of internal topics. Each can be set back with
+--set. Listeners that you set replace that of --port; the controller's is added to them.
 
 Examples:
   odradek dev

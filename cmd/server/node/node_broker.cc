@@ -13,6 +13,7 @@
 #include "cluster/replica/follower/replica_fetchers.h"
 #include "cluster/replica/leader/in_sync_changes.h"
 #include "cluster/replica/produce/transaction_verifier.h"
+#include "cluster/replica/repair/scrub.h"
 #include "cluster/replica/replica_set.h"
 #include "cluster/share/dead_letter_writer.h"
 #include "cluster/share/share_sessions.h"
@@ -168,8 +169,9 @@ int32_t NodeBroker::fetcher_count() const {
 
 void NodeBroker::apply_dynamic_configs() {
   lifecycle_.set_cordoned(ports_.storage.cordon_directories());
-  quotas_->set_limits(cluster::options::replication_limits(
-      cluster::config::layers_of(config_, services_.image->configs())));
+  const auto layers = cluster::config::layers_of(config_, services_.image->configs());
+  quotas_->set_limits(cluster::options::replication_limits(layers));
+  for (const auto& scrub : scrubs_) scrub->set_options(cluster::options::scrub_options(layers));
   if (fetchers_ != nullptr) fetchers_->resize(fetcher_count());
 }
 
@@ -179,6 +181,7 @@ void NodeBroker::start_replicas() {
   make_replica_set();
   connect_replicas();
   watch_directories();
+  start_scrubs();
   make_transaction_verifier();
   make_coordinators();
   add_hints(services_);
@@ -272,6 +275,21 @@ void NodeBroker::on_directory_failed(storage::LogDirectory& directory) {
   replicas_->on_directory_failed(directory);
   // One that could not be read at the start is not registered.
   if (directory.id() != wire::kZeroUuid) lifecycle_.report_offline(directory.id());
+}
+
+void NodeBroker::start_scrubs() {
+  scrubbed_replicas_ = replica::scrubbed_replicas(*replicas_);
+  const replica::ScrubOptions options = cluster::options::scrub_options(
+      cluster::config::layers_of(config_, services_.image->configs()));
+  for (const auto& directory : ports_.storage.directories().all()) {
+    scrubs_.push_back(std::make_unique<replica::Scrub>(
+        replica::Scrub::Ports{.clock = ports_.machine.clock(),
+                              .timers = timers_,
+                              .replicas = *scrubbed_replicas_,
+                              .directory = *directory,
+                              .thread = ports_.threads.scrub_of(directory->path())},
+        options));
+  }
 }
 
 void NodeBroker::make_transaction_verifier() {
@@ -370,6 +388,7 @@ bool NodeBroker::is_handing_over() const {
 
 void NodeBroker::stop_replicas() {
   cut_off_watch_.reset();
+  scrubs_.clear();
   if (has_replicas()) replicas_->shut_down();
 }
 
@@ -394,6 +413,7 @@ void NodeBroker::add_facts(metrics::ReplicationFacts& facts) const {
                     .in_sync_expands = in_sync.expands,
                     .in_sync_failures = in_sync.failures,
                     .lag_max = fetchers_->lag_max()};
+  for (const auto& scrub : scrubs_) facts.scrubs.push_back(scrub->progress());
 }
 
 }  // namespace server

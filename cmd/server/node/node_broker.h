@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/membership/broker_lifecycle.h"
@@ -29,6 +30,8 @@ class DirectoryAssignments;
 class InSyncChanges;
 class ReplicaFetchers;
 struct ReplicationQuotas;
+class Scrub;
+class ScrubbedReplicas;
 }  // namespace cluster::replica
 namespace cluster::share {
 class DeadLetterWriter;
@@ -66,7 +69,7 @@ class NodeBroker {
   bool is_registered() const;
   // Empty unless the broker is fenced, or must assume that it is.
   std::string why_not_active() const;
-  // Applies cordoned directories, throttles and the number of fetchers of the current image.
+  // Applies cordoned directories, throttles, the pace of the scrub and the number of fetchers of the current image.
   void apply_dynamic_configs();
 
   // Makes the replicas and the coordinators, which follow the images from now on.
@@ -94,6 +97,7 @@ class NodeBroker {
   void make_replica_set();
   void connect_replicas();
   void watch_directories();
+  void start_scrubs();
   void on_directory_failed(storage::LogDirectory& directory);
   void make_transaction_verifier();
   void ensure_transaction_topic();
@@ -119,6 +123,8 @@ class NodeBroker {
   std::unique_ptr<cluster::replica::InSyncChanges> in_sync_changes_;
   std::unique_ptr<cluster::replica::ReplicaFetchers> fetchers_;
   std::unique_ptr<cluster::replica::ReplicaSet> replicas_;
+  std::unique_ptr<cluster::replica::ScrubbedReplicas> scrubbed_replicas_;
+  std::vector<std::unique_ptr<cluster::replica::Scrub>> scrubs_;  // one for each log directory
   std::unique_ptr<cluster::replica::TransactionVerifier> transaction_verifier_;
   std::unique_ptr<Coordinators> coordinators_;
   std::unique_ptr<cluster::replica::FetchSessionCache> fetch_sessions_;

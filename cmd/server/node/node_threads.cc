@@ -40,14 +40,20 @@ NodeThreads::NodeThreads(Machine& machine, const std::vector<std::string>& log_d
                             machine.make_pool("disk reads", kReadThreads, Priority::kNormal),
                             machine.make_pool("file removal", 1, Priority::kLow),
                             machine.make_pool("read checks", kCheckThreads, Priority::kNormal),
-                            machine.make_pool("follower checks", 1, Priority::kNormal)});
+                            machine.make_pool("follower checks", 1, Priority::kNormal),
+                            // Not kLow: a job first makes the queued writes of its directory.
+                            machine.make_pool("scrub", 1, Priority::kNormal)});
   }
 }
 
+const NodeThreads::OfDirectory& NodeThreads::find(const std::string& directory) const {
+  return *std::ranges::find(directories_.begin(), directories_.end() - 1, directory,
+                            &OfDirectory::path);
+}
+
 storage::DirectoryThreads NodeThreads::of(const std::string& directory) const {
-  const auto found = std::ranges::find(directories_.begin(), directories_.end() - 1, directory,
-                                       &OfDirectory::path);
-  return {*found->reads, *found->removal, *found->checks, *found->follower_checks};
+  const OfDirectory& found = find(directory);
+  return {*found.reads, *found.removal, *found.checks, *found.follower_checks};
 }
 
 void NodeThreads::finish_log_jobs() const {
@@ -61,6 +67,7 @@ void NodeThreads::finish_log_jobs() const {
 
 void NodeThreads::stop() const {
   for (const OfDirectory& each : directories_) {
+    each.scrub->stop();
     each.removal->stop();
     each.checks->stop();
     each.follower_checks->stop();

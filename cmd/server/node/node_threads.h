@@ -18,6 +18,8 @@ class NodeThreads {
 
   // The directory of the metadata log has its own, unless it is a log directory.
   storage::DirectoryThreads of(const std::string& directory) const;
+  // Its jobs use no open log, so the logs are closed without waiting for them.
+  ThreadPool& scrub_of(const std::string& directory) const { return *find(directory).scrub; }
 
   // Blocks until no job works on an open log.
   void finish_log_jobs() const;
@@ -37,7 +39,10 @@ class NodeThreads {
     std::unique_ptr<ThreadPool> removal;  // of deleted files
     std::unique_ptr<ThreadPool> checks;   // of old records in the page cache
     std::unique_ptr<ThreadPool> follower_checks;
+    std::unique_ptr<ThreadPool> scrub;
   };
+
+  const OfDirectory& find(const std::string& directory) const;
 
   std::vector<OfDirectory> directories_;  // the last one has no path
 };

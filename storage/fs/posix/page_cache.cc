@@ -24,6 +24,10 @@ ssize_t read_without_waiting(int /*fd*/, int64_t /*position*/, std::span<uint8_t
   return -1;
 }
 
+bool set_direct_reads(int /*fd*/, bool /*is_on*/) {
+  return false;
+}
+
 // It may wait on a network file system, as all reads do here.
 std::optional<FileVersion> version_without_waiting(int fd) {
   struct stat info {};

@@ -76,6 +76,11 @@ ssize_t read_without_waiting(int fd, int64_t position, std::span<uint8_t> into) 
   return ::preadv2(fd, &part, 1, position, RWF_NOWAIT);
 }
 
+bool set_direct_reads(int fd, bool is_on) {
+  const int flags = ::fcntl(fd, F_GETFL);
+  return flags >= 0 && ::fcntl(fd, F_SETFL, is_on ? flags | O_DIRECT : flags & ~O_DIRECT) == 0;
+}
+
 std::optional<FileVersion> version_without_waiting(int fd) {
   // Unlike fstat(2), this does not ask the server of a network file system.
   struct statx info;

@@ -1,0 +1,14 @@
+// Reads a file past the page cache, where the system and the file system allow that.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "storage/fs/file_system.h"
+
+namespace storage {
+
+// `path` is for messages.  REQUIRES: `file` has a descriptor, and no other user.
+std::shared_ptr<ReadableFile> uncached_file(std::shared_ptr<File> file, std::string path);
+
+}  // namespace storage
