@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
+#include "cluster/replica/replica_set.h"
 #include "cmd/console/router.h"
 #include "cmd/os/allocator.h"
 #include "cmd/security/authorizer_options.h"
@@ -82,7 +83,7 @@ wire::Status RegistryPort::refresh() {
   if (!registry_) {
     registry_.emplace(
         services_.cluster_id, [this](Registry::Work work) { return with_own_client(work); },
-        *is_stopping_);
+        [this](wire::Offset offset) { look_for_damage(offset); }, *is_stopping_);
   }
   const std::lock_guard lock(mutex_);
   own_listener_ = *std::move(listener);
@@ -112,6 +113,18 @@ wire::Status RegistryPort::with_own_client(Registry::Work work) {
   // A client that has lost a broker may have given up on it for good.
   if (status.ok()) own_clients_.give_back(*std::move(lease));
   return status;
+}
+
+// A broker does not check what it serves of an only replica, so it would not know of this damage.
+void RegistryPort::look_for_damage(wire::Offset offset) {
+  readers_->post([this, is_stopping = is_stopping_, offset] {
+    if (*is_stopping || services_.records.replicas == nullptr) return;
+    const auto partition = services_.records.replicas->find(registry::kSchemasTopic, 0);
+    if (partition == nullptr || partition->log() == nullptr) return;
+    const storage::Log& log = *partition->log();
+    if (offset >= log.log_start_offset() && offset < log.log_end_offset())
+      services_.records.replicas->on_damage(*partition, offset);
+  });
 }
 
 registry::Rights RegistryPort::rights_of(const std::string& user, const std::string& host) {

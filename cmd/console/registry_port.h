@@ -62,6 +62,8 @@ class RegistryPort {
   wire::Status refresh();
   void load_when_serving();
   wire::Status with_own_client(registry::Registry::Work work);
+  // From any thread.
+  void look_for_damage(wire::Offset offset);
   registry::Rights rights_of(const std::string& user, const std::string& host);
   std::optional<registry::Refusal> check_login(const OwnListener& listener,
                                                const Credentials& person);

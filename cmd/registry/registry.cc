@@ -79,6 +79,7 @@ wire::Status Registry::read_to_end(client::Client& client) {
   if (position_ < end->offset)
     status =
         read_log(client, position_, end->offset, [this](const auto& record) { apply(record); });
+  if (!status) on_unreadable_(position_);
   // It is written only if it changes, because a long check of compatibility may be reading the store.
   if (is_loaded_ && end_.topic_id == end->topic_id && end_.leader == end->leader &&
       end_.offset == position_)

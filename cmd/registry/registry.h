@@ -25,6 +25,8 @@ class Registry {
   using Work = absl::FunctionRef<wire::Status(client::Client&)>;
   // Runs `work` with a client that has the broker's own rights.
   using WithClient = std::function<wire::Status(Work)>;
+  // Gets the offset at which a read of the topic has failed, on the thread of that read.
+  using OnUnreadable = std::function<void(wire::Offset)>;
 
   // A decision holds until the store changes, so a schema is mostly parsed once for a request.
   struct Plan {
@@ -36,9 +38,11 @@ class Registry {
   static constexpr std::chrono::seconds kWritePatience{20};
 
   // Once `is_stopping` is true, no call waits any more.  It outlives this.
-  Registry(std::string cluster_id, WithClient with_client, const std::atomic<bool>& is_stopping)
+  Registry(std::string cluster_id, WithClient with_client, OnUnreadable on_unreadable,
+           const std::atomic<bool>& is_stopping)
       : cluster_id_(std::move(cluster_id)),
         with_client_(std::move(with_client)),
+        on_unreadable_(std::move(on_unreadable)),
         is_stopping_(is_stopping) {}
 
   // Reads the topic before the first request needs it.  What other registries write afterwards ends our writing.
@@ -72,6 +76,7 @@ class Registry {
 
   const std::string cluster_id_;
   const WithClient with_client_;
+  const OnUnreadable on_unreadable_;
   const std::atomic<bool>& is_stopping_;
 
   std::timed_mutex reading_;  // of the topic

@@ -33,8 +33,7 @@ class Field:
             key, self.kind = self.kind, 'struct'
             if fields is not None:
                 structs[key] = []
-                # Apache Kafka skips the tags that only Odradek's brokers send to each other.
-                structs[key].extend(Field(field, structs) for field in fields if not field[0].startswith('odradek_'))
+                structs[key].extend(kafka_fields(fields, structs))
             self.struct = structs[key]
         elif self.kind == 'error':
             self.kind = 'int16'
@@ -61,10 +60,15 @@ class Field:
         return self.nullable is not None and self.nullable[0] <= version <= self.nullable[1]
 
 
+def kafka_fields(rows, structs):
+    """Without the tags that only Odradek's brokers and commands send, and that Apache Kafka skips."""
+    return [Field(row, structs) for row in rows if not row[0].startswith('odradek_')]
+
+
 class Message:
     def __init__(self, rows, flexible_since):
         structs = {}
-        self.fields = [Field(row, structs) for row in rows]
+        self.fields = kafka_fields(rows, structs)
         self.flexible_since = flexible_since
 
     def flexible(self, version):

@@ -149,6 +149,10 @@ Ruling<wire::AlterReplicaLogDirsResponse> guard(const Access& access,
                                                 wire::AlterReplicaLogDirsRequest& request) {
   if (access.may(Operation::kAlter)) return {};
   wire::AlterReplicaLogDirsResponse refusal;
+  if (request.odradek_accept) {
+    refusal.odradek_accept_result = {.error_code = ErrorCode::kClusterAuthorizationFailed,
+                                     .error_message = "This needs Alter on the cluster."};
+  }
   for (const auto& directory : request.dirs) {
     for (const auto& topic : directory.topics) {
       auto& refused = refusal.results.emplace_back();

@@ -38,6 +38,24 @@ ErrorCode move_replica(const Services& services, const std::string& path,
   return services.records.replicas->moves().begin(partition, *directory);
 }
 
+// For `odradek cluster damage --accept`.
+wire::Status accept_replica(const Services& services,
+                            const wire::AlterReplicaLogDirsRequest::AcceptedReplica& accepted) {
+  const auto partition =
+      services.records.replicas->find(accepted.topic_id, accepted.partition_index);
+  const auto topic = services.image->topic(accepted.topic_id);
+  const auto* const image = topic == nullptr ? nullptr : topic->partition(accepted.partition_index);
+  if (image == nullptr || partition == nullptr || partition->log() == nullptr)
+    return wire::Error{ErrorCode::kReplicaNotAvailable, "it has no such log online"};
+  // After another election the operator might have chosen otherwise.
+  if (accepted.leader_epoch != image->leader_epoch) {
+    return wire::Error{accepted.leader_epoch < image->leader_epoch ? ErrorCode::kFencedLeaderEpoch
+                                                                   : ErrorCode::kUnknownLeaderEpoch,
+                       "the leader has just changed; try again"};
+  }
+  return services.records.replicas->accept(partition);
+}
+
 }  // namespace
 
 void handle_alter_replica_log_dirs(RequestContext& context,
@@ -60,6 +78,12 @@ void handle_alter_replica_log_dirs(RequestContext& context,
       result.partition_index = index;
       result.error_code = move_replica(context.services, path, {name, index});
     }
+  }
+  if (request.odradek_accept) {
+    const wire::Status accepted = accept_replica(context.services, *request.odradek_accept);
+    wire::AlterReplicaLogDirsResponse::AcceptResult result;
+    if (!accepted.ok()) result = {accepted.error().code, accepted.error().detail};
+    response.odradek_accept_result = std::move(result);
   }
   reply(std::move(response));
 }

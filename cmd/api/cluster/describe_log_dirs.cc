@@ -12,6 +12,7 @@
 
 #include "cluster/metadata/image.h"
 #include "cmd/api/cluster/handlers.h"
+#include "cmd/api/cluster/replica_reports.h"
 #include "cmd/api/description.h"
 #include "storage/manager/log_directories.h"
 #include "wire/base/hash_map.h"
@@ -107,11 +108,20 @@ DescribeLogDirsResponse LogSizes::take_response() {
 void handle_describe_log_dirs(RequestContext& context, wire::DescribeLogDirsRequest request,
                               wire::Reply<wire::DescribeLogDirsResponse> reply) {
   const Services& services = context.services;
+  std::optional<ReplicaReports> reports;
+  if (request.odradek_include_reports) reports.emplace(services);
   auto step = [asked = partitions_asked(request, *services.records.log_directories),
-               sizes = LogSizes(services), reply = std::move(reply),
+               sizes = LogSizes(services), reports = std::move(reports), reply = std::move(reply),
                next = size_t{0}]() mutable -> std::optional<Micros> {
-    if (next < asked.size()) return sizes.add(asked[next++]);
-    reply(sizes.take_response());
+    if (next < asked.size()) {
+      if (reports) reports->add(asked[next]);
+      return sizes.add(asked[next++]);
+    }
+    if (reports) {
+      std::move(*reports).respond(sizes.take_response(), std::move(reply));
+    } else {
+      reply(sizes.take_response());
+    }
     return std::nullopt;
   };
   describe_in_steps(services, std::move(step));

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/cli/admin/cluster_changes.h"
+#include "cmd/cli/admin/cluster_damage.h"
 #include "cmd/cli/cli.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
@@ -280,6 +281,7 @@ Examples:
   directories
       ->add_option("--broker", verbs.options().brokers, "Only this broker; may be given again")
       ->take_all();
+  add_cluster_damage(*cluster, exit_code);
   add_cluster_changes(*cluster, exit_code);
 }
 

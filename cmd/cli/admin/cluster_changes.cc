@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "cmd/cli/admin/accept_replica.h"
 #include "cmd/cli/admin/move_throttle.h"
 #include "cmd/cli/admin/move_wait.h"
 #include "cmd/cli/admin/unclean_election.h"
@@ -105,13 +106,16 @@ int elect(client::Client& client, const ChangeOptions& options) {
     for (const client::PartitionState& partition : topic.partitions)
       partitions->insert({topic.name, partition.index});
   }
-  const auto outcomes =
-      options.unclean ? elect_newest_logs(client, partitions)
+  auto outcomes = options.unclean
+                      ? elect_newest_logs(client, partitions)
                       : client::elect_leaders(client, client::ElectionType::kPreferred, partitions);
   if (!outcomes.ok()) return fail(outcomes.error());
+  const wire::Status completed =
+      options.unclean ? complete_unclean_election(client, *outcomes) : wire::Status();
   std::set<client::TopicPartition> elected;
   const bool ok = all_ok(*outcomes, wire::ErrorCode::kElectionNotNeeded, elected);
   print_changed(options, elected, "elected", "have a new leader");
+  if (!completed.ok()) return fail(completed.error());
   if (hidden.empty()) return ok ? kDone : kFailed;
   return fail("ACLs hide these topics, so they have had no election: " + hidden +
               ". That needs the operation Describe on them");
@@ -320,9 +324,10 @@ void add_cluster_changes(CLI::App& cluster, int& exit_code) {
                             "  odradek cluster elect tweets --unclean\n",
                             elect);
   elected->add_option("topic", options.topics, "Only these topics");
-  elected->add_flag("--unclean", options.unclean,
-                    "Where there is no leader, elect the running replica with the highest leader "
-                    "epoch and offset: may lose records");
+  elected->add_flag(
+      "--unclean", options.unclean,
+      "Where there is no leader, elect the running replica with the highest leader "
+      "epoch and offset. Also end the wait of leaders after a crash. May lose records");
 
   auto* moved =
       verbs.add("move", "Spread topics over racks and brokers, or give them more or fewer replicas",

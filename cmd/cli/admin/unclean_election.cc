@@ -129,6 +129,14 @@ std::vector<NodeId> registered_only(const client::Survey& survey, std::vector<No
   return replicas;
 }
 
+void put_first(const client::Survey& survey, const std::string& topic,
+               const client::PartitionState& partition, NodeId broker, ElectionChoice& choice) {
+  choice.during = registered_only(survey, partition.replicas);
+  std::erase(choice.during, broker);
+  choice.during.insert(choice.during.begin(), broker);
+  choice.after = registered_only(survey, survey.target(topic, partition));
+}
+
 wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
                            const client::TopicPartition& name,
                            const client::PartitionState& partition, ElectionChoices& choices) {
@@ -152,11 +160,8 @@ wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
   ElectionChoice& choice = choices[name];
   choice.newest = newest_log(logs);
   choice.compared = logs.size();
-  if (choice.newest.broker == alive.front()) return {};
-  choice.during = registered_only(survey, partition.replicas);
-  std::erase(choice.during, choice.newest.broker);
-  choice.during.insert(choice.during.begin(), choice.newest.broker);
-  choice.after = registered_only(survey, survey.target(name.topic, partition));
+  if (choice.newest.broker != alive.front())
+    put_first(survey, name.topic, partition, choice.newest.broker, choice);
   return {};
 }
 
@@ -202,6 +207,32 @@ wire::Status assign_all(client::Client& client, const client::Moves& moves,
   return {};
 }
 
+wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_chosen(
+    client::Client& client, const ElectionChoices& choices,
+    const std::optional<std::set<client::TopicPartition>>& partitions) {
+  client::Moves during;
+  client::Moves after;
+  for (const auto& [name, choice] : choices) {
+    if (!choice.during.empty()) during[name] = choice.during;
+    if (!choice.after.empty()) after[name] = choice.after;
+  }
+  const auto ordered = assign_all(client, during, "put the chosen replica first");
+  auto outcomes = ordered.ok()
+                      ? client::elect_leaders(client, client::ElectionType::kUnclean, partitions)
+                      : ordered.error();
+  const auto restored = assign_all(client, after, "restore the order of its replicas");
+  if (!outcomes.ok()) return outcomes;
+  for (const auto& [name, choice] : choices) {
+    const auto outcome = outcomes->find(name);
+    if (choice.compared == 0 || outcome == outcomes->end() || !outcome->second.ok()) continue;
+    print_error("{}: broker {} has the newest of {} logs: leader epoch {}, end offset {}\n",
+                name.to_string(), choice.newest.broker, choice.compared, choice.newest.last_epoch,
+                choice.newest.end_offset);
+  }
+  if (!restored.ok()) return restored.error();
+  return outcomes;
+}
+
 }  // namespace
 
 const ReplicaLogEnd& newest_log(const std::vector<ReplicaLogEnd>& logs) {
@@ -222,27 +253,28 @@ wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_newest_log
   if (!choices.ok() && choices.error().code == ErrorCode::kClusterAuthorizationFailed)
     return client::elect_leaders(client, client::ElectionType::kUnclean, partitions);
   if (!choices.ok()) return choices.error();
-  client::Moves during;
-  client::Moves after;
-  for (const auto& [name, choice] : *choices) {
-    if (!choice.during.empty()) during[name] = choice.during;
-    if (!choice.after.empty()) after[name] = choice.after;
+  return elect_chosen(client, *choices, partitions);
+}
+
+wire::Status elect_replica(client::Client& client, const client::TopicPartition& name,
+                           NodeId broker) {
+  const auto survey = survey_cluster(client, client::MovesUnderWay::kListed);
+  if (!survey.ok()) return survey.error();
+  ElectionChoices choices;
+  for (const client::TopicDescription& topic : survey->topics) {
+    for (const client::PartitionState& partition : topic.partitions) {
+      if (topic.name == name.topic && partition.index == name.partition)
+        put_first(*survey, topic.name, partition, broker, choices[name]);
+    }
   }
-  const auto ordered = assign_all(client, during, "put the replica with the newest log first");
-  auto outcomes = ordered.ok()
-                      ? client::elect_leaders(client, client::ElectionType::kUnclean, partitions)
-                      : ordered.error();
-  const auto restored = assign_all(client, after, "restore the order of its replicas");
-  if (!outcomes.ok()) return outcomes;
-  for (const auto& [name, choice] : *choices) {
-    const auto outcome = outcomes->find(name);
-    if (choice.compared == 0 || outcome == outcomes->end() || !outcome->second.ok()) continue;
-    print_error("{}: broker {} has the newest of {} logs: leader epoch {}, end offset {}\n",
-                name.to_string(), choice.newest.broker, choice.compared, choice.newest.last_epoch,
-                choice.newest.end_offset);
+  const auto outcomes = elect_chosen(client, choices, std::set{name});
+  if (!outcomes.ok()) return outcomes.error();
+  for (const auto& [partition, outcome] : *outcomes) {
+    if (outcome.ok()) continue;
+    return wire::Error{outcome.code,
+                       outcome.name + ": " + client::describe(outcome.code, outcome.message)};
   }
-  if (!restored.ok()) return restored.error();
-  return outcomes;
+  return {};
 }
 
 }  // namespace cli

@@ -26,4 +26,8 @@ const ReplicaLogEnd& newest_log(const std::vector<ReplicaLogEnd>& logs);
 wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_newest_logs(
     client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions);
 
+// Elects the replica on this broker, whatever the other logs have.  REQUIRES: it is online.
+wire::Status elect_replica(client::Client& client, const client::TopicPartition& name,
+                           wire::NodeId broker);
+
 }  // namespace cli

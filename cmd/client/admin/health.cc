@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cmd/client/admin/active_controller.h"
+#include "cmd/client/admin/damage.h"
 #include "cmd/client/wait.h"
 #include "cmd/os/ip_address.h"
 #include "wire/base/text.h"
@@ -118,6 +119,8 @@ std::string Health::summary() const {
 Health health_of(const Survey& survey, Viewpoint viewpoint) {
   Health health;
   check_brokers(survey, viewpoint, health);
+  for (std::string& problem : damage_problems(survey))
+    health.problems.push_back(std::move(problem));
   check_partitions(survey, health);
   if (!survey.moves.empty())
     health.notes.push_back(fmt::format("{} partitions are moving", survey.moves.size()));
@@ -139,7 +142,12 @@ wire::Result<Health> check_health(Client& probe, Viewpoint viewpoint) {
       survey_cluster(probe, has_quorum ? MovesUnderWay::kListed : MovesUnderWay::kLeftOut);
   if (!survey.ok()) return survey.error();
   if (const auto listed = survey_log_dirs(probe, *survey); !listed.ok()) return listed.error();
+  survey_reports(probe, *survey);
   Health health = health_of(*survey, viewpoint);
+  for (const auto& [broker, error] : survey->report_errors) {
+    health.problems.push_back(
+        fmt::format("broker {} does not report on damage: {}", broker, error.detail));
+  }
   if (!controller.ok()) {
     health.problems.insert(health.problems.begin(), controller.error().detail);
     return health;

@@ -13,6 +13,8 @@
 
 namespace client {
 
+using ReplicaReport = wire::DescribeLogDirsResponse::ReplicaReport;
+
 struct Survey {
   std::string cluster_id;
   std::vector<BrokerNode> brokers;  // all that are registered, by id
@@ -23,6 +25,11 @@ struct Survey {
   LogDirectories directories;
   std::map<wire::NodeId, wire::Error> directory_errors;
   std::set<std::string> hidden_topics;  // in `directories`, but the user may not describe them
+
+  // From survey_reports() (damage.h).  Apache Kafka is in neither of the last two.
+  std::map<TopicPartition, std::map<wire::NodeId, ReplicaReport>> reports;
+  std::set<wire::NodeId> reporting;
+  std::map<wire::NodeId, wire::Error> report_errors;
 
   // Null if it is not registered.
   const BrokerNode* broker(wire::NodeId id) const;

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/client/admin/damage.h"
 #include "cmd/client/admin/health.h"
 #include "cmd/console/api/handlers.h"
 
@@ -42,6 +43,7 @@ void write_unhealthy(const client::Survey& survey, JsonWriter& json) {
       if (is_healthy || ++shown > kUnhealthyShownMax) continue;
       json.object().field("topic", topic.name).field("partition", partition.index);
       json.known("leader", partition.leader).field("replicas", partition.replicas);
+      json.field("suspect", client::suspect_brokers(survey, {topic.name, partition.index}));
       json.field("isr", partition.isr).end();
     }
   }
@@ -68,8 +70,9 @@ void write_quorum(const wire::DescribeQuorumResponse::PartitionData& quorum, Jso
 }  // namespace
 
 http::ServerResponse get_cluster(Call& call, History&) {
-  const auto survey = client::survey_cluster(call.client, client::MovesUnderWay::kLeftOut);
+  auto survey = client::survey_cluster(call.client, client::MovesUnderWay::kLeftOut);
   if (!survey.ok()) return error_response(survey.error());
+  client::survey_reports(call.client, *survey);
   JsonWriter json;
   json.object().field("cluster_id", survey->cluster_id);
   write_brokers(*survey, json.field("node_id", call.client.options().own_node));

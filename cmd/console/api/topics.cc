@@ -6,6 +6,7 @@
 
 #include "cmd/api/internal_topics.h"
 #include "cmd/client/admin/configs.h"
+#include "cmd/client/admin/damage.h"
 #include "cmd/console/api/facts.h"
 #include "cmd/console/api/group_facts.h"
 #include "cmd/console/api/handlers.h"
@@ -15,6 +16,19 @@ namespace console {
 namespace {
 
 constexpr int64_t kTopicsPerPageMax = 1'000;
+constexpr size_t kTopicProblemsMax = 20;
+
+// It has no reports without the right to describe the cluster.
+wire::Result<client::Survey> survey_topic(client::Client& client,
+                                          const client::TopicDescription& topic) {
+  const auto brokers = client.brokers();
+  if (!brokers.ok()) return brokers.error();
+  client::Survey survey;
+  for (const wire::NodeId id : *brokers) survey.brokers.emplace_back().id = id;
+  survey.topics = {topic};
+  client::survey_reports(client, survey);
+  return survey;
+}
 
 void write_rate(JsonWriter& json, std::string_view name, double rate) {
   rate < 0 ? json.key(name).null() : json.field(name, rate);
@@ -125,13 +139,18 @@ http::ServerResponse get_topic(Call& call, History& history) {
   const auto extents = extents_of(call.client, partitions);
   if (!extents.ok()) return error_response(extents.error());
   const Offsets sizes = sizes_of(call.client, {name});
+  const auto survey = survey_topic(call.client, *topic);
+  if (!survey.ok()) return error_response(survey.error());
+  std::vector<std::string> problems = client::damage_problems(*survey);
+  problems.resize(std::min(problems.size(), kTopicProblemsMax));
   JsonWriter json;
   write_totals(*topic, *extents, sizes, history, json.object());
-  json.field("id", topic->id.to_string()).array("partitions");
+  json.field("id", topic->id.to_string()).field("problems", problems).array("partitions");
   for (const client::PartitionState& partition : topic->partitions) {
     const Extent& extent = extents->at({name, partition.index});
     json.object().field("partition", partition.index).known("leader", partition.leader);
     json.field("replicas", partition.replicas).field("isr", partition.isr);
+    json.field("suspect", client::suspect_brokers(*survey, {name, partition.index}));
     json.known("start", extent.start).known("end", extent.end);
     json.known("stable_end", extent.stable_end);
     json.known("bytes", size_in(sizes, {name, partition.index})).end();

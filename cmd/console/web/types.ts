@@ -17,10 +17,10 @@ interface TopicFigures {
   name: string; internal: boolean; records: number | null; bytes: number | null; records_per_s: number | null; bytes_per_s: number | null;
 }
 export interface TopicRow extends TopicFigures { partitions: number; replication_factor: number; under_replicated: number; offline: number }
-export interface Replicas { partition: number; leader: number | null; replicas: number[]; isr: number[] }
+export interface Replicas { partition: number; leader: number | null; replicas: number[]; isr: number[]; suspect: number[] }
 export interface Partition extends Replicas { start: number | null; end: number | null; stable_end: number | null; bytes: number | null }
 export interface Config { name: string; value: string | null; is_default: boolean; source: string; documentation: string | null }
-export interface Topic extends TopicFigures { id: string; partitions: Partition[]; configs: Config[]; groups: string[] }
+export interface Topic extends TopicFigures { id: string; problems: string[]; partitions: Partition[]; configs: Config[]; groups: string[] }
 
 /** A key or a value. It has `text` if it is UTF-8, else `base64`. `cut`: this is only the beginning. */
 export interface Data { size: number; text?: string; base64?: string; cut?: boolean; decoded?: Data & { schema: string; type: string }; decode_error?: string }

@@ -42,8 +42,18 @@ export function list(items, view, limit = 5) {
         items.length > limit ? muted(` and ${count(items.length - limit)} more`) : nothing}`;
 }
 
-/** The replicas of a partition; those that are not in sync are marked. @param {Replicas} partition */
-export const replicaBadges = ({ replicas, isr }) => replicas.map((id) => (isr.includes(id) ? badge(id) : badge(`${id}: out of sync`, 'warn')));
+/** The replicas of a partition; those that are suspect or not in sync are marked. @param {Replicas} partition */
+export const replicaBadges = ({ replicas, isr, suspect }) => replicas.map((id) => {
+    if (suspect.includes(id)) return badge(`${id}: suspect`, 'bad');
+    return isr.includes(id) ? badge(id) : badge(`${id}: out of sync`, 'warn');
+});
+
+const MAX_PROBLEMS = 5;
+
+/** @param {string[]} problems */
+export const problemList = (problems) => (problems.length ? notice('warn', html`
+    <ul>${problems.slice(0, MAX_PROBLEMS).map((problem) => html`<li>${sentence(problem)}</li>`)}</ul>
+    ${problems.length > MAX_PROBLEMS ? muted('and more') : nothing}`) : nothing);
 
 /** @param {Replicas} partition */
 export const leaderOf = ({ leader }) => (leader === null || leader < 0 ? badge('offline', 'bad') : leader);

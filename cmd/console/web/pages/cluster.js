@@ -1,11 +1,9 @@
 // The brokers, the partitions that need attention, and the metadata quorum.
 /** @import { Page, Resource } from '../page.js' */
 /** @import { Cluster, Quorum } from '../types.js' */
-import { count, digits, sentence, text } from '../format.js';
+import { count, digits, text } from '../format.js';
 import { html, nothing } from '../lit.js';
-import { badge, empty, heading, leaderOf, loaded, muted, notice, pagedTable, replicaBadges, stats, table, topicLink } from '../widgets.js';
-
-const MAX_PROBLEMS = 5;
+import { badge, empty, heading, leaderOf, loaded, muted, notice, pagedTable, problemList, replicaBadges, stats, table, topicLink } from '../widgets.js';
 
 /** @param {Page} page */
 export function clusterPage(page) {
@@ -17,9 +15,7 @@ export function clusterPage(page) {
 
 /** @param {Page} page @param {Cluster} cluster */
 const clusterView = (page, { cluster_id, node_id, brokers, partitions, problems, unhealthy, quorum }) => html`
-    ${problems.length ? notice('warn', html`
-        <ul>${problems.slice(0, MAX_PROBLEMS).map((problem) => html`<li>${sentence(problem)}</li>`)}</ul>
-        ${problems.length > MAX_PROBLEMS ? muted('and more') : nothing}`) : nothing}
+    ${problemList(problems)}
     ${problems.length || unhealthy.length ? nothing : notice('good', 'Every partition has a leader, and all replicas are in sync.')}
     ${stats([['Brokers', count(brokers.length)], ['Partitions', count(partitions)], ['Cluster id', html`<code>${text(cluster_id)}</code>`]])}
     <h2>Brokers</h2>

@@ -5,7 +5,7 @@ import { byteRate, count, digits, duration, rate, size, text } from '../format.j
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
 import {
-    badge, empty, filterInput, groupLink, heading, leaderOf, list, loaded, muted, pagedTable, recordHref, replicaBadges, stats, table,
+    badge, empty, filterInput, groupLink, heading, leaderOf, list, loaded, muted, pagedTable, problemList, recordHref, replicaBadges, stats, table,
 } from '../widgets.js';
 import { recordsTab } from './records.js';
 import { createTopic, deleteRecords, deleteTopic, editConfig, produceRecord } from './topic_dialogs.js';
@@ -47,6 +47,7 @@ export function topicPage(page) {
     return () => html`
         ${heading(html`${text(name)} ${topic.data?.internal ? badge('internal') : nothing}`, topic.data && actions(topic.data), html`<a href="#/topics">Topics</a>`)}
         ${loaded(topic, (data) => html`
+            ${problemList(data.problems)}
             ${stats([
                 ['Records', count(data.records)], ['Size', size(data.bytes)], ['Partitions', count(data.partitions.length)],
                 ['Records in', rate(data.records_per_s)], ['Bytes in', byteRate(data.bytes_per_s)], ['Groups', list(data.groups, groupLink, 3)],

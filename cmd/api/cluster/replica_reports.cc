@@ -1,0 +1,130 @@
+#include "cmd/api/cluster/replica_reports.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "cluster/replica/repair/replica_report.h"
+#include "cluster/replica/replica_set.h"
+#include "storage/log/kept_segments.h"
+#include "storage/log/suspect_mark.h"
+#include "storage/manager/log_directories.h"
+
+namespace api {
+namespace {
+
+using WireReport = wire::DescribeLogDirsResponse::ReplicaReport;
+
+// The last ones of a log.  They tell where two replicas have diverged.
+constexpr ptrdiff_t kReportedEpochsMax = 32;
+
+void report_log(const storage::Log& log, WireReport& report) {
+  report.topic = log.name().topic;
+  report.partition_index = log.name().partition;
+  report.folder = log.path();
+  report.start_offset = log.log_start_offset();
+  report.end_offset = log.log_end_offset();
+  for (const auto& range : log.missing_offsets())
+    report.missing.push_back({range.first, range.end});
+  const auto& epochs = log.leader_epochs().entries();
+  for (auto entry = epochs.end() - std::min(std::ssize(epochs), kReportedEpochsMax);
+       entry != epochs.end(); ++entry) {
+    if (entry->start_offset < report.end_offset)
+      report.epochs.push_back({entry->epoch, entry->start_offset});
+  }
+  const auto& mark = log.suspect_mark();
+  if (!mark) return;
+  using Cause = storage::SuspectMark::Cause;
+  report.suspect_cause = storage::describe(mark->cause);
+  report.is_copying = mark->is_copying;
+  report.bytes_to_copy = log.bytes_to_copy();
+  if (mark->is_copying) return;
+  if (mark->cause == Cause::kDamagedBatch) report.damaged_offset = mark->first_offset;
+  if (mark->first_offset < report.start_offset)
+    report.missing.insert(report.missing.begin(), {mark->first_offset, report.start_offset});
+}
+
+WireReport to_wire_report(const cluster::replica::ReplicaReport& replica) {
+  WireReport report;
+  report_log(*replica.partition->log(), report);
+  report.is_leading = replica.partition->is_leader();
+  report.damaged_offset = replica.damaged_batch.value_or(report.damaged_offset);
+  report.awaited_brokers = replica.awaited;
+  report.lacking_bytes = replica.lacking_bytes;
+  report.refuses_truncation = replica.refuses_truncation;
+  return report;
+}
+
+// Blocks.  After an error the count stays unknown.
+void count_kept_files(storage::FileSystem& files, WireReport& report) {
+  const auto entries = files.list(report.folder);
+  if (!entries.ok()) return;
+  int32_t count = 0;
+  int64_t bytes = 0;
+  for (const storage::DirectoryEntry& entry : *entries) {
+    if (!entry.name.ends_with(storage::kKeptSuffix) &&
+        !entry.name.ends_with(storage::kDamagedSuffix))
+      continue;
+    const auto info = files.info(storage::join_path(report.folder, entry.name));
+    if (!info.ok()) return;
+    ++count;
+    bytes += info->size;
+  }
+  report.kept_files = count;
+  report.kept_bytes = bytes;
+}
+
+struct PendingReports {
+  wire::DescribeLogDirsResponse response;
+  wire::Reply<wire::DescribeLogDirsResponse> reply;
+  size_t jobs = 0;
+};
+
+void count_on_disk(storage::LogDirectory& directory, std::vector<WireReport> of_directory,
+                   const std::shared_ptr<PendingReports>& pending) {
+  const auto reports = std::make_shared<std::vector<WireReport>>(std::move(of_directory));
+  auto count = [&files = directory.services().files, reports] {
+    for (WireReport& report : *reports) count_kept_files(files, report);
+  };
+  directory.jobs(storage::LogDirectory::Job::kRead).run(std::move(count), [pending, reports] {
+    for (WireReport& report : *reports)
+      pending->response.odradek_reports->push_back(std::move(report));
+    if (--pending->jobs == 0) pending->reply(std::move(pending->response));
+  });
+}
+
+}  // namespace
+
+ReplicaReports::ReplicaReports(const Services& services) : services_(services) {
+  for (const auto& replica : services.records.replicas->reports())
+    entries_[replica.partition->name()].report = to_wire_report(replica);
+}
+
+void ReplicaReports::add(const storage::TopicPartition& name) {
+  const auto partition = services_.records.replicas->find(name.topic, name.partition);
+  if (partition == nullptr || partition->log() == nullptr) return;
+  entries_[name] = {.report = to_wire_report(services_.records.replicas->report_of(partition)),
+                    .is_named = true};
+}
+
+void ReplicaReports::respond(wire::DescribeLogDirsResponse response,
+                             wire::Reply<wire::DescribeLogDirsResponse> reply) && {
+  auto& finished = response.odradek_reports.emplace();
+  storage::LogDirectories& directories = *services_.records.log_directories;
+  std::map<std::string, std::vector<WireReport>> to_count;  // by log directory
+  for (auto& [name, entry] : entries_) {
+    const storage::Log* const log = directories.find(name);
+    // A disk that hangs must not hold up the reports.
+    const bool counts =
+        entry.is_named && log != nullptr && log->directory().health() == storage::Health::kWorking;
+    (counts ? to_count[log->directory().path()] : finished).push_back(std::move(entry.report));
+  }
+  if (to_count.empty()) return reply(std::move(response));
+  const auto pending = std::make_shared<PendingReports>(
+      PendingReports{std::move(response), std::move(reply), to_count.size()});
+  for (auto& [path, reports] : to_count)
+    count_on_disk(*directories.find_path(path), std::move(reports), pending);
+}
+
+}  // namespace api
