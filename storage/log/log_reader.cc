@@ -8,6 +8,7 @@
 
 #include "wire/records/record.h"
 #include "wire/records/record_batch.h"
+#include "wire/records/record_batch_builder.h"
 
 namespace storage {
 
@@ -44,6 +45,16 @@ WholeEntries whole_entries(const wire::Bytes& bytes, wire::Offset upper_bound) {
     whole.last_offset = (*entry)->last_offset;
   }
   return whole;
+}
+
+// A batch without records, as a compaction leaves it.
+wire::Bytes empty_batch_at(wire::Offset offset, const LeaderEpochs& epochs) {
+  wire::BatchOptions options;
+  options.base_offset = offset;
+  options.partition_leader_epoch = epochs.epoch_of(offset).value_or(wire::kNoEpoch);
+  wire::RecordBatchBuilder builder(std::move(options));
+  builder.override_last_offset(offset);
+  return builder.build();
 }
 
 }  // namespace
@@ -326,6 +337,17 @@ wire::Result<FetchedRecords> LogReader::read(const ReadRequest& request) {
     const int64_t size = std::clamp<int64_t>(request.max_bytes, 0, kColdBytesMax);
     fetched = FetchedRecords{.records = {},
                              .cold = ColdRange{.directory = &folder_.directory(), .size = size}};
+  }
+  // A follower reaches the log end only by a batch, also if the last records are lost.  Until it has, the
+  // partition may have too few in-sync replicas to take another.
+  const wire::Offset end = segments_.end_offset;
+  if (request.is_for_replica && request.min_one_message && request.offset < end &&
+      request.upper_bound_offset >= end && segments_.active().size() == 0 && fetched &&
+      !fetched->cold && fetched->records.empty()) [[unlikely]] {
+    if (const auto place = locate(request.offset); place && !*place) {
+      fetched->records = empty_batch_at(end - 1, checks_.epochs());
+      fetched->filled = fetched->records.size();
+    }
   }
   return fetched;
 }

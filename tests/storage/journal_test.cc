@@ -406,6 +406,7 @@ TEST_F(JournalTest, AFlippedBitCostsOnlyTheLogsThatNeedItsFrame) {
   cut_power();
   EXPECT_THAT(read_values(log(0), 0), ElementsAre("first-0", "second-0", "third-0", "fourth-0"));
   EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0"));
+  EXPECT_FALSE(log(1).suspect_mark().has_value()) << "a power cut alone can leave such a gap";
 }
 
 TEST_F(JournalTest, AFlippedBitInTheFirstSaltCostsNothing) {

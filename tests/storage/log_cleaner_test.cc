@@ -97,6 +97,19 @@ class LogCleanerOnAFullDisk : public LogCleanerTest {
   Log* log_ = nullptr;
 };
 
+TEST_F(LogCleanerTest, LeavesASuspectLogAloneUntilItIsWhole) {
+  Log& log = *create("tweets");
+  fill(log, 5);
+  log.mark_suspect(SuspectMark::Cause::kDamagedBatch, 0);
+  start_cleaner();
+  cleaner_disk_.run_all();
+  EXPECT_EQ(contents(log).size(), 10U);
+  ASSERT_TRUE(log.accept_damage().ok());
+  pass_time();
+  cleaner_disk_.run_all();
+  EXPECT_THAT(contents(log), ElementsAre("k=4@8", "other=x@9"));
+}
+
 TEST_F(LogCleanerOnAFullDisk, WaitsForTheRemovalOfDeletedSegments) {
   wait(options_.file_delete_delay_ms);
   EXPECT_EQ(contents(*log_).size(), 10U);

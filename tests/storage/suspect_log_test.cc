@@ -110,6 +110,24 @@ TEST_F(SuspectLogTest, NoTimeoutLetsAReaderSkipLostSegments) {
   EXPECT_THAT(reported_, IsEmpty());
 }
 
+TEST_F(SuspectLogTest, AFollowerThatMayPassReachesTheEndOfALogThatEndsInAGap) {
+  ASSERT_TRUE(log_->roll().ok());
+  settle();
+  lose({12});
+  const ReadRequest request{.offset = 12, .max_bytes = 1 << 20, .is_for_replica = true};
+  EXPECT_FALSE(log_->read(request).ok());
+  log_->checks().let_pass_gaps(GapReaders::kFollowers);
+  const wire::Bytes last = log_->read(request)->records;
+  const auto follower = open();
+  ASSERT_TRUE(follower->append_as_follower(last).ok());
+  EXPECT_EQ(follower->log_end_offset(), 16);
+  EXPECT_EQ(follower->leader_epochs().latest_epoch(), 0);
+
+  ASSERT_TRUE(log_->accept_damage().ok());
+  start_as_replica();
+  EXPECT_EQ(log_->read(request)->records.view(), last.view());
+}
+
 TEST_F(SuspectLogTest, WrongProducersHoldUpReadCommittedConsumersUnlessTheyMayPass) {
   start_as_replica();
   log_->mark_suspect(Cause::kWrongState, 14);
