@@ -230,8 +230,14 @@ wire::Result<PartitionImage> merged(const PartitionImage& partition,
   if (change.leader_recovery_state >= 0) {
     next.leader_recovery_state = static_cast<LeaderRecoveryState>(change.leader_recovery_state);
   }
-  if (next.leader_recovery_state == LeaderRecoveryState::kRecovering)
-    next.clean_since_epoch = next.leader_epoch;
+  const bool is_unclean = next.leader_recovery_state == LeaderRecoveryState::kRecovering;
+  if (is_unclean) next.clean_since_epoch = next.leader_epoch;
+  next.formerly_eligible.clear();
+  for (const wire::NodeId id : next.replicas) {
+    if (is_unclean || next.isr.size() > 1 || next.is_eligible(id)) continue;
+    if (partition.is_eligible(id) || std::ranges::count(partition.formerly_eligible, id) > 0)
+      next.formerly_eligible.push_back(id);
+  }
   ++next.partition_epoch;
   return next;
 }

@@ -29,9 +29,12 @@ struct PartitionImage {
   LeaderRecoveryState leader_recovery_state = LeaderRecoveryState::kRecovered;
   wire::Epoch leader_epoch = wire::kNoEpoch;
   int32_t partition_epoch = -1;
-  // No later leader epoch has begun with an unclean election.  Not part of a snapshot, so it starts at the
-  // snapshot's epoch, and is not compared.
+
+  // The next two are derived from the changes since the last snapshot, and are not compared.
+  // No later leader epoch has begun with an unclean election.
   wire::Epoch clean_since_epoch = 0;
+  // Replicas that have lost their eligibility since two replicas could last commit a record.
+  std::vector<wire::NodeId> formerly_eligible;
 
   bool has_leader() const { return leader != wire::kNoNode; }
   wire::NodeId preferred_replica() const {

@@ -101,7 +101,8 @@ void ReplicaSet::await_replicas(const std::shared_ptr<Partition>& partition,
   partition->prepare_to_lead(wanted, /*is_brief=*/false);
   // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
   (void)partition->as_follower()->start();
-  const bool are_eligible = wanted.is_eligible(awaited.front());
+  const bool are_eligible = wanted.is_eligible(awaited.front()) ||
+                            std::ranges::count(wanted.formerly_eligible, awaited.front()) > 0;
   if (are_eligible) partition->as_follower()->compare_last_batch(/*is_eligible=*/true);
   fetchers_->copy_tail(partition, awaited,
                        are_eligible ? TailReason::kCrashWithEligible : TailReason::kCrash,

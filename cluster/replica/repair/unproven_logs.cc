@@ -28,19 +28,27 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
   const Unproven& log = found->second;
   if (log.has_heard_eligible) return {};
   std::vector<wire::NodeId> others = other_whole_replicas(services_, image);
-  std::erase_if(others, [&](wire::NodeId id) { return std::ranges::count(log.responded, id) > 0; });
-  // One eligible replica has all committed records.  The last records of the others may be uncommitted,
-  // and would be in the way.
-  std::vector<wire::NodeId> eligible = others;
-  std::erase_if(eligible, [&](wire::NodeId id) { return !image.is_eligible(id); });
-  if (!eligible.empty()) return eligible;
+  const auto has_responded = [&](wire::NodeId id) {
+    return std::ranges::count(log.responded, id) > 0;
+  };
+  std::erase_if(others, has_responded);
+  // A torn journal ends the eligibility of a broker, too.  Such a replica has all committed records, or
+  // else it is the damaged one.
+  const bool has_second =
+      std::ranges::any_of(image.formerly_eligible, has_responded) ||
+      // Without KIP-966 the controller keeps no list, so any second replica has to do.
+      (!services_.image->features().elr_enabled() && !log.responded.empty());
   // By itself, the controller elects no other replica uncleanly than the last leader.
   const bool is_chosen_by_operator =
       image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering &&
       !log.may_have_led_last;
-  // Without KIP-966 no replica is known to be eligible, so any second one has to do.
-  const bool has_second = !services_.image->features().elr_enabled() && !log.responded.empty();
-  return is_chosen_by_operator || has_second ? without_fenced(others, *services_.image) : others;
+  if (has_second || is_chosen_by_operator) others = without_fenced(others, *services_.image);
+  // The last records of the rest may be uncommitted, and would be in the way.
+  std::vector<wire::NodeId> first = others;
+  std::erase_if(first, [&](wire::NodeId id) {
+    return !image.is_eligible(id) && std::ranges::count(image.formerly_eligible, id) == 0;
+  });
+  return first.empty() ? others : first;
 }
 
 }  // namespace cluster::replica
