@@ -119,7 +119,8 @@ bool is_being_elected(const ListedOffsets& listed) {
 wire::Result<ListedOffsets> list_offsets(Client& client,
                                          const std::map<TopicPartition, wire::TimestampMs>& times,
                                          Isolation isolation) {
-  const Wait wait(client.caller(), kElectionPatienceMs);
+  // A leader may wait for an operator, and that must not hold up a client with a short timeout.
+  const Wait wait(client.caller(), std::min(kElectionPatienceMs, client.options().api_timeout_ms));
   for (;;) {
     auto listed = list_once(client, times, isolation);
     const bool is_passing = listed.ok() && is_being_elected(*listed);

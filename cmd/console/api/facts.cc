@@ -32,15 +32,19 @@ int letters_apart(std::string_view a, std::string_view b) {
 
 wire::Result<Extents> extents_of(client::Client& client, const Partitions& partitions) {
   Extents extents;
+  Partitions served = partitions;
   // In this order, none is beyond the next while records arrive.
   for (const auto member : {&Extent::start, &Extent::stable_end, &Extent::end}) {
     const auto listed = client::list_offsets(
-        client, partitions, member == &Extent::start ? client::kEarliestTime : client::kLatestTime,
+        client, served, member == &Extent::start ? client::kEarliestTime : client::kLatestTime,
         member == &Extent::stable_end ? client::Isolation::kReadCommitted
                                       : client::Isolation::kReadUncommitted);
     if (!listed.ok()) return listed.error();
-    for (const auto& [partition, found] : *listed)
+    for (const auto& [partition, found] : *listed) {
       extents[partition].*member = found.error == wire::ErrorCode::kNone ? found.offset : -1;
+      // Each further request would wait for its leader again.
+      if (found.error != wire::ErrorCode::kNone) served.erase(partition);
+    }
   }
   return extents;
 }
