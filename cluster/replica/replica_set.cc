@@ -28,6 +28,8 @@ bool is_marked(const Partition& partition) {
 // Whether an empty log would replace one that is gone, also with its directory.
 bool is_given_up(const storage::LogDirectories& directories,
                  const storage::LogDirectories::Assignment& assignment) {
+  // The controller does not count on a suspect, and its new log gets the mark.
+  if (assignment.is_suspect) return false;
   const wire::Uuid& id = assignment.directory_id;
   if (id.is_reserved() || (directories.find(id) != nullptr && !assignment.may_be_elsewhere))
     return false;
@@ -337,8 +339,8 @@ std::shared_ptr<Partition> ReplicaSet::open_partition(const TopicReplicas& repli
       .topic_id = replicas.id,
       .directory_id = wanted.directory(self),
       .is_only_replica = is_only_candidate,
-      .may_be_elsewhere =
-          (is_candidate || is_only_candidate) && replicas.unlocated.contains(index)};
+      .may_be_elsewhere = (is_candidate || is_only_candidate) && replicas.unlocated.contains(index),
+      .is_suspect = wanted.directory(self) == kSuspectDirectory};
   if (stays_refused(assignment)) return nullptr;
   if (const wire::Status status = check_tiering(assignment); !status.ok()) {
     refuse_replica(assignment, status.error());

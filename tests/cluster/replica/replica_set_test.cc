@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "cluster/groups/group_coordinator.h"
+#include "cluster/metadata/offline_directory.h"
 #include "cluster/replica/coordinator_partitions.h"
 #include "cluster/replica/follower/follower.h"
 #include "cluster/replica/leader/leader.h"
@@ -110,6 +111,15 @@ TEST_F(LostLogTest, ALastLeaderDoesNotBeginEmpty) {
   publish_topic("tweets", assigned_, {kThisBroker, 2});
   EXPECT_EQ(replicas_->find("tweets", 0), nullptr);
   EXPECT_TRUE(directories_->is_damaged());
+}
+
+TEST_F(LostLogTest, ASuspectStaysSuspectWithoutItsFolder) {
+  ASSERT_TRUE(files_.rename("/data/tweets-0", "/gone").ok());
+  start({"/data", "/other"});
+  publish_topic("tweets", kSuspectDirectory, {kThisBroker, 2});
+  const storage::Log* const log = directories_->find({"tweets", 0});
+  ASSERT_NE(log, nullptr);
+  EXPECT_TRUE(log->suspect_mark());
 }
 
 TEST_F(LostLogTest, ItIsMissedWithoutTheRecoveryPoints) {
