@@ -20,7 +20,7 @@ class TopicRegistry {
               is_stopping_ = client.caller().has_cancelled();
               return work(client);
             },
-            is_stopping_) {}
+            /*on_unreadable=*/[](auto...) {}, is_stopping_) {}
 
   http::Response send(const registry::RegistryClient::Request& sent) {
     const std::vector<std::string> target = wire::split(sent.target, '?', 2);
