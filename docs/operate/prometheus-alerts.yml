@@ -86,6 +86,66 @@ groups:
         annotations:
           summary: "{{ $labels.logdirectory }} on {{ $labels.instance }} has less than 5 % free, and goes offline when it is full. Make room."
 
+  - name: odradek-damage
+    rules:
+      # Damage that a start finds is counted before the first scrape, so increase() alone could miss it.
+      - alert: OdradekDamageFound
+        expr: |
+          max by (job, instance) (
+            increase(odradek_damaged_batches_total[1h]) > 0
+            or (odradek_damaged_batches_total > 0 unless odradek_damaged_batches_total offset 1h)
+            or increase(odradek_suspect_marks_total[1h]) > 0
+            or (odradek_suspect_marks_total > 0 unless odradek_suspect_marks_total offset 1h)
+            or increase(odradek_scrub_findings_total[1h]) > 0
+            or (odradek_scrub_findings_total > 0 unless odradek_scrub_findings_total offset 1h)
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damage in a log within the last hour. Check its log and its disk."
+      - alert: OdradekDamageNotRepaired
+        expr: odradek_damaged_replicas > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged batch that no other replica gives. Run `odradek cluster damage`."
+      - alert: OdradekReplicaSuspect
+        expr: odradek_suspect_replicas > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Replicas on {{ $labels.instance }} are still suspect. Run `odradek cluster damage`."
+      - alert: OdradekNoRoomForRepair
+        expr: odradek_suspect_replicas_without_room > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no room for the copy of a suspect replica. Its log says how much to free."
+      - alert: OdradekLeaderWaits
+        expr: odradek_waiting_leaders > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Partitions on {{ $labels.instance }} wait for another replica after a crash. Start the brokers that `odradek cluster damage` names."
+      - alert: OdradekTruncationRefused
+        expr: odradek_replicas_refusing_truncation > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A follower on {{ $labels.instance }} has committed records that its leader lacks. Run `odradek cluster damage`."
+      - alert: OdradekLossAccepted
+        expr: |
+          increase(odradek_accepted_losses_total[1h]) > 0
+          or (odradek_accepted_losses_total > 0 unless odradek_accepted_losses_total offset 1h)
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica on {{ $labels.instance }} has gone on after damage, and may have lost records. Its log names the partition."
+      - alert: OdradekScrubStalled
+        expr: odradek_scrub_remaining_bytes > 0 and rate(odradek_scrub_read_bytes_total[10m]) == 0
+        for: 60m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scrub of {{ $labels.logdirectory }} on {{ $labels.instance }} reads nothing. Check the disk and odradek.scrub.bytes.per.second."
+
   - name: odradek-cleaner
     rules:
       - alert: OdradekUncleanablePartitions

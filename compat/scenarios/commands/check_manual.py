@@ -305,6 +305,7 @@ def monitor(network: Network) -> None:
     machine.run(MANUAL.sh('Monitor'))
     soon(machine, 'curl -f localhost:9644/metrics', '^kafka_server')
     machine.run(MANUAL.sh('Client telemetry'))
+    machine.run(MANUAL.sh('The scrub'))
 
 
 def local_broker(network: Network) -> None:

@@ -241,3 +241,155 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "a omits metrics of partitions and groups. Raise odradek.http.metrics.max.series."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_damaged_batches_total{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_damaged_batches_total{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekDamageFound, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekDamageFound, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekDamageFound
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has found damage in a log within the last hour. Check its log and its disk."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_suspect_marks_total{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_suspect_marks_total{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekDamageFound, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekDamageFound, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekDamageFound
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has found damage in a log within the last hour. Check its log and its disk."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_scrub_findings_total{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_scrub_findings_total{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekDamageFound, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekDamageFound, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekDamageFound
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has found damage in a log within the last hour. Check its log and its disk."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_damaged_batches_total{instance="a"}', values: _x5 1+0x90}
+    alert_rule_test:
+      - {alertname: OdradekDamageFound, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekDamageFound, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekDamageFound
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a has found damage in a log within the last hour. Check its log and its disk."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_damaged_replicas{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_damaged_replicas{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekDamageNotRepaired, eval_time: 9m, exp_alerts: []}
+      - alertname: OdradekDamageNotRepaired
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a has a damaged batch that no other replica gives. Run `odradek cluster damage`."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_suspect_replicas{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_suspect_replicas{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekReplicaSuspect, eval_time: 19m, exp_alerts: []}
+      - alertname: OdradekReplicaSuspect
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "Replicas on a are still suspect. Run `odradek cluster damage`."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_suspect_replicas_without_room{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_suspect_replicas_without_room{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekNoRoomForRepair, eval_time: 5m, exp_alerts: []}
+      - alertname: OdradekNoRoomForRepair
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a has no room for the copy of a suspect replica. Its log says how much to free."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_waiting_leaders{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_waiting_leaders{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekLeaderWaits, eval_time: 5m, exp_alerts: []}
+      - alertname: OdradekLeaderWaits
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "Partitions on a wait for another replica after a crash. Start the brokers that `odradek cluster damage` names."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_replicas_refusing_truncation{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_replicas_refusing_truncation{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekTruncationRefused, eval_time: 5m, exp_alerts: []}
+      - alertname: OdradekTruncationRefused
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A follower on a has committed records that its leader lacks. Run `odradek cluster damage`."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_accepted_losses_total{instance="a"}', values: 0+0x4 1+0x90}
+      - {series: 'odradek_accepted_losses_total{instance="b"}', values: 0+0x95}
+    alert_rule_test:
+      - {alertname: OdradekLossAccepted, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekLossAccepted, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekLossAccepted
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A replica on a has gone on after damage, and may have lost records. Its log names the partition."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_accepted_losses_total{instance="a"}', values: _x5 1+0x90}
+    alert_rule_test:
+      - {alertname: OdradekLossAccepted, eval_time: 4m, exp_alerts: []}
+      - {alertname: OdradekLossAccepted, eval_time: 70m, exp_alerts: []}
+      - alertname: OdradekLossAccepted
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A replica on a has gone on after damage, and may have lost records. Its log names the partition."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'odradek_scrub_remaining_bytes{instance="a",logdirectory="/data"}', values: 0+0x4 9+0x90}
+      - {series: 'odradek_scrub_read_bytes_total{instance="a",logdirectory="/data"}', values: 7+0x95}
+      - {series: 'odradek_scrub_remaining_bytes{instance="reading",logdirectory="/data"}', values: 9+0x95}
+      - {series: 'odradek_scrub_read_bytes_total{instance="reading",logdirectory="/data"}', values: 7+1x95}
+      - {series: 'odradek_scrub_remaining_bytes{instance="resting",logdirectory="/data"}', values: 0+0x95}
+      - {series: 'odradek_scrub_read_bytes_total{instance="resting",logdirectory="/data"}', values: 7+0x95}
+    alert_rule_test:
+      - {alertname: OdradekScrubStalled, eval_time: 64m, exp_alerts: []}
+      - alertname: OdradekScrubStalled
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, logdirectory: /data}
+            exp_annotations: {summary: "The scrub of /data on a reads nothing. Check the disk and odradek.scrub.bytes.per.second."}
