@@ -16,6 +16,7 @@ from typing import Any
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'cluster_of_three'))
+import log_start
 from cluster import Cluster, Node, harness  # type: ignore[attr-defined]
 from stories import run_stories
 from traffic import Traffic
@@ -204,8 +205,17 @@ def three_voters() -> None:
     mixed.finish()
 
 
+def late_follower() -> None:
+    """Apache Kafka's follower applies its own retention. Odradek's leader makes it copy the log again before it gets in sync."""
+    mixed = Mixed('late', {1: (BOTH, ODRADEK), 2: (BROKER, APACHE)}, properties=log_start.PROPERTIES)
+    log_start.fill(mixed)
+    mixed.until('the follower deletes what its leader keeps', lambda: not log_start.has_first_segment(mixed, 2, 'kept'))
+    mixed.stop(2)
+    log_start.expect_copy_after_start(mixed)
+
+
 QUICK = {story.__name__: story for story in (join_and_hand_over,)}
-LONG = {story.__name__: story for story in (join_odradek, in_place, three_voters)}
+LONG = {story.__name__: story for story in (join_odradek, in_place, three_voters, late_follower)}
 
 
 def prepare() -> None:

@@ -1,0 +1,154 @@
+#include "storage/log/expiry_bound.h"
+
+#include <gmock/gmock.h>
+
+#include "storage/log/retention.h"
+#include "tests/storage/compaction_fixture.h"
+
+namespace storage::testing {
+namespace {
+
+class FollowerExpiry : public CompactionFixture {
+ protected:
+  static constexpr wire::DurationMs kDay = 86'400'000;
+
+  // The monotonic clock stays.
+  void shift_wall_clock(wire::DurationMs shift_ms) {
+    const wire::DurationMs uptime_ms = clock_.monotonic_ms();
+    clock_ = wire::ManualClock(clock_.wall_ms() + shift_ms - uptime_ms);
+    clock_.advance(uptime_ms);
+  }
+  std::unique_ptr<Log> open_follower() {
+    LogOpen opening = how();
+    opening.role = LogRole::kFollower;
+    return Log::open(*directory_, std::move(opening)).value();
+  }
+  // A marker whose transaction has no records, and a tombstone.
+  void append_deletions(Log& log) {
+    append_marker(log, 7, false);
+    append_keyed(log, {{"a", std::nullopt}});
+  }
+  // One round sets the horizons, and the next applies them.
+  int64_t records_after_compactions(Log& log) {
+    for (int round = 0; round < 2; ++round) {
+      log.swaps().compacted_offset.reset();
+      seal_and_compact(log);
+    }
+    int64_t records = 0;
+    for (const auto& batch : batches(log)) records += batch.record_count();
+    return records;
+  }
+  void use_retention() {
+    options_.compact = false;
+    options_.delete_by_retention = true;
+  }
+};
+
+TEST_F(FollowerExpiry, RetentionByTimeAndSizeWaitsForLeadership) {
+  use_retention();
+  options_.retention_bytes = 0;
+  const auto log = open_follower();
+  append(*log);
+  seal(*log);
+  clock_.advance(8 * kDay);
+  EXPECT_EQ(log->apply_retention().value(), 0U);
+  log->expiry().set_role(LogRole::kLeader);
+  EXPECT_EQ(log->apply_retention().value(), 1U);
+}
+
+TEST_F(FollowerExpiry, ActiveSegmentGoesOnceItIsAllBelowTheStart) {
+  use_retention();
+  options_.file_delete_delay_ms = 0;
+  const auto log = open_follower();
+  append(*log, {.count = 2});
+  log->note_high_watermark(2);
+  for (const wire::Offset start : {1, 2}) {
+    ASSERT_TRUE(log->increment_log_start_offset(start).ok());
+    ASSERT_TRUE(delete_segments_below_start(*log).ok());
+    EXPECT_EQ(log->size_bytes() == 0, start == 2);
+  }
+  disk_.run_all();
+  EXPECT_THAT(names(), ::testing::Not(::testing::Contains(::testing::HasSubstr("0.log"))));
+}
+
+TEST_F(FollowerExpiry, ClockAheadRemovesNoTombstoneOrMarker) {
+  const auto log = open_follower();
+  append_deletions(*log);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  shift_wall_clock(8 * kDay);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  clock_.advance(kDay);
+  EXPECT_EQ(records_after_compactions(*log), 0);
+}
+
+TEST_F(FollowerExpiry, ClockBehindSetsNoEarlyHorizon) {
+  const auto log = open_follower();
+  append_deletions(*log);
+  shift_wall_clock(-8 * kDay);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  shift_wall_clock(8 * kDay);
+  log->expiry().set_role(LogRole::kLeader);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  clock_.advance(kDay);
+  EXPECT_EQ(records_after_compactions(*log), 0);
+}
+
+TEST_F(FollowerExpiry, TombstonesWithOldTimestampsStayAsLongAsOnALeader) {
+  const auto log = open_follower();
+  append_deletions(*log);
+  shift_wall_clock(1'000 * kDay);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  clock_.advance(kDay - 1);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+  clock_.advance(1);
+  EXPECT_EQ(records_after_compactions(*log), 0);
+}
+
+TEST_F(FollowerExpiry, LongestDeleteRetentionDoesNotOverflow) {
+  options_.delete_retention_ms = INT64_MAX;
+  const auto log = open();
+  append_deletions(*log);
+  EXPECT_EQ(records_after_compactions(*log), 2);
+}
+
+TEST_F(FollowerExpiry, CompactionLagEndsByNewerRecordsOrByWaiting) {
+  options_.min_compaction_lag_ms = kDay;
+  const auto log = open_follower();
+  append_keyed(*log, {{"a", "1"}});
+  seal(*log);
+  shift_wall_clock(8 * kDay);
+  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 0);
+  append_keyed(*log, {{"a", "2"}});
+  seal(*log);
+  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 1);
+  clock_.advance(kDay);
+  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 2);
+}
+
+TEST_F(FollowerExpiry, ClockAheadExpiresNoProducerAtAStartOrLater) {
+  auto log = open_follower();
+  append_keyed(*log, {{"a", "1"}}, of_producer(7, 0));
+  ASSERT_TRUE(log->close().ok());
+  shift_wall_clock(8 * kDay);
+  LogOpen opening = how(true, 1);
+  opening.role = LogRole::kFollower;
+  log = Log::open(*directory_, std::move(opening)).value();
+  clock_.advance(options_.producer_id_expiration_check_ms);
+  log->sweep();
+  EXPECT_NE(log->producers().find(7), nullptr);
+  clock_.advance(kDay);
+  log->sweep();
+  EXPECT_EQ(log->producers().find(7), nullptr);
+}
+
+TEST_F(FollowerExpiry, RecordsWithoutTimestampsAreRetainedByTheirFile) {
+  use_retention();
+  const auto log = open();
+  for (int i = 0; i < 2; ++i) append(*log, {.timestamp = wire::kNoTimestamp});
+  EXPECT_TRUE(retains_records_below(*log, 1).value());
+  clock_.advance(8 * kDay);
+  EXPECT_FALSE(retains_records_below(*log, 1).value());
+}
+
+}  // namespace
+}  // namespace storage::testing
