@@ -468,6 +468,7 @@ TEST_F(LogCleanerTest, CompactAndDeleteAlsoDeletes) {
   options_.delete_by_retention = true;
   options_.retention_ms = 1000;
   Log* log = create("tweets");
+  log->expiry().set_role(LogRole::kLeader);
   fill(*log, 5);
   clock_.advance(2000);
   start_cleaner();

@@ -46,7 +46,9 @@ class SuspectWorkload final : public CrashWorkload {
 
   void check(FaultyFileSystem& files) override {
     ASSERT_TRUE(start(files));
-    const std::string bytes = bytes_of(files, kLogSuffix) + bytes_of(files, kKeptSuffix);
+    // A power cut may undo the drop but not its checkpoint.  The start then ends the log at the gap.
+    const std::string bytes = bytes_of(files, kLogSuffix) + bytes_of(files, kKeptSuffix) +
+                              bytes_of(files, kDamagedSuffix);
     for (wire::Offset offset = 0; offset < kEnd; ++offset)
       EXPECT_TRUE(was_lost(offset) || bytes.find(batch(offset).view()) != std::string::npos)
           << offset;
