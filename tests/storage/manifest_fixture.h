@@ -64,6 +64,7 @@ class ManifestTest : public LogFixture {
     };
     ASSERT_TRUE(directories_->load(options).ok());
     log_ = directories_->find({"tweets", 0});
+    if (log_ != nullptr) log_->expiry().set_role(LogRole::kLeader);
   }
   bool is_whole() {
     return directories_->previous_broker_epoch() == kBrokerEpoch &&

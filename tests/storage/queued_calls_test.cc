@@ -211,6 +211,7 @@ TEST_F(QueuedCallsTest, RetentionGoesOnWhenTheDiskHasRead) {
   clock_.advance(int64_t{100'000} * 86'400'000);
   start();
   files_.evict_all();
+  log().expiry().set_role(LogRole::kLeader);
   EXPECT_FALSE(directories_->apply_retention());
   run_jobs();
   EXPECT_EQ(log().log_start_offset(), 3);
