@@ -210,6 +210,7 @@ TEST_F(QueuedCallsTest, RetentionGoesOnWhenTheDiskHasRead) {
   stop();
   clock_.advance(int64_t{100'000} * 86'400'000);
   start();
+  log().expiry().set_role(LogRole::kLeader);
   files_.evict_all();
   log().expiry().set_role(LogRole::kLeader);
   EXPECT_FALSE(directories_->apply_retention());
@@ -270,7 +271,7 @@ TEST_F(QueuedCallsTest, ABrokerThatHasSyncedKeepsItsEpochThroughOnePowerCut) {
   EXPECT_EQ(directories_->previous_broker_epoch(), -1);
 }
 
-TEST_F(QueuedCallsTest, ABrokerThatHasLostSyncedRecordsForgetsItsEpoch) {
+TEST_F(QueuedCallsTest, LostSyncedRecordsMarkTheirLogOrElseCostTheBrokerItsEpoch) {
   for (const bool loses_log : {false, true}) {
     const std::string path = (loses_log ? log() : create()).path();
     append("a");
@@ -281,7 +282,8 @@ TEST_F(QueuedCallsTest, ABrokerThatHasLostSyncedRecordsForgetsItsEpoch) {
     const auto segment = files_.open(path + "/00000000000000000000.log", OpenMode::kUpdate);
     ASSERT_TRUE((loses_log ? remove_tree(files_, path) : (*segment)->truncate(0)).ok());
     start();
-    EXPECT_EQ(directories_->previous_broker_epoch(), -1) << loses_log;
+    EXPECT_EQ(directories_->previous_broker_epoch(), loses_log ? -1 : 42);
+    EXPECT_TRUE(loses_log || log().suspect_mark());
   }
 }
 
