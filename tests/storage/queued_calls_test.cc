@@ -210,7 +210,6 @@ TEST_F(QueuedCallsTest, RetentionGoesOnWhenTheDiskHasRead) {
   stop();
   clock_.advance(int64_t{100'000} * 86'400'000);
   start();
-  log().expiry().set_role(LogRole::kLeader);
   files_.evict_all();
   log().expiry().set_role(LogRole::kLeader);
   EXPECT_FALSE(directories_->apply_retention());
