@@ -244,7 +244,7 @@ OffsetRanges offsets_ahead(const ReplicaReport& other, const ReplicaReport& own)
     return later == log.epochs.end() ? INT64_MAX : later->start_offset;
   };
   // A later leader has replaced the end of the other log, which was not committed unless it says so.
-  if (last_epoch_in(other) < last_epoch_in(own)) {
+  if (!other.epochs.empty() && last_epoch_in(other) < last_epoch_in(own)) {
     if (!other.refuses_truncation) return {};
     return merge_ranges({{start_after(own, last_epoch_in(other)), other.end_offset}});
   }
