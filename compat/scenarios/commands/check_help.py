@@ -59,6 +59,9 @@ PREPARATIONS = {
     r'odradek schema ': 'odradek schema register orders-value order.avsc',
     r'import backup': 'odradek export backup',
     r'fault clear 2': 'for api in fetch produce; do odradek fault add $api --delay 1s; done',
+    r'damage orders-0': '''odradek kafka-topics --bootstrap-server :9092 --create --topic orders --replica-assignment 4:2 --config min.insync.replicas=1
+                           odradek up stop 2; echo lost | odradek produce orders; odradek up stop 4; odradek up start 2
+                           until odradek cluster damage orders-0 | grep '^2 *whole'; do sleep 0.05; done''',
     r'up start 2': 'odradek up kill 2',
     r'up start all': 'odradek up kill all',
     r'storage info': 'odradek storage format -c server.properties -t MkU3OEVBNTcwNTJENDM2Qg --standalone',
@@ -75,6 +78,7 @@ EFFECTS = [
     (r'import .*tweets-copy', 'odradek consume tweets-copy -o start -e | wc -l', r'^6000$'),
     (r'export sample', 'wc -l <sample/records/tweets.jsonl', r'^300$'),
     (r'produce greetings', 'odradek consume greetings -o start -e', r'^hello$'),
+    (r'damage orders-0', '', r'^broker 2 leads orders-0. Lost: what only broker 4 has$'),
     (r'produce scores', "odradek consume scores -o start -e -f '%k=%s\\n'", r'^bert=2$'),
     (r'^odradek consume .* -[en]\b[^|>]*$', '', r'\d'),
     (r'topic trim .*before 1000', 'odradek consume tweets -o start -e | wc -l', r'^3000$'),

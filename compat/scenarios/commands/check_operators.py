@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Self
 
 import harness
 
@@ -92,7 +92,7 @@ class Operated(harness.Cluster):  # checked without compat/lib
             return partition['leader'] == leader and in_sync in (None, sorted(partition['isr']))
         until(f'{topic} has the leader {leader} and the in-sync replicas {in_sync}', is_led)
 
-    def __enter__(self) -> 'Operated':
+    def __enter__(self) -> Self:
         self.launch()
         self.until_running(*self.brokers)
         return self
@@ -268,6 +268,7 @@ def acls() -> None:
 
         cluster.run('kafka-acls', '--add', '--allow-principal', 'User:*', '--operation', 'ClusterAction', '--cluster')
         until('the quorum is hidden', lambda: cluster.attempt('cluster', 'log-dirs').returncode == 1)
+        cluster.fails('cluster', 'damage', saying='needs Describe on the cluster')
         expect(cluster.ask('cluster', 'info')['controller'] == -1, 'info names a controller that it cannot know')
         expect('ACLs hide the metadata quorum' in cluster.run('cluster', 'health', *WAIT), 'health is silent on the hidden quorum')
         cluster.run('kafka-topics', '--describe', '--topic', 'open')
@@ -365,11 +366,10 @@ def topics() -> None:
         cluster.fails('topic', 'alter', 'one', saying='say what to alter', code=2)
 
 
-def main() -> int:
+def run_stories(*all_stories: Callable[[], None]) -> int:
     harness.end_all_on_signals()
     harness.Odradek.prepare()
-    stories = {story.__name__: story for story in (quorum, moves, throttles, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
-                                                   trimming_during_writes, topics)}
+    stories = {story.__name__: story for story in all_stories}
     failed = 0
     names = sys.argv[1:] or list(stories)
     for name in names:
@@ -384,4 +384,5 @@ def main() -> int:
 
 
 if __name__ == '__main__':
-    sys.exit(main())
+    sys.exit(run_stories(quorum, moves, throttles, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
+                         trimming_during_writes, topics))

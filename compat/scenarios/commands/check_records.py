@@ -52,6 +52,7 @@ cluster health
 cluster api-versions
 cluster quorum
 cluster log-dirs
+cluster damage
 txn list
 quota list
 user list

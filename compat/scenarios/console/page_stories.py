@@ -5,7 +5,7 @@ import time
 
 from confluent_kafka.admin import AdminClient, NewTopic
 from console_setup import Broker, Tab, read
-from playwright.sync_api import expect
+from playwright.sync_api import Route, expect
 
 
 def open_shop(broker: Broker) -> None:
@@ -101,6 +101,17 @@ def three_brokers(tab: Tab) -> None:
     tab.screenshot('cluster')
     tab.follow('Topics')
     expect(tab.rows('Topics')).to_contain_text('3 under-replicated')
+
+    def add_damage(route: Route) -> None:  # these brokers have no files to damage
+        topic = route.fetch().json()
+        topic['problems'] = ['orders-0 on broker 3 is suspect']
+        topic['partitions'][0]['suspect'] = [3]
+        route.fulfill(json=topic)
+    tab.page.route(re.compile(r'/api/v1/topic\?'), add_damage)
+    tab.open('topic', name='orders', tab='partitions')
+    tab.sees('orders-0 on broker 3 is suspect')
+    expect(tab.rows('Partitions').filter(has_text='3: suspect')).to_have_count(1)
+    tab.page.unroute_all(behavior='wait')
 
 
 def log_in(tab: Tab, user: str, password: str) -> None:
