@@ -45,7 +45,7 @@ wire::Result<bool> may_have_grown(const LoadingLog& log, const FoundManifest& ma
                                   size_t index) {
   Segment& segment = log.segments[index];
   if (const auto size = manifest.size_of(segment)) return segment.size() > *size;
-  // The manifest may lag after the checkpoint, or be gone.  A recovery reads the later segments.
+  // The manifest may be older than the checkpoint, or be gone.  A recovery reads the later segments.
   const wire::Offset end = log.segments.end_of(index);
   if (end > log.known.recovery_point && !log.known.is_clean) return false;
   const auto last = segment.find(end - 1);

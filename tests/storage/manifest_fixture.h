@@ -67,8 +67,14 @@ class ManifestTest : public LogFixture {
     if (log_ != nullptr) log_->expiry().set_role(LogRole::kLeader);
   }
   bool is_whole() {
-    return directories_->previous_broker_epoch() == kBrokerEpoch &&
-           !log_->checks().has_missing_records();
+    return directories_->previous_broker_epoch() == kBrokerEpoch && !log_->suspect_mark();
+  }
+  bool is_marked(SuspectMark::Cause cause) const {
+    return log_->suspect_mark() && log_->suspect_mark()->cause == cause;
+  }
+  void expect_lost_segment(wire::Offset first, wire::Offset end) const {
+    EXPECT_TRUE(is_marked(SuspectMark::Cause::kLostSegment));
+    EXPECT_THAT(log_->missing_offsets(), ::testing::ElementsAre(OffsetRange{first, end}));
   }
 
   static std::string path(wire::Offset base, std::string_view suffix) {

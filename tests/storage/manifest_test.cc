@@ -154,10 +154,7 @@ TEST_F(ManifestTest, ALostFirstSegmentDoesNotMoveTheLogStart) {
   for (int starts = 0; starts < 2; ++starts) {
     start();
     EXPECT_EQ(log_->log_start_offset(), 0);
-    EXPECT_EQ(directories_->previous_broker_epoch(), -1);
-    const auto gap = log_->checks().find_gap(0);
-    ASSERT_TRUE(gap.has_value());
-    EXPECT_EQ(std::pair(gap->first_offset, gap->end_offset), std::pair(Offset{0}, Offset{4}));
+    expect_lost_segment(0, 4);
     stop();
   }
 }
@@ -169,7 +166,7 @@ TEST_F(ManifestTest, NorDoesOneAfterAKillThatFollowsRetention) {
   remove_segment(4);
   start();
   EXPECT_EQ(log_->log_start_offset(), 4);
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(4, 8);
 }
 
 TEST_F(ManifestTest, TheOnlyReplicaStartsWithTheFirstSegmentThatIsLeft) {
@@ -184,76 +181,6 @@ TEST_F(ManifestTest, TheOnlyReplicaStartsWithTheFirstSegmentThatIsLeft) {
   EXPECT_TRUE(is_whole());
 }
 
-TEST_F(ManifestTest, ReadersWaitForALostSegmentAndThenSkipIt) {
-  remove_segment(4);
-  start();
-  std::vector<Offset> asked;
-  log_->checks().set_listener([&](Offset offset) {
-    asked.push_back(offset);
-    log_->checks().note_vain_repair(offset);
-  });
-  EXPECT_EQ(read(4).error().code, wire::ErrorCode::kKafkaStorageError);
-  EXPECT_THAT(asked, Contains(4));
-  clock_.advance(10'000);
-  const auto fetched = read(4);
-  ASSERT_TRUE(fetched.ok()) << fetched.error().detail;
-  EXPECT_EQ(wire::RecordBatchView::trusted(fetched->records).base_offset(), 8);
-  EXPECT_TRUE(log_->checks().has_missing_records());
-}
-
-TEST_F(ManifestTest, BothEndsOfAGapAreAskedForBeforeItIsSkipped) {
-  remove_segment(0);
-  remove_segment(4);
-  start();
-  std::vector<Offset> asked;
-  log_->checks().set_listener([&](Offset offset) {
-    asked.push_back(offset);
-    log_->checks().note_vain_repair(offset);
-  });
-  for (int second = 0; second < 10; ++second) {
-    ASSERT_FALSE(read(0).ok());
-    clock_.advance(1'000);
-  }
-  EXPECT_THAT(asked, ::testing::IsSupersetOf({0, 4}));
-  EXPECT_EQ(wire::RecordBatchView::trusted(read(0)->records).base_offset(), 8);
-}
-
-TEST_F(ManifestTest, OnlyFollowersSoonPassRecordsThatAnotherReplicaHas) {
-  const auto copy = wire::Bytes::adopt(content(path(4, kLogSuffix)));
-  remove_segment(0);
-  remove_segment(4);
-  start();
-  log_->checks().set_listener([this](Offset offset) { log_->checks().note_vain_repair(offset); });
-  ASSERT_FALSE(read(0).ok());
-  ASSERT_EQ(*log_->checks().repair(4, copy), LogChecks::Repair::kImpossible);
-  clock_.advance(10'000);
-  EXPECT_FALSE(read(0).ok());
-  EXPECT_TRUE(log_->read({.offset = 0, .max_bytes = 1'000, .is_for_replica = true}).ok());
-}
-
-TEST_F(ManifestTest, ReadersWaitAtEachGap) {
-  remove_segment(0);
-  remove_segment(8);
-  start();
-  log_->checks().set_listener([this](Offset offset) { log_->checks().note_vain_repair(offset); });
-  ASSERT_FALSE(read(0).ok());
-  clock_.advance(10'000);
-  EXPECT_TRUE(read(0).ok());
-  EXPECT_FALSE(read(8).ok());
-}
-
-TEST_F(ManifestTest, TimeWithoutAnswersIsNoWaiting) {
-  remove_segment(4);
-  start();
-  log_->checks().set_listener([](Offset) {});
-  ASSERT_FALSE(read(4).ok());
-  log_->checks().note_vain_repair(4);
-  clock_.advance(30'000);
-  EXPECT_FALSE(read(4).ok());
-  log_->checks().note_vain_repair(4);
-  EXPECT_TRUE(read(4).ok());
-}
-
 TEST_F(ManifestTest, AShortSegmentIsNoticedWithoutItsIndexes) {
   stop();
   const std::string first_batch =
@@ -261,9 +188,7 @@ TEST_F(ManifestTest, AShortSegmentIsNoticedWithoutItsIndexes) {
   remove_segment(4);
   put(path(4, kLogSuffix), first_batch);
   start();
-  const auto gap = log_->checks().find_gap(0);
-  ASSERT_TRUE(gap.has_value());
-  EXPECT_EQ(std::pair(gap->first_offset, gap->end_offset), std::pair(Offset{6}, Offset{8}));
+  expect_lost_segment(6, 8);
 }
 
 TEST_F(ManifestTest, EmptiedCheckpointsHideNoLoss) {
@@ -274,7 +199,7 @@ TEST_F(ManifestTest, EmptiedCheckpointsHideNoLoss) {
   remove_segment(12);
   start();
   EXPECT_EQ(log_->log_end_offset(), 8);
-  EXPECT_EQ(directories_->previous_broker_epoch(), -1);
+  EXPECT_TRUE(is_marked(SuspectMark::Cause::kLostEnd));
 }
 
 TEST_F(ManifestTest, ALostMarkerLeavesNoTransactionOpen) {
@@ -288,7 +213,7 @@ TEST_F(ManifestTest, ALostMarkerLeavesNoTransactionOpen) {
   const std::string whole = content(path(16, kLogSuffix));
   put(path(16, kLogSuffix), whole.substr(0, whole.size() - 10));
   start();
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(19, 20);
   EXPECT_FALSE(log_->first_unstable_offset().has_value());
 }
 
@@ -296,10 +221,9 @@ TEST_F(ManifestTest, ACompactedLogIsCopiedAgainFromItsStart) {
   remove_segment(8);
   options_.compact = true;
   start();
-  const auto gap = log_->checks().find_gap(0);
-  ASSERT_TRUE(gap.has_value());
-  EXPECT_EQ(gap->first_offset, 0);
-  EXPECT_FALSE(gap->may_be_harmless);
+  expect_lost_segment(8, 12);
+  ASSERT_TRUE(log_->begin_copy(0).ok());
+  EXPECT_EQ(log_->log_end_offset(), 0);
 }
 
 TEST_F(ManifestTest, ALostManifestHidesNeitherTheFirstSegmentNorAnIndex) {
@@ -308,7 +232,7 @@ TEST_F(ManifestTest, ALostManifestHidesNeitherTheFirstSegmentNorAnIndex) {
   ASSERT_TRUE(files_.remove(path(8, kTransactionIndexSuffix)).ok());
   start();
   EXPECT_EQ(log_->log_start_offset(), 0);
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(0, 4);
   expect_aborted(8);
 }
 
@@ -319,7 +243,7 @@ TEST_F(ManifestTest, NorDoesItInADirectoryWhoseCheckpointsLackTheLog) {
   remove_segment(0);
   start();
   EXPECT_EQ(log_->log_start_offset(), 0);
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(0, 4);
 }
 
 TEST_F(ManifestTest, NorDoesAnEmptiedOneAfterACleanStop) {
@@ -328,7 +252,7 @@ TEST_F(ManifestTest, NorDoesAnEmptiedOneAfterACleanStop) {
   remove_segment(0);
   ASSERT_TRUE(files_.remove(path(8, kTransactionIndexSuffix)).ok());
   start();
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(0, 4);
   expect_aborted(8);
 }
 
@@ -358,7 +282,7 @@ TEST_F(ManifestTest, ABackupThatIsUnpackedOverTheLogLeavesNoSilentGap) {
   stop();
   for (const auto& [name, text] : backup) put("/a/tweets-0/" + name, text);
   start();
-  EXPECT_TRUE(log_->checks().has_missing_records());
+  expect_lost_segment(16, 17);
 }
 
 TEST_F(ManifestTest, TransactionsAreAbortedAtOffsetsThatTheLogHasLost) {
@@ -388,7 +312,7 @@ TEST_F(ManifestTest, WhatTheBrokerHasDeletedIsNotMissed) {
   append(*log_, {.count = 9});
   ASSERT_TRUE(log_->roll().ok());
   start();
-  EXPECT_FALSE(log_->checks().has_missing_records());
+  EXPECT_FALSE(log_->suspect_mark().has_value());
   EXPECT_EQ(log_->log_start_offset(), 4);
 }
 
@@ -519,7 +443,7 @@ TEST_F(EpochsFileTest, WithoutAManifestADamagedBatchHidesNoLaterEpochs) {
   expect_true_epochs();
 }
 
-TEST_F(EpochsFileTest, ARebuildGoesOnBehindDamage) {
+TEST_F(EpochsFileTest, ARebuildGoesOnAfterDamage) {
   const int64_t position = log_->segments().active().size();
   for (const wire::Epoch epoch : {5, 7, 7, 7})
     append(*log_, {.timestamp = clock_.wall_ms(), .value_size = 5'000}, epoch);

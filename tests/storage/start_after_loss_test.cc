@@ -8,12 +8,12 @@ namespace {
 
 using StartAfterLossTest = ManifestTest;
 
-TEST_F(StartAfterLossTest, OnlyALogThatLacksRecordsIsIncomplete) {
+TEST_F(StartAfterLossTest, OnlyALogThatLacksRecordsIsSuspect) {
   start();
-  EXPECT_FALSE(log_->markers().is_incomplete());
+  EXPECT_FALSE(log_->suspect_mark().has_value());
   remove_segment(4);
   start();
-  EXPECT_TRUE(log_->markers().is_incomplete());
+  EXPECT_TRUE(log_->suspect_mark().has_value());
 }
 
 TEST_F(StartAfterLossTest, ADamagedHeaderDoesNotRaiseTheLogEnd) {
@@ -26,10 +26,10 @@ TEST_F(StartAfterLossTest, ADamagedHeaderDoesNotRaiseTheLogEnd) {
   put(path(12, kLogSuffix), segment);
   start();
   EXPECT_EQ(log_->log_end_offset(), 16);
-  EXPECT_TRUE(log_->markers().is_incomplete());
+  EXPECT_TRUE(log_->suspect_mark().has_value());
 }
 
-TEST_F(StartAfterLossTest, RecordsBehindATruncationAreNotCompactedYet) {
+TEST_F(StartAfterLossTest, RecordsAfterATruncationAreNotCompactedYet) {
   log_->swaps().compacted_offset = 12;
   stop();
   start();

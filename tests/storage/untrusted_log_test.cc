@@ -9,26 +9,33 @@ namespace storage::testing {
 namespace {
 
 using wire::Offset;
+using Cause = SuspectMark::Cause;
 
 // In a batch.
 constexpr size_t kLastByteOfOffset = 7;
 constexpr size_t kLastByteOfEpoch = 15;
 constexpr size_t kMagicByte = 16;
 
-class UntrustedLogTest : public ManifestTest {};
+class UntrustedLogTest : public ManifestTest {
+ protected:
+  // Unlike Log::accept_damage() it takes no snapshot, so the next start replays the same batches.
+  void remove_mark() {
+    ASSERT_TRUE(log_->suspect_mark().has_value());
+    ASSERT_TRUE(files_.remove(log_->folder().path_of(log_->suspect_mark()->file_name())).ok());
+  }
+};
 
-TEST_F(UntrustedLogTest, DamageThatHidesProducersFromAStartIsAGap) {
+TEST_F(UntrustedLogTest, DamageThatHidesProducersFromAStartMarksTheLog) {
   for (int i = 0; i < 3; ++i) append(*log_, {.value_size = 5'000});
   settle();
   const auto file = *files_.open(path(12, kLogSuffix), OpenMode::kUpdate);
   ASSERT_TRUE(file->write(0, wire::Bytes::adopt(std::string(512, '\0'))).ok());
   start();
-  const auto gap = log_->checks().find_gap(0);
-  ASSERT_TRUE(gap.has_value());
-  EXPECT_EQ(gap->first_offset, 12);
+  ASSERT_TRUE(is_marked(Cause::kWrongState));
+  EXPECT_EQ(log_->suspect_mark()->first_offset, 12);
 }
 
-TEST_F(UntrustedLogTest, SoIsEachTurnedBitOfAProducersBatchThatAStartReplays) {
+TEST_F(UntrustedLogTest, SoDoesEachTurnedBitOfAProducersBatchThatAStartReplays) {
   append(*log_, {.value_size = 5'000});
   append(*log_);
   settle();
@@ -41,13 +48,13 @@ TEST_F(UntrustedLogTest, SoIsEachTurnedBitOfAProducersBatchThatAStartReplays) {
       damaged[first + byte] = static_cast<char>(damaged[first + byte] ^ (1 << bit));
       put(path(12, kLogSuffix), damaged);
       start();
-      EXPECT_TRUE(log_->checks().find_gap(0).has_value()) << byte << " " << bit;
-      ASSERT_TRUE(log_->checks().trust().ok());
+      EXPECT_TRUE(is_marked(Cause::kWrongState)) << byte << " " << bit;
+      remove_mark();
     }
   }
 }
 
-TEST_F(UntrustedLogTest, SoIsAWrongOffsetOrFormatThatNoChecksumCovers) {
+TEST_F(UntrustedLogTest, SoDoesAWrongOffsetOrFormatThatNoChecksumCovers) {
   append(*log_, {.value_size = 5'000});
   append(*log_);
   settle();
@@ -61,8 +68,8 @@ TEST_F(UntrustedLogTest, SoIsAWrongOffsetOrFormatThatNoChecksumCovers) {
         damaged[first + byte] = static_cast<char>(damaged[first + byte] ^ (1 << bit));
         put(path(12, kLogSuffix), damaged);
         start();
-        EXPECT_TRUE(log_->checks().is_distrusted()) << offset << " " << byte << " " << bit;
-        ASSERT_TRUE(log_->checks().trust().ok());
+        EXPECT_TRUE(is_marked(Cause::kWrongState)) << offset << " " << byte << " " << bit;
+        remove_mark();
       }
     }
     put(path(12, kLogSuffix), whole);
@@ -70,14 +77,14 @@ TEST_F(UntrustedLogTest, SoIsAWrongOffsetOrFormatThatNoChecksumCovers) {
 }
 
 TEST_F(UntrustedLogTest, CommittedRecordsAreNotReadFromSuchALogWhileItHasOtherReplicas) {
-  ASSERT_TRUE(log_->checks().distrust(14).ok());
+  log_->mark_suspect(Cause::kWrongState, 14);
   expect_aborted(12);
   log_->checks().set_listener([](Offset /*offset*/) {});
   EXPECT_EQ(read(12).error().code, wire::ErrorCode::kKafkaStorageError);
   EXPECT_TRUE(log_->read({.offset = 12, .max_bytes = 1 << 20}).ok());
 }
 
-TEST_F(UntrustedLogTest, SuchAGapOutlastsRepairsAndRestartsUntilTheLogIsCopiedAgain) {
+TEST_F(UntrustedLogTest, TheMarkOutlastsRepairsAndRestartsUntilTheLogIsCopiedAgain) {
   const auto marker_end = static_cast<size_t>(log_->segments().active().size());
   append(*log_, {.value_size = 5'000});
   append(*log_);
@@ -88,17 +95,17 @@ TEST_F(UntrustedLogTest, SuchAGapOutlastsRepairsAndRestartsUntilTheLogIsCopiedAg
   put(path(12, kLogSuffix), whole);
   stop();
   start();
-  EXPECT_FALSE(is_whole());
-  EXPECT_EQ(log_->checks().find_gap(0).value().first_offset, 12);
-  ASSERT_TRUE(log_->truncate_to(12).ok());
+  ASSERT_TRUE(is_marked(Cause::kWrongState));
+  ASSERT_TRUE(log_->begin_copy(0).ok());
+  EXPECT_EQ(log_->log_end_offset(), 12);
   settle();
+  ASSERT_TRUE(log_->end_copy(KeptFiles::kDelete).ok());
   stop();
   start();
   EXPECT_TRUE(is_whole());
-  EXPECT_FALSE(log_->checks().find_gap(0).has_value());
 }
 
-// A follower would go on behind it, and never copy the records before.
+// A follower would go on after it, and never copy the records before.
 class RaisedLastBatchTest : public ManifestTest {
  protected:
   void SetUp() override {
@@ -117,7 +124,7 @@ class RaisedLastBatchTest : public ManifestTest {
     raise_and_start();
     EXPECT_EQ(log_->log_end_offset(), 17);
     EXPECT_TRUE(files_.exists(path(17, kDamagedSuffix)));
-    EXPECT_TRUE(directories_->is_damaged());
+    EXPECT_TRUE(is_marked(Cause::kLostEnd));
   }
 
   size_t position_ = 0;
@@ -133,11 +140,11 @@ TEST_F(RaisedLastBatchTest, IsCutOffAfterACleanStop) {
   expect_cut_as_damage();
 }
 
-TEST_F(RaisedLastBatchTest, IsATornEndBehindTheCheckpoint) {
+TEST_F(RaisedLastBatchTest, IsATornEndAfterTheCheckpoint) {
   raise_and_start();
   EXPECT_EQ(log_->log_end_offset(), 17);
   EXPECT_TRUE(files_.exists(path(17, kDamagedSuffix)));
-  EXPECT_FALSE(directories_->is_damaged());
+  EXPECT_FALSE(log_->suspect_mark().has_value());
 }
 
 TEST_F(RaisedLastBatchTest, MayBeAGapThatAnotherProgramHasCopied) {
@@ -191,7 +198,7 @@ TEST_F(UntrustedLogTest, AReadOfRecentRecordsDoesNotGetAnOldBatchThatHasMovedThe
   EXPECT_TRUE(!listed || listed->batches.front().first_offset == 20) << "for a share consumer";
 }
 
-TEST_F(UntrustedLogTest, DamageAmongDeletedRecordsThatHidesTheLogStartIsAGap) {
+TEST_F(UntrustedLogTest, DamageAmongDeletedRecordsThatHidesTheLogStartCannotBeOverwritten) {
   ASSERT_TRUE(log_->increment_log_start_offset(6).ok());
   const wire::Bytes copy = wire::Bytes::copy(read(6)->records.span());
   stop();
@@ -200,8 +207,6 @@ TEST_F(UntrustedLogTest, DamageAmongDeletedRecordsThatHidesTheLogStartIsAGap) {
   log_->checks().set_listener([](Offset /*offset*/) {});
   ASSERT_FALSE(read(6).ok());
   EXPECT_EQ(log_->checks().repair(4, copy).value(), LogChecks::Repair::kImpossible);
-  EXPECT_TRUE(log_->checks().has_lasting_damage());
-  EXPECT_TRUE(log_->checks().find_gap(0).has_value());
 }
 
 TEST_F(UntrustedLogTest, ARecentBatchThatBeginsAnEpochIsChecked) {
@@ -222,14 +227,14 @@ TEST_F(UntrustedLogTest, ALastBatchInWhichTheLogStartsIsInDoubtAfterACrash) {
   EXPECT_TRUE(log_->checks().unconfirmed().has_value());
 }
 
-TEST_F(UntrustedLogTest, ALastBatchThatWasCopiedBehindAGapStays) {
+TEST_F(UntrustedLogTest, ALastBatchThatWasCopiedAfterAGapStays) {
   options_.compact = true;
   ASSERT_TRUE(log_->append_as_follower(make_batch({.base_offset = 30, .leader_epoch = 0})).ok());
   disk_.run_all();
   for (int i = 0; i < 2; ++i) {
     start();
     EXPECT_EQ(log_->log_end_offset(), 31);
-    EXPECT_FALSE(directories_->is_damaged());
+    EXPECT_FALSE(log_->suspect_mark().has_value());
   }
 }
 
@@ -247,11 +252,11 @@ TEST_F(UntrustedLogTest, ALogIsCopiedAgainIfOneBatchAndTheEpochsFileContradictEa
   stop();
   put("/a/tweets-0/leader-epoch-checkpoint", "0\n2\n0 0\n3 16\n");
   start();
-  EXPECT_TRUE(log_->checks().is_distrusted());
-  EXPECT_EQ(log_->noted_high_watermark(), 12);
+  EXPECT_TRUE(is_marked(Cause::kWrongState));
+  EXPECT_EQ(log_->suspect_mark().value().first_offset, 16);
 }
 
-TEST_F(UntrustedLogTest, ARecoveryThatEndsTheLogBehindARaisedBatchCutsThatToo) {
+TEST_F(UntrustedLogTest, ARecoveryThatEndsTheLogAfterARaisedBatchCutsThatToo) {
   append(*log_, {.value_size = 5'000});
   const auto indexed = static_cast<size_t>(log_->segments().active().size());
   for (int i = 0; i < 4; ++i) append(*log_, {.count = 2});
@@ -261,7 +266,7 @@ TEST_F(UntrustedLogTest, ARecoveryThatEndsTheLogBehindARaisedBatchCutsThatToo) {
   put(path(12, kLogSuffix), bytes);
   start();
   EXPECT_EQ(log_->log_end_offset(), 17);
-  EXPECT_TRUE(directories_->is_damaged());
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
 }
 
 TEST_F(UntrustedLogTest, ATruncationEndsTheLogBeforeARaisedBatchThatHasAnIndexEntry) {
@@ -276,7 +281,7 @@ TEST_F(UntrustedLogTest, ATruncationEndsTheLogBeforeARaisedBatchThatHasAnIndexEn
   EXPECT_EQ(log_->log_end_offset(), 17);
 }
 
-TEST_F(UntrustedLogTest, AReplicaThatTruncatesBehindADamagedHeaderEndsBeforeIt) {
+TEST_F(UntrustedLogTest, AReplicaThatTruncatesAfterADamagedHeaderEndsBeforeItsSegment) {
   const auto damaged = static_cast<size_t>(log_->segments().active().size());
   for (int i = 0; i < 3; ++i) append(*log_);
   stop();
@@ -287,7 +292,8 @@ TEST_F(UntrustedLogTest, AReplicaThatTruncatesBehindADamagedHeaderEndsBeforeIt) 
   ASSERT_TRUE(file->write(0, wire::Bytes::copy(bytes)).ok());
   log_->checks().set_listener([](Offset /*offset*/) {});
   ASSERT_TRUE(log_->truncate_to(18).ok());
-  EXPECT_EQ(log_->log_end_offset(), 16);
+  EXPECT_EQ(log_->log_end_offset(), 12);
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
   EXPECT_TRUE(log_->directory().online());
 }
 
@@ -295,9 +301,9 @@ class MovedBatchTest : public ManifestTest,
                        public ::testing::WithParamInterface<std::tuple<Offset, int>> {};
 
 // The batches 16 to 23 have a record each, and some have an index entry.
-TEST_P(MovedBatchTest, ATruncationTakesNoBatchForTheOneBehindIt) {
+TEST_P(MovedBatchTest, ATruncationTakesNoBatchForTheOneAfterIt) {
   const auto [moved, by] = GetParam();
-  std::map<Offset, int64_t> positions;
+  std::map<Offset, int64_t> positions{{12, 0}};
   for (Offset offset = 16; offset < 24; ++offset) {
     positions[offset] = log_->segments().active().size();
     append(*log_, {.value_size = 1'500});
@@ -311,7 +317,7 @@ TEST_P(MovedBatchTest, ATruncationTakesNoBatchForTheOneBehindIt) {
   log_->checks().set_listener([](Offset /*offset*/) {});
   ASSERT_TRUE(log_->truncate_to(moved + 2).ok());
   // Before the last index entry the damage stays, until a read finds it.
-  ASSERT_THAT(log_->log_end_offset(), ::testing::AnyOf(moved, moved + 2));
+  ASSERT_EQ(log_->log_end_offset(), log_->suspect_mark() ? 12 : moved + 2);
   EXPECT_EQ(log_->segments()[3].size(), positions.at(log_->log_end_offset()));
 }
 
@@ -327,13 +333,13 @@ TEST_F(UntrustedLogTest, ACleanStopDoesNotConfirmALastBatch) {
   EXPECT_EQ(log_->checks().unconfirmed().value().base_offset, 16);
 }
 
-TEST_F(UntrustedLogTest, AnEpochThatIsRebuiltBehindAGapIsAGuess) {
+TEST_F(UntrustedLogTest, AnEpochThatIsRebuiltAfterAGapIsAGuess) {
   options_.compact = true;
   ASSERT_TRUE(log_->append_as_follower(make_batch({.base_offset = 20, .leader_epoch = 1})).ok());
   stop();
   ASSERT_TRUE(files_.remove(join_path("/a/tweets-0", kEpochsFile)).ok());
   start();
-  EXPECT_TRUE(log_->checks().is_distrusted());
+  EXPECT_TRUE(is_marked(Cause::kWrongState));
 }
 
 TEST_F(UntrustedLogTest, ALastBatchInTheEpochAndAtTheEndOfTheOneBeforeIsConfirmed) {
