@@ -32,6 +32,7 @@ class CompactionWorkload final : public CrashWorkload {
       EXPECT_TRUE(acknowledged_.empty());
       return directories_.reset();
     }
+    EXPECT_FALSE(log->suspect_mark().has_value()) << "a crash passes for damage";
     check_log(*log);
     // The log goes on, and so does compaction.
     auto info = log->append_as_leader(make_keyed_batch({{"after", "x"}}), 0);

@@ -45,6 +45,7 @@ class LogWorkload final : public CrashWorkload {
       if (log != nullptr && log->topic_id() != key.second) log = nullptr;
       if (expected.acknowledged.empty() && log == nullptr) continue;
       ASSERT_NE(log, nullptr);
+      EXPECT_FALSE(log->suspect_mark().has_value()) << "a crash passes for damage";
       check_records(*log, expected);
       check_invariants(*log);
       check_transactions(*log);
@@ -178,6 +179,7 @@ class LogWorkload final : public CrashWorkload {
     // What goes is known only afterwards; anything but the last 40 records may.
     auto& acknowledged = expected(log).acknowledged;
     acknowledged.erase(acknowledged.begin(), acknowledged.lower_bound(log.log_end_offset() - 20));
+    log.expiry().set_role(LogRole::kLeader);
     take(log.apply_retention());
   }
 

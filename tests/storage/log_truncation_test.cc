@@ -51,6 +51,7 @@ class TruncatingFollower {
     ASSERT_TRUE(start());
     EXPECT_FALSE(directories_->is_damaged()) << "a crash passes for damage";
     Log* const log = directories_->find(kName);
+    EXPECT_FALSE(log != nullptr && log->suspect_mark()) << "a crash passes for damage";
     Records found;
     if (log != nullptr) read(*log, found);
     EXPECT_TRUE(std::ranges::includes(found, synced_)) << "synced records are lost";

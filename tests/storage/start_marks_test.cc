@@ -173,7 +173,8 @@ TEST_F(StartMarksTest, ALostSegmentBeforeATornEndThatEmptiesTheManifest) {
     remove(segment(4));
     put(segment(14));
   });
-  expect_missing(4, 8);
+  EXPECT_THAT(log_->missing_offsets(),
+              ::testing::ElementsAre(OffsetRange{4, 8}, OffsetRange{12, 14}));
 }
 
 TEST_F(StartMarksTest, AFirstSegmentThatIsLostWithTheManifest) {
