@@ -162,6 +162,7 @@ TEST_F(ManifestTest, ALostFirstSegmentDoesNotMoveTheLogStart) {
 TEST_F(ManifestTest, NorDoesOneAfterAKillThatFollowsRetention) {
   options_.retention_bytes = log_->segments().size_bytes() - log_->segments()[0].size();
   log_->set_options(std::make_shared<LogOptions>(options_));
+  log_->expiry().set_role(LogRole::kLeader);
   ASSERT_EQ(log_->apply_retention().value(), 1U);
   remove_segment(4);
   start();
