@@ -57,6 +57,7 @@ TEST_F(RetentionAfterStartTest, SegmentsThatThisProcessHasWrittenExpireUnread) {
   ASSERT_TRUE(file->write(0, wire::Bytes::adopt(std::string(30, '\0'))).ok());
   options_.retention_ms = 60'000;
   log_->set_options(std::make_shared<LogOptions>(options_));
+  log_->expiry().set_role(LogRole::kLeader);
   ASSERT_TRUE(log_->apply_retention().ok());
   EXPECT_EQ(log_->log_start_offset(), 17);
 }
