@@ -113,6 +113,7 @@ ClusterSim::ClusterSim(uint64_t seed, const RunOptions& options)
 
 // Pending requests get their responses while their clients are there.
 ClusterSim::~ClusterSim() {
+  world_.settings.trace = false;
   for (const auto& node : world_.nodes) node->stop(SimNode::Stop::kKill);
 }
 

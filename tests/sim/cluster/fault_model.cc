@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/cluster/health.h"
 #include "sim/cluster/world.h"
 
 namespace sim {
@@ -24,15 +25,31 @@ void FaultModel::end_run(const std::string& what) {
 
 void FaultModel::count_run() {
   world_.coverage.situation(kRunInside) = is_inside() ? 1 : 0;
-  world_.coverage.situation(kDamageInside) = is_inside() && !ever_damaged_.empty() ? 1 : 0;
+  world_.coverage.situation(kDamageInside) = is_inside() && has_had_damage_ ? 1 : 0;
   if (is_inside() && has_stopped_) ++world_.coverage.situation(kStopInside);
 }
 
 void FaultModel::begin_damage(wire::NodeId node, const std::string& topic) {
-  if (has_damage_beside(node)) leave(Departure::kSecondDamage);
-  if (!has_damage() && !ever_damaged_.empty()) ++later_damages_;
-  damages_.emplace(node, topic);
-  ever_damaged_.insert(node);
+  if (has_damage_beside(node)) {
+    world_.trace("--- node {} is the second one with damage", node);
+    leave(Departure::kSecondDamage);
+  }
+  if (!has_damage() && has_had_damage_) ++later_damages_;
+  has_had_damage_ = true;
+  if (damages_.emplace(node, topic).second && topic == kAllTopics) await_whole(node);
+}
+
+void FaultModel::await_whole(wire::NodeId node) {
+  world_.scheduler.after(100, [this, node] {
+    has_whole_replicas(world_, *world_.node(node)) ? end_damage(node, kAllTopics)
+                                                   : await_whole(node);
+  });
+}
+
+bool FaultModel::explains_mark(wire::NodeId node, const std::string& topic) {
+  if (is_damaged(node, topic) || is_damaged(node, kAllTopics)) return true;
+  if (faulty_.contains(node)) begin_damage(node, kAllTopics);
+  return faulty_.contains(node);
 }
 
 void FaultModel::end_damage(wire::NodeId node, const std::string& topic) {

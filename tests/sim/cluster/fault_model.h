@@ -43,6 +43,7 @@ class FaultModel {
 
   // --- Damage lasts until the replica is whole again.
 
+  // Damage of all topics needs no end_damage().
   static constexpr char kAllTopics[] = "";
   void begin_damage(wire::NodeId node, const std::string& topic);
   void end_damage(wire::NodeId node, const std::string& topic);
@@ -54,7 +55,10 @@ class FaultModel {
   // Its damage of all topics has left the logs, but they may be shorter. A new disk is always noticed.
   void note_cut_logs(wire::NodeId node) { cut_node_ = node; }
   bool has_cut_logs(wire::NodeId node) const { return node == cut_node_; }
-  bool was_ever_damaged(wire::NodeId node) const { return ever_damaged_.contains(node); }
+  // A fault that may or may not leave damage, such as a failed read.
+  void note_disk_fault(wire::NodeId node) { faulty_.insert(node); }
+  // The node says that a replica is suspect. False if nothing has happened to its disks.
+  bool explains_mark(wire::NodeId node, const std::string& topic);
 
   // --- Losses.
 
@@ -68,13 +72,16 @@ class FaultModel {
   bool has_error_line(const CommittedLog& log, std::string_view text) const;
 
  private:
+  void await_whole(wire::NodeId node);
+
   SimWorld& world_;
   std::set<Departure> departures_;
   std::set<std::pair<wire::NodeId, std::string>> damages_;
-  std::set<wire::NodeId> ever_damaged_;
+  std::set<wire::NodeId> faulty_;
   std::set<std::string> may_lose_;
   std::vector<std::string> error_lines_;
   wire::NodeId cut_node_ = wire::kNoNode;
+  bool has_had_damage_ = false;
   bool has_stopped_ = false;
   uint64_t& later_damages_;
   uint64_t& early_ends_;

@@ -255,7 +255,7 @@ void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partitio
   }
   const std::string& name = known.committed.name();
   if (mark->cause != storage::SuspectMark::Cause::kLateStart &&
-      !world_.model.was_ever_damaged(node))
+      !world_.model.explains_mark(node, partition.name().topic))
     world_.history.fail("{}: node {} has no damage, and says that its log {}", name, node,
                         describe(mark->cause));
   const auto topic = world_.node(node)->services().image->topic(partition.topic_id());
@@ -290,7 +290,9 @@ void NodeCheck::look_at_new_leader(wire::NodeId node, const cluster::replica::Pa
   const bool has_own_epoch = !epochs.empty() && epochs.back().epoch == known.led_epoch;
   const wire::Offset inherited_end =
       has_own_epoch ? epochs.back().start_offset : log.log_end_offset();
-  if (inherited_end >= committed.end()) return;
+  // A consumer may have read its own first records before this look.
+  const auto lacked = committed.from(inherited_end);
+  if (lacked.empty() || lacked.front().epoch == known.led_epoch) return;
   // Damage to the last records looks like an interrupted write, and this leader waits for nobody.
   if (!world_.settings.is_protected() &&
       (world_.model.is_damaged(node, log.name().topic) || world_.model.has_cut_logs(node)))

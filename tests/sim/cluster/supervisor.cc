@@ -1,7 +1,5 @@
 #include "sim/cluster/supervisor.h"
 
-#include "sim/cluster/health.h"
-
 namespace sim {
 
 void Supervisor::adopt(SimNode& node) {
@@ -43,6 +41,7 @@ void Supervisor::allow_exit(const SimNode& node) {
 
 void Supervisor::note_failed_write_back(const SimNode& node) {
   processes_[node.address()].has_failed_write_back = true;
+  world_.model.note_disk_fault(node.id());
 }
 
 bool Supervisor::has_failed_write_back(const SimNode& node) {
@@ -53,18 +52,11 @@ void Supervisor::allow_exits(const SimNode& node, bool allowed) {
   processes_[node.address()].may_always_exit = allowed;
 }
 
-void Supervisor::note_data_loss(SimNode& node) {
+void Supervisor::note_data_loss(const SimNode& node) {
   check_.forget(node);
   if (!node.is_broker()) return;
   processes_[node.address()].has_lost_data = true;
   world_.model.begin_damage(node.id(), FaultModel::kAllTopics);
-  await_whole(node);
-}
-
-void Supervisor::await_whole(SimNode& node) {
-  if (has_whole_replicas(world_, node))
-    return world_.model.end_damage(node.id(), FaultModel::kAllTopics);
-  world_.scheduler.after(100, [this, &node] { await_whole(node); });
 }
 
 bool Supervisor::hides_data_loss() {

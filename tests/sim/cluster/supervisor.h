@@ -42,7 +42,7 @@ class Supervisor {
   void allow_exits(const SimNode& node, bool allowed);
 
   // The node, which is down, has lost a disk, or records of any topic.
-  void note_data_loss(SimNode& node);
+  void note_data_loss(const SimNode& node);
   // A node has damaged segments, or has lost a disk and the controller has not heard of it.
   bool hides_data_loss();
   // Protected partitions survive any crash. Of others, each replica leaves the in-sync replicas as
@@ -58,7 +58,6 @@ class Supervisor {
     bool has_lost_data = false;
   };
 
-  void await_whole(SimNode& node);
   void on_exit(SimNode& node, const wire::Error* why);
 
   SimWorld& world_;

@@ -45,6 +45,7 @@ class DiskFailure final : public Operation {
     constexpr const char* kTriggers[] = {"", "", "mkdir", "mkdir", "rename", "fsync"};
     fault.trigger = random_.pick(kTriggers);
     ++directories_;
+    if (fault.kind == DiskFault::Kind::kDead) world_.model.note_disk_fault(node.id());
     world_.trace("{} of node {} breaks at the next {} call", fault.directory, node.id(),
                  fault.trigger);
     disks_.add(node, std::move(fault));

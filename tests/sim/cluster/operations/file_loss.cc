@@ -28,6 +28,7 @@ class FileLoss final : public SegmentDamage {
     if (random_.chance(25)) {
       raise_log_start(broker->files(), storage::parent_path(folder));
     } else if (random_.chance(25)) {
+      world_.model.begin_damage(broker->id(), FaultModel::kAllTopics);
       damage_epochs(broker->files(), folder);
     } else if (lose_segment(*broker, folder)) {
       begin_damage(*broker);

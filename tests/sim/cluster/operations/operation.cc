@@ -87,8 +87,8 @@ bool Operation::may_damage(const SimNode& node) {
 }
 
 bool Operation::may_fail_disk(const SimNode& node) {
-  return !supervisor_.hides_data_loss() ||
-         (world_.settings.is_protected() && !world_.model.has_damage_beside(node.id()));
+  if (!world_.settings.is_protected()) return !supervisor_.hides_data_loss();
+  return !world_.model.has_damage_beside(node.id());
 }
 
 SimNode::Stop Operation::crash() {

@@ -14,6 +14,7 @@ class ReadErrors final : public Operation {
     const std::string directory = random_.pick(disks_.log_directories());
     const wire::DurationMs duration_ms = 200 + random_.up_to(1'500);
     world_.trace("{} of node {} fails reads for {} ms", directory, broker->id(), duration_ms);
+    world_.model.note_disk_fault(broker->id());
     supervisor_.allow_exit(*broker);
     broker->files().evict_all();
     disks_.add(*broker, {.kind = DiskFault::Kind::kUnreadable,
