@@ -12,6 +12,7 @@ import time
 import networks
 from cluster import Cluster, harness, report
 from controller_listeners import second_listener_dynamic, second_listener_static
+from damage import all_damaged, first_back, lost_segment, no_room
 from log_start import follower_retention
 from securing import secured
 from stories import run_stories
@@ -200,8 +201,9 @@ def isolated():
 
 
 QUICK = {story.__name__: story for story in (static_quorum, dynamic_quorum, growing_quorum, all_killed, separate_roles, second_listener_static,
-                                                 second_listener_dynamic, development_cluster, lost_broker, moves, follower_retention, each_killed)}
-LONG = {story.__name__: story for story in (killed, restarted, all_restarted, isolated, secured)}
+                                                 second_listener_dynamic, development_cluster, lost_broker, moves, follower_retention, each_killed,
+                                                 lost_segment, all_damaged, first_back)}
+LONG = {story.__name__: story for story in (killed, restarted, all_restarted, isolated, secured, no_room)}
 
 
 if __name__ == '__main__':

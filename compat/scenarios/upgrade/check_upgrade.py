@@ -2,7 +2,7 @@
 The features of groups stay off, until a start with odradek.raise.group.features.
 
 Each archive beside this file has the directories of a broker that was stopped or killed, or that has lost power with records only in its journal.
-`--write` makes them, with the program that ODRADEK names.
+`--write` makes them, with the program that ODRADEK names. Those of format 4 are also opened with the marks that this format has for damage.
 """
 import argparse
 import glob
@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tarfile
 import time
+from pathlib import Path
 
 import harness
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
@@ -26,6 +27,9 @@ DELETED = 7  # inside the first batch
 COMMITTED = 20
 JOURNALED = 10
 SECONDS = 30
+# Empty files, by partition.
+MARKS_OF_FORMAT_4 = {'tweets-0': ['incomplete'], 'tweets-1': [f'{0:020}.untrusted'], 'tweets-2': ['incomplete', f'{COMMITTED:020}.untrusted'],
+                     'table-0': [f'{2:020}.untrusted'], '__consumer_offsets-*': ['incomplete'], '__transaction_state-*': [f'{0:020}.untrusted']}
 
 
 def new_broker(name: str) -> harness.Odradek:
@@ -131,10 +135,21 @@ def group_features(program: str, bootstrap: str) -> list[int]:
     return [int(levels.get(name + '.version', 0)) for name in ('group', 'share', 'streams')]
 
 
-def check(path: str) -> None:
-    broker = new_broker(os.path.basename(path).split('.')[0])
+def add_marks(home: Path) -> None:
+    for partition, names in MARKS_OF_FORMAT_4.items():
+        folders = list(home.glob(f'*/{partition}'))
+        expect(f'the archive has {partition}', bool(folders), True)
+        for folder in folders:
+            for name in names:
+                (folder / name).touch()
+
+
+def check(path: str, is_marked: bool) -> None:
+    broker = new_broker(os.path.basename(path).split('.')[0] + ('-marked' if is_marked else ''))
     with tarfile.open(path) as archive:
         archive.extractall(broker.home)
+    if is_marked:
+        add_marks(Path(broker.home))
     had_features = not os.path.basename(path).startswith('format-1-')
     table = ['committed']
     for start in ('first start', 'second start'):
@@ -157,6 +172,8 @@ def check(path: str) -> None:
             time.sleep(0.05)  # the marker follows the response
         expect('transactions', seen, table)
         expect('a clean stop', broker.stop(), True)
+        # The only replica has nothing to copy from, so it accepts its damage.
+        expect('marks', [mark for name in ('incomplete', '*.untrusted', '*.suspect') for mark in Path(broker.home).glob(f'*/*/{name}')], [])
 
 
 def main() -> int:
@@ -169,14 +186,16 @@ def main() -> int:
         write_archives(options.write)
         return 0
     archives = sorted(glob.glob(os.path.join(HERE, 'format-*.tar.xz')))
+    cases = [(path, False) for path in archives] + [(path, True) for path in archives if os.path.basename(path).startswith('format-4-')]
     failed = 0
-    for path in archives:
+    for path, is_marked in cases:
         try:
-            check(path)
+            check(path, is_marked)
         except harness.BrokerError as error:
-            print('%s: %s; see %s' % (os.path.basename(path), error, os.path.relpath(HOME, harness.ROOT)), file=sys.stderr)
+            name = os.path.basename(path) + (' with marks' if is_marked else '')
+            print('%s: %s; see %s' % (name, error, os.path.relpath(HOME, harness.ROOT)), file=sys.stderr)
             failed += 1
-    print('%d passed, %d failed' % (len(archives) - failed, failed))
+    print('%d passed, %d failed' % (len(cases) - failed, failed))
     return 1 if failed or not archives else 0
 
 

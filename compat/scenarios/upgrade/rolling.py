@@ -1,8 +1,9 @@
-"""Nodes of the last release become this build, by the steps of docs/operate/upgrade.md.
+"""Nodes of an earlier release become this build, by the steps of docs/operate/upgrade.md.
 
 rolling: three nodes in fsync mode, one by one. An idempotent producer, a transactional copier and a classic group work all the while, and get each
-record once and in order (tests/cluster_of_three/traffic.py). Then the features are raised, and a consumer group and a share group read all records.
-dev: `odradek dev` raises the features of the last release's data by itself.
+record once and in order (tests/cluster_of_three/traffic.py). Then the features are raised if they are off, and a consumer group and a share group read all records.
+dev: `odradek dev` raises the features of the release's data by itself.
+incomplete, untrusted: 0.2.0 marks a damaged replica with such a file. After the upgrade the replica is copied from a whole one.
 """
 import os
 import shutil
@@ -15,11 +16,13 @@ import harness
 from check_upgrade import expect, group_features
 from cluster import HOME, Cluster, Node
 from confluent_kafka import Consumer, Message, ShareConsumer
+from orders import BROKERS, SEGMENTS, Orders
 from stories import run_stories
 from traffic import Traffic
 
 RELEASED = os.path.abspath(os.environ['ODRADEK_RELEASED'])
 CURRENT = harness.Odradek.program
+IS_FIRST_RELEASE = harness.Odradek.version(RELEASED) == '0.1.0'  # it has neither the features of groups nor marks
 RATE = 200
 SECONDS = 60
 PROPERTIES = {'odradek.durability': 'fsync', 'offsets.topic.num.partitions': 6, 'transaction.state.log.num.partitions': 6,
@@ -100,11 +103,13 @@ def rolling() -> None:
     # The active controller goes first, so that the release leads the quorum while this build follows it.
     leader = cluster.leader()
     for number in sorted(cluster.nodes, key=lambda number: number != leader):
-        expect('the features are raised while a node lacks them', raises_features(cluster), False)
+        if IS_FIRST_RELEASE:
+            expect('the features are raised while a node lacks them', raises_features(cluster), False)
         upgrade(cluster, number)
         wait_for_records(cluster, traffic)
-    check_hint(cluster, traffic.topic)
-    expect('the features are raised', raises_features(cluster), True)
+    if IS_FIRST_RELEASE:
+        check_hint(cluster, traffic.topic)
+        expect('the features are raised', raises_features(cluster), True)
     cluster.until('all brokers have the features', lambda: all(all(group_features(CURRENT, node.bootstrap)) for node in cluster.nodes.values()))
     wait_for_records(cluster, traffic)
     expect('what the clients have found', traffic.finish()[:3], [])
@@ -124,12 +129,50 @@ def dev() -> None:
         process = harness.start_program([program, 'dev', '--port', str(port), '--set', 'odradek.http.listener=127.0.0.1:0'], log, home)
         harness.wait_for_log(process, log, bootstrap, SECONDS)
         subprocess.run([program, 'produce', 'tweets', '-b', bootstrap], input=name + '\n', text=True, check=True, capture_output=True, timeout=SECONDS)
-        expect(f'the features of {name}', [level > 0 for level in group_features(CURRENT, bootstrap)], [program == CURRENT] * 3)
+        expect(f'the features of {name}', [level > 0 for level in group_features(CURRENT, bootstrap)], [program == CURRENT or not IS_FIRST_RELEASE] * 3)
         if program == CURRENT:
             read_in_new_groups(bootstrap, 'tweets', 2)
         process.terminate()
         expect('the exit status', process.wait(SECONDS), 0)
 
 
+def upgrade_marked(mark: str, damage: Callable[[Orders], None]) -> None:
+    """Broker 1 has led last. It finds its damage while the others are stopped, so the release cannot repair it."""
+    orders = Orders('upgrade-' + mark)
+    for node in orders.nodes.values():
+        node.program = RELEASED
+    orders.fill()
+    for number in reversed(BROKERS):
+        orders.stop_cleanly(number)
+    damage(orders)
+    orders.launch(1)
+    orders.until_all_see([1])
+    orders.stop_cleanly()
+    expect('marks of the release', len(orders.files(1, '*' + mark)), 1)
+    for node in orders.nodes.values():
+        node.program = CURRENT
+    orders.launch(*orders.controllers, 1)
+    orders.until_all_see([1])
+    expect('old and new marks', [len(orders.files(1, name)) for name in ('*' + mark, '*.suspect')], [0, 1])
+    orders.launch(2, 3)
+    orders.until_whole()
+    orders.stop_cleanly()
+
+
+def incomplete() -> None:
+    upgrade_marked('incomplete', lambda orders: os.truncate(orders.segment(1, SEGMENTS - 1), 0))
+
+
+def untrusted() -> None:
+    def hide_epochs(orders: Orders) -> None:
+        (orders.folder(1) / 'leader-epoch-checkpoint').unlink()
+        with orders.segment(1, 1).open('r+b') as file:
+            file.write(bytes(4096))
+
+    upgrade_marked('untrusted', hide_epochs)
+
+
+STORIES = {story.__name__: story for story in ([rolling, dev] if IS_FIRST_RELEASE else [rolling, dev, incomplete, untrusted])}
+
 if __name__ == '__main__':
-    harness.run(lambda: run_stories(__doc__, {'rolling': rolling, 'dev': dev}, {}, harness.Odradek.prepare))
+    harness.run(lambda: run_stories(__doc__, STORIES, {}, harness.Odradek.prepare))
