@@ -24,6 +24,8 @@ constexpr wire::DurationMs kTailRetryMs = 2;
 // While it answers that it has not read it yet, it acknowledges records, and is waited for longer.
 constexpr wire::DurationMs kUninformedPatienceMs = 5'000;
 constexpr wire::DurationMs kCrashRetryMs = 100;
+// A read error may pass.  A source that fails so often is damaged, and the other replicas are asked.
+constexpr int kFailedTailReadsMax = 20;
 
 bool brings_records(const wire::FetchResponse::PartitionData& data) {
   return data.records && !data.records->empty();
@@ -90,12 +92,9 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
   CHECK(partition->state() == ReplicaState::kTakingOver);
   const Key key = key_of(*partition);
   remove(*partition);
-  Tail& tail = tails_
-                   .emplace(key, Tail{.partition = partition,
-                                      .reason = reason,
-
-                                      .done = std::move(done)})
-                   .first->second;
+  Tail& tail =
+      tails_.emplace(key, Tail{.partition = partition, .reason = reason, .done = std::move(done)})
+          .first->second;
   if (reason == TailReason::kHandOver) {
     progress_ns_ = ports_.clock.precise_ns();
     if (progress_timer_ == kNoTimer) {
@@ -258,7 +257,11 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
     if (data.log_start_offset <= log.log_end_offset()) return Next::kComplete;
     return go_on(follower.reset(data.log_start_offset, INT64_MAX));
   }
-  if (data.error_code != ErrorCode::kNone) return Next::kGiveUp;
+  if (data.error_code != ErrorCode::kNone) {
+    const bool retries =
+        tail.reason != TailReason::kHandOver && ++tail.failed_reads < kFailedTailReadsMax;
+    return retries ? Next::kFetchLater : Next::kGiveUp;
+  }
   if (data.diverging_epoch.epoch != wire::kNoEpoch) {
     if (tail.reason != TailReason::kHandOver && supersedes_end(log, data)) {
       const storage::EpochEndOffset end{data.diverging_epoch.epoch,

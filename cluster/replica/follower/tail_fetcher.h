@@ -65,6 +65,7 @@ class TailFetcher {
     TailReason reason;
     Done done;
     bool has_source_later_epoch = false;  // than the last one of this log, which is empty
+    int failed_reads = 0;                 // of the source
   };
   enum class Next : uint8_t { kFetch, kFetchLater, kComplete, kGiveUp };
 

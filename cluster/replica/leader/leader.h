@@ -94,6 +94,10 @@ class Leader {
   bool is_throttled(wire::NodeId follower) const;
   // Called at least twice in replica.lag.time.max.ms.
   void remove_lagging_followers();
+  // Asks the controller to elect an in-sync follower, if there is one.
+  void step_down() {
+    in_sync_->hand_over([](const FollowerState&) { return true; });
+  }
   // The most advanced in-sync follower near the consumer that has the offset (KIP-392); kNoNode if
   // the consumer should read here.
   wire::NodeId preferred_read_replica(wire::Offset fetch_offset,

@@ -5,6 +5,7 @@
 
 #include "storage/log/log.h"
 #include "wire/base/log.h"
+#include "wire/records/record_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -31,6 +32,16 @@ wire::FetchRequest repair_request(const ReplicaFetchers& fetchers, const Partiti
   session.put(std::move(asked));
   session.next(request);
   return request;
+}
+
+// A deleted batch stays in its segment.  The reads of an only replica pass it if its length is right.
+bool is_deleted_and_passed(storage::Log& log, wire::Offset damage) {
+  if (damage >= log.log_start_offset() || log.checks().is_on()) return false;
+  const auto read =
+      log.read({.offset = log.log_start_offset(), .max_bytes = 1, .min_one_message = true});
+  if (!read) return false;
+  wire::BatchIterator batches(read->records);
+  return batches.next() && batches.batch().crc_is_valid();
 }
 
 }  // namespace
@@ -90,12 +101,13 @@ void BatchRepairs::locate(const Handle& handle) {
   repair.timer = kNoTimer;
   const auto partition = partition_of(repair);
   if (partition == nullptr) return end_attempt(handle);
-  const auto found = partition->log()->checks().locate_damage(repair.offset);
+  auto found = partition->log()->checks().locate_damage(repair.offset);
   if (!found) {
     return partition->log()->directory().after_reads([this, handle] {
       if (!handle.expired()) locate(handle);
     });
   }
+  if (*found && is_deleted_and_passed(*partition->log(), **found)) found->reset();
   if (*found != repair.offset) repair.unmended.erase(repair.offset);
   if (!*found) return end_attempt(handle);
   repair.offset = **found;

@@ -5,6 +5,7 @@
 
 #include "cluster/metadata/offline_directory.h"
 #include "cluster/replica/follower/follower.h"
+#include "cluster/replica/leader/leader.h"
 #include "wire/base/log.h"
 
 namespace cluster::replica {
@@ -55,8 +56,10 @@ SuspectReplicas::Role SuspectReplicas::role_of(const Suspect& suspect,
                                                const metadata::PartitionImage& image) const {
   if (suspect.was_reported && is_last_resort(*suspect.partition.lock(), image))
     return Role::kLastResort;
+  // Before KIP-858 the leader takes it into the ISR as soon as it has caught up.
+  const bool is_copying = suspect.partition.lock()->log()->suspect_mark()->is_copying;
   const bool may_copy = suspect.has_room && image.has_leader() && is_reported(services_, image) &&
-                        !image.is_in_sync(services_.node_id);
+                        (is_copying || !image.is_in_sync(services_.node_id));
   return may_copy ? Role::kCopying : Role::kWaiting;
 }
 
@@ -107,6 +110,8 @@ bool SuspectReplicas::advance(const std::shared_ptr<Suspect>& suspect) {
     const auto running = without_fenced(other_whole_replicas(services_, *image), *services_.image);
     log->checks().let_pass_gaps(running.empty() ? Readers::kAll : Readers::kFollowers);
     log_error(*partition, "leads although it is suspect, so the records that it lacks may be lost");
+    // It cannot leave the ISR by kSuspectDirectory.
+    if (!has_directory_ids(services_)) partition->as_leader()->step_down();
   } else if (!image->has_leader()) {
     log_error(
         *partition,

@@ -31,13 +31,13 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
   const auto has_responded = [&](wire::NodeId id) {
     return std::ranges::count(log.responded, id) > 0;
   };
-  std::erase_if(others, has_responded);
   // A torn journal ends the eligibility of a broker, too.  Such a replica has all committed records, or
-  // else it is the damaged one.
-  const bool has_second =
-      std::ranges::any_of(image.formerly_eligible, has_responded) ||
-      // Without KIP-966 the controller keeps no list, so any second replica has to do.
-      (!services_.image->features().elr_enabled() && !log.responded.empty());
+  // else it is the damaged one.  Without KIP-966 the controller keeps no list, so any whole one has to do.
+  const bool has_second = std::ranges::any_of(others, [&](wire::NodeId id) {
+    return has_responded(id) && (std::ranges::count(image.formerly_eligible, id) > 0 ||
+                                 !services_.image->features().elr_enabled());
+  });
+  std::erase_if(others, has_responded);
   // By itself, the controller elects no other replica uncleanly than the last leader.
   const bool is_chosen_by_operator =
       image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering &&
