@@ -49,9 +49,16 @@ class ReplicaSetTest : public ::testing::Test {
     publish_topic(name, directories_->all().front()->id());
   }
   void publish_topic(const std::string& name, wire::Uuid directory,
-                     std::vector<wire::NodeId> replicas = {kThisBroker}) {
+                     std::vector<wire::NodeId> replicas = {kThisBroker},
+                     const std::vector<wire::NodeId>& unfenced = {}) {
     image_ = std::make_shared<const metadata::MetadataImage>();
     metadata::MetadataDelta delta(image_);
+    for (const wire::NodeId id : unfenced) {
+      wire::RegisterBrokerRecord broker;
+      broker.broker_id = id;
+      broker.fenced = false;
+      ASSERT_TRUE(delta.replay({broker, 0}, 0).ok());
+    }
     wire::TopicRecord topic;
     topic.name = name;
     topic.topic_id = kTopicId;

@@ -1,7 +1,6 @@
 // How the replicas of a broker change between leading and following.
 #include <gmock/gmock.h>
 
-#include "cluster/replica/follower/follower.h"
 #include "cluster/replica/follower/replica_fetchers.h"
 #include "cluster/replica/leader/in_sync_changes.h"
 #include "cluster/replica/leader/leader.h"
@@ -12,46 +11,6 @@ namespace cluster::replica {
 namespace {
 
 using wire::ErrorCode;
-
-TEST_F(ReplicaSetTest, AnEligibleReplicaWithLastingDamageLeavesBeforeItFollows) {
-  AssignmentRecorder controller;
-  DirectoryAssignments assignments(ports_to(controller));
-  replicas_->use(assignments);
-  const wire::Uuid own = directories_->all().front()->id();
-  publish_topic("tweets", own, {kThisBroker, 2});
-  const auto partition = replicas_->find("tweets", 0);
-  ASSERT_TRUE(partition->log()->checks().distrust(0).ok());
-  const auto change = [&](wire::PartitionChangeRecord record, wire::Offset offset) {
-    record.topic_id = kTopicId;
-    record.partition_id = 0;
-    metadata::MetadataDelta delta(image_);
-    ASSERT_TRUE(delta.replay({record, 2}, offset).ok());
-    publish(std::move(delta), offset);
-    timers_.advance(1);
-  };
-  wire::PartitionChangeRecord hand_over;
-  hand_over.leader = 2;
-  hand_over.isr = {2};
-  hand_over.eligible_leader_replicas = {kThisBroker};
-  change(hand_over, 2);
-  EXPECT_EQ(partition->state(), ReplicaState::kLeaderless);
-  EXPECT_EQ(controller.directories, std::vector{kAnyOfflineDirectory}) << "it may be elected";
-
-  wire::PartitionChangeRecord offline;
-  offline.directories = {kAnyOfflineDirectory, own};
-  change(offline, 3);
-  std::exchange(controller.respond, nullptr)(PeerResponse(wire::AssignReplicasToDirsResponse()));
-  timers_.advance(1'000);
-  EXPECT_EQ(partition->state(), ReplicaState::kLeaderless);
-  EXPECT_EQ(controller.directories.back(), wire::kLostDirectory);
-
-  wire::PartitionChangeRecord loss;
-  loss.eligible_leader_replicas.emplace();
-  loss.directories = {wire::kLostDirectory, own};
-  change(loss, 4);
-  EXPECT_EQ(partition->state(), ReplicaState::kFollower);
-  replicas_.reset();
-}
 
 // Keeps the requests, and never answers.
 class SilentTransport final : public Transport {
@@ -129,119 +88,6 @@ class LeaderChangeTest : public ReplicaSetTest {
                             {}};
 };
 
-// This broker follows, is in sync, and has a record in a log that it does not trust.
-class ResyncTest : public LeaderChangeTest {
- protected:
-  void SetUp() override {
-    LeaderChangeTest::SetUp();
-    replicas_->use(assignments_);
-    metadata::MetadataDelta upgrade(image_);
-    wire::FeatureLevelRecord version;
-    version.name = "metadata.version";
-    version.feature_level = 17;  // 3.7-IV2, which has directories
-    ASSERT_TRUE(upgrade.replay({version, 0}, 2).ok());
-    publish(std::move(upgrade), 2);
-    partition_ = append_uncommitted();
-    response_.records =
-        wire::Bytes::copy(partition_->log()->read({.max_bytes = 999})->records.span());
-    elect(kOtherBroker, {kThisBroker, kOtherBroker});
-    ASSERT_TRUE(partition_->log()->checks().distrust(0).ok());
-    replicas_->on_damage(*partition_, 0);
-    timers_.advance(1'000);
-    ASSERT_TRUE(controller_.directories.empty()) << "the leader may lack the end of this log";
-    ASSERT_TRUE(partition_->as_follower()->receive({}).ok());
-    partition_->log()->checks().ask_for_missing_records();
-    timers_.advance(1'000);
-  }
-  void TearDown() override {
-    partition_.reset();
-    LeaderChangeTest::TearDown();
-  }
-
-  wire::Uuid own() { return directories_->all().front()->id(); }
-  void respond() {
-    std::exchange(controller_.respond, nullptr)(PeerResponse(wire::AssignReplicasToDirsResponse()));
-  }
-  void remove_from_in_sync(const wire::Uuid& directory, std::vector<wire::NodeId> eligible) {
-    wire::PartitionChangeRecord change;
-    change.topic_id = kTopicId;
-    change.partition_id = 0;
-    change.isr = {kOtherBroker};
-    change.eligible_leader_replicas = std::move(eligible);
-    change.directories = {directory, own()};
-    metadata::MetadataDelta delta(image_);
-    ASSERT_TRUE(delta.replay({change, 2}, 4).ok());
-    publish(std::move(delta), 4);
-    timers_.advance(1'000);
-    respond();
-    timers_.advance(1);
-  }
-  void receive_record() {
-    ASSERT_TRUE(partition_->as_follower()->receive(response_).ok());
-    timers_.advance(1'000);
-  }
-
-  AssignmentRecorder controller_;
-  DirectoryAssignments assignments_{ports_to(controller_)};
-  std::shared_ptr<Partition> partition_;
-  wire::FetchResponse::PartitionData response_;
-};
-
-TEST_F(ResyncTest, AFollowerIsOfflineUntilItHasCopiedItsLog) {
-  EXPECT_EQ(controller_.directories, std::vector{kAnyOfflineDirectory});
-  EXPECT_EQ(partition_->as_follower()->position().offset, 1) << "it is still in sync";
-  remove_from_in_sync(kAnyOfflineDirectory, {});
-  receive_record();
-  EXPECT_TRUE(partition_->log()->empty());
-  EXPECT_THAT(controller_.directories, ::testing::Each(kAnyOfflineDirectory));
-  receive_record();
-  respond();
-  timers_.advance(1);
-  EXPECT_EQ(controller_.directories.back(), own());
-}
-
-TEST_F(ResyncTest, AnEligibleFollowerReportsItsLogAsLostBeforeItAsksForACopy) {
-  remove_from_in_sync(kAnyOfflineDirectory, {kThisBroker});
-  EXPECT_EQ(controller_.directories.back(), wire::kLostDirectory);
-  EXPECT_FALSE(partition_->as_follower()->is_comparing());
-  remove_from_in_sync(wire::kLostDirectory, {});
-  EXPECT_TRUE(partition_->as_follower()->is_comparing());
-}
-
-TEST_F(ResyncTest, AFollowerThatTheControllerLeavesInSyncIsOnlineAgain) {
-  timers_.advance(10'000);
-  respond();
-  timers_.advance(1);
-  EXPECT_EQ(controller_.directories, (std::vector{kAnyOfflineDirectory, own()}));
-  EXPECT_FALSE(partition_->log()->empty());
-}
-
-TEST_F(ResyncTest, AnEligibleFollowerKeepsItsReportInANewEpoch) {
-  wire::PartitionChangeRecord change;
-  change.topic_id = kTopicId;
-  change.partition_id = 0;
-  change.leader = kOtherBroker;
-  change.isr = {kOtherBroker};
-  change.eligible_leader_replicas = {kThisBroker};
-  change.directories = {kAnyOfflineDirectory, own()};
-  metadata::MetadataDelta delta(image_);
-  ASSERT_TRUE(delta.replay({change, 2}, 4).ok());
-  publish(std::move(delta), 4);
-  timers_.advance(1'000);
-  respond();
-  timers_.advance(1);
-  EXPECT_EQ(controller_.directories.back(), wire::kLostDirectory);
-}
-
-TEST_F(ResyncTest, AFollowerThatIsElectedMeanwhileKeepsItsLog) {
-  elect(kThisBroker, {kThisBroker, kOtherBroker});
-  timers_.advance(1'000);
-  respond();
-  timers_.advance(1);
-  EXPECT_EQ(controller_.directories, (std::vector{kAnyOfflineDirectory, own()}));
-  EXPECT_FALSE(partition_->log()->empty());
-}
-
 TEST_F(LeaderChangeTest, ALogThatHasLedStaysForAMomentWhenItsReplicaLeaves) {
   elect(kOtherBroker, {kOtherBroker});
   const auto partition = replicas_->find("tweets", 0);
@@ -314,7 +160,7 @@ TEST_F(LeaderChangeTest, ACopyOutsideTheAssignedDirectoryAsksTheOtherReplicasFir
   ASSERT_TRUE(directories_->shut_down(1).ok());
   start({"/data"});
   replicas_->replicate(fetchers_, changes_, 30'000);
-  publish_topic("tweets", wire::Uuid{9, 9}, {kThisBroker, kOtherBroker});
+  publish_topic("tweets", wire::Uuid{9, 9}, {kThisBroker, kOtherBroker}, {kOtherBroker});
   timers_.run_due();
   EXPECT_THAT(transport_.fetched_from, ::testing::ElementsAre(kOtherBroker));
   EXPECT_FALSE(replicas_->find("tweets", 0)->is_leader());
@@ -327,7 +173,8 @@ TEST_F(LeaderChangeTest, SoDoesALogThatWasMovedByHand) {
   ASSERT_TRUE(directories_->shut_down(1).ok());
   start({"/data", "/former"});
   replicas_->replicate(fetchers_, changes_, 30'000);
-  publish_topic("tweets", directories_->all().back()->id(), {kThisBroker, kOtherBroker});
+  publish_topic("tweets", directories_->all().back()->id(), {kThisBroker, kOtherBroker},
+                {kOtherBroker});
   timers_.run_due();
   EXPECT_THAT(transport_.fetched_from, ::testing::ElementsAre(kOtherBroker));
   EXPECT_FALSE(replicas_->find("tweets", 0)->is_leader());

@@ -10,10 +10,6 @@ namespace {
 
 using wire::ErrorCode;
 
-TailSources after_crash(std::vector<wire::NodeId> ids, bool are_eligible = false) {
-  return {.ids = std::move(ids), .are_eligible = are_eligible, .patience_ms = 5'000};
-}
-
 class HandoverTest : public ReplicationTest {
  protected:
   // Both brokers have one record, the leader, 1, has two more.
@@ -32,10 +28,10 @@ class HandoverTest : public ReplicationTest {
   }
 
   // As ReplicaSet does, when broker 2 has read the metadata.
-  void take_over() {
+  void take_over(TailReason reason = TailReason::kHandOver) {
     broker(2).partition->prepare_to_lead(image_);
-    broker(2).fetchers.copy_tail(broker(2).partition, {.ids = {1}}, TailReason::kHandOver,
-                                 [this](const auto&) { broker(2).become(image_); });
+    broker(2).fetchers.copy_tail(broker(2).partition, {1}, reason,
+                                 [this](wire::NodeId, bool) { broker(2).become(image_); });
   }
 };
 
@@ -57,9 +53,7 @@ TEST_F(HandoverTest, TheSuccessorHasAllRecordsBeforeItLeads) {
 
 TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   cut_ = {1};
-  broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                               [this](const auto&) { broker(2).become(image_); });
+  take_over(TailReason::kCrash);
   settle(1'000);
   EXPECT_FALSE(broker(2).partition->is_leader());
   cut_.clear();
@@ -69,41 +63,12 @@ TEST_F(HandoverTest, AfterACrashItWaitsForAReplicaThatIsStillStarting) {
   EXPECT_EQ(broker(2).end(), 3);
 }
 
-TEST_F(HandoverTest, AfterACrashAFailedReadOfTheOtherReplicaIsRetried) {
-  broker(1).become(image_);
-  for (int i = 0; i < 5; ++i) broker(1).partition->log()->sweep();
-  broker(1).files.intercept([](std::string_view operation, const std::string&) -> wire::Status {
-    if (operation != "read") return {};
-    return wire::Error{ErrorCode::kKafkaStorageError, "Input/output error"};
-  });
-  broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                               [this](const auto&) { broker(2).become(image_); });
-  settle(1'000);
-  EXPECT_FALSE(broker(2).partition->is_leader());
-  broker(1).files.intercept(nullptr);
-  settle(1'000);
-  EXPECT_TRUE(broker(2).partition->is_leader());
-  EXPECT_EQ(broker(2).end(), 3);
-}
-
-class UnavailableSourceTest : public HandoverTest,
-                              public ::testing::WithParamInterface<ErrorCode> {};
-
-INSTANTIATE_TEST_SUITE_P(Errors, UnavailableSourceTest,
-                         ::testing::Values(ErrorCode::kKafkaStorageError,
-                                           ErrorCode::kNotLeaderOrFollower));
-
-TEST_P(UnavailableSourceTest, AfterACrashItIsAwaitedAsLongAsASilentOne) {
+TEST_F(HandoverTest, AfterACrashAReplicaThatStopsIsAwaitedLikeASilentOne) {
   broker(1).fetchers.unfollow(*broker(1).partition);
-  broker(1).partition->close(GetParam());
-  broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                               [this](const auto&) { broker(2).become(image_); });
-  settle(4'900);
+  broker(1).partition->close(ErrorCode::kNotLeaderOrFollower);
+  take_over(TailReason::kCrash);
+  timers_.advance(120'000);
   EXPECT_FALSE(broker(2).partition->is_leader());
-  settle(200);
-  EXPECT_TRUE(broker(2).partition->is_leader());
 }
 
 TEST_F(HandoverTest, ABatchWithADamagedEpochEndsTheCopy) {
@@ -111,9 +76,7 @@ TEST_F(HandoverTest, ABatchWithADamagedEpochEndsTheCopy) {
   const wire::Bytes raised =
       storage::testing::make_batch({.base_offset = 3, .leader_epoch = image_.leader_epoch + 16});
   ASSERT_TRUE(broker(1).partition->log()->append_as_follower(raised).ok());
-  broker(2).partition->prepare_to_lead(image_);
-  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                               [this](const auto&) { broker(2).become(image_); });
+  take_over(TailReason::kCrash);
   settle(1'000);
   EXPECT_TRUE(broker(2).partition->is_leader());
   EXPECT_EQ(broker(2).end(), 3);
@@ -125,9 +88,8 @@ TEST_F(HandoverTest, AfterACrashAnEligibleReplicaWithFewerRecordsEndsTheWait) {
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(1).partition->prepare_to_lead(image_);
-  broker(1).fetchers.copy_tail(broker(1).partition, after_crash({2, 3}, /*are_eligible=*/true),
-                               TailReason::kCrash,
-                               [this](const auto&) { broker(1).become(image_); });
+  broker(1).fetchers.copy_tail(broker(1).partition, {2, 3}, TailReason::kCrashWithEligible,
+                               [this](wire::NodeId, bool) { broker(1).become(image_); });
   settle();
   EXPECT_TRUE(broker(1).partition->is_leader());
 }
@@ -224,8 +186,8 @@ TEST_F(HandoverTest, AsksAgainAfterAFailureAndAfterAResponseWithoutRoom) {
   broker(2).partition->prepare_to_lead(image_);
   int fetches_until_done = 0;
 
-  fetcher.add(broker(2).partition, TailReason::kHandOver, {.ids = {1}},
-              [&](TailFetcher::Outcome) { fetches_until_done = source.fetches; });
+  fetcher.add(broker(2).partition, TailReason::kHandOver,
+              [&](bool) { fetches_until_done = source.fetches; });
   timers_.run_due();
 
   EXPECT_EQ(fetches_until_done, 2);
@@ -268,8 +230,8 @@ TEST_F(HandoverTest, ASecondElectionCopiesFromTheReplicaThatHasTheMost) {
   broker(2).fetchers.unfollow(*broker(2).partition);
   broker(2).partition->follow(image_);
   broker(3).partition->prepare_to_lead(image_);
-  broker(3).fetchers.copy_tail(broker(3).partition, {.ids = {2, 1}}, TailReason::kHandOver,
-                               [this](const auto&) { broker(3).become(image_); });
+  broker(3).fetchers.copy_tail(broker(3).partition, {2, 1}, TailReason::kHandOver,
+                               [this](wire::NodeId, bool) { broker(3).become(image_); });
   settle();
   EXPECT_TRUE(broker(3).partition->is_leader());
   EXPECT_EQ(broker(3).end(), 3);
@@ -278,14 +240,12 @@ TEST_F(HandoverTest, ASecondElectionCopiesFromTheReplicaThatHasTheMost) {
 class EmptiedLogTest : public HandoverTest {
  protected:
   // Broker 2 starts at `start`, and is elected. Broker 1 has committed one of its three records.
-  wire::Offset end_after_take_over(wire::Offset start, const TailSources& sources) {
+  wire::Offset end_after_take_over(wire::Offset start, TailReason reason) {
     broker(1).become(image_);
     broker(2).fetchers.unfollow(*broker(2).partition);
     EXPECT_TRUE(broker(2).partition->log()->truncate_fully_and_start_at(start).ok());
     broker(2).restart();
-    broker(2).partition->prepare_to_lead(image_);
-    broker(2).fetchers.copy_tail(broker(2).partition, sources, TailReason::kCrash,
-                                 [this](const auto&) { broker(2).become(image_); });
+    take_over(reason);
     settle();
     EXPECT_TRUE(broker(2).partition->is_leader());
     return broker(2).end();
@@ -293,15 +253,15 @@ class EmptiedLogTest : public HandoverTest {
 };
 
 TEST_F(EmptiedLogTest, TakesNoRecordsOfAReplicaThatMayHaveDivergedBelowItsStart) {
-  EXPECT_EQ(end_after_take_over(2, after_crash({1})), 2);
+  EXPECT_EQ(end_after_take_over(2, TailReason::kCrash), 2);
 }
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAReplicaThatHasCommittedAllBelowItsStart) {
-  EXPECT_EQ(end_after_take_over(1, after_crash({1})), 3);
+  EXPECT_EQ(end_after_take_over(1, TailReason::kCrash), 3);
 }
 
 TEST_F(EmptiedLogTest, TakesTheRecordsOfAnEligibleReplicaWhoseHighWatermarkIsBehind) {
-  EXPECT_EQ(end_after_take_over(2, after_crash({1}, /*are_eligible=*/true)), 3);
+  EXPECT_EQ(end_after_take_over(2, TailReason::kCrashWithEligible), 3);
 }
 
 // Broker 1 has the offsets 0 to 2 of the first epoch, and has committed them. Broker 2 has offset 0.
@@ -336,9 +296,7 @@ class DeletedRecordsTest : public HandoverTest {
     // Twice, because the first start writes the epochs anew.
     restart(2);
     restart(2);
-    broker(2).partition->prepare_to_lead(image_);
-    broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                                 [this](const auto&) { broker(2).become(image_); });
+    take_over(TailReason::kCrash);
     settle();
     EXPECT_TRUE(broker(2).partition->is_leader());
     return {log(2).log_start_offset(), log(2).log_end_offset()};
@@ -386,27 +344,30 @@ class SupersededEndTest : public DeletedRecordsTest {
   }
 };
 
-TEST_F(SupersededEndTest, AnIncompleteLogTakesTheCommittedRecordsInstead) {
-  log(2).set_incomplete(true);
+TEST_F(SupersededEndTest, AfterACrashTheLogTakesTheCommittedRecordsInstead) {
   EXPECT_EQ(take_over_after_crash(), Offsets(0, 4));
   EXPECT_EQ(log(2).leader_epochs().epoch_of(1), later(0));
 }
 
 TEST_F(SupersededEndTest, ItKeepsWhatItHasCommittedAsAnUncleanLeader) {
-  log(2).set_incomplete(true);
   log(2).note_high_watermark(2);
   broker(2).partition->prepare_to_lead(image_);
   broker(1).partition->follow(image_);
   ASSERT_TRUE(broker(1).partition->as_follower()->apply({.high_watermark = 4}).ok());
-  broker(2).fetchers.copy_tail(broker(2).partition, after_crash({1}), TailReason::kCrash,
-                               [this](const auto&) { broker(2).become(image_); });
+  broker(2).fetchers.copy_tail(broker(2).partition, {1}, TailReason::kCrash,
+                               [this](wire::NodeId, bool) { broker(2).become(image_); });
   settle();
   EXPECT_TRUE(broker(2).partition->is_leader());
   EXPECT_EQ(broker(2).end(), 2);
 }
 
-TEST_F(SupersededEndTest, AWholeLogKeepsItsEnd) {
-  EXPECT_EQ(take_over_after_crash(), Offsets(0, 2));
+TEST_F(SupersededEndTest, InAHandOverTheLogKeepsItsEnd) {
+  broker(1).partition->follow(image_);
+  ASSERT_TRUE(broker(1).partition->as_follower()->apply({.high_watermark = 4}).ok());
+  take_over();
+  settle();
+  EXPECT_TRUE(broker(2).partition->is_leader());
+  EXPECT_EQ(broker(2).end(), 2);
 }
 
 TEST_F(HandoverTest, ASuccessorThatIsReplacedAlreadyDoesNotLead) {
