@@ -34,14 +34,17 @@ wire::FetchRequest repair_request(const ReplicaFetchers& fetchers, const Partiti
   return request;
 }
 
-// A deleted batch stays in its segment.  The reads of an only replica pass it if its length is right.
+// A deleted batch stays in its segment.  Reads pass it if its length is right.  It hides the damage of
+// the next batches from locate_damage(), so those are checked here.
 bool is_deleted_and_passed(storage::Log& log, wire::Offset damage) {
-  if (damage >= log.log_start_offset() || log.checks().is_on()) return false;
+  if (damage >= log.log_start_offset()) return false;
   const auto read =
-      log.read({.offset = log.log_start_offset(), .max_bytes = 1, .min_one_message = true});
+      log.read({.offset = log.log_start_offset(), .max_bytes = 1 << 20, .min_one_message = true});
   if (!read) return false;
-  wire::BatchIterator batches(read->records);
-  return batches.next() && batches.batch().crc_is_valid();
+  for (wire::BatchIterator batches(read->records); batches.next();) {
+    if (!batches.batch().crc_is_valid()) return false;
+  }
+  return !read->records.empty();
 }
 
 }  // namespace

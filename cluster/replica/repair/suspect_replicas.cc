@@ -56,11 +56,12 @@ SuspectReplicas::Role SuspectReplicas::role_of(const Suspect& suspect,
                                                const metadata::PartitionImage& image) const {
   if (suspect.was_reported && is_last_resort(*suspect.partition.lock(), image))
     return Role::kLastResort;
-  // Before KIP-858 the leader takes it into the ISR as soon as it has caught up.
-  const bool is_copying = suspect.partition.lock()->log()->suspect_mark()->is_copying;
   const bool may_copy = suspect.has_room && image.has_leader() && is_reported(services_, image) &&
-                        (is_copying || !image.is_in_sync(services_.node_id));
-  return may_copy ? Role::kCopying : Role::kWaiting;
+                        !image.is_in_sync(services_.node_id);
+  // Before KIP-858 the leader takes it into the ISR as soon as it has caught up.
+  const bool finishes_copy =
+      !has_directory_ids(services_) && suspect.partition.lock()->log()->suspect_mark()->is_copying;
+  return may_copy || finishes_copy ? Role::kCopying : Role::kWaiting;
 }
 
 bool SuspectReplicas::is_last_resort(const Partition& partition,

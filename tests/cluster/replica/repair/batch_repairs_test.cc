@@ -78,6 +78,26 @@ TEST_F(BatchRepairsTest, IfNoReplicaHasTheBatchTheRestIsServed) {
   EXPECT_EQ(image().isr.size(), 3U);
 }
 
+TEST_F(BatchRepairsTest, DeletingABatchThatNoReplicaHasEndsItsRepair) {
+  for (const wire::NodeId id : {1, 2, 3}) damage(id, 3);
+  consume(1);
+  run();
+  ASSERT_TRUE(log(1).increment_log_start_offset(4).ok());
+  run_for_minutes();
+  for (const wire::NodeId id : {1, 2, 3}) {
+    EXPECT_EQ(counts(id).suspect_replicas, 0U);
+    EXPECT_TRUE(broker(id).replicas.reports().empty());
+    EXPECT_TRUE(log(id).read({.offset = 4, .max_bytes = 1 << 20}).ok());
+  }
+}
+
+TEST_F(BatchRepairsTest, ADeletedBatchDoesNotHideTheDamageAfterIt) {
+  for (const wire::Offset offset : {3, 5}) damage(1, offset);
+  ASSERT_TRUE(log(1).increment_log_start_offset(4).ok());
+  give_up(0, 4);
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(BatchRepairsTest, ALeaderNeedsNoRightToReadTheTopic) {
   fetch_error_ = [](wire::NodeId, const wire::FetchRequest& request) {
     return request.replica_id < 0 ? ErrorCode::kTopicAuthorizationFailed : ErrorCode::kNone;
