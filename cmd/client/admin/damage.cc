@@ -19,6 +19,8 @@ std::vector<std::string> notes_on_reports(const Survey& survey) {
     if (const auto error = survey.report_errors.find(broker.id);
         error != survey.report_errors.end())
       why = error->second.detail;
+    // The advice to start `odradek dev` is for a user who has no cluster.
+    why = why.substr(0, why.find(": start one with"));
     notes.push_back(fmt::format("broker {} is not checked: {}", broker.id, why));
   }
   std::set<std::string> hidden;

@@ -69,18 +69,18 @@ std::string accept_command(const DamagedPartition& partition, wire::NodeId broke
   return fmt::format("`odradek cluster damage {} --accept {}`", partition.name.to_string(), broker);
 }
 
-// kNoNode if no replica has a report.
+// kNoNode if no replica has a report.  Among equals the leader wins, because no broker has to stop for it.
 wire::NodeId broker_with_least_loss(const DamagedPartition& partition) {
-  std::vector<std::tuple<int64_t, bool, ReplicaCondition, wire::NodeId>> ranks;
+  std::vector<std::tuple<int64_t, bool, ReplicaCondition, bool, wire::NodeId>> ranks;
   for (const SurveyedReplica& replica : partition.replicas) {
     if (!replica.report) continue;
     int64_t lost = 0;
     for (const auto& range : partition.loss_with(*replica.report))
       lost += range.end_offset - range.first_offset;
     ranks.emplace_back(lost, replica.report->damaged_offset >= 0, replica.condition,
-                       replica.broker);
+                       replica.broker != partition.state.leader, replica.broker);
   }
-  return ranks.empty() ? wire::kNoNode : std::get<3>(std::ranges::min(ranks));
+  return ranks.empty() ? wire::kNoNode : std::get<4>(std::ranges::min(ranks));
 }
 
 std::string step_without_leader(const DamagedPartition& partition) {
@@ -96,16 +96,60 @@ std::string step_without_leader(const DamagedPartition& partition) {
   return fmt::format("{} If you cannot, accept the smallest loss: {}", start, command);
 }
 
+std::string step_while_leader_waits(const DamagedPartition& partition) {
+  const wire::NodeId leader = partition.state.leader;
+  const wire::NodeId best = broker_with_least_loss(partition);
+  const std::string awaited =
+      wire::join(partition.replica(leader)->report->awaited_brokers, " or ");
+  if (best != leader) {
+    return fmt::format(
+        "Bring broker {} back. If you cannot, stop broker {}, and accept the smallest loss: {}",
+        awaited, leader, accept_command(partition, best));
+  }
+  return fmt::format(
+      "Bring broker {} back. If you cannot, accept the leader's log: {}. To accept another "
+      "replica, first stop broker {}.",
+      awaited, accept_command(partition, leader), leader);
+}
+
+std::string step_after_refusal(const DamagedPartition& partition) {
+  const wire::NodeId longest =
+      std::ranges::max(partition.refusing_followers(), {}, [&](wire::NodeId id) {
+        const ReplicaReport& report = *partition.replica(id)->report;
+        return std::pair(last_epoch_in(report), report.end_offset);
+      });
+  return fmt::format(
+      "To keep the committed records instead of the leader's, stop broker {}, and run {}. To give "
+      "them up: {}",
+      wire::join(partition.state.isr, " and "), accept_command(partition, longest),
+      accept_command(partition, partition.state.leader));
+}
+
+std::string step_for_damaged_batch(const DamagedPartition& partition, wire::Offset offset) {
+  const bool is_everywhere = std::ranges::all_of(partition.replicas, [&](const auto& each) {
+    return each.report && each.report->damaged_offset == offset;
+  });
+  return fmt::format("{} a backup, or see \"Get past a damaged batch\" in docs/operate/recover.md.",
+                     is_everywhere ? "No replica has an intact copy of the batch. Restore"
+                                   : "The damaged batch is overwritten when a replica that has it "
+                                     "runs. If none has it, restore");
+}
+
 std::string step_while_served(const DamagedPartition& partition) {
   const auto full = brokers_where(
       partition, [](const auto& each) { return each.report && each.report->lacking_bytes > 0; });
+  const SurveyedReplica* const leader = partition.replica(partition.state.leader);
   if (!full.empty()) {
+    // Beside a leader with damage, the suspect replica may have the last copy of some records.
+    const bool may_delete = leader != nullptr && leader->report && leader->findings.empty();
     return fmt::format(
         "Make room on the disk of broker {}, or move the replica: `odradek cluster move {} --to "
-        "BROKERS`",
-        wire::join(full, " and "), partition.name.topic);
+        "BROKERS`{}",
+        wire::join(full, " and "), partition.name.topic,
+        may_delete
+            ? ". Or stop that broker, delete the replica's directory, and start the broker again."
+            : "");
   }
-  const SurveyedReplica* const leader = partition.replica(partition.state.leader);
   if (leader != nullptr && leader->condition == ReplicaCondition::kSuspect) {
     return "The leader is suspect. Start a broker with a whole replica, or accept the loss: " +
            accept_command(partition, leader->broker);
@@ -114,11 +158,8 @@ std::string step_while_served(const DamagedPartition& partition) {
     return each.condition == ReplicaCondition::kWhole && each.report->damaged_offset >= 0;
   });
   if (!damaged.empty()) {
-    return std::string(partition.replicas.size() == 1
-                           ? "No other replica has the damaged batch. Restore"
-                           : "The damaged batch is overwritten when a replica that has it runs. "
-                             "If none has it, restore") +
-           " a backup, or let consumers go on from a later offset.";
+    return step_for_damaged_batch(partition,
+                                  partition.replica(damaged.front())->report->damaged_offset);
   }
   if (!brokers_in(partition, ReplicaCondition::kSuspect).empty())
     return "Suspect replicas copy from the leader. Wait: `odradek cluster health --wait 10m`";
@@ -183,20 +224,8 @@ std::string DamagedPartition::loss_text(const SurveyedReplica& accepted) const {
 
 std::string DamagedPartition::next_step() const {
   if (state.leader == wire::kNoNode) return step_without_leader(*this);
-  if (leader_waits()) {
-    return fmt::format(
-        "Bring broker {} back. If you cannot, accept the leader's log: {}. To accept another "
-        "replica, first stop broker {}.",
-        wire::join(replica(state.leader)->report->awaited_brokers, " or "),
-        accept_command(*this, state.leader), state.leader);
-  }
-  if (const auto refusing = refusing_followers(); !refusing.empty()) {
-    return fmt::format(
-        "Give up the records that the leader lacks: {}. To keep them instead of the leader's, stop "
-        "broker {}, and run {}",
-        accept_command(*this, state.leader), wire::join(state.isr, " and "),
-        accept_command(*this, refusing.front()));
-  }
+  if (leader_waits()) return step_while_leader_waits(*this);
+  if (!refusing_followers().empty()) return step_after_refusal(*this);
   return step_while_served(*this);
 }
 

@@ -115,6 +115,40 @@ TEST_F(ReportedPartition, IsStoppedWhileItsLeaderWaits) {
   EXPECT_THAT(acceptance(2), HasSubstr("first stop broker 1"));
 }
 
+TEST_F(ReportedPartition, SuggestsAWaitingLeaderOnlyIfNoReplicaHasMore) {
+  set_leader(2);
+  remove_report(3);
+  report(2).awaited_brokers = {3};
+  EXPECT_THAT(partition().next_step(), HasSubstr("--accept 2`"));
+  report(2).end_offset = 90;
+  EXPECT_THAT(partition().next_step(), testing::ContainsRegex("stop broker 2, .*--accept 1`$"));
+}
+
+TEST_F(ReportedPartition, SuggestsTheLongestRefusingFollowerBeforeTheLoss) {
+  set_leader(1);
+  report(1).end_offset = 80;
+  report(2).end_offset = 90;
+  report(2).refuses_truncation = report(3).refuses_truncation = true;
+  EXPECT_THAT(partition().next_step(), testing::ContainsRegex("--accept 3`.*--accept 1`"));
+}
+
+TEST_F(ReportedPartition, PromisesNoRepairOfABatchThatIsDamagedEverywhere) {
+  set_leader(1);
+  report(1).damaged_offset = report(2).damaged_offset = 7;
+  EXPECT_THAT(partition().next_step(), HasSubstr("is overwritten"));
+  report(3).damaged_offset = 7;
+  EXPECT_THAT(partition().next_step(), testing::ContainsRegex("^No replica has .*recover.md"));
+}
+
+TEST_F(ReportedPartition, SuggestsDeletingAReplicaOnlyBesideALeaderWithoutDamage) {
+  set_leader(1);
+  cut(2, 40);
+  report(2).lacking_bytes = 7;
+  EXPECT_THAT(partition().next_step(), HasSubstr("delete"));
+  report(1).damaged_offset = 7;
+  EXPECT_THAT(partition().next_step(), testing::Not(HasSubstr("delete")));
+}
+
 TEST_F(ReportedPartition, AcceptingAFollowerNeverTruncatesIt) {
   set_leader(1);
   report(1).epochs.push_back({1, 80});
