@@ -206,6 +206,11 @@ wire::Status Log::accept_damage() {
 wire::Status Log::remove_mark(KeptFiles kept) {
   wire::Status status = release_kept_segments(folder_, kept);
   if (status) status = markers_.set_suspect(std::nullopt);
+  // Before later records: a power cut must not bring the mark back to a replica that is in sync.
+  if (status && directory().is_queuing()) {
+    status = directory().change(
+        [folder = path()](FileSystem& files) { return files.sync_directory(folder); });
+  }
   return status ? status : folder_.fail(status.error());
 }
 

@@ -200,8 +200,9 @@ wire::Status EpochRecovery::read_epochs(Segment& segment, std::vector<wire::Offs
           batch.leader_epoch > epochs_.latest_epoch().value_or(0) &&
           stored_.epoch_of(batch.base_offset) != batch.leader_epoch)
         note_misleading(gap_start);
+      // Its offset may be what is damaged, and lie after the log end.
       if (contradicted.size() < 2 && !has_expected_epoch(batch, stored_))
-        contradicted.push_back(batch.base_offset);
+        contradicted.push_back(std::min(batch.base_offset, gap_start));
       note_epoch({batch.leader_epoch, batch.base_offset}, batch.last_offset + 1);
     }
     if (!more) return more.error();

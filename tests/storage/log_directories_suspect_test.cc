@@ -72,6 +72,20 @@ TEST_F(SuspectInDirectoriesTest, TheMarkOfALoadIsDurableAtOnce) {
   EXPECT_TRUE(disks_.exists("/a/tweets-0/" + mark));
 }
 
+TEST_F(SuspectInDirectoriesTest, APowerCutDoesNotBringARemovedMarkBack) {
+  lose_records();
+  on_disks_.queues_calls = true;
+  start();
+  Log& log = **open_log();
+  const std::string mark = log.suspect_mark().value().file_name();
+  ASSERT_TRUE(log.directory().is_queuing());
+  ASSERT_TRUE(log.accept_damage().ok());
+  log.directory().stop_queuing();
+  directories_.reset();
+  disks_.lose_unsynced();
+  EXPECT_FALSE(disks_.exists("/a/tweets-0/" + mark));
+}
+
 TEST_F(SuspectInDirectoriesTest, AReportedSuspectThatIsWholeAgainOpensAsItIs) {
   report_suspect();
   start();

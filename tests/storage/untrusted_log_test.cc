@@ -256,6 +256,17 @@ TEST_F(UntrustedLogTest, ALogIsCopiedAgainIfOneBatchAndTheEpochsFileContradictEa
   EXPECT_EQ(log_->suspect_mark().value().first_offset, 16);
 }
 
+TEST_F(UntrustedLogTest, ABatchWhoseOffsetIsRaisedBeyondTheLogEndContradictsTheEpochsFile) {
+  ASSERT_TRUE(log_->append_as_leader(make_batch(), 1).ok());
+  stop();
+  ASSERT_TRUE(files_.remove("/a/tweets-0/manifest").ok());
+  std::string bytes = content(path(0, kLogSuffix));
+  bytes[kLastByteOfOffset] = 64;
+  put(path(0, kLogSuffix), bytes);
+  start();
+  EXPECT_TRUE(is_marked(Cause::kWrongState));
+}
+
 TEST_F(UntrustedLogTest, ARecoveryThatEndsTheLogAfterARaisedBatchCutsThatToo) {
   append(*log_, {.value_size = 5'000});
   const auto indexed = static_cast<size_t>(log_->segments().active().size());
