@@ -254,7 +254,12 @@ void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partitio
     return;
   }
   const std::string& name = known.committed.name();
-  if (mark->cause != storage::SuspectMark::Cause::kLateStart &&
+  using Cause = storage::SuspectMark::Cause;
+  // What a power cut leaves of a new log may look like an emptied folder.
+  const bool is_new =
+      mark->cause == Cause::kLostEnd && mark->first_offset == 0 && known.comparison.compared() == 0;
+  if (is_new && partition.is_leader()) world_.model.note_disk_fault(node);
+  if (mark->cause != Cause::kLateStart && !is_new &&
       !world_.model.explains_mark(node, partition.name().topic))
     world_.history.fail("{}: node {} has no damage, and says that its log {}", name, node,
                         describe(mark->cause));

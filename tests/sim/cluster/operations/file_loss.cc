@@ -65,6 +65,8 @@ class FileLoss final : public SegmentDamage {
     char& byte = text[random_.below(text.size())];
     // The low bits turn a digit into another one.
     byte = static_cast<char>(byte ^ (1 << random_.below(4)));
+    // Nothing shows that an epoch has moved within a gap.
+    if (is_compacted(chosen().topic)) byte = '?';
     const auto file = *files.open(path, storage::OpenMode::kUpdate);
     if (!file->write(0, wire::Bytes::adopt(std::move(text))).ok()) return;
     world_.trace("{} is damaged", path);

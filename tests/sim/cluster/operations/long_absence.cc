@@ -9,6 +9,12 @@ class LongAbsence final : public Operation {
  public:
   using Operation::Operation;
 
+  // The quorum may be away, too.
+  void configure() override {
+    for (SimNode* node : world_.members)
+      node->properties()["initial.broker.registration.timeout.ms"] = "600000";
+  }
+
   void act() override {
     if (absent_ > 0 || !world_.model.has_damage() || !world_.settings.is_protected()) return;
     for (SimNode* node : world_.members) {

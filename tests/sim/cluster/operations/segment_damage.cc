@@ -115,8 +115,19 @@ void SegmentDamage::end_damage(const SimNode& broker) {
 
 void SegmentDamage::watch(SimNode& broker, wire::DurationMs delay_ms) {
   const CommittedLog& committed = world_.history.log(partition_);
-  if (world_.settings.is_protected() && !committed.is_compacted())
-    damaged_[broker.id()] = stored_batches(disks_, broker, committed);
+  if (world_.settings.is_protected() && !committed.is_compacted()) {
+    const SimDisks::Inspection inspection(disks_);
+    std::set<wire::Offset>& kept = damaged_[broker.id()] =
+        stored_batches(disks_, broker, committed);
+    wire::Offset checkpoint = 0;
+    for (const std::string& directory : disks_.log_directories())
+      checkpoint = std::max(checkpoint, recovery_point(broker, directory));
+    // Behind the checkpoint, a start may take damage for an interrupted write, and end the log there.
+    const auto later = committed.from(checkpoint);
+    const auto damage = std::ranges::find_if(
+        later, [&kept](const auto& entry) { return !kept.contains(entry.base); });
+    if (damage != later.end()) kept.erase(kept.lower_bound(damage->base), kept.end());
+  }
   after(delay_ms, [this, &broker] { look_at(broker); });
 }
 
