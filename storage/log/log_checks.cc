@@ -26,6 +26,11 @@ bool has_confirmed_start(size_t batches, Offset first_offset, Offset offset, boo
   return batches > 1 ? first_offset <= offset : continues && first_offset == offset;
 }
 
+// That is no damage, and all replicas may meet it at once.
+bool is_short_of_descriptors(const wire::Error& error) {
+  return error.detail.ends_with(kNoDescriptorAdvice);
+}
+
 // The repair goes on without it, for example on a full disk.
 void keep_aside(FileSystem& files, const std::string& path, const wire::Bytes& bytes) {
   if (files.exists(path)) return;
@@ -211,6 +216,7 @@ wire::Result<std::optional<Offset>> LogChecks::locate_damage(Offset offset) cons
   if (from >= segments_.end_offset) return std::optional<Offset>();
   const auto walked = walk(from, kScannedBytesMax);
   if (!walked && is_being_read(walked.error())) return walked.error();
+  if (!walked && is_short_of_descriptors(walked.error())) return std::optional<Offset>();
   if (!walked) return std::optional(offset);  // it cannot be read
   return walked->damage && !ends_at_loss(*walked) ? std::optional(walked->damage->start.offset)
                                                   : std::nullopt;
@@ -327,7 +333,7 @@ wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Byt
   auto repaired = walked ? overwrite(walked->segment, *walked->damage, records) : walked.error();
   // What cannot be read cannot be compared.
   if (!repaired && !is_being_read(repaired.error()) && folder_.directory().online())
-    return Repair::kImpossible;
+    return is_short_of_descriptors(repaired.error()) ? Repair::kBadCopies : Repair::kImpossible;
   return repaired;
 }
 

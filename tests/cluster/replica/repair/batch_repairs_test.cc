@@ -121,6 +121,21 @@ TEST_F(BatchRepairsTest, ALeaderWithAnUnreadableSegmentStepsDownAndCopiesIt) {
   EXPECT_EQ(counts(1).copied_replicas, 1U);
 }
 
+TEST_F(BatchRepairsTest, ALackOfDescriptorsIsNoDamage) {
+  disk(1).intercept([](std::string_view operation, const std::string& file) {
+    if ((operation != "open" && operation != "read") || file != segment(3)) return wire::Status();
+    return wire::Status(storage::file_failure("open", file, storage::kNoDescriptorAdvice));
+  });
+  EXPECT_EQ(fetch(1, 4).error_code, ErrorCode::kKafkaStorageError);
+  run();
+  EXPECT_EQ(counts(1).damaged_batches, 0U);
+  EXPECT_EQ(counts(1).suspect_replicas, 0U);
+  EXPECT_EQ(*log(1).checks().repair(4, *fetch(2, 4).records),
+            storage::LogChecks::Repair::kBadCopies);
+  disk(1).intercept(nullptr);
+  EXPECT_EQ(consume(1), committed_);
+}
+
 TEST_F(BatchRepairsTest, AFollowerKeepsALastBatchThatWasRepairedMeanwhile) {
   log(3).checks().set_unconfirmed(
       {{.fetch_offset = kEnd - 1, .base_offset = kEnd - 1, .epoch = 99, .log_end_offset = kEnd}});
