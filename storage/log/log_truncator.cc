@@ -53,7 +53,11 @@ wire::Result<bool> LogTruncator::truncate_to(wire::Offset offset) {
   // A replica that cannot reach `offset` keeps that whole segment aside, and copies it again.
   const bool is_hidden = can_copy && !cut && cut.error().code == wire::ErrorCode::kCorruptMessage;
   const std::string damage = is_hidden ? cut.error().detail : "";
-  if (is_hidden) cut = cut_before(segments[index]);
+  // So does a suspect one that drops committed records: they may be the last copy.
+  const bool keeps_segment =
+      is_hidden || (cut && log_.markers.suspect() && offset < segments.high_watermark &&
+                    segments.start_offset < segments.high_watermark);
+  if (keeps_segment && offset >= segments.start_offset) cut = cut_before(segments[index]);
   if (!cut) return fail(cut.error());
   const bool drops_all = cut->next_offset < segments.start_offset;
   wire::Result<ReplayedProducers> producers = ReplayedProducers{};
@@ -61,14 +65,14 @@ wire::Result<bool> LogTruncator::truncate_to(wire::Offset offset) {
   if (!producers) return fail(producers.error());
 
   wire::Status marked;
+  const wire::Offset end = std::max(cut->next_offset, segments.start_offset);
   if (is_hidden) {
-    const wire::Offset end = std::max(cut->next_offset, segments.start_offset);
     wire::log::warn(
         "{}. The log is truncated to offset {} instead of {}, and copied again from there. Check "
         "the disk",
         damage, end, offset);
-    marked = log_.markers.mark_suspect(SuspectMark::Cause::kLostEnd, end, offset);
   }
+  if (keeps_segment) marked = log_.markers.mark_suspect(SuspectMark::Cause::kLostEnd, end, offset);
   if (marked && can_copy && producers->first_damage != wire::kNoOffset)
     marked = log_.markers.mark_suspect(SuspectMark::Cause::kWrongState, producers->first_damage,
                                        cut->next_offset);

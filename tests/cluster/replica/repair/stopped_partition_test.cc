@@ -127,6 +127,23 @@ TEST_F(StoppedPartitionTest, TheOthersKeepTheSegmentsThatTheAcceptedReplicaLacks
   EXPECT_TRUE(heals());
 }
 
+TEST_F(StoppedPartitionTest, TheOthersAlsoKeepTheRecordsAfterTheAcceptedReplicasEnd) {
+  cut_segment(1, 10);
+  cut_segment(2, kEnd);
+  cut_segment(3, 11);
+  start_all_without_segments({});
+  const Files before = files(2, "9.log");
+  ASSERT_EQ(before.size(), 1U);
+  // Otherwise broker 1 might copy their records before it leads.
+  stop({2, 3});
+  ASSERT_TRUE(accept(1).ok());
+  start({2, 3});
+  give_up(10, kEnd + 1);
+  EXPECT_TRUE(heals());
+  EXPECT_THAT(files(2, ".damaged"),
+              ::testing::Contains(::testing::Pair(::testing::_, before.begin()->second)));
+}
+
 TEST_F(StoppedPartitionTest, AWholeReplicaThatLagsLeadsOnlyByAnUncleanElection) {
   start_all_without_segments({{1, 6}, {2, 0}});
   elect_uncleanly();
