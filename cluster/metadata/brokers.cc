@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/metadata/delta.h"
+#include "cluster/metadata/offline_directory.h"
 #include "cluster/metadata/registration.h"
 #include "cluster/metadata/snapshot.h"
 
@@ -58,7 +59,7 @@ bool BrokerImage::has_online_dir(const wire::Uuid& directory) const {
   if (directory == wire::kUnassignedDirectory || directory == wire::kMigratingDirectory) {
     return true;
   }
-  if (directory == wire::kLostDirectory) return false;
+  if (directory == wire::kLostDirectory || directory == kSuspectDirectory) return false;
   // It registered before directories had ids: there is nothing to compare with.
   if (log_dirs.empty()) return true;
   return std::find(log_dirs.begin(), log_dirs.end(), directory) != log_dirs.end();

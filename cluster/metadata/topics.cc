@@ -235,6 +235,9 @@ wire::Result<PartitionImage> merged(const PartitionImage& partition,
   next.formerly_eligible.clear();
   for (const wire::NodeId id : next.replicas) {
     if (is_unclean || next.isr.size() > 1 || next.is_eligible(id)) continue;
+    // On a new disk it begins empty.
+    if (!partition.directory(id).is_reserved() && next.directory(id) != partition.directory(id))
+      continue;
     if (partition.is_eligible(id) || std::ranges::count(partition.formerly_eligible, id) > 0)
       next.formerly_eligible.push_back(id);
   }

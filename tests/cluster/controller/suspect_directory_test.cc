@@ -21,6 +21,10 @@ TEST_F(SuspectDirectory, ALeaderIsReplacedAndJoinsTheIsrOnlyWhenItIsWhole) {
   EXPECT_EQ(alter(change_isr({1, 2, 3})).error_code, wire::ErrorCode::kNone);
 }
 
+TEST_F(SuspectDirectory, ItIsAlsoOfflineOnABrokerThatRegisteredBeforeDirectoriesHadIds) {
+  EXPECT_FALSE(metadata::BrokerImage().has_online_dir(kSuspectDirectory));
+}
+
 TEST_F(SuspectDirectory, AFollowerDoesNotBecomeEligibleBelowTheMinimum) {
   fence(3);
   report_suspect(2);

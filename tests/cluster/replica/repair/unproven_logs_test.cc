@@ -110,6 +110,15 @@ TEST_F(UnprovenLogsTest, ADeposedLeaderDoesNotComeBeforeAnEligibleReplica) {
   EXPECT_TRUE(heals());
 }
 
+TEST_F(UnprovenLogsTest, AReplicaOnANewDiskDoesNotEndTheWait) {
+  lose_tail_in_power_cut();
+  ASSERT_TRUE(storage::remove_tree(disk(2), "/data").ok());
+  start({2});
+  EXPECT_TRUE(stays_stopped());
+  start({3});
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(UnprovenLogsTest, ASuspectReplicaDoesNotEndTheWait) {
   lose_tail_in_power_cut();
   cut_segment(2, 10);
