@@ -9,6 +9,7 @@
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/admin/active_controller.h"
+#include "cmd/client/admin/damage.h"
 #include "cmd/client/admin/survey.h"
 #include "cmd/client/wait.h"
 #include "wire/api/fetch.h"
@@ -120,6 +121,7 @@ struct ElectionChoice {
   // The assignments for the election and after it.  Empty: none is needed.
   std::vector<NodeId> during;
   std::vector<NodeId> after;
+  NodeId newer_suspect = wire::kNoNode;  // with one, there is no election
 };
 using ElectionChoices = std::map<client::TopicPartition, ElectionChoice>;
 
@@ -146,6 +148,8 @@ wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
   // An election can complete a move, which the controller notices only at the partition's next change.
   if (!alive.empty() && survey.moves.contains(name))
     choices[name].after = registered_only(survey, survey.target(name.topic, partition));
+  ElectionChoice& choice = choices[name];
+  choice.newest.broker = alive.empty() ? wire::kNoNode : alive.front();
   if (alive.size() < 2) return {};
   std::vector<ReplicaLogEnd> logs;
   for (const NodeId id : alive) {
@@ -157,7 +161,6 @@ wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
     }
     logs.push_back(*log);
   }
-  ElectionChoice& choice = choices[name];
   choice.newest = newest_log(logs);
   choice.compared = logs.size();
   if (choice.newest.broker != alive.front())
@@ -165,9 +168,33 @@ wire::Status choose_leader(client::Client& probe, const client::Survey& survey,
   return {};
 }
 
+// A replica on a new disk is whole but empty, while a suspect one may lack a single record.
+NodeId find_newer_suspect(const client::DamagedPartition& partition, NodeId chosen) {
+  const client::SurveyedReplica* const own = partition.replica(chosen);
+  if (own == nullptr || !own->report) return wire::kNoNode;
+  for (const client::SurveyedReplica& other : partition.replicas) {
+    if (other.condition != client::ReplicaCondition::kSuspect) continue;
+    const auto ahead = client::offsets_ahead(*other.report, *own->report);
+    if (!ahead.empty() && ahead.front().first_offset < other.report->end_offset)
+      return other.broker;
+  }
+  return wire::kNoNode;
+}
+
+void note_newer_suspects(client::Client& probe, client::Survey& survey, ElectionChoices& choices) {
+  if (choices.empty()) return;
+  std::set<client::TopicPartition> names;
+  for (const auto& [name, choice] : choices) names.insert(name);
+  survey_reports(probe, survey, names);
+  for (const client::DamagedPartition& partition : damaged_partitions(survey, names)) {
+    ElectionChoice& choice = choices.at(partition.name);
+    choice.newer_suspect = find_newer_suspect(partition, choice.newest.broker);
+  }
+}
+
 wire::Result<ElectionChoices> choose_leaders(
     client::Client& client, const std::optional<std::set<client::TopicPartition>>& partitions) {
-  const auto survey = survey_cluster(client, client::MovesUnderWay::kListed);
+  auto survey = survey_cluster(client, client::MovesUnderWay::kListed);
   if (!survey.ok()) return survey.error();
   const auto probe = connect_probe(client);
   if (!probe.ok()) return probe.error();
@@ -181,6 +208,7 @@ wire::Result<ElectionChoices> choose_leaders(
       if (!chosen.ok()) return chosen.error();
     }
   }
+  note_newer_suspects(**probe, *survey, choices);
   return choices;
 }
 
@@ -209,19 +237,32 @@ wire::Status assign_all(client::Client& client, const client::Moves& moves,
 
 wire::Result<std::map<client::TopicPartition, client::Outcome>> elect_chosen(
     client::Client& client, const ElectionChoices& choices,
-    const std::optional<std::set<client::TopicPartition>>& partitions) {
+    std::optional<std::set<client::TopicPartition>> partitions) {
   client::Moves during;
   client::Moves after;
+  auto asked = partitions.value_or(std::set<client::TopicPartition>());
+  std::map<client::TopicPartition, client::Outcome> refused;
   for (const auto& [name, choice] : choices) {
+    if (choice.newer_suspect != wire::kNoNode) {
+      refused[name] = {name.to_string(), ErrorCode::kPolicyViolation,
+                       fmt::format("the suspect replica on broker {} has records that broker {} "
+                                   "lacks. Choose one with `odradek cluster damage {}`",
+                                   choice.newer_suspect, choice.newest.broker, name.to_string())};
+      asked.erase(name);
+      continue;
+    }
+    asked.insert(name);
     if (!choice.during.empty()) during[name] = choice.during;
     if (!choice.after.empty()) after[name] = choice.after;
   }
+  if (!refused.empty()) partitions = std::move(asked);
   const auto ordered = assign_all(client, during, "put the chosen replica first");
   auto outcomes = ordered.ok()
                       ? client::elect_leaders(client, client::ElectionType::kUnclean, partitions)
                       : ordered.error();
   const auto restored = assign_all(client, after, "restore the order of its replicas");
   if (!outcomes.ok()) return outcomes;
+  outcomes->merge(refused);
   for (const auto& [name, choice] : choices) {
     const auto outcome = outcomes->find(name);
     if (choice.compared == 0 || outcome == outcomes->end() || !outcome->second.ok()) continue;

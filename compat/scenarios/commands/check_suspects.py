@@ -3,6 +3,7 @@
   check_suspects.py [STORY...]
 """
 import json
+import shutil
 import sys
 import urllib.request
 from pathlib import Path
@@ -92,6 +93,24 @@ def all_replicas_are_suspect() -> None:
         cluster.fails(*accept, '1', saying='broker 2 is the leader')
 
 
+def an_empty_replica_is_not_elected_before_a_suspect_one() -> None:
+    with Durable('emptied', 3) as cluster:
+        cluster.fill('orders', '1:2:3')
+        for broker in 2, 3, 1:
+            cluster.stop(broker)
+        segment = cluster.segment(1, 'orders')
+        segment.write_bytes(segment.read_bytes()[:-1])
+        shutil.rmtree(cluster.segment(2, 'orders').parent)
+        cluster.launch(1, 2)
+        cluster.until_running(1, 2)
+        until('both have reported', lambda: cluster.states('orders') == ['suspect', 'whole', 'down'])
+        cluster.fails('cluster', 'elect', '--unclean', saying='has records that broker 2 lacks')
+        cluster.fails('kafka-leader-election', '--election-type', 'unclean', '--all-topic-partitions', saying='has records that broker 2 lacks')
+        cluster.run('cluster', 'damage', 'orders-0', '--accept', '1')
+        cluster.until_led('orders', 1, [1, 2])
+        expect(cluster.values('orders') == VALUES[:-1], cluster.values('orders'))
+
+
 def a_leader_waits_after_a_crash() -> None:
     with Durable('waiting', 3, ACLS) as cluster:
         topics = 'accepted', 'elected', 'forbidden'
@@ -139,4 +158,5 @@ def the_only_replica_of_the_schemas_is_damaged() -> None:
 
 
 if __name__ == '__main__':
-    sys.exit(run_stories(all_replicas_are_suspect, a_leader_waits_after_a_crash, the_only_replica_of_the_schemas_is_damaged))
+    sys.exit(run_stories(all_replicas_are_suspect, an_empty_replica_is_not_elected_before_a_suspect_one, a_leader_waits_after_a_crash,
+                         the_only_replica_of_the_schemas_is_damaged))
