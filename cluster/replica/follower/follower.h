@@ -65,7 +65,7 @@ class Follower {
   // Whether a suspect log has all that the leader had when the copy from it began.
   bool has_copied() const;
   // The leader lacks committed records of this log.
-  bool refuses_truncation() const { return refuses_truncation_; }
+  bool refuses_truncation() const { return refuses_truncation_ && !accepts_truncation_; }
   void accept_truncation() { accepts_truncation_ = true; }
   // How many committed records were missing here at the last response.
   wire::Offset lag() const { return lag_; }

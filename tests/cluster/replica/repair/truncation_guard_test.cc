@@ -59,6 +59,8 @@ TEST_F(TruncationGuardTest, ItKeepsACommittedLastBatchThatBeginsAnEpoch) {
 
 TEST_F(TruncationGuardTest, TheOperatorAllowsTheTruncation) {
   elect_broker_2_with_end(7);
+  // The command repeats its request until the follower no longer refuses.
+  ASSERT_TRUE(broker(3).replicas.accept(broker(3).partition()).ok());
   ASSERT_TRUE(accept(3).ok());
   give_up(7, kEnd);
   EXPECT_TRUE(heals());
