@@ -121,8 +121,9 @@ void ReplicaSet::check_awaited_later() {
     if (!awaited_.empty() && ++awaited_checks_ % kChecksPerWarning == kQuietChecks) {
       const auto& [name, brokers] = *awaited_.begin();
       wire::log::warn(
-          "{} is not served: after the crash of this broker, the brokers [{}] may have records "
-          "that it lacks. Start them. If they are lost, run `odradek cluster elect --unclean`. "
+          "{} is not served: after a crash or damage here, the brokers [{}] may have records "
+          "that this one lacks. Start them. If they are lost, run `odradek cluster elect "
+          "--unclean`. "
           "Partitions that wait like this: {}",
           name.to_string(), wire::join(brokers, ", "), awaited_.size());
     }

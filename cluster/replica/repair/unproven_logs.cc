@@ -3,6 +3,17 @@
 #include <algorithm>
 
 namespace cluster::replica {
+namespace {
+
+// If such a log led at once, the whole replicas would truncate the records that it needs from them.
+bool needs_its_end_back(const Partition& partition) {
+  const auto& mark = partition.log()->suspect_mark();
+  return mark && !partition.options().unclean_leader_election &&
+         (mark->cause == storage::SuspectMark::Cause::kLostEnd ||
+          mark->end_offset > partition.log()->log_end_offset());
+}
+
+}  // namespace
 
 void UnprovenLogs::note_following(const Partition& partition,
                                   const metadata::PartitionImage& image) {
@@ -24,7 +35,9 @@ void UnprovenLogs::note_response(const Partition& partition, wire::NodeId source
 std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
                                                 const metadata::PartitionImage& image) const {
   const auto found = logs_.find(&partition);
-  if (found == logs_.end() || !is_protected(partition, services_, image)) return {};
+  if (found == logs_.end()) return {};
+  const bool protects = is_protected(partition, services_, image);
+  if (!protects && !needs_its_end_back(partition)) return {};
   const Unproven& log = found->second;
   if (log.has_heard_eligible) return {};
   std::vector<wire::NodeId> others = other_whole_replicas(services_, image);
@@ -34,7 +47,7 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
   // A torn journal ends the eligibility of a broker, too.  Such a replica has all committed records, or
   // else it is the damaged one.  Without KIP-966 the controller keeps no list, so any whole one has to do.
   const bool has_second = std::ranges::any_of(others, [&](wire::NodeId id) {
-    return has_responded(id) && (std::ranges::count(image.formerly_eligible, id) > 0 ||
+    return has_responded(id) && (!protects || std::ranges::count(image.formerly_eligible, id) > 0 ||
                                  !services_.image->features().elr_enabled());
   });
   std::erase_if(others, has_responded);

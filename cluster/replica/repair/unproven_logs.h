@@ -1,4 +1,4 @@
-// The logs that have neither been in sync nor led since this broker's crash.
+// The logs that have neither been in sync nor led since this broker's crash, or since they became the last resort.
 //
 // Damage to the last synced bytes of a log looks like a torn write, so a start cannot mark it.  Before such
 // a log leads, it copies what a second replica has after its end: see TailFetcher.
@@ -25,7 +25,8 @@ class UnprovenLogs {
   void note_following(const Partition& partition, const metadata::PartitionImage& image);
   // `source` has given all that it can.
   void note_response(const Partition& partition, wire::NodeId source, bool is_whole);
-  // The replicas to ask before the elected log leads.  None for a partition that is not protected.
+  // The replicas to ask before the elected log leads.  A partition that is not protected waits only
+  // if the log is known to have lost its end.
   std::vector<wire::NodeId> awaited(const Partition& partition,
                                     const metadata::PartitionImage& image) const;
 

@@ -242,7 +242,8 @@ std::vector<std::string> findings_of(const ReplicaReport& report) {
                                    report.end_offset, report.bytes_to_copy));
   }
   if (!report.awaited_brokers.empty()) {
-    findings.push_back(fmt::format("is elected after a crash, and waits for broker {}",
+    findings.push_back(fmt::format("is elected{}, and waits for broker {}",
+                                   report.suspect_cause ? "" : " after a crash",
                                    wire::join(report.awaited_brokers, " or ")));
   }
   if (report.refuses_truncation)

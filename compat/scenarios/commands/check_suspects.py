@@ -28,9 +28,9 @@ class Durable(Operated):
         with urllib.request.urlopen(f'http://{self.http}/api/v1/{path}', timeout=PATIENCE_SECONDS) as response:
             return json.load(response)
 
-    def fill(self, topic: str, assignment: str) -> None:
+    def fill(self, topic: str, assignment: str, min_in_sync: int = 2) -> None:
         """A batch of the same size for each of VALUES."""
-        self.create(topic, assignment, '--config', 'min.insync.replicas=2')
+        self.create(topic, assignment, '--config', f'min.insync.replicas={min_in_sync}')
         for value in VALUES:
             self.run('produce', topic, text=value)
 
@@ -138,6 +138,20 @@ def a_leader_waits_after_a_crash() -> None:
             expect(cluster.values(topic) == VALUES, topic)
 
 
+def the_last_in_sync_replica_gets_its_records_back() -> None:
+    with Durable('last', 2) as cluster:
+        cluster.fill('orders', '1:2', min_in_sync=1)
+        for broker in 2, 1:
+            cluster.stop(broker)
+        cluster.segment(1, 'orders').unlink()
+        cluster.launch(1)
+        until('broker 1 waits', lambda: cluster.damage('orders')['replicas'][0].get('waits_for'))
+        cluster.expect_problem('orders', 'is elected, and waits for broker 2')
+        cluster.launch(2)
+        cluster.run('cluster', 'health', *WAIT)
+        expect(cluster.values('orders') == VALUES, cluster.values('orders'))
+
+
 def the_only_replica_of_the_schemas_is_damaged() -> None:
     """The registry finds it without the scrub."""
     cluster = Durable('schemas', 1)
@@ -159,4 +173,4 @@ def the_only_replica_of_the_schemas_is_damaged() -> None:
 
 if __name__ == '__main__':
     sys.exit(run_stories(all_replicas_are_suspect, an_empty_replica_is_not_elected_before_a_suspect_one, a_leader_waits_after_a_crash,
-                         the_only_replica_of_the_schemas_is_damaged))
+                         the_last_in_sync_replica_gets_its_records_back, the_only_replica_of_the_schemas_is_damaged))

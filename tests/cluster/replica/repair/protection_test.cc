@@ -65,6 +65,35 @@ TEST_P(UnprotectedTest, TheLastLeaderGetsItsEndFromReplicasThatRun) {
   EXPECT_TRUE(heals());
 }
 
+TEST_P(UnprotectedTest, TheLastLeaderWaitsForItsEndUnlessElectionsMayBeUnclean) {
+  stop({3, 2, 1});
+  cut_segment(1, 10);
+  start({1});
+  run_for_minutes();
+  const bool leads = GetParam() == "UncleanElections";
+  EXPECT_EQ(partition(1).is_leader(), leads);
+  if (leads) give_up(10, kEnd);
+  start({2});
+  EXPECT_TRUE(heals());
+}
+
+TEST_P(UnprotectedTest, TheLastLeaderGetsAllSegmentsFromReplicasThatStartLater) {
+  stop({3, 2, 1});
+  for (const wire::Offset base : {0, 3, 6, 9}) remove(1, segment(base));
+  start({1});
+  if (GetParam() == "UncleanElections") give_up(0, kEnd);
+  start({2, 3});
+  EXPECT_TRUE(heals());
+}
+
+TEST_P(UnprotectedTest, ThePartitionGoesOnIfAllHaveLostTheirEnds) {
+  stop({3, 2, 1});
+  for (const wire::NodeId id : {1, 2, 3}) cut_segment(id, 10);
+  start({1, 2, 3});
+  give_up(10, kEnd);
+  EXPECT_TRUE(heals());
+}
+
 TEST_P(UnprotectedTest, ThePartitionGoesOnIfAllHaveLostASegment) {
   stop({3, 2, 1});
   for (const wire::NodeId id : {1, 2, 3}) remove(id, segment(3));
@@ -127,6 +156,16 @@ TEST_F(LastResortTest, AFollowerThatEndsInTheGapPassesItAndGivesItsPartBack) {
   give_up(kEnd + 1, kEnd + 2);
   EXPECT_TRUE(heals());
   EXPECT_EQ(image().leader, 2);
+}
+
+TEST_F(LastResortTest, TheOperatorEndsItsWaitForALostEnd) {
+  stop({1});
+  cut_segment(1, kEnd + 2);
+  start({1});
+  EXPECT_EQ(report(1).awaited, (Brokers{2, 3}));
+  ASSERT_TRUE(accept(1).ok());
+  run();
+  EXPECT_TRUE(partition(1).is_leader());
 }
 
 class OnlyReplicaTest : public RepairTest {
