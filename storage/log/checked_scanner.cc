@@ -29,7 +29,7 @@ wire::Result<bool> CheckedScanner::next() {
       file_, entry, next_offset_, *has_following ? scanner_.entry().base_offset : end_offset_);
   if (!has_moved) return has_moved.error();
   if (*has_moved) {
-    damage_ = kMoved;
+    damage_ = "the index has the batch at another offset";
     return false;
   }
   entry_ = entry;

@@ -25,9 +25,6 @@ bool has_expected_epoch(const LogEntry& entry, const LeaderEpochs& epochs);
 
 class CheckedScanner {
  public:
-  // The damage may be in the index, too.
-  static constexpr std::string_view kMoved = "the index has the batch at another offset";
-
   // REQUIRES: `file`, `epochs` and the entries of the index outlive this.
   CheckedScanner(const ReadableFile& file, const SegmentBounds& bounds, const LeaderEpochs& epochs,
                  IndexedOffsets indexed, int64_t from, int64_t window_bytes)

@@ -1,7 +1,8 @@
 // Decides which batches of another replica take the place of damaged bytes.
 //
 // Replicas have the same bytes for the same batch, but each is compacted by itself.  So the copies must
-// fill the damaged range exactly, and cover all offsets up to the next valid batch.
+// fill the damaged range exactly, and cover all offsets up to the next valid batch.  If the batches of one
+// fetch do not, the replica becomes suspect.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +24,7 @@ std::vector<LogEntry> list_copies(const wire::Bytes& records, wire::Offset offse
 
 // How many of `copies` are to be written at the start of the damage; 0 if they do not fit.
 wire::Result<size_t> count_fitting(const File& file, const SegmentBounds& bounds,
-                                   const DamageStart& damage, const std::vector<LogEntry>& copies,
-                                   bool is_compacted);
+                                   const LeaderEpochs& epochs, const DamageStart& damage,
+                                   const std::vector<LogEntry>& copies);
 
 }  // namespace storage

@@ -59,13 +59,6 @@ struct Overwrite {
   bool syncs = false;                 // never on the shard
 };
 
-wire::Result<wire::Bytes> read_part(const File& file, int64_t position, size_t size) {
-  std::vector<uint8_t> buffer(size);
-  const auto count = file.read(position, buffer);
-  if (!count) return count.error();
-  return wire::Bytes::copy(std::span<const uint8_t>(buffer).first(*count));
-}
-
 }  // namespace
 
 // Compaction leaves gaps, too, but it writes new indexes.
@@ -147,20 +140,13 @@ wire::Result<std::optional<LogChecks::Range>> LogChecks::find_valid(Offset offse
     }
     if (!walked->damage) return walked->valid;
     const Damage& damage = *walked->damage;
-    const Finding finding = finding_at(damage.start.offset);
-    const bool is_lost = ends_at_loss(*walked);
-    if (!finding.is_harmless && !is_lost) listener_(damage.start.offset);
+    if (!damage.is_lost) listener_(damage.start.offset);
     if (walked->valid) return walked->valid;
-    if (is_lost ? !passes_gaps(is_for_replica) : !finding.is_harmless)
-      return refusal(*walked, finding);
-    if (!damage.is_gap || walked->segment + 1 == segments_.size()) return walked->valid;
+    if (!damage.is_lost || !passes_gaps(is_for_replica)) return refusal(walked->segment, damage);
+    if (walked->segment + 1 == segments_.size()) return walked->valid;
     // An unchecked read would pass the next gap, too.
     offset = segments_.end_of(walked->segment);
   }
-}
-
-bool LogChecks::ends_at_loss(const Walk& walked) const {
-  return walked.damage->is_gap && segments_[walked.segment].loss();
 }
 
 bool LogChecks::withholds_aborted() const {
@@ -176,20 +162,23 @@ std::optional<LogChecks::UnconfirmedBatch> LogChecks::unconfirmed() const {
   return is_last ? unconfirmed_ : std::nullopt;
 }
 
-wire::Error LogChecks::refusal(const Walk& walked, const Finding& finding) const {
-  const Damage& damage = *walked.damage;
-  if (ends_at_loss(walked)) {
+wire::Error LogChecks::refusal(size_t segment, const Damage& damage) {
+  if (damage.is_lost) {
     return {
         ErrorCode::kKafkaStorageError,
         fmt::format("{} has lost the offsets {} to {}. Readers wait until a whole replica leads",
-                    folder_.path(), damage.start.offset, segments_.end_of(walked.segment) - 1)};
+                    folder_.path(), damage.start.offset, segments_.end_of(segment) - 1)};
   }
-  const bool is_overdue = folder_.clock().monotonic_ms() - finding.found_ms >= kRepairPatienceMs;
+  if (refused_ms_.size() >= kFindingsMax && !refused_ms_.contains(damage.start.offset))
+    refused_ms_.erase(refused_ms_.begin());
+  const wire::TimestampMs now_ms = folder_.clock().monotonic_ms();
+  const auto first_ms = refused_ms_.try_emplace(damage.start.offset, now_ms).first->second;
+  const bool is_overdue = now_ms - first_ms >= kRepairPatienceMs;
   return wire::Error{
       is_overdue ? ErrorCode::kCorruptMessage : ErrorCode::kKafkaStorageError,
       fmt::format("{} is damaged at byte {}, from offset {} on: {}. {}",
-                  segments_[walked.segment].path(kLogSuffix), damage.start.position,
-                  damage.start.offset, damage.why,
+                  segments_[segment].path(kLogSuffix), damage.start.position, damage.start.offset,
+                  damage.why,
                   is_overdue
                       ? "No other replica has given these records. Start one that has them, "
                         "or move the consumers past them. Followers pass once they are deleted"
@@ -218,14 +207,8 @@ wire::Result<std::optional<Offset>> LogChecks::locate_damage(Offset offset) cons
   if (!walked && is_being_read(walked.error())) return walked.error();
   if (!walked && is_short_of_descriptors(walked.error())) return std::optional<Offset>();
   if (!walked) return std::optional(offset);  // it cannot be read
-  return walked->damage && !ends_at_loss(*walked) ? std::optional(walked->damage->start.offset)
-                                                  : std::nullopt;
-}
-
-LogChecks::Finding& LogChecks::finding_at(Offset offset) {
-  if (findings_.size() >= kFindingsMax && !findings_.contains(offset))
-    findings_.erase(findings_.begin());
-  return findings_.try_emplace(offset, Finding{folder_.clock().monotonic_ms()}).first->second;
+  return walked->damage && !walked->damage->is_lost ? std::optional(walked->damage->start.offset)
+                                                    : std::nullopt;
 }
 
 SegmentBounds LogChecks::bounds_of(size_t segment) const {
@@ -317,7 +300,8 @@ wire::Result<std::optional<LogChecks::Walk>> LogChecks::walk_from(size_t segment
   }
   const auto is_short = has_lost_end(segments_[segment], stop.offset);
   if (!is_short) return is_short.error();
-  if (*is_short) walked.damage = Damage{stop, "its end is missing", /*is_gap=*/true};
+  if (*is_short)
+    walked.damage = Damage{stop, "its end is missing", segments_[segment].loss().has_value()};
   return std::optional(walked);
 }
 
@@ -337,67 +321,36 @@ wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Byt
   return repaired;
 }
 
-wire::Result<LogChecks::Repair> LogChecks::correct_index(Segment& segment, int64_t position,
-                                                         const LogEntry& copy) {
-  if (auto status = segment.correct_index(position, copy.last_offset); !status)
-    return is_being_read(status.error()) ? status.error() : folder_.fail(status.error());
-  wire::log::warn("{} was damaged in the entry of offset {}, and is corrected. Check the disk",
-                  segment.path(kOffsetIndexSuffix), copy.last_offset);
-  return Repair::kDone;
-}
-
 wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage& damage,
                                                      const wire::Bytes& records) {
-  std::vector<LogEntry> copies = list_copies(records, damage.start.offset);
+  const auto copies = list_copies(records, damage.start.offset);
   if (copies.empty()) return Repair::kBadCopies;
   Segment& segment = segments_[index];
-  if (damage.is_gap && segment.loss()) return Repair::kImpossible;
   const auto file = segment.file();
   if (!file) return file.error();
-  const auto size = std::min(copies.back().end(), segment.size() - damage.start.position);
-  const auto local = read_part(**file, damage.start.position, static_cast<size_t>(size));
-  if (!local) return local.error();
-  const std::string_view copied = records.view().substr(0, static_cast<size_t>(size));
-  const auto first_size = static_cast<size_t>(copies.front().size);
-  if (damage.why == CheckedScanner::kMoved &&
-      local->view().starts_with(records.view().substr(0, first_size))) {
-    findings_.erase(damage.start.offset);
-    return correct_index(segment, damage.start.position, copies.front());
-  }
-  // A start has taken the epochs from the batches, and missed one that begins within the damage.
-  const LogEntry first = copies.front();
-  const bool begins_epoch = !has_expected_epoch(first, epochs_) &&
-                            epochs_.epoch_of(first.last_offset) < first.leader_epoch &&
-                            first.leader_epoch <= epochs_.latest_epoch();
-  if (damage.is_gap ? copies.front().base_offset >= segments_.end_of(index)
-                    : size >= copies.front().end() && local->view() == copied) {
-    finding_at(damage.start.offset).is_harmless = true;
-    return Repair::kDone;
-  }
-  const auto is_of_this_log = [this](const LogEntry& each) {
-    return has_expected_epoch(each, epochs_);
-  };
-  copies.erase(std::ranges::find_if_not(copies, is_of_this_log), copies.end());
-  if (copies.empty()) return begins_epoch ? Repair::kImpossible : Repair::kBadCopies;
-  const auto count =
-      count_fitting(**file, bounds_of(index), damage.start, copies, folder_.options().compact);
+  const auto count = count_fitting(**file, bounds_of(index), epochs_, damage.start, copies);
   if (!count) return count.error();
   if (*count == 0) return Repair::kImpossible;
   const LogEntry& last = copies[*count - 1];
   const wire::Bytes bytes = records.slice(0, static_cast<size_t>(last.end()));
-  const wire::Bytes damaged = local->slice(0, std::min(local->size(), bytes.size()));
+  std::vector<uint8_t> damaged(bytes.size());
+  const auto read = (*file)->read(damage.start.position, damaged);
+  if (!read) return read.error();
+  damaged.resize(*read);
+  // Then the damage is in the index, or in a batch before these.
+  if (std::ranges::equal(damaged, bytes.span())) return Repair::kImpossible;
 
   const std::string aside = folder_.path_of(damage.start.offset, kDamagedSuffix);
   Overwrite change{.path = segment.path(kLogSuffix),
                    .position = damage.start.position,
                    .bytes = bytes,
                    .aside_path = aside,
-                   .damaged = damaged,
+                   .damaged = wire::Bytes::copy(std::span<const uint8_t>(damaged)),
                    .modified_ms = segment.modified_ms(),
                    .syncs = folder_.directory().is_queuing()};
   const auto status = folder_.directory().change(std::move(change));
   if (!status) return folder_.fail(status.error());
-  findings_.erase(damage.start.offset);
+  refused_ms_.erase(damage.start.offset);
   if (last.last_offset + 1 == segments_.end_offset) unconfirmed_.reset();
   wire::log::warn(
       "{}: offsets {} to {} were damaged ({}), and are copied from another replica. The damaged "

@@ -34,9 +34,9 @@ class LogChecks {
     wire::Offset end_offset = 0;
   };
   enum class Repair : uint8_t {
-    kDone,        // also if there is no damage, or the other replica has the same
-    kBadCopies,   // none, damaged, or of a log that has diverged
-    kImpossible,  // the other replica has the records, but they do not fit here
+    kDone,        // also if there is no damage
+    kBadCopies,   // none, or damaged
+    kImpossible,  // the other replica has valid batches, but they do not mend this log
   };
 
   LogChecks(LogFolder& folder, LogSegments& segments, const LeaderEpochs& epochs,
@@ -101,28 +101,22 @@ class LogChecks {
   // the first megabytes are checked.
   wire::Status check_scan(wire::Offset offset, int64_t end_position);
   // Batches have gone or moved.
-  void forget_findings() { findings_.clear(); }
+  void forget_findings() { refused_ms_.clear(); }
 
  private:
   struct Damage {
     DamageStart start;
     std::string why;
-    bool is_gap = false;  // at the end of the segment
+    bool is_lost = false;  // it is the Segment::Loss that the start has found
   };
   struct Walk {
     size_t segment = 0;
     std::optional<Range> valid = {};
     std::optional<Damage> damage = {};  // behind `valid`
   };
-  struct Finding {
-    wire::TimestampMs found_ms = 0;  // monotonic
-    bool is_harmless = false;
-  };
 
   bool is_old(wire::Offset offset);
-  // REQUIRES, for both: the walk has ended at damage.
-  wire::Error refusal(const Walk& walked, const Finding& finding) const;
-  bool ends_at_loss(const Walk& walked) const;
+  wire::Error refusal(size_t segment, const Damage& damage);
   SegmentBounds bounds_of(size_t segment) const;
   // Through as many segments as it takes to find a batch, or damage.
   wire::Result<Walk> walk(wire::Offset offset, int64_t max_bytes) const;
@@ -134,9 +128,6 @@ class LogChecks {
   // From the batch that holds `offset`, if the index confirms its offsets.
   wire::Result<std::optional<Walk>> walk_from_indexed(size_t segment, wire::Offset offset,
                                                       int64_t max_bytes) const;
-  Finding& finding_at(wire::Offset offset);
-  // Another replica has the same batch.
-  wire::Result<Repair> correct_index(Segment& segment, int64_t position, const LogEntry& copy);
   wire::Result<Repair> overwrite(size_t segment, const Damage& damage, const wire::Bytes& records);
 
   LogFolder& folder_;
@@ -145,7 +136,7 @@ class LogChecks {
   const LogMarkers& markers_;
   Listener listener_;
   GapReaders gap_readers_ = GapReaders::kNone;
-  std::map<wire::Offset, Finding> findings_;
+  std::map<wire::Offset, wire::TimestampMs> refused_ms_;  // monotonic: the first refusal
   std::optional<UnconfirmedBatch> unconfirmed_;
   wire::Offset recent_offset_ = 0;
   // The log end offset at that time: the next recent_offset_.

@@ -100,11 +100,6 @@ class IndexFile {
   void append(const Entry& entry) { entries_.push_back(entry); }
   // The last entry whose key is at most `key`.  REQUIRES: loaded().
   const Entry* lookup(int64_t key) const;
-  // REQUIRES: loaded(), and there is an entry of that number.
-  void replace(size_t number, const Entry& entry) {
-    entries_[number] = entry;
-    in_file_ = std::min(in_file_, number);
-  }
   // Drops the entries from the `count`th on.
   void truncate(size_t count);
   // Memory holds what the file does not, or the other way round.

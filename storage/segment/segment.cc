@@ -188,16 +188,6 @@ wire::Result<IndexedOffsets> Segment::indexed_offsets() {
   return IndexedOffsets{base_offset_, offset_index_.entries()};
 }
 
-wire::Status Segment::correct_index(int64_t position, wire::Offset last_offset) {
-  const auto& entries = offset_index_.entries();
-  const OffsetIndexEntry right{relative(last_offset), static_cast<int32_t>(position)};
-  const auto wrong = std::ranges::find(entries, right.position, &OffsetIndexEntry::position);
-  CHECK(wrong != entries.end());
-  offset_index_.replace(static_cast<size_t>(wrong - entries.begin()), right);
-  const auto written = write_indexes();
-  return written ? wire::Status() : written.error();
-}
-
 wire::Result<int64_t> Segment::scan_start(wire::Offset offset) {
   used_ = true;
   if (auto status = load_offset_index(); !status) return status.error();

@@ -128,8 +128,6 @@ class Segment {
   wire::Result<int64_t> last_indexed(int64_t position);
   // Valid until the segment changes, or release_unused() is called.
   wire::Result<IndexedOffsets> indexed_offsets();
-  // The batch at `position` is known to end at that offset.  REQUIRES: indexed_offsets() has it.
-  wire::Status correct_index(int64_t position, wire::Offset last_offset);
   // Where the records end: one past the last offset, the base offset if there are none.
   wire::Result<wire::Offset> read_next_offset();
   // What the time index says, as Kafka does: of a sealed segment that is the truth.

@@ -66,12 +66,12 @@ class LogChecksTest : public LogFixture {
     return *log_->checks().repair(offset, copies->records);
   }
   // As a consumer that asks again after each repair.  Stops at an error that no repair follows.
-  std::string consume(Offset offset, int64_t max_bytes, int64_t copied_bytes = 1 << 20) {
+  std::string consume(Offset offset, int64_t max_bytes) {
     std::string consumed;
     for (int reads = 0; reads < 100 && offset < log_->log_end_offset(); ++reads) {
       const auto fetched = log_->read({.offset = offset, .max_bytes = max_bytes});
       if (!fetched) {
-        if (!damage_ || repair(copied_bytes) != Repair::kDone) break;
+        if (!damage_ || repair() != Repair::kDone) break;
         continue;
       }
       if (fetched->records.empty()) break;
@@ -118,15 +118,19 @@ TEST_F(LogChecksTest, ABaseOffsetThatIsTooLowHidesNoBatch) {
   }
 }
 
-TEST_F(LogChecksTest, DamageThatIsLongerThanAFetchIsRepairedInPiecesAndKeptAside) {
+TEST_F(LogChecksTest, OnlyAFetchThatCoversTheDamageRepairsItAndItIsKeptAside) {
   fill();
   const std::string all = consume(0, 1 << 20);
   write(batch_size() + 30, std::string(7 * batch_size(), '\0'));
-  EXPECT_TRUE(consume(12, 1 << 20, 1) == all.substr(6 * batch_size()));
-  EXPECT_TRUE(consume(0, 1 << 20, 1) == all);
+  const std::string damaged = content();
+  EXPECT_EQ(error_at(12), ErrorCode::kKafkaStorageError);
+  EXPECT_EQ(repair(/*max_bytes=*/1), Repair::kImpossible);
+  EXPECT_TRUE(content() == damaged);
+
+  EXPECT_TRUE(consume(12, 1 << 20) == all.substr(6 * batch_size()));
   EXPECT_TRUE(content() == whole_);
-  const auto aside = read_file(files_, "/data/tweets-0/00000000000000000004.damaged");
-  EXPECT_EQ(aside->view(), std::string(batch_size(), '\0'));
+  const auto aside = read_file(files_, "/data/tweets-0/00000000000000000002.damaged");
+  EXPECT_TRUE(aside->view() == damaged.substr(batch_size(), 8 * batch_size()));
 }
 
 TEST_F(LogChecksTest, ClientsRetryForAMinuteAndCanReadAroundTheDamage) {
@@ -249,9 +253,9 @@ TEST_F(LogChecksTest, AnEntryMayHaveTheOffsetOfTheLastRecordThatCompactionHasLef
   }
 }
 
-TEST_F(LogChecksTest, AnotherReplicaShowsThatTheIndexIsWrongAboutAGap) {
+TEST_F(LogChecksTest, AnIndexThatIsWrongAboutAGapTakesANewCopy) {
   options_.compact = true;
-  fill({0, 8, 16, 24}, {0, 8, 12, 24});
+  fill({0, 8, 16, 24}, {0, 8, 16, 24});
   const std::string all = consume(0, 1 << 20);
   for (int i = 0; i < 3; ++i) {
     sync(*log_);
@@ -262,7 +266,10 @@ TEST_F(LogChecksTest, AnotherReplicaShowsThatTheIndexIsWrongAboutAGap) {
   write(OffsetIndexEntry::kSize + 3, std::string(1, static_cast<char>(11)), index);
 
   EXPECT_EQ(error_at(8), ErrorCode::kKafkaStorageError);
-  EXPECT_EQ(repair(), Repair::kDone);
+  EXPECT_EQ(repair(), Repair::kImpossible);
+  log_->mark_suspect(SuspectMark::Cause::kDamagedBatch, 2);
+  ASSERT_TRUE(log_->begin_copy(0).ok());
+  append_at(*log_, {0, 8, 16, 24});
   EXPECT_TRUE(consume(0, 1 << 20) == all);
   EXPECT_EQ(read_file(files_, index)->view(), whole_index);
 }
@@ -283,7 +290,7 @@ TEST_F(LogChecksTest, CopiesThatAreDamagedOrOfAnotherEpochAreRefused) {
   const std::string damaged = content();
   EXPECT_EQ(*log_->checks().repair(0, wire::Bytes::copy(damaged)), Repair::kBadCopies);
   EXPECT_EQ(*log_->checks().repair(0, make_batch({.count = 2, .tag = "new", .leader_epoch = 3})),
-            Repair::kBadCopies);
+            Repair::kImpossible);
   EXPECT_TRUE(content() == damaged);
 }
 
