@@ -38,7 +38,7 @@ void EpochRecovery::rewind() {
   stored_ = epochs_;
   last_batch_end_ = log_.segments[0].base_offset();
   // The file may know more than the records: of a truncation that a power cut has undone.
-  owner_.truncate_from_end(log_.known.recovery_point);
+  log_.epochs.truncate_from_end(log_.known.recovery_point);
   if (const TruncationMarker* const truncation = log_.markers.truncation()) {
     // The file may be that of the log that was dropped.
     if (truncation->offset <= log_.segments[0].base_offset()) epochs_.clear();
@@ -56,12 +56,12 @@ void EpochRecovery::note_batch(const wire::RecordBatchView& batch) {
 wire::Status EpochRecovery::finish(uint32_t listed_checksum) {
   const LogSegments& segments = log_.segments;
   if (auto status = recover_epoch_of_first_gap(); !status) return status;
-  owner_.truncate_from_end(segments.end_offset);
-  owner_.truncate_from_start(segments.start_offset);
+  log_.epochs.truncate_from_end(segments.end_offset);
+  log_.epochs.truncate_from_start(segments.start_offset);
   if (auto status = verify_epochs(listed_checksum); !status) return status;
   // After a truncation the file may name the epoch of records that were dropped.
   if (segments.start_offset == segments.end_offset && log_.markers.truncation() == nullptr)
-    owner_.note_empty(stored_.epoch_of(segments.end_offset));
+    log_.epochs.note_empty(stored_.epoch_of(segments.end_offset));
   return log_.mark_wrong_state(misleading_);
 }
 

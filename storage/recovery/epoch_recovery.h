@@ -8,26 +8,21 @@
 #include <optional>
 #include <vector>
 
-#include "storage/log/log_epochs.h"
 #include "storage/recovery/loading_log.h"
 
 namespace storage {
 
 class EpochRecovery {
  public:
-  EpochRecovery(LoadingLog& log, LogEpochs& epochs)
-      : log_(log), owner_(epochs), epochs_(epochs.recovered()) {}
+  explicit EpochRecovery(LoadingLog& log) : log_(log), epochs_(log.epochs.recovered()) {}
 
   wire::Status read_checkpoint();
   // After a crash, forgets the epochs from the recovery point on: note_batch() finds them again.
   void rewind();
   void note_batch(const wire::RecordBatchView& batch);
-  // The log starts over.
-  void clear() { owner_.clear(); }
   // Fits the epochs to the log, and marks it if they rest on damage.  REQUIRES: the log end is final.
   wire::Status finish(uint32_t listed_checksum);
 
-  const LeaderEpochs& recovered() const { return epochs_; }
   const LeaderEpochs& stored() const { return stored_; }
 
  private:
@@ -47,7 +42,6 @@ class EpochRecovery {
   wire::Status read_epochs(Segment& segment, std::vector<wire::Offset>& contradicted);
 
   LoadingLog& log_;
-  LogEpochs& owner_;
   LeaderEpochs& epochs_;
   // All of the file, also after the recovery point: no batch tells where an epoch begins in a gap.
   LeaderEpochs stored_;

@@ -9,7 +9,6 @@ namespace storage {
 namespace {
 
 constexpr std::string_view kFormat4Incomplete = "incomplete";
-constexpr std::string_view kFormat4UntrustedSuffix = ".untrusted";
 
 wire::Status adopt_truncation(LoadingLog& log, const TruncationMarker& marker) {
   log.known.recovery_point = std::min(log.known.recovery_point, marker.offset);
@@ -62,17 +61,10 @@ wire::Status read_markers(LoadingLog& log) {
   return read_suspect_mark(log);
 }
 
-Format4Marks::Format4Marks(FolderListing& listing) {
-  for (const std::string& name : listing.names()) {
-    if (name == kFormat4Incomplete || parse_segment_file_name(name, kFormat4UntrustedSuffix))
-      names_.push_back(name);
-  }
-  for (const std::string& name : names_) listing.forget(name);
-}
-
-wire::Status Format4Marks::migrate(LoadingLog& log) const {
-  for (const std::string& name : names_) {
+wire::Status migrate_format4_marks(LoadingLog& log) {
+  for (const std::string& name : std::vector(log.listing.names())) {
     const auto untrusted = parse_segment_file_name(name, kFormat4UntrustedSuffix);
+    if (!untrusted && name != kFormat4Incomplete) continue;
     if (!untrusted) {
       wire::log::error(
           "{} had lost records before the upgrade. They are copied from a whole replica, if there "

@@ -1,9 +1,6 @@
 // Reads the marker files in a partition's folder: see recovery_markers.h and suspect_mark.h.
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include "storage/recovery/loading_log.h"
 
 namespace storage {
@@ -17,16 +14,8 @@ wire::Status read_markers(LoadingLog& log);
 //   <offset>.untrusted   producers or epochs were taken from a damaged batch there
 //
 // Format 4 removed `incomplete` even if a segment was still lost.  The manifest shows that loss.
-class Format4Marks {
- public:
-  // Takes them out of the listing.
-  explicit Format4Marks(FolderListing& listing);
-
-  // Removes each file once the mark is on the disk.  REQUIRES: the log end is final.
-  wire::Status migrate(LoadingLog& log) const;
-
- private:
-  std::vector<std::string> names_;
-};
+// Removes each file once the mark is on the disk.  REQUIRES: the log end is final.
+wire::Status migrate_format4_marks(LoadingLog& log);
+inline constexpr std::string_view kFormat4UntrustedSuffix = ".untrusted";
 
 }  // namespace storage

@@ -5,6 +5,8 @@
 #include <set>
 #include <string>
 
+#include "storage/recovery/found_markers.h"
+
 namespace storage {
 namespace {
 
@@ -70,8 +72,8 @@ wire::Status finish_swaps(LoadingLog& log, const std::set<std::string>& swaps) {
   // The segments that were compacted into these give way.
   for (const std::string& name : std::vector(log.listing.names())) {
     const auto base = base_offset_in_name(name);
-    if (swaps.contains(name) || name.ends_with(kDamagedSuffix) || !base || *base < first ||
-        *base >= end)
+    if (swaps.contains(name) || name.ends_with(kDamagedSuffix) ||
+        name.ends_with(kFormat4UntrustedSuffix) || !base || *base < first || *base >= end)
       continue;
     if (auto status = log.listing.remove(name); !status) return status;
   }

@@ -4,9 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "storage/log/log_markers.h"
-#include "storage/log/log_segments.h"
-#include "storage/log/suspect_mark.h"
+#include "storage/log/log.h"
 #include "storage/recovery/folder_listing.h"
 
 namespace storage {
@@ -30,6 +28,10 @@ struct LoadingLog {
   LogFolder& folder;
   LogSegments& segments;
   LogMarkers& markers;
+  LogEpochs& epochs;
+  LogProducers& producers;
+  LogAborts& aborts;
+  LogChecks& checks;
   StartFacts known;
   FolderListing listing{folder};
 

@@ -121,10 +121,9 @@ wire::Result<bool> cut_wrong_last_batch(LoadingLog& log, SegmentRecovery& recove
 }
 
 // See LogChecks::UnconfirmedBatch.
-void note_unconfirmed_batch(LoadingLog& log, const EpochRecovery& epochs, LogChecks& checks,
-                            const LastBatch& last) {
+void note_unconfirmed_batch(LoadingLog& log, const EpochRecovery& epochs, const LastBatch& last) {
   const wire::Epoch epoch = last.entry.leader_epoch;
-  const bool begins_epoch = epoch > epochs.recovered().epoch_of(last.gap_start - 1).value_or(0);
+  const bool begins_epoch = epoch > log.epochs.recovered().epoch_of(last.gap_start - 1).value_or(0);
   const bool is_in_stored_epoch =
       epoch >= epochs.stored().epoch_of(last.entry.base_offset).value_or(wire::kNoEpoch);
   // cut_wrong_last_batch() has left it only if another program has written it.
@@ -138,14 +137,14 @@ void note_unconfirmed_batch(LoadingLog& log, const EpochRecovery& epochs, LogChe
   if (!log.known.is_clean && last.entry.last_offset >= log.known.recovery_point)
     high_watermark = std::min(high_watermark, first);
   if (high_watermark > last.entry.base_offset) return;
-  checks.set_unconfirmed({{.fetch_offset = first,
-                           .base_offset = last.entry.base_offset,
-                           .epoch = epoch,
-                           .crc = last.crc,
-                           .log_end_offset = log.segments.end_offset}});
+  log.checks.set_unconfirmed({{.fetch_offset = first,
+                               .base_offset = last.entry.base_offset,
+                               .epoch = epoch,
+                               .crc = last.crc,
+                               .log_end_offset = log.segments.end_offset}});
 }
 
-wire::Status find_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs) {
+wire::Status find_log_end(LoadingLog& log, SegmentRecovery& recovery) {
   const auto& segments = log.segments.all();
   if (segments.empty()) return prepare_active_segment(log);
   auto end = segments.back()->read_next_offset();
@@ -164,15 +163,14 @@ wire::Status find_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecov
                       log.folder.path(), *end, log.segments.start_offset);
     }
     if (auto status = recovery.drop_from(0, log.segments.start_offset); !status) return status;
-    epochs.clear();
+    log.epochs.clear();
   }
   return prepare_active_segment(log);
 }
 
 // A segment with offsets more than 2^31 above its base may have index entries that wrapped around.  A
 // recovery drops an index whose last entry does not agree with the file.
-wire::Status check_wide_segments(LoadingLog& log, SegmentRecovery& recovery,
-                                 EpochRecovery& epochs) {
+wire::Status check_wide_segments(LoadingLog& log, SegmentRecovery& recovery) {
   const auto& segments = log.segments.all();
   for (size_t i = 0; i < segments.size(); ++i) {
     const wire::Offset base = segments[i]->base_offset();
@@ -187,30 +185,27 @@ wire::Status check_wide_segments(LoadingLog& log, SegmentRecovery& recovery,
         recovery.recover(i, {.trusted_offset = *end, .check = Segment::Check::kLastBatch});
     if (!cut) return cut.error();
     if (*cut != SegmentRecovery::Cut::kNone && i + 1 == segments.size())
-      return find_log_end(log, recovery, epochs);
+      return find_log_end(log, recovery);
   }
   return {};
 }
 
-wire::Status check_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs,
-                           LogChecks& checks) {
+wire::Status check_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs) {
   auto last = read_last_batch(log);
   if (!last) return last.error();
   const wire::Offset end_offset = log.segments.end_offset;
   const auto is_cut = *last ? cut_wrong_last_batch(log, recovery, **last) : false;
   if (!is_cut) return is_cut.error();
-  if (auto status = *is_cut ? find_log_end(log, recovery, epochs) : wire::Status(); !status)
-    return status;
-  if (auto status = check_wide_segments(log, recovery, epochs); !status) return status;
+  if (auto status = *is_cut ? find_log_end(log, recovery) : wire::Status(); !status) return status;
+  if (auto status = check_wide_segments(log, recovery); !status) return status;
   if (log.segments.end_offset != end_offset) last = read_last_batch(log);
   if (!last) return last.error();
-  if (*last && (*last)->entry.leader_epoch >= 0)
-    note_unconfirmed_batch(log, epochs, checks, **last);
+  if (*last && (*last)->entry.leader_epoch >= 0) note_unconfirmed_batch(log, epochs, **last);
   return {};
 }
 
 // For a log that ends below offsets which were synced.
-wire::Status record_lost_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs) {
+wire::Status record_lost_end(LoadingLog& log, SegmentRecovery& recovery) {
   const wire::Offset end = log.segments.end_offset;
   wire::log::error(
       "{} has lost the offsets {} to {}, which were synced. They are copied from a whole replica, "
@@ -228,22 +223,21 @@ wire::Status record_lost_end(LoadingLog& log, SegmentRecovery& recovery, EpochRe
   // Its indexes and snapshots may still name what is lost.
   log.known.is_clean = false;
   const auto cut = recovery.recover(log.segments.size() - 1, {.trusted_offset = end});
-  return cut ? find_log_end(log, recovery, epochs) : cut.error();
+  return cut ? find_log_end(log, recovery) : cut.error();
 }
 
 }  // namespace
 
-wire::Status recover_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs,
-                             LogChecks& checks) {
+wire::Status recover_log_end(LoadingLog& log, SegmentRecovery& recovery, EpochRecovery& epochs) {
   wire::Status status =
       log.known.is_clean ? wire::Status() : recover_from_crash(log, recovery, epochs);
-  if (status) status = find_log_end(log, recovery, epochs);
-  if (status) status = check_log_end(log, recovery, epochs, checks);
+  if (status) status = find_log_end(log, recovery);
+  if (status) status = check_log_end(log, recovery, epochs);
   const size_t roll_markers = log.markers.rolls().size();
   if (status) status = log.markers.remove_rolls(log.segments.end_offset, INT64_MAX);
   if (log.markers.rolls().size() != roll_markers) log.listing.note_changed();
   if (!status || log.segments.end_offset >= log.known.durable_end()) return status;
-  return record_lost_end(log, recovery, epochs);
+  return record_lost_end(log, recovery);
 }
 
 wire::Status prepare_active_segment(LoadingLog& log) {

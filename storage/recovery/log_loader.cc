@@ -149,7 +149,8 @@ LogLoader::LogLoader(LogDirectory& directory, LogOpen how)
 wire::Result<std::unique_ptr<Log>> LogLoader::load() {
   const LogDirectory& directory = opened_->directory();
   if (!directory.online()) return directory.failure();
-  LoadingLog log{opened_->folder_, opened_->segments_, opened_->markers_, known_};
+  LoadingLog log{opened_->folder_,    opened_->segments_, opened_->markers_, opened_->epochs_,
+                 opened_->producers_, opened_->aborts_,   opened_->checks_,  known_};
   const auto status = directory.is_queuing() ? create_empty_log(log, topic_id_) : recover(log);
   if (!status) return status.error();
   opened_->writes_.note_written(log.segments.end_offset);
@@ -159,9 +160,8 @@ wire::Result<std::unique_ptr<Log>> LogLoader::load() {
 wire::Status LogLoader::recover(LoadingLog& log) {
   Log& parts = *opened_;
   wire::Status status = log.listing.read();
-  const Format4Marks old_marks(log.listing);
   FoundManifest manifest(log);
-  EpochRecovery epochs(log, parts.epochs_);
+  EpochRecovery epochs(log);
   SegmentRecovery recovery(log, manifest, epochs);
   if (status) status = read_markers(log);
   if (status) status = clear_leftovers(log);
@@ -172,7 +172,7 @@ wire::Status LogLoader::recover(LoadingLog& log) {
   if (status) status = manifest.replace_missing_segments();
   if (status) status = open_segments(log);
   if (status) status = check_segments(log, manifest, recovery);
-  if (status) status = recover_log_end(log, recovery, epochs, parts.checks_);
+  if (status) status = recover_log_end(log, recovery, epochs);
   if (!status) return status;
   settle_offsets(log, parts.syncs_);
   const auto has_loss = report_lost_segments(log, manifest);
@@ -181,10 +181,9 @@ wire::Status LogLoader::recover(LoadingLog& log) {
   for (const wire::Offset offset : log.listing.offsets(kSnapshotSuffix))
     parts.producers_.add_snapshot(offset);
   status = epochs.finish(manifest.epochs_checksum());
-  if (status) status = rebuild_transaction_indexes(log, manifest, parts.aborts_);
-  if (status)
-    status = recover_producers(log, parts.producers_, parts.aborts_, recovery.first_marker());
-  if (status) status = old_marks.migrate(log);
+  if (status) status = rebuild_transaction_indexes(log, manifest);
+  if (status) status = recover_producers(log, recovery.first_marker());
+  if (status) status = migrate_format4_marks(log);
   if (!status) return status;
 
   if (!manifest.empty() || *has_loss) parts.syncs_.update_manifest();

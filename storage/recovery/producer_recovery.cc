@@ -9,7 +9,7 @@ namespace {
 
 // A replay across lost markers would leave their transactions open for ever.  So this rebuilds the indexes up
 // to the last loss one by one, and returns where the replay begins.
-wire::Result<wire::Offset> rebuild_aborted_before_losses(const LoadingLog& log, LogAborts& aborts,
+wire::Result<wire::Offset> rebuild_aborted_before_losses(const LoadingLog& log,
                                                          wire::Offset first_marker) {
   const size_t first = log.segments.index_of(first_marker);
   size_t end = log.segments.size();
@@ -17,7 +17,7 @@ wire::Result<wire::Offset> rebuild_aborted_before_losses(const LoadingLog& log, 
   if (end == first) return first_marker;
   for (size_t i = first; i < end; ++i) {
     if (log.segments[i].transaction_index().is_damaged()) continue;
-    if (const auto rebuilt = aborts.rebuild(i); !rebuilt) return rebuilt.error();
+    if (const auto rebuilt = log.aborts.rebuild(i); !rebuilt) return rebuilt.error();
   }
   return log.segments[end].base_offset();
 }
@@ -30,14 +30,13 @@ wire::Status mark_replayed_damage(const LoadingLog& log, const wire::Result<wire
 
 }  // namespace
 
-wire::Status rebuild_transaction_indexes(LoadingLog& log, const FoundManifest& manifest,
-                                         LogAborts& aborts) {
+wire::Status rebuild_transaction_indexes(LoadingLog& log, const FoundManifest& manifest) {
   for (size_t i = 0; i < log.segments.size(); ++i) {
     Segment& segment = log.segments[i];
     const auto is_damaged = segment.is_transaction_index_damaged();
     if (!is_damaged) return is_damaged.error();
     if (!(*is_damaged || manifest.is_lost()) || segment.loss()) continue;
-    const auto rebuilt = aborts.rebuild(i);
+    const auto rebuilt = log.aborts.rebuild(i);
     if (!rebuilt) return rebuilt.error();
     if (!*is_damaged) continue;
     const std::string path = segment.path(kTransactionIndexSuffix);
@@ -55,15 +54,14 @@ wire::Status rebuild_transaction_indexes(LoadingLog& log, const FoundManifest& m
   return {};
 }
 
-wire::Status recover_producers(LoadingLog& log, LogProducers& producers, LogAborts& aborts,
-                               std::optional<wire::Offset> first_marker) {
+wire::Status recover_producers(LoadingLog& log, std::optional<wire::Offset> first_marker) {
   const wire::Offset recovery_point = log.known.recovery_point;
-  if (!first_marker) return mark_replayed_damage(log, producers.recover(recovery_point));
-  const auto from = rebuild_aborted_before_losses(log, aborts, *first_marker);
+  if (!first_marker) return mark_replayed_damage(log, log.producers.recover(recovery_point));
+  const auto from = rebuild_aborted_before_losses(log, *first_marker);
   if (!from) return from.error();
   wire::Status status =
-      mark_replayed_damage(log, producers.complete_aborted(*from, recovery_point));
-  if (status) status = mark_replayed_damage(log, producers.recover(recovery_point));
+      mark_replayed_damage(log, log.producers.complete_aborted(*from, recovery_point));
+  if (status) status = mark_replayed_damage(log, log.producers.recover(recovery_point));
   if (!status) return status;
   // The aborted transactions that this has found again belong into the files of sealed segments now:
   // checkpoints write the active one's, and the next recovery may begin after them.
