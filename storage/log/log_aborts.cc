@@ -1,7 +1,5 @@
 #include "storage/log/log_aborts.h"
 
-#include <utility>
-
 #include <fmt/core.h>
 
 #include "wire/base/log.h"
@@ -46,7 +44,9 @@ wire::Result<bool> LogAborts::rebuild(size_t index) {
     checks_.report_damage(failure_->damaged_offset);
     return false;
   }
-  const auto replayed = replay(index);
+  if (auto status = segments_.write_gathered(); !status) return status.error();
+  const auto replayed =
+      producers_.replay(segments_.end_of(index), index, segment.size(), segment.base_offset());
   if (!replayed && is_being_read(replayed.error())) return replayed.error();
   // Also a segment that cannot be read.
   const wire::Offset damage = replayed ? replayed->last_damage : segment.base_offset();
@@ -62,30 +62,6 @@ wire::Result<bool> LogAborts::rebuild(size_t index) {
   if (auto status = segment.replace_aborted(aborted); !status) return status.error();
   folder_.activity().take();
   return true;
-}
-
-wire::Result<ReplayedProducers> LogAborts::replay(size_t index) {
-  if (auto status = segments_.write_gathered(); !status) return status.error();
-  const wire::Offset base = segments_[index].base_offset();
-  ProducerSources sources =
-      producers_.sources(segments_.end_of(index), index, segments_[index].size());
-  // A later snapshot does not know where the transactions began that have ended before it.
-  std::erase_if(sources.snapshots, [base](wire::Offset offset) { return offset > base; });
-  LogDirectory& directory = folder_.directory();
-  FileSystem& files = directory.services().files;
-  if (!directory.is_queuing()) return replay_producers(files, sources);
-  std::erase_if(rebuilds_,
-                [this](const auto& each) { return each.second->renames != segments_.renames(); });
-  std::shared_ptr<Rebuild>& rebuild = rebuilds_[base];
-  if (!rebuild || (rebuild->is_done && rebuild->end_offset != sources.end_offset)) {
-    rebuild = std::make_shared<Rebuild>(Rebuild{sources.end_offset, segments_.renames()});
-    directory.jobs(LogDirectory::Job::kRead)
-        .run([rebuild, &files,
-              sources = std::move(sources)] { rebuild->result = replay_producers(files, sources); },
-             [rebuild] { rebuild->is_done = true; });
-  }
-  if (!rebuild->is_done) return being_read(folder_.path());
-  return *std::move(rebuilds_.extract(base).mapped()->result);
 }
 
 }  // namespace storage

@@ -3,9 +3,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
-#include <map>
-#include <memory>
 #include <optional>
 #include <vector>
 
@@ -27,24 +24,15 @@ class LogAborts {
   wire::Result<bool> rebuild(size_t segment);
 
  private:
-  struct Rebuild {
-    wire::Offset end_offset = 0;
-    uint64_t renames = 0;
-    std::optional<wire::Result<ReplayedProducers>> result = {};  // set by the job
-    bool is_done = false;
-  };
   struct Failure {
     wire::TimestampMs retry_ms = 0;  // monotonic
     wire::Offset damaged_offset = 0;
   };
 
-  wire::Result<ReplayedProducers> replay(size_t segment);
-
   LogFolder& folder_;
   LogSegments& segments_;
   LogProducers& producers_;
   LogChecks& checks_;
-  std::map<wire::Offset, std::shared_ptr<Rebuild>> rebuilds_;  // by base offset
   std::optional<Failure> failure_;
 };
 

@@ -94,8 +94,8 @@ void LogProducers::delete_snapshot(wire::Offset offset) {
   folder_.remove_later({to});
 }
 
-ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last,
-                                      int64_t last_size) const {
+ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last, int64_t last_size,
+                                      wire::Offset first_marker) const {
   const wire::DurationMs expiration_ms = folder_.options().producer_id_expiration_ms;
   ProducerSources sources{
       .folder = folder_.path(),
@@ -104,7 +104,9 @@ ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last,
       .now_ms = std::min(folder_.clock().wall_ms(), folder_.expiry().latest_ms()),
       .expiration_ms = expiration_ms};
   for (const wire::Offset offset : snapshots_) {
-    if (offset > sources.start_offset && offset <= end_offset) sources.snapshots.push_back(offset);
+    // A later snapshot does not know where the marker's transaction began.
+    if (offset > sources.start_offset && offset <= std::min(end_offset, first_marker))
+      sources.snapshots.push_back(offset);
   }
   for (size_t i = 0; i <= last; ++i) {
     const Segment& segment = segments_[i];
@@ -115,21 +117,22 @@ ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last,
 }
 
 wire::Result<ReplayedProducers> LogProducers::replay(wire::Offset end_offset, size_t last,
-                                                     int64_t last_size) {
+                                                     int64_t last_size, wire::Offset first_marker) {
   LogDirectory& directory = folder_.directory();
   FileSystem& files = directory.services().files;
-  if (!directory.is_queuing()) return replay_producers(files, sources(end_offset, last, last_size));
-  if (!replay_ || replay_->end_offset != end_offset || replay_->renames != segments_.renames()) {
-    replay_ = std::make_shared<Replay>(Replay{end_offset, segments_.renames()});
+  ProducerSources all = sources(end_offset, last, last_size, first_marker);
+  if (!directory.is_queuing()) return replay_producers(files, all);
+  std::erase_if(replays_,
+                [this](const auto& each) { return each.second->renames != segments_.renames(); });
+  std::shared_ptr<Replay>& job = replays_[first_marker];
+  if (!job || (job->is_done && job->end_offset != end_offset)) {
+    job = std::make_shared<Replay>(Replay{end_offset, segments_.renames()});
     directory.jobs(LogDirectory::Job::kRead)
-        .run(
-            [replay = replay_, &files, sources = sources(end_offset, last, last_size)] {
-              replay->result = replay_producers(files, sources);
-            },
-            [replay = replay_] { replay->is_done = true; });
+        .run([job, &files, all = std::move(all)] { job->result = replay_producers(files, all); },
+             [job] { job->is_done = true; });
   }
-  if (!replay_->is_done) return being_read(folder_.path());
-  return *std::move(std::exchange(replay_, nullptr)->result);
+  if (!job->is_done) return being_read(folder_.path());
+  return *std::move(replays_.extract(first_marker).mapped()->result);
 }
 
 void LogProducers::adopt(ReplayedProducers replayed) {
@@ -145,37 +148,31 @@ void LogProducers::adopt(ReplayedProducers replayed) {
   bytes_since_snapshot_ = replayed.bytes;
 }
 
-wire::Status LogProducers::note_all_aborted(const ReplayedProducers& replayed) {
-  for (const CompletedTransaction& transaction : replayed.aborted) {
-    Segment& segment = segments_[segments_.index_of(transaction.last_offset)];
-    if (auto status = note_completed(segment, transaction); !status) return status;
-  }
-  return {};
-}
-
-wire::Result<wire::Offset> LogProducers::complete_aborted(wire::Offset first_marker,
-                                                          wire::Offset recovery_point) {
+wire::Result<ReplayedProducers> LogProducers::replay_into_indexes(wire::Offset recovery_point,
+                                                                  wire::Offset first_marker) {
   ProducerSources all =
-      sources(segments_.end_offset, segments_.size() - 1, segments_.active().size());
-  all.recovered_from = recovery_point;
-  // A later snapshot does not know where the marker's transaction began.  Without one, recover() does this.
-  if (std::erase_if(all.snapshots, [=](wire::Offset offset) { return offset > first_marker; }) == 0)
-    return wire::kNoOffset;
-  const auto replayed = replay_producers(folder_.directory().services().files, all);
-  if (!replayed) return replayed.error();
-  if (auto status = note_all_aborted(*replayed); !status) return status.error();
-  return replayed->first_damage;
-}
-
-wire::Result<wire::Offset> LogProducers::recover(wire::Offset recovery_point) {
-  ProducerSources all =
-      sources(segments_.end_offset, segments_.size() - 1, segments_.active().size());
+      sources(segments_.end_offset, segments_.size() - 1, segments_.active().size(), first_marker);
   all.recovered_from = recovery_point;
   auto replayed = replay_producers(folder_.directory().services().files, all);
-  if (!replayed) return replayed.error();
+  if (!replayed) return replayed;
   // The index of a segment that was recovered lacks them.
-  if (auto status = note_all_aborted(*replayed); !status) return status.error();
-  const wire::Offset damage = replayed->first_damage;
+  for (const CompletedTransaction& transaction : replayed->aborted) {
+    Segment& segment = segments_[segments_.index_of(transaction.last_offset)];
+    if (auto status = note_completed(segment, transaction); !status) return status.error();
+  }
+  return replayed;
+}
+
+wire::Result<wire::Offset> LogProducers::recover(wire::Offset recovery_point,
+                                                 wire::Offset first_marker) {
+  auto replayed = replay_into_indexes(recovery_point, first_marker);
+  if (!replayed) return replayed.error();
+  wire::Offset damage = replayed->first_damage;
+  // The producers come from the newest snapshot, which also knows those whose batches are gone.
+  if (!snapshots_.empty() && snapshots_.back() > first_marker)
+    replayed = replay_into_indexes(recovery_point, INT64_MAX);
+  if (!replayed) return replayed.error();
+  if (damage == wire::kNoOffset) damage = replayed->first_damage;
   adopt(std::move(*replayed));
   return damage;
 }

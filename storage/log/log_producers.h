@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -43,16 +44,14 @@ class LogProducers {
 
   // The producers of the log if it ended at `end_offset`, and its segment `last` at `last_size`.  Changes
   // nothing.  While the directory is queuing, being_read() until a job has found them.
-  wire::Result<ReplayedProducers> replay(wire::Offset end_offset, size_t last, int64_t last_size);
-  // What that reads.
-  ProducerSources sources(wire::Offset end_offset, size_t last, int64_t last_size) const;
+  // It also finds all transactions that were aborted from `first_marker` on.
+  wire::Result<ReplayedProducers> replay(wire::Offset end_offset, size_t last, int64_t last_size,
+                                         wire::Offset first_marker = INT64_MAX);
   // Takes them over, once the log ends there.
   void adopt(ReplayedProducers replayed);
-  // At the start.  Returns the offset of the first damage that the replay has met, or kNoOffset.  Blocks.
-  wire::Result<wire::Offset> recover(wire::Offset recovery_point);
-  // Likewise: adds the markers from that offset on to the indexes of aborted transactions.
-  wire::Result<wire::Offset> complete_aborted(wire::Offset first_marker,
-                                              wire::Offset recovery_point);
+  // At the start.  Completes the indexes of aborted transactions from `first_marker` on.  Returns the offset
+  // of the first damage that it has met, or kNoOffset.  Blocks.
+  wire::Result<wire::Offset> recover(wire::Offset recovery_point, wire::Offset first_marker);
   // The log is empty now.
   void clear();
 
@@ -64,7 +63,10 @@ class LogProducers {
     bool is_done = false;
   };
 
-  wire::Status note_all_aborted(const ReplayedProducers& replayed);
+  ProducerSources sources(wire::Offset end_offset, size_t last, int64_t last_size,
+                          wire::Offset first_marker) const;
+  wire::Result<ReplayedProducers> replay_into_indexes(wire::Offset recovery_point,
+                                                      wire::Offset first_marker);
   // Renames it and queues its removal; snapshots_ is the caller's.
   void delete_snapshot(wire::Offset offset);
 
@@ -74,7 +76,7 @@ class LogProducers {
   std::vector<wire::Offset> snapshots_;  // on the disk, rising
   int64_t bytes_since_snapshot_ = 0;
   wire::TimestampMs checked_ms_;  // monotonic: when sweep() last expired them
-  std::shared_ptr<Replay> replay_;
+  std::map<wire::Offset, std::shared_ptr<Replay>> replays_;  // by their first marker
 };
 
 }  // namespace storage

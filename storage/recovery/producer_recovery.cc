@@ -22,12 +22,6 @@ wire::Result<wire::Offset> rebuild_aborted_before_losses(const LoadingLog& log,
   return log.segments[end].base_offset();
 }
 
-// Takes what LogProducers::recover() returns.
-wire::Status mark_replayed_damage(const LoadingLog& log, const wire::Result<wire::Offset>& damage) {
-  if (!damage) return damage.error();
-  return *damage == wire::kNoOffset ? wire::Status() : log.mark_wrong_state(*damage);
-}
-
 }  // namespace
 
 wire::Status rebuild_transaction_indexes(LoadingLog& log, const FoundManifest& manifest) {
@@ -55,14 +49,12 @@ wire::Status rebuild_transaction_indexes(LoadingLog& log, const FoundManifest& m
 }
 
 wire::Status recover_producers(LoadingLog& log, std::optional<wire::Offset> first_marker) {
-  const wire::Offset recovery_point = log.known.recovery_point;
-  if (!first_marker) return mark_replayed_damage(log, log.producers.recover(recovery_point));
-  const auto from = rebuild_aborted_before_losses(log, *first_marker);
+  const auto from = first_marker ? rebuild_aborted_before_losses(log, *first_marker) : INT64_MAX;
   if (!from) return from.error();
-  wire::Status status =
-      mark_replayed_damage(log, log.producers.complete_aborted(*from, recovery_point));
-  if (status) status = mark_replayed_damage(log, log.producers.recover(recovery_point));
-  if (!status) return status;
+  const auto damage = log.producers.recover(log.known.recovery_point, *from);
+  if (!damage) return damage.error();
+  wire::Status status = *damage == wire::kNoOffset ? wire::Status() : log.mark_wrong_state(*damage);
+  if (!status || !first_marker) return status;
   // The aborted transactions that this has found again belong into the files of sealed segments now:
   // checkpoints write the active one's, and the next recovery may begin after them.
   for (size_t i = 0; i + 1 < log.segments.size(); ++i) {
