@@ -60,8 +60,6 @@ class Follower {
 
   // Whether the leader has responded as such, and so has ended its own take-over.
   bool has_heard_leader() const { return has_heard_leader_; }
-  // Whether the leader has accepted the log end, so that it has all that this log has.
-  bool has_matched_leader() const { return has_matched_leader_; }
   // Whether a suspect log has all that the leader had when the copy from it began.
   bool has_copied() const;
   // The leader lacks committed records of this log.
@@ -104,7 +102,7 @@ class Follower {
   bool accepts_truncation_ = false;
   bool is_caught_up_ = false;
   bool has_heard_leader_ = false;
-  bool has_matched_leader_ = false;
+  bool has_matched_leader_ = false;  // it has accepted the log end, so it has all of this log
 };
 
 }  // namespace cluster::replica
