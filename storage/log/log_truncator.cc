@@ -193,7 +193,7 @@ size_t LogTruncator::count_sound_segments() const {
   const size_t marked = has_damage ? segments.index_of(mark.first_offset) : segments.size();
   size_t sound = 0;
   while (sound < marked && !segments[sound].loss()) ++sound;
-  if (sound == segments.size()) return sound;
+  if (sound == segments.size() && mark.is_copying) return sound;
   // The leader may have compacted away the tombstones and markers that belong to the older records.
   return log_.folder.options().compact || mark.cause == SuspectMark::Cause::kLateStart ? 0 : sound;
 }

@@ -178,15 +178,14 @@ TEST_F(SuspectLogTest, AFindingDuringTheCopyGoesBackOnlyAsFarAsItMust) {
   EXPECT_THAT(log_->missing_offsets(), ElementsAre(OffsetRange{8, 16}));
 }
 
-TEST_F(SuspectLogTest, ACompactedLogDropsNothingForALostEndAndAllForOtherDamage) {
+// The lost end may have had a tombstone that the leader has removed since.
+TEST_F(SuspectLogTest, ACompactedLogIsCopiedWholeEvenAfterALostEnd) {
   options_.compact = true;
   start();
   log_->mark_suspect(Cause::kLostEnd, 16, 20);
-  EXPECT_EQ(log_->bytes_to_copy(), 0);
+  EXPECT_EQ(log_->bytes_to_copy(), log_->size_bytes());
   ASSERT_TRUE(log_->begin_copy(0).ok());
-  EXPECT_EQ(range(), (OffsetRange{0, 16}));
-  log_->mark_suspect(Cause::kDamagedBatch, 14);
-  ASSERT_TRUE(log_->begin_copy(0).ok());
+  EXPECT_EQ(range(), (OffsetRange{0, 0}));
   EXPECT_EQ(contents_of(kKeptSuffix), whole_);
 }
 

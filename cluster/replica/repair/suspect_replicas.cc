@@ -38,7 +38,9 @@ SuspectReplicas::Role SuspectReplicas::apply(const std::shared_ptr<Partition>& p
   storage::Log& log = *partition->log();
   std::shared_ptr<Suspect>& suspect = suspects_[partition->name()];
   if (suspect == nullptr || suspect->partition.lock() != partition) {
-    suspect = std::make_shared<Suspect>(Suspect{partition, log.epochs().last_known().value_or(0)});
+    // After a restart during the copy, the log no longer tells the epoch of its kept segments.
+    const auto epoch = log.suspect_mark()->is_copying ? std::nullopt : log.epochs().last_known();
+    suspect = std::make_shared<Suspect>(Suspect{partition, epoch.value_or(0)});
     ++services_.repair_counts.suspect_replicas;
     wire::log::error(
         "{} is suspect from offset {}: the log {}. The replica leaves the in-sync replicas, and "
