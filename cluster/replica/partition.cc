@@ -41,6 +41,15 @@ bool asks_for_epoch_end(const FetchPartition& request) {
   return request.fetch_offset == INT64_MAX;
 }
 
+// Whether only another replica can tell which records precede `offset`.
+bool is_in_doubt(const Partition& partition, Offset offset) {
+  if (partition.is_leader()) return false;
+  if (const auto last = partition.log()->checks().unconfirmed()) return offset > last->fetch_offset;
+  return offset > partition.log()->log_end_offset() &&
+         (partition.state() == ReplicaState::kTakingOver ||
+          partition.state() == ReplicaState::kLeaderless);
+}
+
 }  // namespace
 
 Partition::Partition(PartitionServices& services, storage::TopicPartition name, wire::Uuid topic_id,
@@ -341,9 +350,8 @@ wire::FetchResponse::PartitionData Partition::read(const FetchPartition& request
   if (data.error_code != ErrorCode::kNone) return data;
   if (from_follower) {
     leader_->read_for_follower(request, limits, data);
-  } else if (request.fetch_offset > log_->log().log_end_offset() && !asks_for_epoch_end(request) &&
-             (state_ == ReplicaState::kTakingOver || state_ == ReplicaState::kLeaderless)) {
-    // Another replica may have those records.  OFFSET_OUT_OF_RANGE would reset the consumer.
+  } else if (is_in_doubt(*this, request.fetch_offset) && !asks_for_epoch_end(request)) {
+    // OFFSET_OUT_OF_RANGE or a diverging epoch would reset the consumer.
     data.error_code = ErrorCode::kOffsetNotAvailable;
   } else {
     log_->read(request, log_->visible_end(limits.isolation), limits, data);

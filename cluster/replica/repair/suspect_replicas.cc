@@ -50,7 +50,10 @@ SuspectReplicas::Role SuspectReplicas::apply(const std::shared_ptr<Partition>& p
     check_later();
   }
   suspect->was_reported |= is_reported(services_, image);
-  return suspect->role = role_of(*suspect, image);
+  suspect->role = role_of(*suspect, image);
+  if (suspect->role == Role::kLastResort && image.leader == services_.node_id)
+    log_error(*partition, "leads although it is suspect, so the records that it lacks may be lost");
+  return suspect->role;
 }
 
 // A last resort is reported first, too: its election then counts as unclean, so the others keep their files.
@@ -112,7 +115,6 @@ bool SuspectReplicas::advance(const std::shared_ptr<Suspect>& suspect) {
     // A replica that runs soon leads, perhaps with the records that consumers would skip here.
     const auto running = without_fenced(other_whole_replicas(services_, *image), *services_.image);
     log->checks().let_pass_gaps(running.empty() ? Readers::kAll : Readers::kFollowers);
-    log_error(*partition, "leads although it is suspect, so the records that it lacks may be lost");
     // It cannot leave the ISR by kSuspectDirectory.
     if (!has_directory_ids(services_)) partition->as_leader()->step_down();
   } else if (!image->has_leader()) {
