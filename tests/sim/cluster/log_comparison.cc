@@ -172,8 +172,9 @@ void LogComparison::check_removed(const CommittedEntry& entry, const KeyedRecord
   const wire::DurationMs age_ms = world_.scheduler.now() - entry.committed_ms;
   if (age_ms < world_.settings.delete_retention_ms &&
       !world_.model.has_left(FaultModel::Departure::kLeaderClock)) {
-    return world_.history.fail("{}: node {} lacks the tombstone or marker at {} after only {} ms",
-                               committed_.name(), node_, record.offset, age_ms);
+    return world_.model.on_loss(
+        committed_, fmt::format("node {} lacks the tombstone or marker at {} after only {} ms",
+                                node_, record.offset, age_ms));
   }
   entry.kind == Kind::kMarker ? check_removed_marker(entry) : check_removed_tombstone(record);
 }
