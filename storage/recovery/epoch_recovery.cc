@@ -81,6 +81,12 @@ void EpochRecovery::note_epoch(EpochEntry batch, wire::Offset next_offset) {
 }
 
 wire::Status EpochRecovery::verify_epochs(uint32_t listed_checksum) {
+  // The file is lost, and a recovery has guessed where epochs begin in the gaps.
+  if (stored_.empty() && !epochs_.empty() && log_.folder.options().compact &&
+      (log_.listing.has(kEpochsFile) || log_.known.recovery_point > log_.segments.start_offset)) {
+    epochs_.clear();
+    return rebuild_epochs();
+  }
   const bool is_stored = !stored_.empty() && !epochs_.empty();
   // A damaged batch must not be believed more than a file that is known to be right.
   if (is_stored && epochs_.checksum(log_.known.recovery_point) == listed_checksum) {

@@ -353,6 +353,16 @@ TEST_F(UntrustedLogTest, AnEpochThatIsRebuiltAfterAGapIsAGuess) {
   EXPECT_TRUE(is_marked(Cause::kWrongState));
 }
 
+TEST_F(UntrustedLogTest, AnEpochThatACrashRecoveryFindsAfterAGapIsAGuess) {
+  options_.compact = true;
+  ASSERT_TRUE(log_->append_as_follower(make_batch({.base_offset = 20, .leader_epoch = 1})).ok());
+  settle();
+  put(join_path("/a/tweets-0", kEpochsFile), "?");
+  put("/a/recovery-point-offset-checkpoint", "0\n0\n");
+  start();
+  EXPECT_TRUE(is_marked(Cause::kWrongState));
+}
+
 TEST_F(UntrustedLogTest, ALastBatchInTheEpochAndAtTheEndOfTheOneBeforeIsConfirmed) {
   start();
   EXPECT_FALSE(log_->checks().unconfirmed().has_value());
