@@ -348,8 +348,13 @@ TEST_F(PartitionTest, AConsumerAfterAnUnconfirmedBatchWaits) {
   append(-1, outcome);
   partition_->follow(image({kSelf}, wire::kNoNode, 1));
   log_->checks().set_unconfirmed({{.fetch_offset = 2, .base_offset = 2, .log_end_offset = 3}});
-  EXPECT_EQ(read(2).error_code, ErrorCode::kNone);
-  EXPECT_EQ(read(3).error_code, ErrorCode::kOffsetNotAvailable);
+  ReadLimits limits;
+  limits.only_from_leader = false;
+  FetchPartition request;
+  request.fetch_offset = 2;
+  EXPECT_EQ(partition_->read(request, limits).error_code, ErrorCode::kNone);
+  request.fetch_offset = 3;
+  EXPECT_EQ(partition_->read(request, limits).error_code, ErrorCode::kOffsetNotAvailable);
 }
 
 // A25: what was readable before a restart is not out of range after it, before its high watermark is known again.
