@@ -62,7 +62,7 @@ struct Arguments {
 constexpr size_t kTraceLines = 200;
 constexpr uint64_t kSeedsForCoverage = 500;
 constexpr uint64_t kDamagePercentMin = 25;
-constexpr uint64_t kStopPercentMax = 2;
+constexpr uint64_t kStopPercentMax = 3;
 // A seed that takes longer spins without letting simulated time pass.
 #ifdef __OPTIMIZE__
 constexpr unsigned kProcessorSecondsMax = 60;

@@ -15,7 +15,8 @@ void append_segment_files(storage::FileSystem& files, const std::string& folder,
   for (const storage::DirectoryEntry& entry : *entries) {
     if (entry.name.ends_with("index") || entry.name.ends_with(".snapshot")) continue;
     const auto content = storage::read_file(files, storage::join_path(folder, entry.name));
-    if (content) bytes += content->view();
+    // The next file must not complete a batch that is cut off.
+    if (content) bytes.append(content->view()).append("end of file");
   }
 }
 
