@@ -136,8 +136,9 @@ void SegmentDamage::look_at(SimNode& broker) {
     check_kept_batches(broker);
     // For a second the broker may still have the damaged bytes in its memory.
     if (is_mended(broker)) {
-      return after(1'500,
-                   [this, &broker] { is_mended(broker) ? end_damage(broker) : look_at(broker); });
+      return after(1'500, [this, &broker] {
+        is_whole_replica(world_, broker, partition_.key) ? end_damage(broker) : look_at(broker);
+      });
     }
   }
   after(100, [this, &broker] { look_at(broker); });
@@ -146,7 +147,7 @@ void SegmentDamage::look_at(SimNode& broker) {
 bool SegmentDamage::is_mended(SimNode& broker) {
   const SimDisks::Inspection inspection(disks_);
   storage::Log* const log = log_of(broker);
-  if (broker.is_paused() || (log != nullptr && log->suspect_mark())) return false;
+  if (log != nullptr && log->suspect_mark()) return false;
   const auto offset = log == nullptr ? std::nullopt : find_damage(broker, *log);
   if (!offset) return is_whole_replica(world_, broker, partition_.key);
   if (world_.settings.scrubs) {
