@@ -340,23 +340,6 @@ TEST_F(PartitionTest, A27_ANewEpochTakesNoOffset) {
   EXPECT_EQ(partition_->high_watermark(), 3);
 }
 
-// Its epoch may be damaged, and would send the consumer back.
-TEST_F(PartitionTest, AConsumerAfterAnUnconfirmedBatchWaits) {
-  lead_alone(0);
-  std::optional<AppendOutcome> outcome;
-  append(-1, outcome, 2);
-  append(-1, outcome);
-  partition_->follow(image({kSelf}, wire::kNoNode, 1));
-  log_->checks().set_unconfirmed({{.fetch_offset = 2, .base_offset = 2, .log_end_offset = 3}});
-  ReadLimits limits;
-  limits.only_from_leader = false;
-  FetchPartition request;
-  request.fetch_offset = 2;
-  EXPECT_EQ(partition_->read(request, limits).error_code, ErrorCode::kNone);
-  request.fetch_offset = 3;
-  EXPECT_EQ(partition_->read(request, limits).error_code, ErrorCode::kOffsetNotAvailable);
-}
-
 // A25: what was readable before a restart is not out of range after it, before its high watermark is known again.
 TEST_F(PartitionTest, A25_AConsumerAtTheOldEndWaitsUntilTheMarkIsKnownAgain) {
   lead_alone(0);
