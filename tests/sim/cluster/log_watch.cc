@@ -21,8 +21,7 @@ constexpr std::pair<const char*, const char*> kSituations[] = {
     {"are copied from another replica", "damaged batches are overwritten"},
     {"is copied again from offset", "a damaged log is copied again"},
     {"is stopped: this replica", "a suspect replica waits for a leader"},
-    {"leads although it is suspect", "a suspect replica of an unprotected partition leads"},
-    {"is not served: after the crash", "a leader waits long for a second replica"},
+    {"Partitions that wait like this", "a leader waits long for a second replica"},
     {"but its last batch has the offset", "a last batch with a wrong offset is cut off"},
     {"does not have its last batch", "a last batch that the leader lacks is dropped"},
 };

@@ -277,6 +277,7 @@ void NodeCheck::look_at_mark(wire::NodeId node, const cluster::replica::Partitio
   if (is_protected) return world_.history.fail("{}: node {} is suspect, and leads", name, node);
   if (!world_.model.has_error_line(known.committed, "leads although it is suspect"))
     world_.history.fail("{}: node {} is suspect, and leads without an error line", name, node);
+  ++world_.coverage.situation("a suspect replica of an unprotected partition leads");
   world_.model.allow_loss(known.committed);
 }
 
