@@ -30,8 +30,9 @@ StartFacts start_facts_of(const LogOpen& how) {
 }
 
 wire::Status read_topic_id(LoadingLog& log) {
-  if (!log.listing.has(kPartitionMetadataFile)) return {};
   const std::string path = log.folder.path_of(kPartitionMetadataFile);
+  // The listing has only files, and anything else of that name is an error.
+  if (!log.listing.has(kPartitionMetadataFile) && !log.files().exists(path)) return {};
   if (log.known.recovery_point <= log.segments.start_offset) {
     if (auto status = log.forget_failed_writes(path); !status) return status;
   }
