@@ -123,8 +123,7 @@ void ReplicaSet::check_awaited_later() {
       wire::log::warn(
           "{} is not served: after a crash or damage here, the brokers [{}] may have records "
           "that this one lacks. Start them. If they are lost, run `odradek cluster elect "
-          "--unclean`. "
-          "Partitions that wait like this: {}",
+          "--unclean`. Partitions that wait like this: {}",
           name.to_string(), wire::join(brokers, ", "), awaited_.size());
     }
     for (const auto& [name, brokers] : awaited_) apply_again(*find(name.topic, name.partition));

@@ -74,6 +74,7 @@ void add_errors(const Value& value, ErrorCounts& counts) {
   ODRADEK_LOOK_INTO(markers);
   ODRADEK_LOOK_INTO(matching_acls);
   ODRADEK_LOOK_INTO(members);
+  ODRADEK_LOOK_INTO(odradek_accept_result);
   ODRADEK_LOOK_INTO(partition_responses);
   ODRADEK_LOOK_INTO(partition_result);
   ODRADEK_LOOK_INTO(partitions);

@@ -41,6 +41,7 @@ class Scrub {
   Scrub(const Scrub&) = delete;
   Scrub& operator=(const Scrub&) = delete;
 
+  const ScrubOptions& options() const { return options_; }
   void set_options(ScrubOptions options);
   ScrubProgress progress() const;
 

@@ -92,6 +92,7 @@ class NodeBroker {
   void add_facts(metrics::ReplicationFacts& facts) const;
   // REQUIRES: has_replicas().
   const cluster::replica::ReplicaFetchers& fetchers() const { return *fetchers_; }
+  const std::vector<std::unique_ptr<cluster::replica::Scrub>>& scrubs() const { return scrubs_; }
 
  private:
   void make_replica_set();

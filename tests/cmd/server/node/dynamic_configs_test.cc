@@ -10,6 +10,7 @@
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/options/config_validator.h"
 #include "cluster/replica/follower/replica_fetchers.h"
+#include "cluster/replica/repair/scrub.h"
 #include "cluster/replica/replica_set.h"
 #include "cluster/telemetry/client_instances.h"
 #include "cmd/client/admin/configs.h"
@@ -32,33 +33,9 @@ namespace {
 
 using cluster::config::Properties;
 using cluster::config::Scope;
-using cluster::replica::PartitionOptions;
 
 std::string store_path(const char* name) {
   return source_folder() + "/tests/cmd/tls/stores/" + name;
-}
-
-cluster::replica::Partition& tweets_of(const Node& node) {
-  return *node.services().records.replicas->find("tweets", 0);
-}
-
-template <typename Holds>
-Probe of_partition(Holds holds) {
-  return [holds](const Node& node) { return holds(tweets_of(node).options()); };
-}
-
-template <typename T, typename Value>
-Probe log_has(T storage::LogOptions::*option, Value value) {
-  return [=](const Node& node) {
-    return tweets_of(node).log()->options().*option == static_cast<T>(value);
-  };
-}
-
-Probe compresses(wire::CompressionType type, int level) {
-  return of_partition([=](const PartitionOptions& options) {
-    return options.target_compression && options.target_compression->type == type &&
-           options.target_compression->level == level;
-  });
 }
 
 bool elects_unclean_leaders(const Node& node) {
@@ -233,6 +210,11 @@ std::vector<Change> changes_of_all_brokers() {
        limits([](auto& all) { return all.connections_max_of_address.contains("127.0.0.9"); })},
       {{{"num.replica.fetchers", "2"}},
        [](const Node& node) { return node.broker()->fetchers().options().fetchers == 2; }},
+      {{{"odradek.scrub.bytes.per.second", "70000"}, {"odradek.scrub.interval.ms", "80000"}},
+       [](const Node& node) {
+         return node.broker()->scrubs().at(0)->options() ==
+                cluster::replica::ScrubOptions{70'000, 80'000};
+       }},
       {{{"num.recovery.threads.per.data.dir", "3"}},
        [](const Node& node) { return node.storage().recovery_threads() == 3; }},
       {{{"producer.id.expiration.ms", "9000"}},
