@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iostream>
 
+#include <fmt/core.h>
+
 #include "cluster/metadata/registration.h"
 #include "wire/base/text.h"
 #include "wire/records/record_batch_builder.h"

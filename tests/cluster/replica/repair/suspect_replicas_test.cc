@@ -1,4 +1,6 @@
 // A suspect replica serves no client, and keeps its files until it has copied from a whole one.
+#include <fmt/core.h>
+
 #include "cluster/metadata/offline_directory.h"
 #include "cluster/replica/follower/follower.h"
 #include "tests/cluster/replica/repair/repair_fixture.h"
