@@ -27,6 +27,7 @@ bool is_damaged_form_of(wire::Uuid found, wire::Uuid topic_id) {
 // Without the mark the empty log would pass for whole, so its sync does not wait for a checkpoint.
 void mark_replacement(Log& log, wire::Offset lost_end) {
   log.mark_suspect(SuspectMark::Cause::kLostEnd, 0, lost_end);
+  if (!log.directory().is_queuing()) return;  // the shard would wait for the disk
   const auto synced = log.directory().change(
       [path = log.path()](FileSystem& files) { return files.sync_directory(path); });
   if (!synced) log.directory().fail(synced.error());

@@ -30,6 +30,7 @@ class SuspectInDirectoriesTest : public LogFixture {
         directories_->load([](const std::string&) { return std::make_shared<LogOptions>(); }).ok());
   }
   void cut_power_and_start() {
+    for (const auto& directory : directories_->all()) directory->stop_queuing();
     // Any checkpoint does this.
     ASSERT_TRUE(disks_.sync_directory("/a").ok());
     directories_.reset();
@@ -114,6 +115,7 @@ TEST_F(SuspectInDirectoriesTest, NoEmptyLogReplacesASuspectInAnOfflineDirectory)
 }
 
 TEST_F(SuspectInDirectoriesTest, ADamagedTopicIdMarksTheNewLogDurably) {
+  on_disks_.queues_calls = true;
   assignment_.topic_id.least_significant ^= 0x3f;
   start();
   EXPECT_EQ((*open_log())->suspect_mark().value().end_offset, 3);
