@@ -103,7 +103,7 @@ void ReplicaSet::await_replicas(const std::shared_ptr<Partition>& partition,
   (void)partition->as_follower()->start();
   const bool are_eligible = wanted.is_eligible(awaited.front()) ||
                             std::ranges::count(wanted.formerly_eligible, awaited.front()) > 0;
-  if (are_eligible) partition->as_follower()->compare_last_batch(/*is_eligible=*/true);
+  partition->as_follower()->compare_last_batch(/*is_eligible=*/true);
   fetchers_->copy_tail(partition, awaited,
                        are_eligible ? TailReason::kCrashWithEligible : TailReason::kCrash,
                        [this, partition](wire::NodeId source, bool is_complete) {

@@ -60,6 +60,13 @@ bool supersedes_end(const storage::Log& log, const wire::FetchResponse::Partitio
   return agreed >= std::max(log.noted_high_watermark(), log.log_start_offset()) && agreed < end;
 }
 
+// Whether the response begins with the records of the log's unconfirmed last batch.
+bool has_last_batch(storage::Log& log, const wire::Bytes& records) {
+  const auto own = log.checks().unconfirmed();
+  wire::BatchIterator batches(records);
+  return own && batches.next() && batches.batch().crc() == own->crc;
+}
+
 }  // namespace
 
 std::vector<wire::NodeId> hand_over_sources(const Partition& partition, wire::NodeId self,
@@ -251,7 +258,17 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
   };
   if (follower.is_comparing()) {
     if (is_full && !brings_records(data)) return Next::kFetch;
-    return go_on(follower.receive_last_batch({.records = data.records.value_or(wire::Bytes())}));
+    wire::Bytes records = data.records.value_or(wire::Bytes());
+    // A source that is not eligible may correct the header of the batch, but not replace its records.
+    if (tail.reason == TailReason::kCrash && !has_last_batch(*tail.partition->log(), records)) {
+      // This source ends before the batch, so the comparison is left to the next one.
+      const bool is_outside = data.error_code == ErrorCode::kOffsetOutOfRange &&
+                              data.log_start_offset < log.log_end_offset();
+      if (is_outside || (records.empty() && data.error_code == ErrorCode::kNone))
+        return Next::kComplete;
+      records = {};
+    }
+    return go_on(follower.receive_last_batch({.records = std::move(records)}));
   }
   if (data.error_code == ErrorCode::kOffsetOutOfRange) {
     if (data.log_start_offset <= log.log_end_offset()) return Next::kComplete;
