@@ -150,6 +150,23 @@ TEST_F(UnprovenLogsTest, WithoutAnotherEligibleReplicaAllOthersAreAsked) {
   EXPECT_TRUE(heals());
 }
 
+TEST_F(UnprovenLogsTest, AReplicaThatIsNotEligibleCorrectsTheEpochOfTheLastBatch) {
+  constexpr int64_t kLastByteOfEpoch = 15;
+  stop({2});
+  produce_tail();
+  const wire::Offset last = committed_.rbegin()->first;
+  const auto epoch = log(1).leader_epochs().epoch_of(last);
+  kill({3, 1});
+  damage(1, last, kLastByteOfEpoch);
+  torn_ = {1, 3};
+  start({2, 3, 1});
+  ASSERT_TRUE(heals());
+  EXPECT_EQ(log(1).leader_epochs().epoch_of(last), epoch);
+  // Before it led, and not by a later repair.
+  EXPECT_EQ(log(1).segments().truncations(), 1U);
+  EXPECT_EQ(counts(1).damaged_batches, 0U);
+}
+
 TEST_F(UnprovenLogsTest, AReplicaThatCannotReadItsLogDoesNotEndTheWait) {
   lose_tail_in_power_cut();
   fetch_error_ = [](wire::NodeId id, const wire::FetchRequest&) {
