@@ -187,7 +187,7 @@ EXCEPTIONS = [
          lambda step, difference: difference.name() == 'records' and isinstance(difference.apache, list) and difference.ours == [] and
          all(list(item) == ['part'] for item in difference.apache)),
     Rule('later aborted transactions', ('Fetch',), 'a changed `index.interval.bytes` is in force at once, in Apache Kafka with the next segment; until then its responses '
-         'name aborted transactions that begin behind their records',
+         'name aborted transactions that begin after their records',
          begins_later),
     Rule('newest record by LogAppendTime', ('ListOffsets',), 'of batches that were appended in the same millisecond the first one is the newest, and the faster broker '
          'appends more of them in one',
