@@ -58,6 +58,13 @@ void write_partition(const wire::Uuid& topic, wire::PartitionIndex index,
   records.push_back({std::move(change), features.metadata_version().partition_record_version()});
 }
 
+// Whether the log of `leader` goes on from the committed records, so that its election gives up none.  The
+// controller reports the return of the last leader as unclean also if only a torn journal has made it ineligible.
+bool continues_committed_log(const PartitionImage& partition, wire::NodeId leader) {
+  return partition.is_eligible(leader) || (partition.last_known_elr == std::vector{leader} &&
+                                           contains(partition.formerly_eligible, leader));
+}
+
 }  // namespace
 
 bool PartitionImage::has_replica(wire::NodeId id) const {
@@ -251,9 +258,11 @@ wire::Result<PartitionImage> merged(const PartitionImage& partition,
   }
   const bool is_unclean = next.leader_recovery_state == LeaderRecoveryState::kRecovering;
   if (is_unclean) next.clean_since_epoch = next.leader_epoch;
+  const bool gives_up_records =
+      is_unclean && next.has_leader() && !continues_committed_log(partition, next.leader);
   next.formerly_eligible.clear();
   for (const wire::NodeId id : next.replicas) {
-    if (is_unclean || next.isr.size() > 1 || next.is_eligible(id)) continue;
+    if (gives_up_records || next.isr.size() > 1 || next.is_eligible(id)) continue;
     // On a new disk it begins empty.
     if (!partition.directory(id).is_reserved() && next.directory(id) != partition.directory(id))
       continue;

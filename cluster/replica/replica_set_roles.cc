@@ -101,8 +101,10 @@ void ReplicaSet::await_replicas(const std::shared_ptr<Partition>& partition,
   partition->prepare_to_lead(wanted, /*is_brief=*/false);
   // Drops an epoch that has no record.  After an error the logs only seem to have diverged.
   (void)partition->as_follower()->start();
+  // The leader of a partition that is not protected may have committed records alone since.
   const bool are_eligible = wanted.is_eligible(awaited.front()) ||
-                            std::ranges::count(wanted.formerly_eligible, awaited.front()) > 0;
+                            (is_protected(*partition, services_, wanted) &&
+                             std::ranges::count(wanted.formerly_eligible, awaited.front()) > 0);
   partition->as_follower()->compare_last_batch(/*is_eligible=*/true);
   fetchers_->copy_tail(partition, awaited,
                        are_eligible ? TailReason::kCrashWithEligible : TailReason::kCrash,

@@ -68,39 +68,23 @@ bool has_last_batch(storage::Log& log, const wire::Bytes& records) {
   return own && batches.next() && batches.batch().crc() == own->crc;
 }
 
-// Whether the response shows that the source has compacted the offsets of the log's last batch.
-bool has_compacted_last_batch(const storage::Log& log, const wire::Bytes& records) {
-  wire::BatchIterator batches(records);
-  if (!log.options().compact || !batches.next()) return false;
-  const wire::RecordBatchView& batch = batches.batch();
-  const bool is_rewritten = batch.has_delete_horizon() ||
-                            batch.record_count() < batch.next_offset() - batch.base_offset();
-  return batch.base_offset() >= log.log_end_offset() ||
-         (is_rewritten && batch.next_offset() == log.log_end_offset());
-}
-
-// Nothing if the comparison is left to the next source.
+// A source with all committed records decides about the last batch.  Any other may have missed an unclean
+// election, and only corrects the header of the same records.  Nothing if such a source ends before the batch.
 std::optional<wire::Result<Follower::Progress>> compare_with_source(
     Partition& partition, TailReason reason, const wire::FetchResponse::PartitionData& source) {
   Follower& follower = *partition.as_follower();
   storage::Log& log = *partition.log();
   const auto own = log.checks().unconfirmed();
-  // No source knows such an epoch, so none would give the records after this batch.
-  const bool is_damaged = own && own->epoch > partition.leader_epoch();
   const bool is_outside = source.error_code == ErrorCode::kOffsetOutOfRange;
   const bool is_deleted = is_outside && source.log_start_offset >= log.log_end_offset();
-  if (own && is_deleted && (is_damaged || reason == TailReason::kCrashWithEligible)) {
+  if (own && is_deleted && reason == TailReason::kCrashWithEligible) {
     if (auto ended = follower.receive_last_batch({}); !ended) return ended;
     return follower.reset(source.log_start_offset, own->base_offset);
   }
   wire::Bytes records = source.records.value_or(wire::Bytes());
-  // A source that is not eligible may correct the header of the batch, but not replace its records.
-  const bool is_same_batch =
-      has_last_batch(log, records) || (is_damaged && has_compacted_last_batch(log, records));
-  if (reason == TailReason::kCrash && !is_same_batch) {
+  if (reason == TailReason::kCrash && !has_last_batch(log, records)) {
     if (is_outside && !is_deleted) return std::nullopt;
-    if (source.error_code == ErrorCode::kNone && (records.empty() || is_damaged))
-      return std::nullopt;
+    if (source.error_code == ErrorCode::kNone && records.empty()) return std::nullopt;
     records = {};
   }
   return follower.receive_last_batch({.records = std::move(records)});

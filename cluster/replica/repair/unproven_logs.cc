@@ -51,11 +51,12 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
                                  !services_.image->features().elr_enabled());
   });
   std::erase_if(others, has_responded);
+  const bool is_unclean = image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering;
   // By itself, the controller elects no other replica uncleanly than the last leader.
-  const bool is_chosen_by_operator =
-      image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering &&
-      !log.may_have_led_last;
+  const bool is_chosen_by_operator = is_unclean && !log.may_have_led_last;
   if (has_second || is_chosen_by_operator) others = without_fenced(others, *services_.image);
+  // Such a partition does not wait for a certain replica while another one runs.
+  if (is_unclean && !protects) return others;
   // The last records of the rest may be uncommitted, and would be in the way.
   std::vector<wire::NodeId> first = others;
   std::erase_if(first, [&](wire::NodeId id) {

@@ -35,6 +35,17 @@ class UnprovenLogsTest : public RepairTest {
     kill({2, 1});
     start_first_without_tail();
   }
+  // Only broker 3 has the record at kEnd.  Broker 1 leads next.
+  void depose_broker_3() {
+    stop({1, 2});
+    start({1, 2});
+    ASSERT_TRUE(heals());
+    ASSERT_EQ(image().leader, 3);
+    cut_ = {3};
+    produce(/*acks=*/1);
+    stop({3});
+    cut_.clear();
+  }
   void reload_metadata_from_snapshot() {
     const metadata::ImagePtr before = cluster_.loader.latest();
     std::vector<wire::Bytes> records;
@@ -123,14 +134,22 @@ TEST_F(UnprovenLogsTest, ADeposedLeaderDoesNotComeBeforeAnEligibleReplica) {
   EXPECT_TRUE(heals());
 }
 
+TEST_F(UnprovenLogsTest, ADeposedLeaderAlsoComesLastIfNoReplicaIsEligible) {
+  depose_broker_3();
+  produce_tail();
+  kill({2, 1});
+  torn_ = {1, 2};
+  cut_ = {2};
+  start({2, 3});
+  start_first_without_tail();
+  reload_metadata_from_snapshot();
+  EXPECT_TRUE(stays_stopped());
+  cut_.clear();
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(UnprovenLogsTest, AfterAMetadataSnapshotADeposedLeaderStillComesLast) {
-  stop({1, 2});
-  start({1, 2});
-  ASSERT_TRUE(heals());
-  ASSERT_EQ(image().leader, 3);
-  cut_ = {3};
-  produce(/*acks=*/1);
-  stop({3});
+  depose_broker_3();
   produce_tail();
   kill({2, 1});
   torn_ = cut_ = {2};
@@ -274,19 +293,52 @@ TEST_F(UnprovenLogsTest, ABrokerThatTheOperatorHasElectedDoesNotWait) {
 // Broker 1 ends with the batch at kEnd, whose epoch is damaged.  Only broker 3 has the two after it.
 class DamagedLastEpochTest : public UnprovenLogsTest {
  protected:
-  void crash(std::set<wire::NodeId> torn) {
-    constexpr int64_t kLastByteOfEpoch = 15;
+  enum class Rot : uint8_t { kUnknownEpoch, kNextEpoch };
+
+  void lose_from(wire::Offset first) {
     stop({2});
     produce_tail();
     epoch_ = image().leader_epoch;
     for (const wire::Offset offset : {kEnd + 1, kEnd + 2})
       rest_.push_back(wire::Bytes::copy(fetch(1, offset).records->view()));
     kill({3, 1});
-    cut_segment(1, kEnd + 1);
-    damage(1, kEnd, kLastByteOfEpoch);
+    cut_segment(1, first);
+  }
+  void crash(std::set<wire::NodeId> torn, Rot rot = Rot::kUnknownEpoch) {
+    lose_from(kEnd + 1);
+    overwrite_epoch(epoch_ + (rot == Rot::kNextEpoch ? 1 : 60));
     torn_ = std::move(torn);
     cut_ = {2, 3};
     start({2, 3, 1});
+    compact_while_waiting();
+  }
+  // Without damage to the epoch: broker 1 writes the batch after an unclean election that the others miss.
+  void crash_as_unclean_leader() {
+    lose_from(kEnd);
+    torn_ = {1, 3};
+    cut_ = {2, 3};
+    start({2});
+    elect_uncleanly();
+    ASSERT_EQ(image().leader, 2);
+    kill({2});
+    start({1});
+    elect_uncleanly();
+    ASSERT_EQ(image().leader, 1);
+    ASSERT_EQ(produce(/*acks=*/1), ErrorCode::kNone);
+    kill({1});
+    start({2, 3, 1});
+    ASSERT_TRUE(log(1).checks().unconfirmed());
+    compact_while_waiting();
+  }
+  void overwrite_epoch(wire::Epoch epoch) {
+    const auto [name, bytes] = *files(1, ".log").rbegin();
+    // The epoch and the magic byte precede the checksum.
+    const auto position = static_cast<int64_t>(bytes.rfind(committed_.at(kEnd))) - 2;
+    const auto file = disk(1).open(path(name), storage::OpenMode::kUpdate).value();
+    const std::string low_byte(1, static_cast<char>(epoch));
+    ASSERT_TRUE(file->write(position, wire::Bytes::copy(low_byte)).ok());
+  }
+  void compact_while_waiting() {
     ASSERT_EQ(partition(1).state(), ReplicaState::kTakingOver);
     auto options = std::make_shared<storage::LogOptions>(log(1).options());
     options->compact = true;
@@ -341,15 +393,9 @@ TEST_F(DamagedLastEpochTest, NoReplicaIsEligibleAndCompactionHasLeftTheHeaderOfT
   EXPECT_EQ(end_as_leader(), kEnd + 3);
 }
 
-TEST_F(DamagedLastEpochTest, ABatchThatAnUncleanLeaderMayHaveWrittenIsKept) {
-  crash({1, 3});
+TEST_F(DamagedLastEpochTest, ABatchThatAnUncleanLeaderHasWrittenIsKept) {
+  crash_as_unclean_leader();
   rewrite_batch();
-  ASSERT_TRUE(log(1).truncate_to(kEnd).ok());
-  ++epoch_;
-  ASSERT_TRUE(log(1).append_as_follower(other_batch()).ok());
-  log(1).checks().set_unconfirmed(
-      {{.fetch_offset = kEnd, .base_offset = kEnd, .epoch = epoch_, .log_end_offset = kEnd + 1}});
-  partition(1).as_follower()->compare_last_batch(/*is_eligible=*/true);
   EXPECT_EQ(end_as_leader(), kEnd + 1);
 }
 
@@ -372,12 +418,42 @@ TEST_F(DamagedLastEpochTest, ASourceWithOtherRecordsLeavesTheComparisonToTheNext
   EXPECT_TRUE(stored({1}).contains(kEnd));
 }
 
+TEST_F(DamagedLastEpochTest, TheEpochIsPlausibleAndAStaleReplicaHasOtherRecords) {
+  crash({1, 3}, Rot::kNextEpoch);
+  ASSERT_TRUE(log(2).append_as_follower(other_batch()).ok());
+  EXPECT_EQ(end_as_leader(), kEnd + 3);
+  EXPECT_EQ(log(1).leader_epochs().epoch_of(kEnd), epoch_);
+}
+
+TEST_F(DamagedLastEpochTest, TheEpochIsPlausibleAndTheSourceHasCompactedTheBatch) {
+  crash({1, 3}, Rot::kNextEpoch);
+  rewrite_batch();
+  EXPECT_EQ(end_as_leader(), kEnd + 3);
+}
+
+TEST_F(DamagedLastEpochTest, TheEpochIsPlausibleAndTheSourceHasDeletedTheBatch) {
+  crash({1, 3}, Rot::kNextEpoch);
+  delete_before(kEnd + 2);
+  EXPECT_EQ(end_as_leader(), kEnd + 3);
+}
+
+TEST_F(DamagedLastEpochTest, TheFirstBatchOfAnEpochHasThePreviousEpoch) {
+  depose_broker_3();
+  const wire::Epoch previous = *log(1).leader_epochs().epoch_of(kEnd - 1);
+  produce_tail();
+  kill({2, 1});
+  cut_segment(1, kEnd + 1);
+  overwrite_epoch(previous);
+  torn_ = {1, 2};
+  start({2, 1, 3});
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(DamagedLastEpochTest, ASourceThatHasCommittedOtherRecordsDoesNotReplaceTheBatch) {
-  crash({1, 3});
-  rewrite_batch(other_batch());
+  crash_as_unclean_leader();
   ASSERT_TRUE(partition(3).as_follower()->apply({.high_watermark = kEnd + 3}).ok());
   EXPECT_EQ(end_as_leader(), kEnd + 1);
-  EXPECT_TRUE(stored({1}).contains(kEnd));
+  EXPECT_EQ(log(1).segments().truncations(), 0U);
 }
 
 }  // namespace
