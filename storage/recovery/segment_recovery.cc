@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/segment/damage.h"
 #include "wire/base/log.h"
 
 namespace storage {
@@ -18,8 +19,7 @@ wire::Result<SegmentRecovery::Cut> SegmentRecovery::recover(size_t index, Segmen
   how.end_offset = std::min(how.end_offset, truncated_end(index));
   how.index_interval_bytes = log_.folder.options().index_interval_bytes;
   how.refuses_damage = known.refuses_damage;
-  how.has_later_segments = known.refuses_damage &&
-                           std::ranges::any_of(std::span(log_.segments.all()).subspan(index + 1),
+  how.has_later_segments = std::ranges::any_of(std::span(log_.segments.all()).subspan(index + 1),
                                                [](const auto& later) { return later->size() > 0; });
   how.synced_offset = known.is_clean
                           ? INT64_MAX
@@ -104,10 +104,9 @@ wire::Status SegmentRecovery::drop_from(size_t index, wire::Offset end_offset) {
     Segment& segment = log_.segments.active();
     const std::string data = segment.path(kLogSuffix);
     if (keeps_records && segment.size() > 0) {
-      wire::log::error("{} lies after the damage, and is kept as {}", data,
-                       segment.path(kDamagedSuffix));
-      if (auto status = log_.files().rename(data, segment.path(kDamagedSuffix)); !status)
-        return status;
+      const std::string aside = unused_damaged_path(log_.files(), segment.path(kDamagedSuffix));
+      wire::log::error("{} lies after the damage, and is kept as {}", data, aside);
+      if (auto status = log_.files().rename(data, aside); !status) return status;
     } else {
       wire::log::debug("removing {}: it lies after the end of the log", data);
     }

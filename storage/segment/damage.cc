@@ -4,6 +4,8 @@
 #include <span>
 #include <vector>
 
+#include <fmt/core.h>
+
 #include "storage/segment/segment_scanner.h"
 #include "wire/base/log.h"
 
@@ -68,8 +70,17 @@ wire::Result<bool> is_damaged_at(const File& segment, const ValidEnd& end) {
   return !has_unwritten_sector(bytes.subspan(first, between));
 }
 
+std::string unused_damaged_path(FileSystem& files, const std::string& path) {
+  const size_t suffix_at = path.rfind('.');
+  std::string unused = path;
+  for (int number = 1; files.exists(unused); ++number)
+    unused = fmt::format("{}.{}{}", path.substr(0, suffix_at), number, path.substr(suffix_at));
+  return unused;
+}
+
 void keep_damaged_bytes(FileSystem& files, const File& segment, int64_t position,
-                        const std::string& path) {
+                        const std::string& preferred_path) {
+  const std::string path = unused_damaged_path(files, preferred_path);
   const auto size = segment.size();
   const auto space = files.space(parent_path(path));
   if (size && space && *size - position > space->free_bytes / 2) {

@@ -24,9 +24,13 @@ struct ValidEnd {
 // Whether whole batches follow, and no crash explains the bytes before them.
 wire::Result<bool> is_damaged_at(const File& segment, const ValidEnd& end);
 
-// Copies the segment from `position` on to `path`, or logs why not.  A full disk must not keep the broker
-// from starting, so the copy takes at most half of the free space.
+// `path`, which ends in .damaged, or the first of *.1.damaged, *.2.damaged and so on that does not exist.
+// The file of an earlier cut may be the last copy of its records.
+std::string unused_damaged_path(FileSystem& files, const std::string& path);
+
+// Copies the segment from `position` on to unused_damaged_path(), or logs why not.  A full disk must not keep
+// the broker from starting, so the copy takes at most half of the free space.
 void keep_damaged_bytes(FileSystem& files, const File& segment, int64_t position,
-                        const std::string& path);
+                        const std::string& preferred_path);
 
 }  // namespace storage

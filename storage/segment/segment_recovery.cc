@@ -7,6 +7,7 @@
 
 #include "storage/segment/damage.h"
 #include "storage/segment/segment.h"
+#include "wire/base/log.h"
 
 namespace storage {
 namespace {
@@ -127,7 +128,18 @@ wire::Result<Segment::Recovered> Segment::recover(const Recovery& how, const Vis
 wire::Result<bool> Segment::ends_in_damage(const Recovery& how, wire::Offset next_offset) {
   if (next_offset >= how.end_offset) return false;
   if (next_offset < how.synced_offset) return true;
-  return is_damaged_at(*file_, {size_, next_offset, how.has_later_segments});
+  auto is_damaged = is_damaged_at(*file_, {size_, next_offset, how.has_later_segments});
+  if (!is_damaged || !*is_damaged || !how.has_later_segments || how.refuses_damage)
+    return is_damaged;
+  // Later segments alone set no mark: if a disk tears writes in another way, a power cut would mark all replicas.
+  auto precedes_batch = is_damaged_at(*file_, {size_, next_offset});
+  if (precedes_batch && !*precedes_batch) {
+    wire::log::error(
+        "{} is damaged at offset {}, and is cut off there. All later records may be lost, "
+        "unless the journal or another replica has them. Check the disk",
+        path(kLogSuffix), next_offset);
+  }
+  return precedes_batch;
 }
 
 wire::Result<std::optional<LogEntry>> Segment::rebuild_from_file(const Recovery& how,

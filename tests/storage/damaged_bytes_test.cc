@@ -32,6 +32,15 @@ TEST_F(DamagedBytesTest, TakeAtMostHalfOfTheFreeSpace) {
   EXPECT_EQ(files_.info("/0.damaged").value().size, 600);
 }
 
+TEST_F(DamagedBytesTest, AnEarlierCopyStays) {
+  ASSERT_TRUE(replace_file(files_, "/0.damaged", wire::Bytes::copy("earlier")).ok());
+  keep();
+  keep();
+  EXPECT_EQ(read_file(files_, "/0.damaged")->view(), "earlier");
+  EXPECT_TRUE(files_.exists("/0.1.damaged"));
+  EXPECT_TRUE(files_.exists("/0.2.damaged"));
+}
+
 TEST_F(DamagedBytesTest, AFailedCopyIsRemoved) {
   files_.intercept([](std::string_view operation, const std::string& /*path*/) {
     return operation == "write" ? wire::Error{wire::ErrorCode::kKafkaStorageError, "full"}

@@ -70,6 +70,19 @@ class StartMarksTest : public ::testing::Test {
     if (log) log_ = std::move(*log);
     return log.ok();
   }
+  std::string logged_by_start() {
+    wire::log::set_level(wire::log::Level::kWarn);
+    ::testing::internal::CaptureStderr();
+    EXPECT_TRUE(start());
+    return ::testing::internal::GetCapturedStderr();
+  }
+  // Adds segments at 12 and 16 that neither the checkpoint nor the manifest knows.
+  void fill_past_checkpoint() {
+    fill();
+    ASSERT_TRUE(start());
+    ASSERT_TRUE(append_segments(2));
+    kill();
+  }
   // After a kill, a power cut, or one that keeps a random part of what was not synced.
   void come_back(int way, int64_t call) {
     kill();
@@ -191,6 +204,35 @@ TEST_F(StartMarksTest, DamageAfterTheRecoveryPointThatWholeBatchesFollow) {
     how_.recovery_point = 8;
     damage_batch(9);
   });
+}
+
+TEST_F(StartMarksTest, ASegmentAfterTheDamageReplacesNoEarlierCopy) {
+  fill_past_checkpoint();
+  const std::string dropped = content(segment(16));
+  put(segment_file_name(16, kDamagedSuffix), "earlier");
+  damage_batch(13);
+  ASSERT_TRUE(start());
+  ASSERT_TRUE(content(segment_file_name(16, kDamagedSuffix)) == "earlier");
+  ASSERT_TRUE(start());
+  EXPECT_TRUE(content(segment_file_name(16, ".1.damaged")) == dropped);
+}
+
+TEST_F(StartMarksTest, DamageAtTheEndOfAClosedSegmentAfterTheRecoveryPointIsLogged) {
+  fill_past_checkpoint();
+  damage_batch(15);
+  EXPECT_THAT(logged_by_start(), ::testing::HasSubstr("is damaged at offset 15"));
+  EXPECT_EQ(log_->log_end_offset(), 15);
+}
+
+TEST_F(StartMarksTest, AClosedSegmentThatAPowerCutHasTornRaisesNoAlarm) {
+  for (const bool keeps_size : {false, true}) {
+    fill_past_checkpoint();
+    std::string bytes = content(segment(12)).substr(0, 512);
+    if (keeps_size) bytes.resize(4 * batch_size_);
+    put(segment(12), bytes);
+    EXPECT_EQ(logged_by_start(), "");
+    EXPECT_LT(log_->log_end_offset(), 16);
+  }
 }
 
 TEST_F(StartMarksTest, ARaisedOffsetOfTheLastBatch) {
