@@ -49,7 +49,12 @@ void EpochRecovery::rewind() {
 void EpochRecovery::note_batch(const wire::RecordBatchView& batch) {
   const wire::Offset next = batch.next_offset();
   // The file has the epochs below the recovery point, and the batch may be damaged.
-  const auto epoch = next <= log_.known.recovery_point ? stored_.epoch_of(next - 1) : std::nullopt;
+  auto epoch = next <= log_.known.recovery_point ? stored_.epoch_of(next - 1) : std::nullopt;
+  // The file has dropped the epochs of deleted batches, so no read finds their damage.  None of them is
+  // higher than its first epoch.
+  if (const auto first = stored_.earliest();
+      first && next <= std::min(first->start_offset, log_.segments.start_offset))
+    epoch = std::min(first->epoch, batch.partition_leader_epoch());
   note_epoch({epoch.value_or(batch.partition_leader_epoch()), batch.base_offset()}, next);
 }
 
@@ -71,7 +76,8 @@ void EpochRecovery::note_epoch(EpochEntry batch, wire::Offset next_offset) {
   const EpochEntry previous = std::exchange(last_batch_, batch);
   if (previous.start_offset < base && epoch < previous.epoch && epoch != wire::kNoEpoch) {
     forget_damaged_epoch(epochs_, previous.start_offset, epoch);
-    note_misleading(previous.start_offset);
+    // Either batch may be the damaged one.  That does not matter if both are deleted.
+    if (next_offset > log_.segments.start_offset) note_misleading(previous.start_offset);
   }
   if (epoch <= epochs_.latest_epoch().value_or(wire::kNoEpoch)) return;
   // Two logs with the same epoch at an offset have the same epochs before it.

@@ -247,6 +247,32 @@ TEST_F(UntrustedLogTest, ARecoveryTakesNoEpochFromABatchBelowTheCheckpoint) {
   EXPECT_EQ(log_->leader_epochs().latest_epoch(), 0);
 }
 
+// The damaged batch, the epoch that it gets instead of 2, and the log start offset.
+class DeletedEpochTest : public UntrustedLogTest,
+                         public ::testing::WithParamInterface<std::tuple<Offset, int, Offset>> {};
+
+TEST_P(DeletedEpochTest, DoesNotMisleadARecovery) {
+  const auto [damaged, epoch, log_start] = GetParam();
+  for (int i = 0; i < 4; ++i) append(*log_, {}, /*epoch=*/2);
+  const auto batch = static_cast<size_t>((*log_->segments().active().find(damaged))->position);
+  log_->note_high_watermark(20);
+  ASSERT_TRUE(log_->increment_log_start_offset(log_start).ok());
+  stop();
+  std::string bytes = content(path(12, kLogSuffix));
+  bytes.at(batch + kLastByteOfEpoch) = static_cast<char>(epoch);
+  put(path(12, kLogSuffix), bytes);
+  start();
+  start();  // after a crash
+  EXPECT_FALSE(log_->suspect_mark().has_value());
+  EXPECT_EQ(log_->log_end_offset(), 20);
+  EXPECT_EQ(log_->leader_epochs().latest_epoch().value_or(2), 2);
+}
+
+INSTANTIATE_TEST_SUITE_P(Batches, DeletedEpochTest,
+                         ::testing::Values(std::tuple(17, 34, 19), std::tuple(18, 34, 19),
+                                           std::tuple(17, 0, 19), std::tuple(18, 0, 19),
+                                           std::tuple(19, 34, 20)));
+
 TEST_F(UntrustedLogTest, ALogIsCopiedAgainIfOneBatchAndTheEpochsFileContradictEachOther) {
   ASSERT_TRUE(log_->append_as_leader(make_batch(), 1).ok());
   stop();
