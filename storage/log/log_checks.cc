@@ -26,6 +26,23 @@ bool has_confirmed_start(size_t batches, Offset first_offset, Offset offset, boo
   return batches > 1 ? first_offset <= offset : continues && first_offset == offset;
 }
 
+// The position of the batch with the log start offset, if the headers from the damage on lead to it without
+// a gap.  A recovery passes such damage, too.
+wire::Result<std::optional<int64_t>> pass_deleted_damage(Segment& segment, DamageStart damage,
+                                                         Offset log_start_offset) {
+  const auto file = segment.file();
+  if (!file) return file.error();
+  SegmentScanner scanner(**file, damage.position, segment.size(), SegmentScanner::Read::kHeaders);
+  for (Offset expected = damage.offset;;) {
+    const auto more = scanner.next();
+    if (!more) return more.error();
+    const LogEntry& entry = scanner.entry();
+    if (!*more || entry.magic < 2 || entry.base_offset != expected) return std::optional<int64_t>();
+    if (entry.last_offset >= log_start_offset) return std::optional(entry.position);
+    expected = entry.last_offset + 1;
+  }
+}
+
 // That is no damage, and all replicas may meet it at once.
 bool is_short_of_descriptors(const wire::Error& error) {
   return error.detail.ends_with(kNoDescriptorAdvice);
@@ -236,7 +253,17 @@ wire::Result<LogChecks::Walk> LogChecks::walk_segment(size_t segment, Offset off
       from = segments_[segment].last_indexed(*from - step);
       continue;
     }
-    const Walk& found = **walked;
+    Walk found = **walked;
+    // A deleted batch stays in its segment, and no replica gives it.  A compaction would stop at it.
+    if (found.damage && found.damage->start.offset < segments_.start_offset &&
+        !folder_.options().compact) {
+      const auto first =
+          pass_deleted_damage(segments_[segment], found.damage->start, segments_.start_offset);
+      if (!first) return first.error();
+      if (*first) walked = walk_from(segment, **first, /*is_confirmed=*/true, offset, max_bytes);
+      if (!walked) return walked.error();
+      found = walked->value_or(found);
+    }
     if (found.valid || !found.damage || found.damage->start.offset >= offset) return found;
     // The damage may end before `offset`.
     const auto behind = walk_from_indexed(segment, offset, max_bytes);

@@ -34,10 +34,11 @@ wire::FetchRequest repair_request(const ReplicaFetchers& fetchers, const Partiti
   return request;
 }
 
-// A deleted batch stays in its segment.  Reads pass it if its length is right.  It hides the damage of
-// the next batches from locate_damage(), so those are checked here.
+// A deleted batch stays in its segment.  Checked reads may stop wherever locate_damage() does, but an only
+// replica's pass the batch if its length is right.  It hides the damage of the next batches from
+// locate_damage(), so those are checked here.
 bool is_deleted_and_passed(storage::Log& log, wire::Offset damage) {
-  if (damage >= log.log_start_offset()) return false;
+  if (damage >= log.log_start_offset() || log.checks().is_on()) return false;
   const auto read =
       log.read({.offset = log.log_start_offset(), .max_bytes = 1 << 20, .min_one_message = true});
   if (!read) return false;

@@ -102,6 +102,27 @@ TEST_F(BatchRepairsTest, DeletingABatchThatNoReplicaHasEndsItsRepair) {
   }
 }
 
+TEST_F(BatchRepairsTest, AReadOfOneBatchPassesDamagedRecordsThatAreDeleted) {
+  damage(1, 3);
+  ASSERT_TRUE(log(1).increment_log_start_offset(4).ok());
+  for (const wire::Offset offset : {5, 4}) {
+    const auto read = log(1).read({.offset = offset, .max_bytes = 1, .min_one_message = true});
+    ASSERT_TRUE(read.ok()) << read.error().detail;
+    EXPECT_EQ(wire::RecordBatchView::trusted(read->records).base_offset(), offset);
+  }
+  EXPECT_FALSE(broker(1).replicas.is_repairing(partition(1)));
+}
+
+TEST_F(BatchRepairsTest, ALogIsCopiedIfTheOffsetOfADeletedBatchStopsARead) {
+  const auto file = disk(1).open(segment(3), storage::OpenMode::kUpdate);
+  ASSERT_TRUE((*file)->write(0, wire::Bytes::adopt(std::string(sizeof(wire::Offset), 0))).ok());
+  ASSERT_TRUE(log(1).increment_log_start_offset(4).ok());
+  give_up(0, 4);
+  EXPECT_FALSE(log(1).read({.offset = 5, .max_bytes = 1, .min_one_message = true}).ok());
+  EXPECT_TRUE(run_until([this] { return counts(1).copied_replicas == 1; }));
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(BatchRepairsTest, ADeletedBatchDoesNotHideTheDamageAfterIt) {
   for (const wire::Offset offset : {3, 5}) damage(1, offset);
   ASSERT_TRUE(log(1).increment_log_start_offset(4).ok());
