@@ -239,7 +239,7 @@ void Compaction::end_mapping() {
       *map_, *transactions_, plan_.last_records,
       RetentionLimits{.now_ms = plan_.now_ms,
                       .skipped_ms = plan_.skipped_ms,
-                      .proven_ms = plan_.proven_ms,
+                      .uncertainty_ms = plan_.uncertainty_ms,
                       .delete_retention_ms = plan_.options.delete_retention_ms,
                       .indexed_end_offset = mapped_end_,
                       .upper_bound_offset = plan_.upper_bound_offset,

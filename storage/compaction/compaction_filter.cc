@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "wire/base/elapsed.h"
 #include "wire/records/record_batch_builder.h"
 
 namespace storage {
@@ -53,12 +52,6 @@ KeptBatch kept_empty(const wire::RecordBatchView& batch, int64_t records_read) {
           .records_read = records_read};
 }
 
-// A follower's clock that is behind a batch may be slow, so a later round sets the horizon.  The
-// timestamp cannot stand in for the clock: the batch may have been committed much later.
-bool may_set_horizon(const RetentionLimits& limits, wire::TimestampMs newest) {
-  return !limits.proven_ms || limits.now_ms >= newest;
-}
-
 }  // namespace
 
 bool walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
@@ -90,14 +83,11 @@ bool CompactionFilter::is_last_of_producer(const wire::RecordBatchView& batch) c
 
 bool CompactionFilter::is_past_horizon(const wire::RecordBatchView& batch) const {
   const auto horizon = batch.delete_horizon();
-  if (!horizon || limits_.now_ms + limits_.skipped_ms < *horizon) return false;
-  return !limits_.proven_ms ||
-         wire::elapsed_ms(batch.max_timestamp(), *limits_.proven_ms) >= limits_.delete_retention_ms;
+  return horizon && *horizon <= limits_.now_ms + limits_.skipped_ms;
 }
 
-wire::TimestampMs CompactionFilter::new_horizon(wire::TimestampMs newest) const {
-  CHECK(may_set_horizon(limits_, newest));
-  return std::min(limits_.now_ms, kTimestampLimit) +
+wire::TimestampMs CompactionFilter::new_horizon() const {
+  return std::min(limits_.now_ms + limits_.uncertainty_ms, kTimestampLimit) +
          std::min(limits_.delete_retention_ms, kTimestampLimit);
 }
 
@@ -123,13 +113,12 @@ KeptBatch CompactionFilter::apply(const wire::RecordBatchView& batch) {
   }
   if (!batch.is_control()) return keep_records(batch, keep_empty);
   if (batch.record_count() == 0) return keep_empty ? kept_empty(batch, 0) : KeptBatch();
-  if (!superfluous || horizon || !may_set_horizon(limits_, batch.max_timestamp()))
-    return kept_as_it_is(batch, batch.record_count());
+  if (!superfluous || horizon) return kept_as_it_is(batch, batch.record_count());
   kept_.clear();
   if (!walk_records(batch, limits_.inflate_limit, [&](const auto&) { kept_.push_back(true); })) {
     return kept_as_it_is(batch, batch.record_count());
   }
-  return rebuild(batch, new_horizon(batch.max_timestamp()));
+  return rebuild(batch, new_horizon());
 }
 
 KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, bool keep_empty) {
@@ -152,13 +141,13 @@ KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, boo
   if (kept_count == 0) {
     return keep_empty ? kept_empty(batch, read_count) : KeptBatch{.records_read = read_count};
   }
-  const bool needs_horizon = tombstones && !horizon && may_set_horizon(limits_, newest);
+  const bool needs_horizon = tombstones && !horizon;
   // Builds by which the header told a wrong time, as some clients have it, wrote it as it was.
   const bool is_right = batch.max_timestamp() == newest;
   if (kept_count == read_count && !needs_horizon && is_right) {
     return kept_as_it_is(batch, read_count);
   }
-  return rebuild(batch, needs_horizon ? std::optional(new_horizon(newest)) : horizon);
+  return rebuild(batch, needs_horizon ? std::optional(new_horizon()) : horizon);
 }
 
 KeptBatch CompactionFilter::rebuild(const wire::RecordBatchView& batch,

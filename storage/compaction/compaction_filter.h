@@ -9,9 +9,6 @@
 // The horizon is set, in the place of the base timestamp, by the first compaction that finds a
 // tombstone or a superfluous marker.  A batch whose checksum is right but whose records cannot be
 // walked over is opaque: it stays as it is, and so does what its keys might have replaced.
-//
-// A follower's clock may be wrong.  Whatever it says, a follower keeps tombstones and markers for
-// delete.retention.ms from their timestamps, and sets no earlier horizon.
 #pragma once
 
 #include <cstddef>
@@ -42,8 +39,8 @@ using LastRecords = wire::HashMap<wire::ProducerId, LastRecord>;
 
 struct RetentionLimits {
   wire::TimestampMs now_ms = 0;
-  wire::DurationMs skipped_ms = 0;                  // CompactionPlan::skipped_ms
-  std::optional<wire::TimestampMs> proven_ms = {};  // CompactionPlan::proven_ms
+  wire::DurationMs skipped_ms = 0;      // CompactionPlan::skipped_ms
+  wire::DurationMs uncertainty_ms = 0;  // CompactionPlan::uncertainty_ms
   wire::DurationMs delete_retention_ms = 0;
   // Records from here on were not indexed, and stay.
   wire::Offset indexed_end_offset = 0;
@@ -76,7 +73,7 @@ class CompactionFilter {
  private:
   bool is_last_of_producer(const wire::RecordBatchView& batch) const;
   bool is_past_horizon(const wire::RecordBatchView& batch) const;
-  wire::TimestampMs new_horizon(wire::TimestampMs newest) const;
+  wire::TimestampMs new_horizon() const;
   bool stays(wire::Offset offset, std::optional<std::string_view> key, bool is_tombstone,
              bool retain_tombstones) const;
   KeptBatch keep_records(const wire::RecordBatchView& batch, bool keep_empty);

@@ -18,33 +18,18 @@ wire::Offset last_stable_offset(const Log& log) {
   return std::min(log.noted_high_watermark(), log.first_unstable_offset().value_or(INT64_MAX));
 }
 
-// Shows the log's ExpiryBound the newest timestamps.  A segment that cannot be read proves no time.
-wire::Status note_newest_timestamps(Log& log) {
-  wire::Status status;
-  if (log.expiry().trusts_wall_clock()) return status;
-  for (const auto& segment : log.segments().all()) {
-    if (segment->size() == 0) continue;
-    if (const auto newest = segment->retention_timestamp()) {
-      log.expiry().note_timestamp(*newest);
-    } else if (is_being_read(newest.error())) {
-      status = newest.error();
-    }
-  }
-  return status;
-}
-
 // Where the first closed segment from the `first`th on begins that is younger than
 // min.compaction.lag.ms; INT64_MAX if none is.
 wire::Result<wire::Offset> find_too_young(Log& log, size_t first) {
   const wire::DurationMs lag_ms = log.options().min_compaction_lag_ms;
   if (lag_ms <= 0) return INT64_MAX;
-  if (auto status = note_newest_timestamps(log); !status) return status.error();
   const LogSegments& segments = log.segments();
   for (size_t i = first; i + 1 < segments.size(); ++i) {
     const auto newest = segments[i].retention_timestamp();
     if (!newest) return newest.error();
-    wire::TimestampMs now_ms = expiry_now_ms(log.folder().clock(), lag_ms, segments[i], *newest);
-    if (segments[i].size() > 0) now_ms = std::min(now_ms, log.expiry().latest_ms());
+    // An empty segment has only its file's time, which is by this node's clock.
+    const wire::Clock& clock = segments[i].size() > 0 ? log.expiry() : log.folder().clock();
+    const wire::TimestampMs now_ms = expiry_now_ms(clock, lag_ms, segments[i], *newest);
     if (wire::elapsed_ms(*newest, now_ms) < lag_ms) return segments[i].base_offset();
   }
   return INT64_MAX;
@@ -54,7 +39,7 @@ wire::Result<wire::Offset> find_too_young(Log& log, size_t first) {
 
 wire::Result<Cleanable> find_cleanable(Log& log) {
   const LogSegments& segments = log.segments();
-  const wire::Clock& clock = log.folder().clock();
+  const wire::Clock& clock = log.expiry();
   auto& compacted_offset = log.swaps().compacted_offset;
   Cleanable result{.first_dirty_offset = compacted_offset.value_or(segments.start_offset)};
   if (result.first_dirty_offset < segments.start_offset ||
@@ -77,7 +62,8 @@ wire::Result<Cleanable> find_cleanable(Log& log) {
   bound = std::min(bound, *too_young);
   // A recovery must be able to tell what a truncation, or the last compaction, has left to do.
   const bool is_unsettled = log.markers().truncation() != nullptr || log.swaps().awaits_sync();
-  bound = is_unsettled ? first_dirty : std::max(bound, first_dirty);
+  // Without the time, tombstones would count as compacted and yet have no delete horizon.
+  bound = is_unsettled || !log.expiry().knows_time() ? first_dirty : std::max(bound, first_dirty);
   const size_t end =
       bound >= segments.active().base_offset() ? segments.size() - 1 : segments.index_of(bound);
   result.upper_bound_offset = segments[end].base_offset();
@@ -103,7 +89,7 @@ bool compaction_needs_checkpoint(const Log& log) {
 
 wire::Status roll_overdue(Log& log) {
   const LogSegments& segments = log.segments();
-  const wire::Clock& clock = log.folder().clock();
+  const wire::Clock& clock = log.expiry();
   const wire::DurationMs lag = log.options().max_compaction_lag_ms;
   const wire::TimestampMs now = clock.wall_ms();
   if (lag <= 0 || lag >= now || log.folder().is_closed() || !log.directory().online() ||
@@ -114,14 +100,16 @@ wire::Status roll_overdue(Log& log) {
   if (*oldest <= 0 || *oldest >= clock.expiry_now_ms(lag) - lag) return {};
   if (auto status = log.write_gathered(); !status) return status;
   const wire::DurationMs idle_ms = std::min(lag, kIdleMs);
-  return clock.expiry_now_ms(idle_ms) - segments.active().modified_ms() < idle_ms ? wire::Status()
-                                                                                  : log.roll();
+  const wire::TimestampMs own_now = log.folder().clock().expiry_now_ms(idle_ms);
+  return own_now - segments.active().modified_ms() < idle_ms ? wire::Status() : log.roll();
 }
 
 wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
   const LogSegments& segments = log.segments();
-  const wire::Clock& clock = log.folder().clock();
+  const wire::Clock& clock = log.expiry();
   if (auto status = log.folder().check_appendable(); !status) return status.error();
+  if (!log.expiry().knows_time())
+    return wire::Error{wire::ErrorCode::kLeaderNotAvailable, "no leader has sent its time yet"};
   const wire::TimestampMs horizons_now = clock.expiry_now_ms(log.options().delete_retention_ms);
   const wire::TimestampMs now = clock.wall_ms();
   CompactionPlan plan{.path = log.path(),
@@ -129,12 +117,11 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
                       .upper_bound_offset = what.upper_bound_offset,
                       .now_ms = now,
                       .skipped_ms = std::max<wire::DurationMs>(horizons_now - now, 0),
+                      .uncertainty_ms = log.expiry().uncertainty_ms(),
                       .options = log.options(),
                       .epochs = log.leader_epochs(),
                       .has_other_replicas = log.checks().is_on(),
                       .truncations = segments.truncations()};
-  if (auto status = note_newest_timestamps(log); !status) return status.error();
-  if (!log.expiry().trusts_wall_clock()) plan.proven_ms = log.expiry().latest_ms();
   for (size_t i = 0; i + 1 < segments.size(); ++i) {
     if (segments[i].base_offset() >= what.upper_bound_offset) break;
     plan.sources.push_back({.base_offset = segments[i].base_offset(),

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,8 +43,8 @@ struct CompactionPlan {
   wire::Offset first_dirty_offset = 0;
   wire::Offset upper_bound_offset = 0;
   wire::TimestampMs now_ms = 0;
-  wire::DurationMs skipped_ms = 0;  // by a test: delete horizons are over so much sooner
-  std::optional<wire::TimestampMs> proven_ms = {};  // of a follower: see ExpiryBound
+  wire::DurationMs skipped_ms = 0;      // by a test: delete horizons are over so much sooner
+  wire::DurationMs uncertainty_ms = 0;  // of `now_ms`: new delete horizons are so much later
   LogOptions options = {};
   std::vector<CompactionSource> sources = {};    // every segment below the upper bound
   std::vector<AbortedTransaction> aborted = {};  // that have records in the sources

@@ -57,7 +57,7 @@ struct LogOpen {
   bool keeps_manifest = false;
   // No program has used the log since that does not keep manifests.
   bool trusts_manifest = false;
-  LogRole role = LogRole::kLeader;  // until ExpiryBound::set_role()
+  LogRole role = LogRole::kLeader;  // until ExpiryClock::set_role()
 };
 
 // The entries of a log in the checkpoints of its directory.
@@ -109,7 +109,7 @@ class Log {
   const LeaderEpochs& leader_epochs() const { return epochs_.table(); }
   const ProducerStates& producers() const { return producers_.states(); }
   const LogMarkers& markers() const { return markers_; }
-  ExpiryBound& expiry() { return folder_.expiry(); }
+  ExpiryClock& expiry() { return folder_.expiry(); }
   LogEpochs& epochs() { return epochs_; }
   LogChecks& checks() { return checks_; }
   LogAborts& aborts() { return aborts_; }

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "storage/directory/log_directory.h"
-#include "storage/log/expiry_bound.h"
+#include "storage/log/expiry_clock.h"
 #include "storage/log_options.h"
 #include "storage/segment/file_edit.h"
 #include "storage/topic_partition.h"
@@ -59,8 +59,8 @@ class LogFolder {
   const LogOptions& options() const { return *options_; }
   void set_options(std::shared_ptr<const LogOptions> options) { options_ = std::move(options); }
   const wire::Clock& clock() const { return directory_.services().clock; }
-  ExpiryBound& expiry() { return expiry_; }
-  const ExpiryBound& expiry() const { return expiry_; }
+  ExpiryClock& expiry() { return expiry_; }
+  const ExpiryClock& expiry() const { return expiry_; }
   // Taken by whatever may change or open anything.
   ActiveLogs::Place& activity() const { return activity_; }
 
@@ -114,7 +114,7 @@ class LogFolder {
   std::string path_;
   wire::Uuid topic_id_;
   std::shared_ptr<const LogOptions> options_;
-  ExpiryBound expiry_{clock()};
+  ExpiryClock expiry_{clock()};
   bool is_closed_ = false;
   ManifestState manifest_ = ManifestState::kNotKept;
   Unsynced unsynced_;

@@ -22,13 +22,7 @@ wire::Status LogProducers::note_completed(Segment& segment,
 
 void LogProducers::remove_expired() {
   const wire::DurationMs expiration_ms = folder_.options().producer_id_expiration_ms;
-  wire::TimestampMs newest = INT64_MIN;
-  for (const auto& [id, state] : states_.all().in_any_order())
-    newest = std::max(newest, state.last_timestamp);
-  folder_.expiry().note_timestamp(newest);
-  states_.remove_expired(
-      std::min(folder_.clock().expiry_now_ms(expiration_ms), folder_.expiry().latest_ms()),
-      expiration_ms);
+  states_.remove_expired(folder_.expiry().expiry_now_ms(expiration_ms), expiration_ms);
 }
 
 bool LogProducers::sweep() {
@@ -97,12 +91,11 @@ void LogProducers::delete_snapshot(wire::Offset offset) {
 ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last, int64_t last_size,
                                       wire::Offset first_marker) const {
   const wire::DurationMs expiration_ms = folder_.options().producer_id_expiration_ms;
-  ProducerSources sources{
-      .folder = folder_.path(),
-      .start_offset = segments_.start_offset,
-      .end_offset = end_offset,
-      .now_ms = std::min(folder_.clock().wall_ms(), folder_.expiry().latest_ms()),
-      .expiration_ms = expiration_ms};
+  ProducerSources sources{.folder = folder_.path(),
+                          .start_offset = segments_.start_offset,
+                          .end_offset = end_offset,
+                          .now_ms = folder_.expiry().wall_ms(),
+                          .expiration_ms = expiration_ms};
   for (const wire::Offset offset : snapshots_) {
     // A later snapshot does not know where the marker's transaction began.
     if (offset > sources.start_offset && offset <= std::min(end_offset, first_marker))

@@ -86,6 +86,7 @@ class CompactionWorkload final : public CrashWorkload {
     }
   }
   void start_cleaner() {
+    for (Log* log : directories_->logs()) log->expiry().set_role(LogRole::kLeader);
     directories_->start_cleaner({.disk = disk_,
                                  .schedule = [](wire::DurationMs, wire::Callback<void()>) {},
                                  .options = [] { return CleanerOptions(); }});

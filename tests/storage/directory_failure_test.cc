@@ -111,6 +111,7 @@ TEST_F(DirectoryFailureTest, ADirectoryThatWasEmptiedOrReplacedHasFailed) {
 
 TEST_F(DirectoryFailureTest, AFailedCompactionTakesOneDirectoryOfflineOnly) {
   for (Log* log : {first_, second_}) {
+    log->expiry().set_role(LogRole::kLeader);
     ASSERT_TRUE(append(*log, "1").ok());
     ASSERT_TRUE(append(*log, "2").ok());
     ASSERT_TRUE(log->roll().ok());

@@ -35,6 +35,7 @@ class LogCleanerTest : public CompactionFixture {
     auto log = directories_->create({topic, 0}, {1, ++ids_}, std::make_shared<LogOptions>(options_),
                                     directories_->find_path("/data"));
     EXPECT_TRUE(log.ok());
+    (*log)->expiry().set_role(LogRole::kLeader);
     return *log;
   }
   void start_cleaner() {
@@ -105,6 +106,19 @@ TEST_F(LogCleanerTest, LeavesASuspectLogAloneUntilItIsWhole) {
   cleaner_disk_.run_all();
   EXPECT_EQ(contents(log).size(), 10U);
   ASSERT_TRUE(log.accept_damage().ok());
+  pass_time();
+  cleaner_disk_.run_all();
+  EXPECT_THAT(contents(log), ElementsAre("k=4@8", "other=x@9"));
+}
+
+TEST_F(LogCleanerTest, LeavesAFollowerAloneUntilItHasItsLeadersTime) {
+  Log& log = *create("tweets");
+  log.expiry().set_role(LogRole::kFollower);
+  fill(log, 5);
+  start_cleaner();
+  cleaner_disk_.run_all();
+  EXPECT_EQ(contents(log).size(), 10U);
+  log.expiry().set_leader_time(clock_.wall_ms(), 0);
   pass_time();
   cleaner_disk_.run_all();
   EXPECT_THAT(contents(log), ElementsAre("k=4@8", "other=x@9"));
@@ -468,7 +482,6 @@ TEST_F(LogCleanerTest, CompactAndDeleteAlsoDeletes) {
   options_.delete_by_retention = true;
   options_.retention_ms = 1000;
   Log* log = create("tweets");
-  log->expiry().set_role(LogRole::kLeader);
   fill(*log, 5);
   clock_.advance(2000);
   start_cleaner();

@@ -92,6 +92,7 @@ TEST_F(LogDirectoriesTest, ProducersOfAnIdleLogExpireWithinTheIntervalThatIsSet)
   options_.producer_id_expiration_check_ms = 2'000;
   auto directories = start();
   Log& log = create(*directories, {"tweets", 0});
+  log.expiry().set_role(LogRole::kLeader);
   append(
       log,
       {.timestamp = clock_.wall_ms(), .producer_id = 7, .producer_epoch = 0, .base_sequence = 0});

@@ -40,6 +40,7 @@ class FetchSessionHandler {
   void put(FetchPartition asked);
   void forget(const Key& key);
   bool empty() const { return partitions_.empty(); }
+  size_t size() const { return partitions_.size(); }
   bool asks_for(const Key& key) const { return partitions_.contains(key); }
   // As the last request asked for it: what the response answers.  Nothing if none did.
   std::optional<FetchPosition> sent(const Key& key) const;

@@ -24,6 +24,8 @@ constexpr int kRoutineFailuresMax = 10;
 constexpr size_t kLoggedPartitionsMax = 10;
 // Of a fetch while the disk writes a checkpoint, or is overdue: the next request tells of its end.
 constexpr int32_t kShortWaitMs = 20;
+// Not with each fetch: a tagged field allocates, and the time goes to every partition.
+constexpr wire::DurationMs kLeaderTimeIntervalMs = 5'000;
 
 FetchSessionHandler::Key key_of(const Partition& partition) {
   return {partition.topic_id(), partition.name().partition};
@@ -52,6 +54,14 @@ size_t records_size(const wire::FetchResponse& response) {
     for (const auto& data : topic.partitions) size += data.records ? data.records->size() : 0;
   }
   return size;
+}
+
+size_t count_refused_partitions(const wire::FetchResponse& response) {
+  size_t count = 0;
+  for (const auto& topic : response.responses) {
+    for (const auto& data : topic.partitions) count += data.error_code != ErrorCode::kNone ? 1 : 0;
+  }
+  return count;
 }
 
 Error refused(ErrorCode code) {
@@ -95,6 +105,7 @@ void ReplicaFetcher::add(const std::shared_ptr<Partition>& partition) {
   if (!partition->is_following()) return;
   Followed& followed =
       followers_.emplace(key, Followed{.partition = partition, .needs_start = true}).first->second;
+  time_due_ms_ = 0;
   resume(key, followed);
   fetch_soon(0);
 }
@@ -112,6 +123,7 @@ void ReplicaFetcher::remove(const Partition& partition) {
 
 bool ReplicaFetcher::absorb(ReplicaFetcher& other) {
   if (other.blocking_syncs_ > 0) return false;
+  time_due_ms_ = 0;
   for (auto& [key, followed] : std::exchange(other.followers_, {})) {
     ports_.timers.cancel(followed.timer);
     remove(*followed.partition);
@@ -174,6 +186,9 @@ void ReplicaFetcher::fetch() {
     request.max_wait_ms = std::min(request.max_wait_ms, kShortWaitMs);
   session_.next(request);
   requested_ms_ = ports_.clock.monotonic_ms();
+  requested_partitions_ = session_.size();
+  has_requested_time_ = requested_ms_ >= time_due_ms_;
+  request.odradek_include_time = has_requested_time_;
   in_flight_ = true;
   ++requests_;
   ports_.transport.send(broker_peer(leader_), std::move(request),
@@ -208,6 +223,7 @@ void ReplicaFetcher::receive(wire::Result<PeerResponse> result) {
   backoff_.on_success();
   if (std::exchange(has_logged_failure_, false))
     wire::log::info("fetches from broker {} succeed again", leader_);
+  if (has_requested_time_) take_leader_time(*response);
   is_crowded_ = records_size(*response) > static_cast<size_t>(options_.response_max_bytes) / 4;
   const storage::SyncQueue::Gathering one_sync(ports_.sync_queue);
   for (auto& topic : response->responses) {
@@ -223,7 +239,22 @@ void ReplicaFetcher::receive(wire::Result<PeerResponse> result) {
   fetch_soon(0);
 }
 
+void ReplicaFetcher::take_leader_time(const wire::FetchResponse& response) {
+  // That broker may lead nothing, and then its clock may be wrong.
+  if (count_refused_partitions(response) >= requested_partitions_) return;
+  time_due_ms_ = requested_ms_ + kLeaderTimeIntervalMs;
+  // Apache Kafka, and Odradek before 0.3.0, send no time.  Their followers use their own clocks.
+  const bool has_time = response.odradek_time_ms >= 0;
+  const wire::TimestampMs time_ms = has_time ? response.odradek_time_ms : ports_.clock.wall_ms();
+  for (const auto& [key, followed] : followers_) {
+    if (followed.partition->is_following())
+      followed.partition->log()->expiry().set_leader_time(time_ms, has_time ? round_trip_ms_ : 0);
+  }
+}
+
 void ReplicaFetcher::on_request_failed(const Error& why) {
+  // This machine may have been suspended, which stops the monotonic clock.
+  time_due_ms_ = 0;
   if (backoff_.on_failure(why.code) && !is_session_error(why.code)) {
     has_logged_failure_ = true;
     wire::log::warn("cannot fetch from broker {}: {}. Retrying with a backoff of up to {} ms",

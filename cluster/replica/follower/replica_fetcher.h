@@ -9,6 +9,8 @@
 // ends.  It leaves out the partitions that are still being synced, and does not wait at the leader.  So
 // the network and the disk work at the same time.
 //
+// Every few seconds a request also asks for the leader's time (storage/log/expiry_clock.h).
+//
 // A partition that fails, or whose disk is slow, is left out of the requests while the others go on.  It
 // is retried with a backoff for as long as it follows this leader.  Lives on the partitions' shard.
 #pragma once
@@ -99,6 +101,7 @@ class ReplicaFetcher {
   void fetch_soon(wire::DurationMs delay_ms);
   void fetch();
   void receive(wire::Result<PeerResponse> result);
+  void take_leader_time(const wire::FetchResponse& response);
   void on_request_failed(const wire::Error& why);
   void receive(const Key& key, Followed& followed, wire::FetchResponse::PartitionData data);
 
@@ -156,6 +159,9 @@ class ReplicaFetcher {
   wire::TimestampMs requested_ms_ = 0;  // monotonic: the last request
   wire::DurationMs round_trip_ms_ = 0;  // of the last response
   bool may_overtake_syncs_ = false;     // the next request need not wait for the blocking ones
+  size_t requested_partitions_ = 0;     // by the last request, with the idle ones of its session
+  bool has_requested_time_ = false;     // the last request
+  wire::TimestampMs time_due_ms_ = 0;   // monotonic: requests ask for the time from then on
   uint64_t requests_ = 0;
   RetryBackoff backoff_;  // of whole requests
   bool has_logged_failure_ = false;

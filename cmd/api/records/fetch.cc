@@ -155,6 +155,7 @@ class PendingFetch : public std::enable_shared_from_this<PendingFetch> {
   FetchContext session_;
   wire::Reply<wire::FetchResponse> reply_;
   bool passes_over_idle_ = false;
+  bool includes_time_ = false;
   bool has_waited_ = false;
   bool has_waited_for_sync_ = false;
   int disk_reads_ = 0;
@@ -185,6 +186,7 @@ PendingFetch::PendingFetch(RequestContext& context, const wire::FetchRequest& re
   const bool is_follower =
       limits_.replica_id >= 0 && (!access_ || access_->may(Operation::kClusterAction));
   memory_ = is_follower ? context.connection.follower_memory : context.connection.client_memory;
+  includes_time_ = is_follower && request.odradek_include_time;
   // A nearer replica may join the ISR of an idle partition.
   passes_over_idle_ = is_follower || (limits_.replica_id < 0 && rack_.empty());
   session_.note_reader(
@@ -467,6 +469,7 @@ void PendingFetch::respond(std::vector<FetchedPartition> results) {
   reserve_memory(results);
   wire::FetchResponse response = session_.respond(std::move(results));
   response.node_endpoints = std::move(endpoints);
+  if (includes_time_) response.odradek_time_ms = services_.clock->wall_ms();
   reply_(std::move(response));
 }
 

@@ -100,6 +100,8 @@ struct Broker {
 
   wire::NodeId node_id;
   int64_t epoch;  // of its registration
+  std::optional<wire::DurationMs> clock_ahead_ms =
+      0;  // in its responses; nothing: it sends no time
   wire::SeededRandom random{1};
   storage::ManualDiskExecutor disk;
   storage::FaultyFileSystem files;
@@ -169,7 +171,10 @@ class ReplicationTest : public ::testing::Test, public Transport {
       const auto& records = results.back().data.records;
       leader.partition->count_replicated(records ? records->size() : 0);
     }
-    return PeerResponse(context.respond(std::move(results)));
+    wire::FetchResponse response = context.respond(std::move(results));
+    if (request.odradek_include_time && leader.clock_ahead_ms)
+      response.odradek_time_ms = leader.storage.clock.wall_ms() + *leader.clock_ahead_ms;
+    return PeerResponse(std::move(response));
   }
   static wire::Result<PeerResponse> offsets(Broker& leader,
                                             const wire::ListOffsetsRequest& request) {

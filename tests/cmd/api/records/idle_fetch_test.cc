@@ -131,6 +131,16 @@ TEST_F(IdleFetchTest, AFollowerHearsOfRecordsAfterAnyNumberOfIdleFetches) {
   EXPECT_TRUE(fetch_news()->has_value());
 }
 
+TEST_F(IdleFetchTest, OnlyAFollowerThatAsksGetsTheTime) {
+  wire::FetchRequest request;
+  request.odradek_include_time = true;
+  EXPECT_EQ(call(request)->value().odradek_time_ms, -1);
+  request.replica_id = 2;
+  EXPECT_EQ(call(request)->value().odradek_time_ms, clock_.wall_ms());
+  request.odradek_include_time = false;
+  EXPECT_EQ(call(request)->value().odradek_time_ms, -1);
+}
+
 TEST_F(IdleFetchTest, CountsForEachPartitionOnce) {
   const uint64_t before = replicas_->find(kQuiet, 0)->traffic().fetches;
   const Response response = fetch_news();

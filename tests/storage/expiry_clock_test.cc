@@ -1,4 +1,4 @@
-#include "storage/log/expiry_bound.h"
+#include "storage/log/expiry_clock.h"
 
 #include <gmock/gmock.h>
 
@@ -71,49 +71,25 @@ TEST_F(FollowerExpiry, ActiveSegmentGoesOnceItIsAllBelowTheStart) {
   EXPECT_THAT(names(), ::testing::Not(::testing::Contains(::testing::HasSubstr("0.log"))));
 }
 
-TEST_F(FollowerExpiry, ClockAheadRemovesNoTombstoneOrMarker) {
+TEST_F(FollowerExpiry, CompactionWaitsForALeadersTime) {
   const auto log = open_follower();
   append_deletions(*log);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  shift_wall_clock(8 * kDay);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  clock_.advance(kDay);
-  EXPECT_EQ(records_after_compactions(*log), 0);
+  seal(*log);
+  const Cleanable without_time = find_cleanable(*log).value();
+  EXPECT_EQ(without_time.dirty_bytes, 0);
+  EXPECT_FALSE(plan_compaction(*log, without_time).ok());
+  log->expiry().set_leader_time(clock_.wall_ms(), 0);
+  EXPECT_EQ(find_cleanable(*log)->dirty_bytes, log->size_bytes());
 }
 
-TEST_F(FollowerExpiry, ClockBehindSetsNoEarlyHorizon) {
+TEST_F(FollowerExpiry, ADelayedResponseShortensNoHorizon) {
   const auto log = open_follower();
   append_deletions(*log);
-  shift_wall_clock(-8 * kDay);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  shift_wall_clock(8 * kDay);
-  log->expiry().set_role(LogRole::kLeader);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  clock_.advance(kDay);
-  EXPECT_EQ(records_after_compactions(*log), 0);
-}
-
-TEST_F(FollowerExpiry, ClockBehindKeepsDeletionsThatAreCommittedLate) {
-  const auto log = open_follower();
-  append_deletions(*log);
-  clock_.advance(2 * kDay);
-  shift_wall_clock(-8 * kDay);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  shift_wall_clock(8 * kDay);
-  log->expiry().set_role(LogRole::kLeader);
+  log->expiry().set_leader_time(clock_.wall_ms() - 60'000, 60'000);
   EXPECT_EQ(records_after_compactions(*log), 2);
   clock_.advance(kDay - 1);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  clock_.advance(1);
-  EXPECT_EQ(records_after_compactions(*log), 0);
-}
-
-TEST_F(FollowerExpiry, TombstonesWithOldTimestampsStayAsLongAsOnALeader) {
-  const auto log = open_follower();
-  append_deletions(*log);
-  shift_wall_clock(1'000 * kDay);
-  EXPECT_EQ(records_after_compactions(*log), 2);
-  clock_.advance(kDay - 1);
+  // Here the request was delayed.
+  log->expiry().set_leader_time(clock_.wall_ms(), 60'000);
   EXPECT_EQ(records_after_compactions(*log), 2);
   clock_.advance(1);
   EXPECT_EQ(records_after_compactions(*log), 0);
@@ -126,18 +102,17 @@ TEST_F(FollowerExpiry, LongestDeleteRetentionDoesNotOverflow) {
   EXPECT_EQ(records_after_compactions(*log), 2);
 }
 
-TEST_F(FollowerExpiry, CompactionLagEndsByNewerRecordsOrByWaiting) {
-  options_.min_compaction_lag_ms = kDay;
+TEST_F(FollowerExpiry, MaxCompactionLagCountsByTheLeadersClock) {
+  options_.max_compaction_lag_ms = kDay;
   const auto log = open_follower();
+  log->expiry().set_leader_time(clock_.wall_ms(), 0);
   append_keyed(*log, {{"a", "1"}});
   seal(*log);
-  shift_wall_clock(8 * kDay);
-  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 0);
-  append_keyed(*log, {{"a", "2"}});
-  seal(*log);
-  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 1);
+  shift_wall_clock(-8 * kDay);
   clock_.advance(kDay);
-  EXPECT_EQ(find_cleanable(*log)->upper_bound_offset, 2);
+  EXPECT_FALSE(find_cleanable(*log)->overdue);
+  clock_.advance(1);
+  EXPECT_TRUE(find_cleanable(*log)->overdue);
 }
 
 TEST_F(FollowerExpiry, ClockAheadExpiresNoProducerAtAStartOrLater) {
@@ -151,13 +126,13 @@ TEST_F(FollowerExpiry, ClockAheadExpiresNoProducerAtAStartOrLater) {
   clock_.advance(options_.producer_id_expiration_check_ms);
   log->sweep();
   EXPECT_NE(log->producers().find(7), nullptr);
+  log->expiry().set_leader_time(clock_.wall_ms() - 8 * kDay, 0);
   clock_.advance(kDay);
   log->sweep();
   EXPECT_EQ(log->producers().find(7), nullptr);
 }
 
-// No record has proven any time, so the bound is the lowest number.
-TEST_F(FollowerExpiry, AnEmptyLogExpiresNoVerificationEarly) {
+TEST_F(FollowerExpiry, ALogWithoutALeadersTimeExpiresNoVerification) {
   const auto log = open_follower();
   const VerificationGuard guard = log->begin_verification(7, {.epoch = 0}).value();
   clock_.advance(options_.producer_id_expiration_check_ms);
