@@ -1,5 +1,6 @@
 // LogAppender: a follower's appends.
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include <fmt/core.h>
@@ -47,6 +48,17 @@ wire::Result<LogEntry> read_replicated(const wire::Bytes& bytes, wire::Offset ne
     entry.base_offset = first_offset_in(*wire::MessageSetEntry::parse(bytes));
   }
   return entry;
+}
+
+// Records without timestamps, and tombstones of the formats 0 and 1, are as old as their segment's file.
+// The system dates that file by this node's clock.
+wire::Status date_by_leaders_clock(const LogFolder& folder, Segment& segment) {
+  // An ordinary difference between two clocks costs no system call.
+  constexpr wire::DurationMs kToleranceMs = 60'000;
+  if (!folder.expiry().knows_time()) return {};
+  const wire::TimestampMs leader_ms = folder.expiry().wall_ms();
+  if (std::abs(leader_ms - segment.modified_ms()) <= kToleranceMs) return {};
+  return segment.set_modified(leader_ms + folder.expiry().uncertainty_ms());
 }
 
 }  // namespace
@@ -117,6 +129,8 @@ wire::Status LogAppender::write_replicated(const wire::Bytes& batches,
       plan.size() > 1 ? plan[plan.size() - 2].last_offset + 1 : segments_.end_offset;
   if (auto status = write_planned(batches, plan, info, false); !status) return status;
   segments_.active().doubt_timestamps(folder_.clock().wall_ms());
+  if (auto status = date_by_leaders_clock(folder_, segments_.active()); !status)
+    return folder_.fail(status.error());
   if (plan.back().base_offset <= end_before_last || plan.back().magic < 2) return {};
   // By the index a recovery tells a gap before the last batch from a damaged offset.
   auto indexes = segments_.active().write_indexes();

@@ -177,6 +177,24 @@ TEST_P(FollowerClock, TombstoneGoesDespiteDailyRestarts) {
   EXPECT_FALSE(keeps_first());
 }
 
+TEST_P(FollowerClock, BehindRecordWithoutTimestampThenLeads) {
+  options_.compact = false;
+  options_.delete_by_retention = true;
+  options_.retention_ms = kDay;
+  start();
+  shift(-8 * kDay);
+  ASSERT_TRUE(
+      log_->append_as_follower(make_keyed_batch({{"a", "1"}}, {}, wire::kNoTimestamp)).ok());
+  shift(8 * kDay);
+  start();
+  log_->expiry().set_role(LogRole::kLeader);
+  log_->note_high_watermark(1);
+  clock_.advance(kDay);
+  EXPECT_EQ(log_->apply_retention().value(), 0U);
+  clock_.advance(1);
+  EXPECT_EQ(log_->apply_retention().value(), 1U);
+}
+
 INSTANTIATE_TEST_SUITE_P(All, FollowerClock, ::testing::Bool());
 
 }  // namespace
