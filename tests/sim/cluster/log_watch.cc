@@ -69,12 +69,19 @@ void LogWatch::on_line(std::string_view line) {
   for (auto& [text, count] : mentions_) {
     if (line.find(text) != std::string_view::npos) ++count;
   }
+  if (constexpr std::string_view kFailedRead = "error a read of "; line.starts_with(kFailedRead)) {
+    const std::string_view rest = line.substr(kFailedRead.size());
+    uncharged_failed_reads_.emplace_back(rest.substr(0, rest.find(' ')));
+  }
   if (shows_) world_.trace("    {}", line);
 }
 
 void LogWatch::charge(const SimNode* node) {
   const uint64_t lines = std::exchange(uncharged_, 0);
+  const auto partitions = std::exchange(uncharged_failed_reads_, {});
   if (lines == 0 || node == nullptr) return;
+  for (const std::string& partition : partitions)
+    failed_reads_.emplace(node->address(), node->incarnation(), partition);
   if (shows_) world_.trace("    ^ node {}", node->address());
   Window& window = windows_[node->address()];
   if (world_.scheduler.now() >= window.begin_ms + kLogWindowMs ||
@@ -84,6 +91,10 @@ void LogWatch::charge(const SimNode* node) {
   if (window.lines > kLogWindowLinesMax)
     world_.history.fail("node {} has logged {} lines in {} ms, the last: {}", node->id(),
                         window.lines, world_.scheduler.now() - window.begin_ms, last_line_);
+}
+
+bool LogWatch::has_logged_failed_read(const SimNode& node, const std::string& partition) const {
+  return failed_reads_.contains({node.address(), node.incarnation(), partition});
 }
 
 }  // namespace sim

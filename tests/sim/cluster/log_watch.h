@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <cstdio>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
+#include <vector>
 
 #include "sim/cluster/world.h"
 
@@ -24,6 +27,8 @@ class LogWatch {
   void charge(const SimNode* node);
   // Counts the lines with this text from now on. The reference stays valid.
   const uint64_t& mentions(const std::string& text) { return mentions_[text]; }
+  // Since the node's last start, and for any reason.
+  bool has_logged_failed_read(const SimNode& node, const std::string& partition) const;
 
  private:
   struct Window {
@@ -41,6 +46,9 @@ class LogWatch {
   std::string last_line_;
   std::map<wire::NodeId, Window> windows_;
   std::map<std::string, uint64_t> mentions_;
+  std::vector<std::string> uncharged_failed_reads_;  // partitions
+  std::set<std::tuple<wire::NodeId, uint64_t, std::string>>
+      failed_reads_;  // node, incarnation, partition
 };
 
 }  // namespace sim

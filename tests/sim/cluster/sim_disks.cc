@@ -39,6 +39,11 @@ bool is_of_metadata_log(const std::string& path) {
   return path.find(storage::kMetadataLogDirectory) != std::string::npos;
 }
 
+std::string folder_name_of(std::string_view file) {
+  const std::string folder = storage::parent_path(file);
+  return folder.substr(folder.rfind('/') + 1);
+}
+
 }  // namespace
 
 void SimDisks::configure(SimNode& node) {
@@ -80,7 +85,7 @@ bool SimDisks::has_fault(const SimNode& node) const {
          });
 }
 
-uint64_t SimDisks::failed_reads(const SimNode& node) {
+const std::vector<std::string>& SimDisks::failed_reads(const SimNode& node) {
   return machines_[node.address()].failed_reads;
 }
 
@@ -114,7 +119,7 @@ wire::Status SimDisks::on_call(SimNode& node, Machine& machine, std::string_view
       case DiskFault::Kind::kUnreadable:
         if (operation != "read" || !path.ends_with(".log")) break;
         // A read ahead may fail without a word: the shard reads again.
-        if (!node.loop().is_in_disk_work()) ++machine.failed_reads;
+        if (!node.loop().is_in_disk_work()) machine.failed_reads.push_back(folder_name_of(path));
         return storage::file_failure(operation, path, kUnreadableSector);
       case DiskFault::Kind::kHanging:
         if (node.loop().is_in_disk_work())

@@ -64,13 +64,14 @@ class SimDisks {
   void repair(const SimNode& node);
   // Whether a fault is in force or waits for its trigger.
   bool has_fault(const SimNode& node) const;
-  uint64_t failed_reads(const SimNode& node);
+  // The partition of each read that has failed, in order.
+  const std::vector<std::string>& failed_reads(const SimNode& node);
 
  private:
   struct Machine {
     std::vector<DiskFault> faults;
     wire::DurationMs job_hangs_until_ms = 0;
-    uint64_t failed_reads = 0;
+    std::vector<std::string> failed_reads;
   };
 
   wire::Status on_call(SimNode& node, Machine& machine, std::string_view operation,

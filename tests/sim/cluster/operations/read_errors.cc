@@ -1,4 +1,8 @@
 // A disk fails reads of segments for a while. The broker must log the error.
+#include <algorithm>
+#include <span>
+#include <string>
+
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {
@@ -23,10 +27,17 @@ class ReadErrors final : public Operation {
                          .spares_metadata_log = true});
     // The first attempts of a fetch may fail without a word, so the last reads do not count.
     after(duration_ms - kLogDelayMs, [this, broker, incarnation = broker->incarnation(),
-                                      before = disks_.failed_reads(*broker)] {
-      if (disks_.failed_reads(*broker) < before + kReadsMin) return;
+                                      before = disks_.failed_reads(*broker).size()] {
+      const auto partitions = std::span(disks_.failed_reads(*broker)).subspan(before);
+      if (partitions.size() < kReadsMin) return;
       ++failures_;
-      after(2 * kLogDelayMs, [this, broker, incarnation] { check_log(*broker, incarnation); });
+      // A broker logs one failed read of a partition in a minute, and that may have been damage.
+      const bool is_logged = std::ranges::all_of(partitions, [&](const std::string& partition) {
+        return log_.has_logged_failed_read(*broker, partition);
+      });
+      after(2 * kLogDelayMs, [this, broker, incarnation, is_logged] {
+        if (!is_logged) check_log(*broker, incarnation);
+      });
     });
   }
 
