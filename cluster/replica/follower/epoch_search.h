@@ -24,6 +24,7 @@ class EpochSearch {
   // Searches down to the epoch that holds `from`.  REQUIRES: leader_epoch > 0.
   EpochSearch(wire::Epoch leader_epoch, wire::Offset from) : epoch_(leader_epoch), from_(from) {}
 
+  wire::Offset from() const { return from_; }
   wire::Epoch last_fetched_epoch() const { return epoch_ - 1; }
   // Takes the response to a fetch with last_fetched_epoch().  False if the search is over.
   bool advance(const storage::EpochEndOffset& diverging);

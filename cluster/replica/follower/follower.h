@@ -52,7 +52,8 @@ class Follower {
 
   // A fetch tells the leader that this replica has all records below the fetch offset, so none may
   // be sent before sync() is done.  Nor may one bring records before the disk has their epochs.
-  bool needs_sync() const { return log_.needs_sync() || log_.needs_epochs_sync(); }
+  bool needs_sync() const { return log_.needs_sync() || needs_epochs_sync(); }
+  bool needs_epochs_sync() const { return log_.needs_epochs_sync(); }
   void sync(ReplicaLog::Done done) { log_.sync(std::move(done)); }
   // Fetches tell the leader of a new log start offset only once checkpoint() is done.
   bool needs_checkpoint() const { return log_.durable_log_start() < log_.log().log_start_offset(); }

@@ -53,18 +53,23 @@ wire::Epoch LogFollower::last_fetched_epoch() const {
   return log_.leader_epochs().latest_epoch().value_or(wire::kNoEpoch);
 }
 
-bool LogFollower::needs_source_epochs(const wire::Bytes& records) const {
-  if (log_.epochs().source().has_value()) return false;
+std::optional<wire::Epoch> LogFollower::last_epoch_after_gap(const wire::Bytes& records) const {
+  std::optional<wire::Epoch> found;
   // Nothing precedes epoch 0, so its start does not matter.
   wire::Epoch epoch = std::max(last_fetched_epoch(), 0);
   Offset next = log_.log_end_offset();
   for (wire::BatchIterator batches(records); batches.next();) {
     const wire::RecordBatchView& batch = batches.batch();
-    if (batch.base_offset() > next && batch.partition_leader_epoch() > epoch) return true;
+    if (batch.base_offset() > next && batch.partition_leader_epoch() > epoch)
+      found = batch.partition_leader_epoch();
     epoch = std::max(epoch, batch.partition_leader_epoch());
     next = batch.next_offset();
   }
-  return false;
+  return found;
+}
+
+bool LogFollower::needs_source_epochs(const wire::Bytes& records) const {
+  return !log_.epochs().source() && last_epoch_after_gap(records).has_value();
 }
 
 Result<LogFollower::Progress> LogFollower::apply(SourceResponse response) {

@@ -59,6 +59,8 @@ class LogFollower {
   wire::Offset fetch_offset() const;
   wire::Epoch last_fetched_epoch() const;
 
+  // The last epoch whose first batch in `records` follows a gap, and so may have begun in that gap.
+  std::optional<wire::Epoch> last_epoch_after_gap(const wire::Bytes& records) const;
   // Whether an epoch begins in a gap of `records`, and the log has no source epochs that say where.
   bool needs_source_epochs(const wire::Bytes& records) const;
 

@@ -141,8 +141,11 @@ void TailFetcher::add(const std::shared_ptr<Partition>& partition, TailReason re
 FetchPartition TailFetcher::request_for(const Tail& tail) const {
   FetchPartition request = tail.partition->as_follower()->request(options_.partition_max_bytes);
   storage::Log& log = *tail.partition->log();
-  // So a replica that has missed an unclean election gives none of its records.
-  if (log.empty()) {
+  if (tail.epoch_search) {
+    request.fetch_offset = EpochSearch::kFetchOffset;
+    request.last_fetched_epoch = tail.epoch_search->last_fetched_epoch();
+  } else if (log.empty()) {
+    // So a replica that has missed an unclean election gives none of its records.
     const auto epoch = tail.has_source_later_epoch ? std::nullopt : log.epochs().last_known();
     request.last_fetched_epoch = epoch.value_or(wire::kNoEpoch);
   }
@@ -260,10 +263,12 @@ TailFetcher::Next TailFetcher::take(const Key& key, Tail& tail,
     return Next::kFetchLater;
   if (tail.reason != TailReason::kHandOver && !is_from_log(data.error_code))
     return Next::kFetchLater;
-  // Otherwise another source was quicker.
-  const Next next = session_.sent(key) == follower->position()
-                        ? apply(tail, std::move(data), is_full)
-                        : Next::kFetch;
+  Next next = Next::kFetch;
+  if (tail.epoch_search) {
+    continue_epoch_search(tail, data);
+  } else if (session_.sent(key) == follower->position()) {  // or another source was quicker
+    next = apply(tail, std::move(data), is_full);
+  }
   if (next == Next::kFetch) session_.put(request_for(tail));
   return next;
 }
@@ -306,6 +311,8 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
   if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
   if (tail.reason != TailReason::kCrashWithEligible && may_have_diverged(log, data))
     return Next::kComplete;
+  if (begin_epoch_search(tail, *data.records)) return Next::kFetch;
+  if (follower.needs_epochs_sync()) return await_epochs_sync(tail);
   const bool has_whole_batch = wire::BatchIterator(*data.records).next();
   const auto progress = follower.apply(
       {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});
@@ -313,6 +320,40 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
   if (has_whole_batch && progress && progress->appended_bytes == 0 && !progress->truncated)
     return Next::kGiveUp;
   return go_on(progress);
+}
+
+bool TailFetcher::begin_epoch_search(Tail& tail, const wire::Bytes& records) {
+  storage::Log& log = *tail.partition->log();
+  const auto epoch = LogFollower(log).last_epoch_after_gap(records);
+  if (!epoch || !tail.source_names_epochs) return false;
+  // Only committed records are compacted, so the epochs that any source has named will do.
+  const auto& known = log.epochs().source();
+  if (known && known->latest_epoch() >= epoch) return false;
+  // The source does not lead, and so does not have the partition's current epoch.
+  tail.epoch_search.emplace(*epoch, log.log_end_offset());
+  return true;
+}
+
+void TailFetcher::continue_epoch_search(Tail& tail,
+                                        const wire::FetchResponse::PartitionData& data) {
+  storage::Log& log = *tail.partition->log();
+  // Another source has moved the log end.
+  if (tail.epoch_search->from() != log.log_end_offset()) return tail.epoch_search.reset();
+  const storage::EpochEndOffset end{data.diverging_epoch.epoch, data.diverging_epoch.end_offset};
+  if (end.epoch != wire::kNoEpoch && tail.epoch_search->advance(end)) return;
+  storage::LeaderEpochs epochs = std::exchange(tail.epoch_search, std::nullopt)->result();
+  tail.source_names_epochs = !epochs.empty();
+  if (tail.source_names_epochs) log.epochs().set_source(std::move(epochs));
+}
+
+TailFetcher::Next TailFetcher::await_epochs_sync(Tail& tail) {
+  if (tail.epochs_sync.expired()) {
+    auto pending = std::make_shared<bool>();
+    tail.epochs_sync = pending;
+    // A failed sync takes the directory offline, which ends the take-over.
+    tail.partition->as_follower()->sync([pending = std::move(pending)](const wire::Status&) {});
+  }
+  return Next::kFetchLater;
 }
 
 }  // namespace cluster::replica

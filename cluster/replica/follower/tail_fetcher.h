@@ -16,8 +16,10 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
+#include "cluster/replica/follower/epoch_search.h"
 #include "cluster/replica/follower/fetch_session_handler.h"
 #include "cluster/replica/follower/replica_fetcher.h"
 #include "cluster/replica/partition.h"
@@ -66,6 +68,10 @@ class TailFetcher {
     Done done;
     bool has_source_later_epoch = false;  // than the last one of this log, which is empty
     int failed_reads = 0;                 // of the source
+    // While there is a search, the fetches are its own.
+    std::optional<EpochSearch> epoch_search = std::nullopt;
+    bool source_names_epochs = true;       // until a search finds none
+    std::weak_ptr<bool> epochs_sync = {};  // expires when that sync ends
   };
   enum class Next : uint8_t { kFetch, kFetchLater, kComplete, kGiveUp };
 
@@ -81,6 +87,10 @@ class TailFetcher {
   // Appends what came.  A source whose log ends before this one, or goes another way, has nothing to add.
   // If its log starts behind the end of this one, this one starts again there.
   Next apply(Tail& tail, wire::FetchResponse::PartitionData data, bool is_full) const;
+  // Begins a search if an epoch may begin in a gap of `records`, which are then fetched again.
+  static bool begin_epoch_search(Tail& tail, const wire::Bytes& records);
+  static void continue_epoch_search(Tail& tail, const wire::FetchResponse::PartitionData& data);
+  static Next await_epochs_sync(Tail& tail);
   void finish(const Key& key, bool is_complete);
 
   const ReplicaFetcher::Ports& ports_;

@@ -120,14 +120,10 @@ TEST_F(UnprovenLogsTest, AStaleReplicaDoesNotEndTheWait) {
 }
 
 TEST_F(UnprovenLogsTest, ADeposedLeaderDoesNotComeBeforeAnEligibleReplica) {
-  stop({1, 2});
-  start({1, 2});
-  ASSERT_TRUE(heals());
-  ASSERT_EQ(image().leader, 3);
-  cut_ = {3};
-  produce(/*acks=*/1);
-  lose_tail_that_broker_2_has();
-  cut_.clear();
+  depose_broker_3();
+  produce_tail();
+  kill({2, 1});
+  start_first_without_tail();
   start({3});
   EXPECT_TRUE(stays_stopped());
   start({2});
@@ -288,6 +284,54 @@ TEST_F(UnprovenLogsTest, ABrokerThatTheOperatorHasElectedDoesNotWait) {
   ASSERT_FALSE(image().has_leader());
   elect_uncleanly();
   EXPECT_TRUE(partition(3).is_leader());
+}
+
+// Broker 1 has lost a whole epoch.  Compaction has removed the first batch of that epoch from broker 2.
+class CompactedTailTest : public UnprovenLogsTest {
+ protected:
+  void SetUp() override {
+    UnprovenLogsTest::SetUp();
+    depose_broker_3();
+    produce_tail();
+    const storage::LeaderEpochs epochs = log(1).leader_epochs();
+    last_epoch_ = epochs.entries().back();
+    ASSERT_EQ(last_epoch_.start_offset, kEnd);
+    const wire::Bytes rest = wire::Bytes::copy(fetch(1, kEnd + 1).records->view());
+    kill({2, 1});
+    start_first_without_tail();
+    cut_ = {2};
+    start({2});
+    ASSERT_TRUE(log(2).truncate_to(kEnd).ok());
+    log(2).epochs().set_source(epochs);
+    ASSERT_TRUE(log(2).append_as_follower(rest).ok());
+    cut_.clear();
+  }
+
+  storage::EpochEntry last_epoch_;
+};
+
+TEST_F(CompactedTailTest, TheEpochBeginsWhereItDoesInTheSource) {
+  ASSERT_TRUE(run_until([this] { return partition(1).is_leader(); }));
+  EXPECT_THAT(log(1).leader_epochs().entries(), ::testing::Contains(last_epoch_));
+}
+
+TEST_F(CompactedTailTest, TheDiskHasTheEpochBeforeItsRecords) {
+  ASSERT_TRUE(run_until([this] { return log(1).log_end_offset() > kEnd; }));
+  kill({2, 1});
+  EXPECT_THAT(files(1).at("leader-epoch-checkpoint"),
+              ::testing::HasSubstr(fmt::format("\n{} {}\n", last_epoch_.epoch, kEnd)));
+}
+
+TEST_F(CompactedTailTest, ASourceThatDoesNotNameTheEpochStillGivesItsRecords) {
+  fetch_error_ = [](wire::NodeId, const wire::FetchRequest& request) {
+    const bool searches =
+        !request.topics.empty() &&
+        request.topics.front().partitions.front().fetch_offset == EpochSearch::kFetchOffset;
+    return searches ? ErrorCode::kOffsetOutOfRange : ErrorCode::kNone;
+  };
+  ASSERT_TRUE(run_until([this] { return partition(1).is_leader(); }));
+  EXPECT_EQ(log(1).log_end_offset(), log(2).log_end_offset());
+  EXPECT_GT(log(1).log_end_offset(), kEnd);
 }
 
 // Broker 1 ends with the batch at kEnd, whose epoch is damaged.  Only broker 3 has the two after it.
