@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 
 #include "storage/fs/file_system.h"
 #include "wire/base/bytes.h"
 #include "wire/base/result.h"
+#include "wire/base/types.h"
 
 namespace storage {
 
@@ -15,10 +17,12 @@ struct FileEdit {
   int64_t position = 0;
   bool truncates = false;  // the file is cut at `position` first
   wire::Bytes bytes = {};  // written at `position`
+  std::optional<wire::TimestampMs> modified_ms = std::nullopt;  // the file's time after the cut
 
   wire::Status apply() const {
     if (truncates) {
       if (auto status = file->truncate(position); !status) return status;
+      if (modified_ms) file->set_modified(*modified_ms);
     }
     return bytes.empty() ? wire::Status() : file->write(position, bytes);
   }

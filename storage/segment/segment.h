@@ -163,7 +163,8 @@ class Segment {
     timestamp_check_.reset();
     misdated_.clear();
   }
-  // When the data file was last written.
+  // When the data file was last written, which is the age of records without timestamps.  A cut keeps
+  // that time, because the clock may be wrong by then.
   wire::TimestampMs modified_ms() const { return modified_ms_; }
   wire::Status set_modified(wire::TimestampMs modified_ms);
   // A response has been given a part of the file (File::sendable()).

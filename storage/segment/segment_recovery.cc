@@ -121,6 +121,7 @@ wire::Result<Segment::Recovered> Segment::recover(const Recovery& how, const Vis
     keep_damaged_bytes(directory_.services().files, **open, size_, aside);
   }
   if (auto status = (*open)->truncate(size_); !status) return status.error();
+  (*open)->set_modified(modified_ms_);
   unchecked_bytes_ = std::min(unchecked_bytes_, size_);
   return Recovered{.cut_bytes = file_size - size_, .is_damaged = *is_damaged};
 }

@@ -126,7 +126,10 @@ wire::Result<std::vector<FileEdit>> Segment::seal_truncated() {
   add_time_entry();
   auto data = file();
   if (!data) return data.error();
-  std::vector<FileEdit> edits = {{.file = std::move(*data), .position = size_, .truncates = true}};
+  std::vector<FileEdit> edits = {{.file = std::move(*data),
+                                  .position = size_,
+                                  .truncates = true,
+                                  .modified_ms = modified_ms_}};
   const auto add = [&](auto& index, std::string_view suffix) -> wire::Status {
     auto edit = take_edit(index, suffix);
     if (!edit) return edit.error();

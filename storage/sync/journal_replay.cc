@@ -60,6 +60,23 @@ wire::Status replay_entry(const JournalEntry& entry, Log& log) {
   return appended ? wire::Status() : appended.error();
 }
 
+// A power cut may have set the clock back.  Records without timestamps would then expire early.
+wire::Status replay_chain(std::span<const JournalEntry> chain, wire::TimestampMs journal_ms,
+                          Log& log) {
+  const wire::Offset recovered_end = log.log_end_offset();
+  const wire::TimestampMs written_ms = std::max(journal_ms, log.segments().active().modified_ms());
+  for (const JournalEntry& entry : chain) {
+    if (auto status = replay_entry(entry, log); !status) return status;
+  }
+  if (log.log_end_offset() == recovered_end) return {};
+  const LogSegments& segments = log.segments();
+  for (size_t i = segments.index_of(recovered_end); i < segments.size(); ++i) {
+    if (segments[i].modified_ms() >= written_ms) continue;
+    if (auto status = segments[i].set_modified(written_ms); !status) return status;
+  }
+  return {};
+}
+
 wire::Status sync_replayed(std::vector<std::pair<Log*, SyncWork>>& syncs, Helpers helpers) {
   do_side_by_side(
       syncs.size(), [&](size_t i) { syncs[i].second.run(); }, helpers);
@@ -71,21 +88,27 @@ wire::Status sync_replayed(std::vector<std::pair<Log*, SyncWork>>& syncs, Helper
   return result;
 }
 
-// Returns how many logs end before a gap in their entries.  REQUIRES: `entries` are sorted.
-wire::Result<size_t> replay_entries(const std::string& path, std::span<const JournalEntry> entries,
-                                    std::span<Log* const> logs, bool is_damaged, Helpers helpers) {
+struct FoundJournal {
+  std::string path;
+  std::span<const JournalEntry> entries;  // sorted
+  wire::TimestampMs modified_ms = 0;
+  bool is_damaged = false;
+};
+
+// Returns how many logs end before a gap in their entries.
+wire::Result<size_t> replay_entries(const FoundJournal& journal, std::span<Log* const> logs,
+                                    Helpers helpers) {
   size_t extended_logs = 0;
   size_t gaps = 0;
   std::vector<std::pair<Log*, SyncWork>> syncs;
   for (Log* log : logs) {
-    const auto chain = last_chain(entries, *log);
+    const auto chain = last_chain(journal.entries, *log);
     if (chain.empty()) continue;
     const wire::Offset recovered_end = log->log_end_offset();
-    for (const JournalEntry& entry : chain) {
-      if (auto status = replay_entry(entry, *log); !status) return status.error();
-    }
+    if (auto status = replay_chain(chain, journal.modified_ms, *log); !status)
+      return status.error();
     if (log->log_end_offset() != recovered_end) ++extended_logs;
-    if (is_damaged && chain.back().first_offset > log->log_end_offset()) {
+    if (journal.is_damaged && chain.back().first_offset > log->log_end_offset()) {
       // The log is not marked as suspect.  Syncs overlap, so one power cut can leave such a gap on all replicas.
       ++gaps;
       wire::log::warn("{} ends at offset {}: its later records in the journal lie behind a gap",
@@ -99,7 +122,7 @@ wire::Result<size_t> replay_entries(const std::string& path, std::span<const Jou
   }
   if (auto status = sync_replayed(syncs, helpers); !status) return status.error();
   if (extended_logs > 0)
-    wire::log::info("{}: restored the last records of {} partitions", path, extended_logs);
+    wire::log::info("{}: restored the last records of {} partitions", journal.path, extended_logs);
   return gaps;
 }
 
@@ -134,7 +157,9 @@ wire::Result<Replayed> replay_journal(LogDirectory& directory, std::span<Log* co
   for (const JournalEntry& entry : *salvaged) entries->push_back(entry);
   std::sort(entries->begin(), entries->end(), is_entry_before);
 
-  const auto gaps = replay_entries(path, *entries, logs, is_damaged, helpers);
+  const auto info = files.info(path);
+  if (!info) return info.error();
+  const auto gaps = replay_entries({path, *entries, info->modified_ms, is_damaged}, logs, helpers);
   if (!gaps) return gaps.error();
   if (!directory.online()) return directory.failure();
   const auto status = is_damaged ? keep_damaged_journal(directory) : remove_journal(directory);

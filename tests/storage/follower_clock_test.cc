@@ -59,6 +59,27 @@ class FollowerClock : public CompactionFixture, public ::testing::WithParamInter
     log_->expiry().set_role(LogRole::kLeader);
     expect_first_to_stay_for_a_day();
   }
+  void start_with_retention() {
+    options_.compact = false;
+    options_.delete_by_retention = true;
+    options_.retention_ms = kDay;
+    start();
+  }
+  void copy_without_timestamp() {
+    wire::BatchOptions options;
+    options.base_offset = log_->log_end_offset();
+    ASSERT_TRUE(
+        log_->append_as_follower(make_keyed_batch({{"a", "1"}}, options, wire::kNoTimestamp)).ok());
+  }
+  void expect_retention_of_a_day_as_leader() {
+    start();
+    log_->expiry().set_role(LogRole::kLeader);
+    log_->note_high_watermark(1);
+    clock_.advance(kDay);
+    EXPECT_EQ(log_->apply_retention().value(), 0U);
+    clock_.advance(1);
+    EXPECT_EQ(log_->apply_retention().value(), 1U);
+  }
   void check_compaction_lag(wire::DurationMs age_ms, wire::DurationMs next_age_ms) {
     options_.min_compaction_lag_ms = kDay;
     start();
@@ -178,21 +199,36 @@ TEST_P(FollowerClock, TombstoneGoesDespiteDailyRestarts) {
 }
 
 TEST_P(FollowerClock, BehindRecordWithoutTimestampThenLeads) {
-  options_.compact = false;
-  options_.delete_by_retention = true;
-  options_.retention_ms = kDay;
-  start();
+  start_with_retention();
   shift(-8 * kDay);
-  ASSERT_TRUE(
-      log_->append_as_follower(make_keyed_batch({{"a", "1"}}, {}, wire::kNoTimestamp)).ok());
+  copy_without_timestamp();
   shift(8 * kDay);
+  expect_retention_of_a_day_as_leader();
+}
+
+TEST_P(FollowerClock, BehindTruncationThenLeads) {
+  start_with_retention();
+  copy_without_timestamp();
+  copy_without_timestamp();
+  shift(-8 * kDay);
+  ASSERT_TRUE(log_->truncate_to(1).ok());
+  sync(*log_);
+  shift(8 * kDay);
+  expect_retention_of_a_day_as_leader();
+}
+
+TEST_P(FollowerClock, BehindRecoveryOfATornEndThenLeads) {
+  start_with_retention();
+  copy_without_timestamp();
+  copy_without_timestamp();
+  const auto file = log_->segments().active().file().value();
+  ASSERT_TRUE(file->truncate(file->size().value() - 1).ok());
+  log_.reset();
+  shift(-8 * kDay);
   start();
-  log_->expiry().set_role(LogRole::kLeader);
-  log_->note_high_watermark(1);
-  clock_.advance(kDay);
-  EXPECT_EQ(log_->apply_retention().value(), 0U);
-  clock_.advance(1);
-  EXPECT_EQ(log_->apply_retention().value(), 1U);
+  ASSERT_EQ(log_->log_end_offset(), 1);
+  shift(8 * kDay);
+  expect_retention_of_a_day_as_leader();
 }
 
 INSTANTIATE_TEST_SUITE_P(All, FollowerClock, ::testing::Bool());

@@ -84,6 +84,18 @@ class JournalTest : public ::testing::Test {
   int failed_ = 0;
 };
 
+TEST_F(JournalTest, AClockThatAPowerCutHasSetBackDoesNotAgeTheRestoredRecords) {
+  clock_.advance(86'400'000);
+  const wire::TimestampMs written_ms = clock_.wall_ms();
+  commit("second");
+  clock_ = wire::ManualClock();
+  // The power cut also takes back the segment's time.
+  files_.open(kJournaledSegment, OpenMode::kUpdate).value()->set_modified(clock_.wall_ms());
+  cut_power();
+  EXPECT_EQ(log(0).segments().active().modified_ms(), written_ms);
+  EXPECT_EQ(files_.info(kJournaledSegment)->modified_ms, written_ms);
+}
+
 TEST_F(JournalTest, OneSyncKeepsTheAppendsToManyLogsOverAPowerCut) {
   commit("second");
   EXPECT_THAT(synced_, ElementsAre(kJournalPath));
