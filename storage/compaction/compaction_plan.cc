@@ -100,8 +100,8 @@ wire::Status roll_overdue(Log& log) {
   if (*oldest <= 0 || *oldest >= clock.expiry_now_ms(lag) - lag) return {};
   if (auto status = log.write_gathered(); !status) return status;
   const wire::DurationMs idle_ms = std::min(lag, kIdleMs);
-  const wire::TimestampMs own_now = log.folder().clock().expiry_now_ms(idle_ms);
-  return own_now - segments.active().modified_ms() < idle_ms ? wire::Status() : log.roll();
+  const bool is_idle = clock.expiry_now_ms(idle_ms) - segments.active().modified_ms() >= idle_ms;
+  return is_idle ? log.roll() : wire::Status();
 }
 
 wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {

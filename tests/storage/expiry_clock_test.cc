@@ -115,6 +115,18 @@ TEST_F(FollowerExpiry, MaxCompactionLagCountsByTheLeadersClock) {
   EXPECT_TRUE(find_cleanable(*log)->overdue);
 }
 
+TEST_F(FollowerExpiry, AnIdleSegmentRollsByTheLeadersClock) {
+  options_.max_compaction_lag_ms = kDay;
+  const auto log = open_follower();
+  const wire::TimestampMs leader_ms = clock_.wall_ms();
+  log->expiry().set_leader_time(leader_ms, 0);
+  shift_wall_clock(-8 * kDay);
+  ASSERT_TRUE(log->append_as_follower(make_keyed_batch({{"a", "1"}}, {}, leader_ms)).ok());
+  clock_.advance(kDay + 1);
+  ASSERT_TRUE(roll_overdue(*log).ok());
+  EXPECT_EQ(log->segments().size(), 2U);
+}
+
 TEST_F(FollowerExpiry, ClockAheadExpiresNoProducerAtAStartOrLater) {
   auto log = open_follower();
   append_keyed(*log, {{"a", "1"}}, of_producer(7, 0));

@@ -35,6 +35,9 @@ bool has_epochs_of(const storage::Log& source, const storage::Log& future) {
 
 wire::Result<FutureFetch> fetch_future(storage::Log& source, storage::Log& future,
                                        FutureRead read) {
+  // The copy dates its segments by the same clock as the source.
+  if (const storage::ExpiryClock& clock = source.expiry(); clock.knows_time())
+    future.expiry().set_leader_time(clock.wall_ms(), clock.uncertainty_ms());
   LogFollower follower(future);
   const wire::Offset offset = follower.fetch_offset();
   SourceResponse response{.topic_id = source.topic_id(),

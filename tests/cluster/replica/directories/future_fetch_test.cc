@@ -78,6 +78,16 @@ TEST_F(FutureFetchTest, FollowsALogStartOffsetInsideABatch) {
   EXPECT_THAT(future_values(), ElementsAre("a-2"));
 }
 
+TEST_F(FutureFetchTest, AFollowersCopyIsDatedByItsLeadersClock) {
+  append(*source_);
+  for (storage::Log* log : {source_.get(), future_.get()})
+    log->expiry().set_role(storage::LogRole::kFollower);
+  const wire::TimestampMs leader_ms = clock_.wall_ms() + 86'400'000;
+  source_->expiry().set_leader_time(leader_ms, 0);
+  catch_up();
+  EXPECT_EQ(future_->segments().active().modified_ms(), leader_ms);
+}
+
 TEST_F(FutureFetchTest, SkipsWhatTheSourceHasDeleted) {
   append(*source_, {.tag = "a"});
   catch_up();
