@@ -311,8 +311,11 @@ TailFetcher::Next TailFetcher::apply(Tail& tail, wire::FetchResponse::PartitionD
   if (!brings_records(data)) return is_full ? Next::kFetch : Next::kComplete;
   if (tail.reason != TailReason::kCrashWithEligible && may_have_diverged(log, data))
     return Next::kComplete;
-  if (begin_epoch_search(tail, *data.records)) return Next::kFetch;
-  if (follower.needs_epochs_sync()) return await_epochs_sync(tail);
+  // A hand-over has no time for this, and a successor that was in sync lacks no compacted records.
+  if (tail.reason != TailReason::kHandOver) {
+    if (begin_epoch_search(tail, *data.records)) return Next::kFetch;
+    if (follower.needs_epochs_sync()) return await_epochs_sync(tail);
+  }
   const bool has_whole_batch = wire::BatchIterator(*data.records).next();
   const auto progress = follower.apply(
       {.records = *std::move(data.records), .leader_epoch = tail.partition->leader_epoch()});
