@@ -178,9 +178,9 @@ EXCEPTIONS = [
          difference.apache > 0 and difference.ours > 0),
     Rule('features epoch', ('ApiVersions',), 'it is an offset in the metadata log, to which each controller writes its own records',
          lambda step, difference: difference.name() == 'finalized_features_epoch' and min(difference.apache, difference.ours) >= 0),
-    Rule('topic auto-creation', ('Metadata',), 'Apache Kafka responds that the topic is unknown, and then creates it; so does Odradek, but for clients '
-         'that would ask again late or never: to kafka-python and in versions before 9 it describes the topic, except that '
-         'in version 6 (kafkajs) it returns LEADER_NOT_AVAILABLE',
+    Rule('topic auto-creation', ('Metadata',), 'both brokers respond that the topic is unknown, and then create it. Some clients would ask again '
+         'late or never, so Odradek returns the new topic at once to kafka-python and to requests before version 9. '
+         'Requests of version 6 (kafkajs) get LEADER_NOT_AVAILABLE',
          is_created),
     Rule('partial batches', ('Fetch',), 'Apache Kafka fills the response up to its limit with the beginning of the next batch, which clients discard; '
          'the response of Odradek ends with a whole batch',

@@ -34,7 +34,7 @@ SUITES = {
     'sarama-suite': Suite(
         'Sarama 1.61.1, functional tests',
         'three nodes behind Toxiproxy',
-        'Not patched. Three nodes stand in for five, and a script for `docker compose`. A test that fails gets a second attempt, alone.'),
+        'Not patched. Three nodes stand in for five, and a script replaces `docker compose`. A test that fails gets a second attempt, alone.'),
     'franz-go-suite': Suite(
         'franz-go 1.22.2, package `kgo`',
         'three nodes; nine of the tests on one node with TLS and SCRAM',
