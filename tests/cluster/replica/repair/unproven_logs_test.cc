@@ -1,4 +1,6 @@
 // After a crash, damage to the end of a log looks like a torn write.  So an elected broker first asks a second replica.
+#include <fmt/core.h>
+
 #include "cluster/metadata/snapshot.h"
 #include "cluster/replica/follower/follower.h"
 #include "tests/cluster/replica/repair/repair_fixture.h"
