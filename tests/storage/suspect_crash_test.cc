@@ -30,8 +30,8 @@ class SuspectWorkload final : public CrashWorkload {
     if (!created) return false;
     log_ = *created;
     if (starts_late() && !log_->truncate_fully_and_start_at(kSegment)) return false;
-    if (!fetch_all() || !directories_->shut_down(1)) return false;
     const std::string lost = log_->folder().path_of(kSegment, kLogSuffix);
+    if (!fetch_all() || !directories_->shut_down(1)) return false;
     end_process();
     const auto manifest = files.open("/a/tweets-0/manifest", OpenMode::kUpdate);
     return manifest && (*manifest)->sync() && (starts_late() || files.remove(lost)) &&
