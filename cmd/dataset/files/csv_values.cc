@@ -6,7 +6,7 @@
 #include <fmt/core.h>
 
 #include "cmd/dataset/files/values.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 

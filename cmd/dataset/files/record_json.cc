@@ -8,7 +8,7 @@
 #include "absl/functional/function_ref.h"
 #include "cmd/client/records/reader.h"
 #include "cmd/dataset/files/json_scan.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "wire/base/base64.h"
 #include "wire/base/log.h"
 #include "wire/base/utf8.h"

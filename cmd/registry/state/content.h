@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cmd/registry/state/outcome.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "cmd/schema/schema.h"
 #include "wire/json/json_writer.h"
 

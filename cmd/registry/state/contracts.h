@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "cmd/registry/state/outcome.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 
 namespace registry {
 

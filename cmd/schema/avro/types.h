@@ -10,7 +10,7 @@
 
 #include "absl/container/flat_hash_map.h"
 #include "cmd/schema/avro/avro.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 
 namespace schema::avro {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "absl/container/flat_hash_map.h"
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "wire/base/result.h"
 
 namespace schema::json_schema {

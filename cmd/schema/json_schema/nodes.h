@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "cmd/schema/json_schema/documents.h"
 #include "cmd/schema/schema.h"
 

@@ -5,7 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/json_printer.h"
 #include "cmd/schema/protobuf/json_reader.h"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 #include "cmd/schema/protobuf/layout.h"
 
 namespace schema::protobuf {

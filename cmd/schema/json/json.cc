@@ -1,4 +1,4 @@
-#include "cmd/schema/json.h"
+#include "cmd/schema/json/json.h"
 
 #include <algorithm>
 #include <charconv>
