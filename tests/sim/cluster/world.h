@@ -100,7 +100,9 @@ struct CutOffLeader {
 };
 
 struct SimWorld {
-  explicit SimWorld(const SimSettings& drawn) : settings(drawn), streams(drawn.seed) {}
+  // Not inline, because `nodes` needs the complete SimNode.
+  explicit SimWorld(const SimSettings& drawn);
+  ~SimWorld();
 
   // By address, which is the id of a member. Null if there is no such node.
   SimNode* node(wire::NodeId id) const {
