@@ -243,7 +243,8 @@ def migration(network: Network) -> None:
         stop_server(node, MANUAL.sh('Replace nodes in place', 1))
         node.run(MANUAL.sh('Replace nodes in place', 2))
     expect(nodes[0], MANUAL.sh('Feature levels'), 'streams.version was upgraded to 1')
-    expect(nodes[0], MANUAL.sh('Feature levels', 1), 'metadata.version was upgraded to 33')
+    expect(nodes[0], MANUAL.sh('Feature levels', 1), 'eligible.leader.replicas.version was upgraded to 1')
+    expect(nodes[0], MANUAL.sh('Feature levels', 2), 'metadata.version was upgraded to 33')
 
     fourth = network.add(4)
     fourth.write('server.properties', mere_broker(properties, 4))
@@ -282,7 +283,7 @@ def added_controllers(network: Network) -> None:
     """The steps of "Add controllers" from controller.quorum.voters, without the service."""
     properties = MANUAL.properties('Three nodes')
     first = network.add(1)
-    first.write('server.properties', re.sub(',2@.*', '', properties))
+    first.write('server.properties', re.sub(r',2@.*|default\.replication\.factor=.*|min\.insync\.replicas=.*', '', properties))
     first.start(MANUAL.sh('Three nodes')).wait_for(STARTED)
     first.run('seq 100 | odradek produce tweets -b 10.0.0.1:9092')
     first.run('odradek kafka-features --bootstrap-server 10.0.0.1:9092 upgrade --feature kraft.version=1')
