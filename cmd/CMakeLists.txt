@@ -18,6 +18,7 @@ add_batch(cmd commands cli)
 add_batch(cmd commands schema/protobuf)
 # The registry parses all its records before it serves, which takes much longer with -Os.
 add_batch(cmd catching schema/json)
+add_batch(cmd node registry/state)
 add_batch(cmd small_catching schema)
 add_batch(cmd small registry)
 add_batch(cmd small client)
