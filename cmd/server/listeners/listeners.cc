@@ -129,9 +129,8 @@ void Listeners::warn_if_open(const cluster::config::Endpoint& endpoint) const {
   if (!config_.is_controller_listener(endpoint.listener)) {
     if (!is_reached || addresses_.facts().place != os::Place::kMachine) return;
     return wire::log::warn(
-        "listener {} is in the clear and asks nobody who he is, and other machines reach it: for "
-        "this machine alone set listeners={}://127.0.0.1:{}; docs/operate/secure.md has TLS and "
-        "logins",
+        "listener {} has neither TLS nor logins, and other machines can reach it. To serve only "
+        "this machine, set listeners={}://127.0.0.1:{}. To secure it, see docs/operate/secure.md",
         endpoint.listener, endpoint.listener, endpoint.port);
   }
   const auto& all = security_.snapshot().listeners;

@@ -91,8 +91,9 @@ wire::Result<Contents> read_contents(storage::FileSystem& files, const std::stri
 wire::Status check_empty(const std::string& directory, const Contents& contents) {
   if (contents.logs.empty() && !contents.has_metadata_log) return {};
   return refuse(fmt::format(
-      "{0} has no meta.properties, but logs ({1}): whose they are is unknown, so nothing was "
-      "changed. Restore {0}/meta.properties, or set log.dirs to an empty directory",
+      "{0} has no meta.properties, but has logs ({1}) that may be of another node, so nothing was "
+      "changed. Restore {0}/meta.properties, or set log.dirs to an empty directory. If you have "
+      "moved this node's partitions there, run `odradek storage format --ignore-formatted`",
       directory,
       contents.logs.empty() ? std::string(storage::kMetadataLogDirectory) : contents.logs.front()));
 }
