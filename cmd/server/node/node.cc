@@ -7,6 +7,7 @@
 
 #include "cluster/config/config_layers.h"
 #include "cluster/config/release_values.h"
+#include "cluster/config/validation/overridden_properties.h"
 #include "cluster/config/validation/unsupported_values.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/replica/replica_set.h"
@@ -296,6 +297,10 @@ void Node::serve() {
       broker_->lifecycle().set_behind(is_behind);
       image_watch_.hold(is_behind);
     });
+    // Only at the start: whoever changes a dynamic config later means to override the property.
+    const auto layers = cluster::config::layers_of(config_, services_.image->configs());
+    for (const std::string& warning : cluster::config::describe_overridden_properties(layers))
+      wire::log::warn("{}", warning);
   }
   state_ = State::kServing;
   has_served_ = true;

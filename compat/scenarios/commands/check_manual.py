@@ -115,8 +115,9 @@ def expect_records_and_offsets(machine: Machine) -> None:
 
 def single_node(network: Network) -> None:
     node = service_with_records(network)
-    node.run(f'echo num.partitions=2 >>{CONFIG}')
+    node.run(f'echo num.partitions=2 >>{CONFIG}; echo min.insync.replicas=2 >>{CONFIG}')
     expect(node, MANUAL.sh('Install the service', 1), 'num.partitions')
+    soon(node, 'cat /run/journal', "min.insync.replicas=2 in the broker's properties has no effect")
     expect(node, MANUAL.sh('Log levels'), 'Data in /var/lib/odradek/logs')
     expect(node, 'odradek kafka-configs --bootstrap-server localhost:9092 --describe --entity-type broker-loggers --entity-name 1', 'root=DEBUG')
     expect(node, MANUAL.sh('Sizing'), 'tweets-0')
@@ -170,6 +171,7 @@ def two_disks(network: Network) -> None:
 
 def growth(network: Network) -> None:
     first = service_with_records(network)
+    first.run('for topic in __transaction_state __share_group_state; do odradek topic create $topic -p 1 -c min.insync.replicas=1; done')
     properties = MANUAL.properties('Prepare the first node')
     first.write(CONFIG, properties)
     first.run(MANUAL.sh('Prepare the first node'))
@@ -184,7 +186,9 @@ def growth(network: Network) -> None:
     second, third = (add(server_with_package(network, number)) for number in (2, 3))
     first.run(MANUAL.sh('Replicate the topics'))
     expect_voters(first, 1, 2, 3)
-    soon(first, 'odradek kafka-topics --bootstrap-server localhost:9092 --describe | grep -cE "Isr: .,.,."', '^51$')
+    soon(first, 'odradek kafka-topics --bootstrap-server localhost:9092 --describe | grep -cE "Isr: .,.,."', '^53$')
+    first.run(MANUAL.sh('Replicate the topics', 1))
+    soon(first, 'odradek kafka-topics --bootstrap-server localhost:9092 --describe | grep -c "^Topic: __.*_state.*min.insync.replicas=2"', '^2$')
 
     third.run('systemctl stop odradek; rm -r /var/lib/odradek/logs')
     second.run(MANUAL.sh('A controller with controller.quorum.bootstrap.servers'))
