@@ -33,17 +33,19 @@ class OverriddenProperties : public ::testing::Test {
 };
 
 TEST_F(OverriddenProperties, WarningNamesBothValuesAndTheCommand) {
-  EXPECT_THAT(warnings_of({{"min.insync.replicas", "2"}}),
-              ElementsAre("min.insync.replicas=2 in the broker's properties has no effect, because "
-                          "a dynamic config sets the value 1. To change that value, run `odradek "
-                          "config set broker default min.insync.replicas=VALUE`"));
+  EXPECT_THAT(
+      warnings_of({{"min.insync.replicas", "2"}}),
+      ElementsAre("min.insync.replicas=2 in the broker's properties has no effect, because "
+                  "a dynamic config sets min.insync.replicas=1. To change that value, run `odradek "
+                  "config set broker default min.insync.replicas=VALUE`"));
 }
 
 TEST_F(OverriddenProperties, CommandNamesTheBrokerThatHasItsOwnConfig) {
   broker_ = {{"log.segment.bytes", "3000000"}};
   all_brokers_["log.segment.bytes"] = "2000000";
-  EXPECT_THAT(warnings_of({{"log.segment.bytes", "2000000"}}),
-              ElementsAre(AllOf(HasSubstr("the value 3000000"), HasSubstr("set broker 7 "))));
+  EXPECT_THAT(
+      warnings_of({{"log.segment.bytes", "2000000"}}),
+      ElementsAre(AllOf(HasSubstr("sets log.segment.bytes=3000000"), HasSubstr("set broker 7 "))));
 }
 
 TEST_F(OverriddenProperties, EqualValuesAndDefaultsGetNoWarning) {
@@ -54,6 +56,24 @@ TEST_F(OverriddenProperties, EqualValuesAndDefaultsGetNoWarning) {
 TEST_F(OverriddenProperties, IgnoredDynamicConfigsOverrideNothing) {
   all_brokers_ = {{"log.segment.bytes", "large"}, {"node.id", "8"}, {"unknown", "b"}};
   EXPECT_THAT(warnings_of({{"log.segment.bytes", "2000000"}, {"unknown", "a"}}), IsEmpty());
+}
+
+TEST_F(OverriddenProperties, DynamicConfigsWithoutAnEffectOverrideNothing) {
+  all_brokers_ = {{"num.io.threads", "16"}};
+  EXPECT_THAT(warnings_of({{"num.io.threads", "12"}}), IsEmpty());
+}
+
+TEST_F(OverriddenProperties, MillisecondsOverrideHoursAndMinutes) {
+  all_brokers_ = {{"log.retention.ms", "60000"}, {"log.roll.ms", "60000"}};
+  EXPECT_THAT(warnings_of({{"log.retention.minutes", "2"}, {"log.roll.hours", "1"}}),
+              ElementsAre(AllOf(HasSubstr("log.retention.minutes=2 "),
+                                HasSubstr("set broker default log.retention.ms=VALUE")),
+                          AllOf(HasSubstr("log.roll.hours=1 "), HasSubstr("log.roll.ms=60000"))));
+}
+
+TEST_F(OverriddenProperties, SameDurationInAnotherUnitGetsNoWarning) {
+  all_brokers_ = {{"log.retention.ms", "-1"}, {"log.roll.ms", "7200000"}};
+  EXPECT_THAT(warnings_of({{"log.retention.hours", "-1"}, {"log.roll.hours", "2"}}), IsEmpty());
 }
 
 TEST_F(OverriddenProperties, PasswordsAreHidden) {
