@@ -198,6 +198,8 @@ void GroupShard::end_transaction(const wire::EndTransactionMarker& marker,
                                  int16_t transaction_version,
                                  wire::Callback<void(ErrorCode)> done) {
   coordinator::Outbox::Turn turn(outbox_);
+  // A group may consist of this transaction's offsets.
+  groups_.drop_cache();
   runtime_.end_transaction(marker, transaction_version, std::move(done));
 }
 
@@ -238,24 +240,20 @@ wire::DescribeGroupsResponse::DescribedGroup GroupShard::describe(const std::str
 }
 
 bool GroupShard::list(const wire::ListGroupsRequest& request, GroupTable::IdSearch& search,
-                      int& budget, wire::ListGroupsResponse& response) const {
-  constexpr int kLookupsPerGroup = 3;
+                      int& budget, wire::ListGroupsResponse& response) {
   groups_.search_ids(search, budget);
   if (!search.is_done) return false;
   const std::set<std::string> states = normalized_set(request.states_filter);
   const std::set<std::string> types = normalized_set(request.types_filter);
-  for (; budget > 0 && !search.ids.empty(); budget -= kLookupsPerGroup) {
-    const std::string id = std::move(search.ids.extract(search.ids.begin()).value());
-    groups_.view(id, [&](const Group& group) {
-      if (!types.empty() && !types.contains(std::string(type_name(group.type())))) return;
-      if (!states.empty() && !states.contains(filter_name(group.state_name()))) return;
-      auto& listed = response.groups.emplace_back();
-      listed.group_id = id;
-      listed.protocol_type = group.listed_protocol_type();
-      listed.group_state = group.state_name();
-      listed.group_type = type_name(group.type());
-    });
-  }
+  groups_.summarize(search, budget, [&](const std::string& id, const GroupSummary& group) {
+    if (!types.empty() && !types.contains(std::string(type_name(group.type)))) return;
+    if (!states.empty() && !states.contains(filter_name(group.state))) return;
+    auto& listed = response.groups.emplace_back();
+    listed.group_id = id;
+    listed.protocol_type = group.protocol_type;
+    listed.group_state = group.state;
+    listed.group_type = type_name(group.type);
+  });
   return search.ids.empty();
 }
 

@@ -72,7 +72,7 @@ class GroupShard {
   void expire_session(std::string_view group_id, std::string_view member_id);
   // Adds groups to the response while `budget` lasts.  True when it has added the last.
   bool list(const wire::ListGroupsRequest& request, GroupTable::IdSearch& search, int& budget,
-            wire::ListGroupsResponse& response) const;
+            wire::ListGroupsResponse& response);
   using DeleteResults = std::vector<wire::DeleteGroupsResponse::DeletableGroupResult>;
   void delete_groups(const std::vector<std::string>& group_ids,
                      wire::Callback<void(DeleteResults)> done);

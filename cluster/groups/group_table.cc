@@ -21,6 +21,7 @@ constexpr int16_t kClassicRecord = static_cast<int16_t>(RecordType::kGroup);
 constexpr int16_t kRecordTypesEnd = 32;
 // Copying so many takes as long.
 constexpr size_t kIdsPerLookup = 8;
+constexpr int kLookupsPerView = 3;
 
 bool is_among(const GroupRecordType& type, uint32_t record_types) {
   return (record_types >> type.id & 1) != 0;
@@ -114,6 +115,7 @@ Group& GroupTable::put_simple(std::string_view group_id) {
 }
 
 void GroupTable::erase(std::string_view group_id, wire::ErrorCode error) {
+  drop_cache();
   unwritten_.erase(group_id);
   const auto found = groups_.find(group_id);
   if (found == groups_.end()) return;
@@ -134,6 +136,7 @@ void GroupTable::reload(const std::string& group_id) {
 void GroupTable::clear() {
   for (const std::string& id : ids_in_use()) erase(id, wire::ErrorCode::kNotCoordinator);
   unwritten_.clear();
+  drop_cache();
 }
 
 void GroupTable::add_tombstones(GroupType group_type, std::string_view group_id,
@@ -234,17 +237,28 @@ bool GroupTable::peek(std::string_view group_id, absl::FunctionRef<void(const Gr
   return restored != nullptr;
 }
 
-void GroupTable::search_ids(IdSearch& search, int& budget) const {
-  if (search.is_done) return;
+void GroupTable::begin_search(IdSearch& search) {
+  // A write that has dropped the cache changes the rows only when it is committed.
+  const bool are_rows_current = runtime_.is_settled() && !runtime_.is_read_only();
+  if (!cache_ && are_rows_current) cache_ = std::make_shared<GroupSummaryCache>();
+  search.cache = cache_;
+  search.rows = Rows::kOffsets;
   // These first: one that leaves them meanwhile has rows by then.
+  for (const std::string& pending : state_.keys_in_open_transactions(offset_key_prefix())) {
+    if (auto key = parse_offset_key(pending)) search.ids.insert(std::move(key->group));
+  }
+  for (const auto& [id, group] : groups_) search.ids.insert(id);
+  if (!cache_ || !cache_->is_complete()) return;
+  for (const auto& [id, summary] : cache_->groups()) search.ids.insert(id);
+  search.is_done = true;
+}
+
+void GroupTable::search_ids(IdSearch& search, int& budget) {
   if (!search.rows) {
-    search.rows = Rows::kOffsets;
-    for (const std::string& pending : state_.keys_in_open_transactions(offset_key_prefix())) {
-      if (auto key = parse_offset_key(pending)) search.ids.insert(std::move(key->group));
-    }
-    for (const auto& [id, group] : groups_) search.ids.insert(id);
+    begin_search(search);
     budget -= static_cast<int>(search.ids.size() / kIdsPerLookup);
   }
+  if (search.is_done) return;
   coordinator::MaterializedState::Walk walk = state_.walk(View::kCommitted);
   for (; budget > 0 && !search.is_done; --budget) {
     if (auto id = next_group(walk, *search.rows, search.position)) {
@@ -255,6 +269,27 @@ void GroupTable::search_ids(IdSearch& search, int& budget) const {
     search.rows = Rows::kRecords;
     search.position.clear();
   }
+}
+
+void GroupTable::summarize(IdSearch& search, int& budget, ShowSummary show) const {
+  const std::shared_ptr<GroupSummaryCache> cache = search.cache.lock();
+  while (budget > 0 && !search.ids.empty()) {
+    const std::string id = std::move(search.ids.extract(search.ids.begin()).value());
+    const bool is_cacheable = cache && !groups_.contains(id);
+    if (const GroupSummary* cached = is_cacheable ? cache->find(id) : nullptr) {
+      show(id, *cached);
+      --budget;
+      continue;
+    }
+    view(id, [&](const Group& group) {
+      GroupSummary summary{group.type(), std::string(group.listed_protocol_type()),
+                           std::string(group.state_name())};
+      show(id, summary);
+      if (is_cacheable) cache->add(id, std::move(summary));
+    });
+    budget -= kLookupsPerView;
+  }
+  if (cache && search.ids.empty()) cache->finish();
 }
 
 std::vector<std::string> GroupTable::ids_in_use() const {

@@ -20,6 +20,7 @@
 #include "cluster/groups/group.h"
 #include "cluster/groups/group_protocol.h"
 #include "cluster/groups/group_rows.h"
+#include "cluster/groups/group_summary_cache.h"
 #include "wire/base/types.h"
 
 namespace cluster::groups {
@@ -51,6 +52,8 @@ class GroupTable {
   void reload(const std::string& group_id);
   bool is_reloading() const { return is_reloading_; }
   void clear();
+  // To be called with each write that may change or delete a group that is not in use.
+  void drop_cache() { cache_.reset(); }
 
   // Adds the tombstones that delete the group, in the order that Apache Kafka's coordinator needs.
   // They cover its rows and its records in `records`, but not its offsets.
@@ -83,11 +86,16 @@ class GroupTable {
     std::optional<Rows> rows;  // nothing: not begun
     std::string position;
     bool is_done = false;
+    std::weak_ptr<GroupSummaryCache> cache;  // as of the first step; expires when it is dropped
   };
   // Takes from `budget`, one for each row that it looks up.
-  void search_ids(IdSearch& search, int& budget) const;
+  void search_ids(IdSearch& search, int& budget);
+  // Takes ids out of a search that is done while `budget` lasts, and shows their groups as view() does.
+  using ShowSummary = absl::FunctionRef<void(const std::string&, const GroupSummary&)>;
+  void summarize(IdSearch& search, int& budget, ShowSummary show) const;
 
  private:
+  void begin_search(IdSearch& search);
   static std::optional<std::string> next_group(coordinator::MaterializedState::Walk& walk,
                                                Rows rows, std::string& position);
   Group& add(std::unique_ptr<Group> group);
@@ -107,6 +115,7 @@ class GroupTable {
   coordinator::IterableStringMap<std::unique_ptr<Group>> groups_;
   coordinator::IterableStringMap<wire::Offset>
       unwritten_;  // group -> what was written when it was made
+  std::shared_ptr<GroupSummaryCache> cache_;
   bool is_reloading_ = false;
 };
 

@@ -200,6 +200,7 @@ void GroupUpkeep::forget_slice(uint64_t deletion, int rows) {
 }
 
 bool GroupUpkeep::write(std::vector<coordinator::Record> records) {
+  if (!records.empty()) parts_.groups.drop_cache();
   for (size_t begin = 0; begin < records.size(); begin += kRecordsPerWrite) {
     const size_t end = std::min(begin + kRecordsPerWrite, records.size());
     std::vector<coordinator::Record> part(
