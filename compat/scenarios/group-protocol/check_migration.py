@@ -125,6 +125,8 @@ def migrate(node: harness.Node, name: str, way_back: Config, static: bool) -> No
             if index == 0 and config is CONSUMER:
                 node.kill()
                 node.start()
+                # librdkafka's admin client can keep waiting for a coordinator connection that it has discarded in the outage.
+                group.admin = AdminClient(group.client)
                 group.settle(members)
     for member in members:
         member.stop()
