@@ -24,7 +24,7 @@ import rivals
 import scale_requests
 from scale_watch import cpu_ms, settle, thread_ms, until
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 
 BEGIN, END = '<!-- figures: written by ./dev bench backlog --write-doc -->', '<!-- end of backlog figures -->'
 END_OFFSET = clients.BATCHES * clients.RECORDS_OF_BATCH

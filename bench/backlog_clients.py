@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from scale_requests import TIMEOUT_MS, array, compact, connect, request, string
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 import raw_client
 
 PARTITIONS, BATCHES = 32, 1024

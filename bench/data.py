@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / 'compat' / 'lib'))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / 'tests' / 'lib'))
 import harness
 
 HOME = Path(harness.ROOT, 'build', 'bench', 'data')

@@ -26,7 +26,7 @@ from durable_results import CONTESTANTS, DELAYS_MS, MEASURES, RATE, Case, Figure
 from durable_runs import HOME, REQUESTS_IN_FLIGHT, Contestant
 from slow_disk import SlowDisk
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 
 
 def parse() -> argparse.Namespace:

@@ -14,7 +14,7 @@ import rivals
 from durable_results import RATE, RECORD_BYTES, SYNCING, Case, Figures
 from slow_disk import MIB, SlowDisk
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 import raw_client
 
 HOME = os.path.join(rivals.HOME, 'durable')

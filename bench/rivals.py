@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(1, os.path.join(ROOT, 'compat', 'lib'))  # behind this folder: both have a load.py
+sys.path.insert(1, os.path.join(ROOT, 'tests', 'lib'))  # behind this folder: both have a load.py
 import harness  # noqa: E402
 from raw_client import RawClient, RefusedError  # noqa: E402
 
@@ -30,7 +30,7 @@ STANDING = {'broker.session.timeout.ms': 60000, 'controller.quorum.fetch.timeout
             'socket.listen.backlog.size': 4096}
 
 
-STORES = os.path.join(ROOT, 'tests', 'cmd', 'tls', 'stores')
+STORES = os.path.join(ROOT, 'tests', 'unit', 'cmd', 'platform', 'tls', 'stores')
 
 
 def with_tls(broker):

@@ -18,7 +18,7 @@ import scale_parts
 import scale_tls
 from scale_parts import Figure
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 
 SIZES = {'partitions': (scale_parts.partitions, 20_000), 'groups': (scale_parts.groups, 100_000), 'acls': (scale_parts.acls, 20_000)}
 PARTS = [*SIZES, 'tls']

@@ -11,7 +11,7 @@ import scale_requests as requests
 from scale_requests import error_at
 from scale_watch import cpu_ms, longest_turn_ms, own_memory_mib, settle, until
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 from raw_client import RawClient, fetch_request, produce_request, record_batch
 
 HOME = os.path.join(rivals.HOME, 'scale')

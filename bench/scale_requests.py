@@ -2,7 +2,7 @@
 import struct
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-import rivals  # noqa: F401  (adds compat/lib to the path)
+import rivals  # noqa: F401  (adds tests/lib to the path)
 from raw_client import RawClient, frame
 
 TIMEOUT_MS = 300_000

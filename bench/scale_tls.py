@@ -10,7 +10,7 @@ import load
 import rivals
 from scale_watch import PATIENCE_SECONDS, threads_ms
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 
 BATCH_BYTES = 500_000
 BATCHES = 700  # to each node: a GiB in all

@@ -9,7 +9,7 @@ from multiprocessing.connection import Connection
 
 import scale_requests
 
-import harness  # rivals has added compat/lib to the path
+import harness  # rivals has added tests/lib to the path
 
 PATIENCE_SECONDS = 600
 IDLE_CORES = 0.1

@@ -81,10 +81,13 @@ function(find_system_sources variable folder)
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
-# add_system_batch(TARGET TIER FOLDER): adds this system's sources below FOLDER.  They are a batch of their own, so that
-# ODRADEK_POSIX changes no other object.
+# add_system_batch(TARGET TIER FOLDER): adds this system's sources below FOLDER, except those of earlier batches.  They are a
+# batch of their own, so that ODRADEK_POSIX changes no other object.
 function(add_system_batch target tier folder)
   find_system_sources(sources ${folder} ${system_folders})
+  get_property(taken GLOBAL PROPERTY batched_sources)
+  list(REMOVE_ITEM sources ${taken})
+  set_property(GLOBAL APPEND PROPERTY batched_sources ${sources})
   if(sources)
     add_batch_of_sources(${target} ${tier} system ${sources})
   endif()

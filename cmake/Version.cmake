@@ -1,4 +1,4 @@
-# embed_version(TARGET): defines the functions of cmd/version/version.h.
+# embed_version(TARGET): defines the functions of cmd/platform/version/version.h.
 #
 # The commit changes without CMake's knowledge, so each build runs this file as a script.  It writes the source only if the text differs.
 if(NOT CMAKE_SCRIPT_MODE_FILE)
@@ -63,7 +63,7 @@ else()
 endif()
 
 file(CONFIGURE OUTPUT "${OUTPUT}" @ONLY CONTENT [[
-#include "cmd/version/version.h"
+#include "cmd/platform/version/version.h"
 
 const char* version::number() { return "@NUMBER@"; }
 const char* version::commit() { return "@commit@"; }

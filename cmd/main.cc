@@ -1,4 +1,4 @@
-#include "cmd/cli/cli.h"
+#include "cmd/cli/program/cli.h"
 #include "cmd/shims/shims.h"
 
 int main(int argc, char** argv) {

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The tweets story (compat/lib/story.py) with each client of compat/clients.tsv, and the matrix of what came of it.
+"""The tweets story (tests/lib/story.py) with each client of compat/clients.tsv, and the matrix of what came of it.
 
   matrix.py [--long] [--doc] [CLIENT[@VERSION]...]
 
@@ -17,7 +17,7 @@ import threading
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
+sys.path.insert(0, os.path.join(ROOT, 'tests', 'lib'))
 import harness  # noqa: E402
 import story  # noqa: E402
 

@@ -8,7 +8,7 @@ import os
 import sys
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, os.path.join(ROOT, 'compat', 'lib'))
+sys.path.insert(0, os.path.join(ROOT, 'tests', 'lib'))
 import suite_results  # noqa: E402
 
 

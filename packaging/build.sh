@@ -5,7 +5,7 @@
 set -euo pipefail
 program=$(realpath "$1"); kerberos=${program%/*}/odradek-kerberos; mkdir -p "$2"; out=$(realpath "$2")
 cd "$(dirname "${BASH_SOURCE[0]}")"
-source ../compat/lib/venv.sh
+source ../tests/lib/venv.sh
 source origin.sh
 
 # Python, npm and Debian each have their own name for it.

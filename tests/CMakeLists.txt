@@ -5,7 +5,7 @@ add_tier(test -O0 <gmock/gmock.h> <gtest/gtest.h>)
 target_link_libraries(tier_test PUBLIC GTest::gmock)
 
 # Where the tests find the files beside them.  Only this library knows the path, so that clones share the other objects in ccache.
-file(GLOB source_folder_sources CONFIGURE_DEPENDS *.cc)
+file(GLOB source_folder_sources CONFIGURE_DEPENDS unit/*.cc)
 add_library(source_folder STATIC ${source_folder_sources})
 target_link_libraries(source_folder PRIVATE odradek_options)
 target_compile_definitions(source_folder PRIVATE ODRADEK_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
@@ -27,57 +27,57 @@ add_batch_of_sources(wire_registry test messages ${generated_registry})
 # The disk that fails on command.  It is optimised, because the crash matrix and the simulation spend their time in it.
 add_library(faulty_disk STATIC)
 target_link_libraries(faulty_disk PUBLIC storage)
-add_batch(faulty_disk catching storage/faulty)
+add_batch(faulty_disk catching unit/storage/faulty)
 
-# One test program a level; tests/<level>/ mirrors the sources.
+# Golden files: what Apache Kafka and real clients put on the wire and on disk, read and written back by us.
+add_library(golden_support STATIC)
+target_link_libraries(golden_support PUBLIC wire_registry PRIVATE source_folder deps_zlib)
+add_batch(golden_support test unit/wire/golden EXCLUDE "_test\\.cc$")
+add_test_program(golden_tests wire golden_support)
+add_batch(golden_tests test unit/wire/golden)
+
+# Requests cut short and with every integer at its limits, against the table and against a whole broker.
+add_test_program(malformed_tests cmd golden_support)
+add_batch(malformed_tests test unit/cmd/broker/malformed)
+add_system_batch(malformed_tests test unit/cmd/broker/malformed)
+
+# One test program a level; tests/unit/<level>/ mirrors the sources.
 add_test_program(wire_tests wire wire_codegen wire_registry)
-add_batch(wire_tests test wire)
+add_batch(wire_tests test unit/wire)
 
 add_test_program(storage_tests storage faulty_disk)
-add_batch(storage_tests test storage)
-add_system_batch(storage_tests test storage)
+add_batch(storage_tests test unit/storage)
+add_system_batch(storage_tests test unit/storage)
 
 add_test_program(cluster_tests cluster faulty_disk)
-add_batch(cluster_tests test cluster/replica)
-add_batch(cluster_tests test cluster/groups)
-add_batch(cluster_tests test cluster/coordinator cluster/transactions cluster/share cluster/share_state)
-add_batch(cluster_tests test cluster/controller cluster/raft)
-add_batch(cluster_tests test cluster/invariants)
-add_batch(cluster_tests test cluster)
+add_batch(cluster_tests test unit/cluster/replica)
+add_batch(cluster_tests test unit/cluster/groups)
+add_batch(cluster_tests test unit/cluster/coordinator unit/cluster/transactions unit/cluster/share unit/cluster/share_state)
+add_batch(cluster_tests test unit/cluster/controller unit/cluster/raft)
+add_batch(cluster_tests test unit/cluster/invariants)
+add_batch(cluster_tests test unit/cluster)
 
 add_test_program(cmd_tests cmd faulty_disk CLI11::CLI11)
-add_batch(cmd_tests test cmd/api/records cmd/api/transactions cmd/api/groups)
-add_batch(cmd_tests test cmd/api)
-add_batch(cmd_tests test cmd/cli cmd/shims)
-add_batch(cmd_tests test cmd/server/connections cmd/server/net cmd/server/runtime)
-add_batch(cmd_tests test cmd/server)
-add_batch(cmd_tests test cmd/client cmd/os)
-add_batch(cmd_tests test cmd/schema cmd/registry)
-add_batch(cmd_tests test cmd)
-add_system_batch(cmd_tests test cmd)
+add_batch(cmd_tests test unit/cmd/broker/api/records unit/cmd/broker/api/transactions unit/cmd/broker/api/groups)
+add_batch(cmd_tests test unit/cmd/broker/api)
+add_batch(cmd_tests test unit/cmd/cli unit/cmd/shims)
+add_batch(cmd_tests test unit/cmd/broker/server/connections unit/cmd/broker/server/net unit/cmd/broker/server/runtime)
+add_batch(cmd_tests test unit/cmd/broker/server)
+add_batch(cmd_tests test unit/cmd/client/kafka unit/cmd/platform/os)
+add_batch(cmd_tests test unit/cmd/client/schema unit/cmd/client/registry)
+add_batch(cmd_tests test unit/cmd)
+add_system_batch(cmd_tests test unit/cmd)
 add_dependencies(cmd_tests odradek_kerberos)  # beside them, as beside odradek
 
 # The node of the program on a machine that the test drives: starts, stops and crashes.  The simulation uses its network, too.
 add_library(node_support STATIC)
 target_link_libraries(node_support PUBLIC cmd faulty_disk)
-add_batch(node_support node node EXCLUDE "_test\\.cc$")
+add_batch(node_support node sim/node EXCLUDE "_test\\.cc$")
 add_test_program(node_tests cmd node_support)
-add_batch(node_tests test node)
-
-# Golden files: what Apache Kafka and real clients put on the wire and on disk, read and written back by us.
-add_library(golden_support STATIC)
-target_link_libraries(golden_support PUBLIC wire_registry PRIVATE source_folder deps_zlib)
-add_batch(golden_support test golden EXCLUDE "_test\\.cc$")
-add_test_program(golden_tests wire golden_support)
-add_batch(golden_tests test golden)
-
-# Requests cut short and with every integer at its limits, against the table and against a whole broker.
-add_test_program(malformed_tests cmd golden_support)
-add_batch(malformed_tests test malformed)
-add_system_batch(malformed_tests test malformed)
+add_batch(node_tests test sim/node)
 
 # What plays a power cut in ./dev chaos.
-file(GLOB synced_sources CONFIGURE_DEPENDS chaos/*.cc)
+file(GLOB synced_sources CONFIGURE_DEPENDS system/chaos/*.cc)
 add_library(synced MODULE EXCLUDE_FROM_ALL ${synced_sources})
 target_link_libraries(synced PRIVATE ${CMAKE_DL_LIBS})
 

@@ -28,7 +28,7 @@ ROOT = Path(__file__).resolve().parents[1]
 TEST_TIMEOUT_SECONDS = 1500
 CLANG_FORMAT = 'clang-format-14'  # other versions lay out some lines differently
 CPP_FOLDERS = ['bench', 'cluster', 'cmd', 'storage', 'tests', 'wire']
-PYTHON_TESTS = ['tests/tidy', 'tests/ci', 'tests/chaos', 'tests/oracle', 'tests/platforms', 'compat/scenarios/images', 'compat/lib', 'bench']
+PYTHON_TESTS = ['tests/tidy', 'tests/unit/ci', 'tests/system/chaos', 'compat/apache/oracle', 'tests/system/platforms', 'tests/system/images', 'tests/lib', 'bench']
 
 SUITE_END = re.compile(r'^\[-{10}\] (\d+) tests? from (\S+?)(?:, where .*)? \((\d+) ms total\)')
 RUN, OK, FAILED, SKIPPED = '[ RUN      ] ', '[       OK ] ', '[  FAILED  ] ', '[  SKIPPED ] '

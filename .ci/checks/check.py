@@ -23,7 +23,7 @@ from check_record import Record
 from check_runner import PASSED, Outcome, Runner, clock_time, usual_seconds
 from check_table import GATE, ROOT, Check, Runs, UsageError, data_lines, read_checks, select, without_short_forms
 
-sys.path.append(str(ROOT / 'compat/lib'))
+sys.path.append(str(ROOT / 'tests/lib'))
 import suite_results
 
 LOGS = ROOT / 'build/checks'
@@ -98,7 +98,7 @@ def prepare(checks: Sequence[Check], runner: Runner) -> bool:
     groups = needs & {line.split()[0] for line in data_lines(ROOT / '.ci/packages')}
     subprocess.run(['./dev', 'setup', 'build', 'test', *sorted(groups)], cwd=ROOT, check=True)
     if 'containers' in groups:
-        subprocess.run(['compat/scenarios/images/setup.sh'], cwd=ROOT, check=True)
+        subprocess.run(['tests/system/images/setup.sh'], cwd=ROOT, check=True)
     if needs == groups or BROKER != 'odradek':
         return True
     build = Check('build', ' '.join(['./dev build', *sorted(needs - groups)]), runs=Runs.FIRST)
@@ -112,7 +112,7 @@ def document(check: Check, outcome: Outcome, version: str) -> None:
     failed = max(outcome.tests_failed, outcome.result != PASSED)
     suite_results.keep(check.command, BROKER, suite_results.Result(
         outcome.tests_passed, int(failed), round(outcome.seconds), version if BROKER == 'odradek' else harness.Apache.release))
-    subprocess.run([sys.executable, 'tests/oracle/oracle.py', '--renew-doc'], cwd=ROOT, check=True)
+    subprocess.run([sys.executable, 'compat/apache/oracle/oracle.py', '--renew-doc'], cwd=ROOT, check=True)
 
 
 def summarize(pending: Sequence[Check], runner: Runner) -> bool:

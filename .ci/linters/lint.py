@@ -61,7 +61,7 @@ def select_lines(root: Path, arguments: argparse.Namespace, files: list[str]) ->
 
 
 def cache_folder() -> Path:
-    """The folder of compat/lib/install_once.sh."""
+    """The folder of tests/lib/install_once.sh."""
     return Path(os.environ.get('ODRADEK_CACHE') or Path(os.environ.get('XDG_CACHE_HOME') or Path.home() / '.cache') / 'odradek')
 
 

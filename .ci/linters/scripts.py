@@ -9,7 +9,7 @@ from pathlib import Path
 
 SHELL = re.compile(rb'#!.*\b(ba)?sh\b')
 UNTYPED = re.compile(r'^tests/|_test\.py$')
-PACKAGES = ['compat/lib/harness', 'packaging/python/odradek']
+PACKAGES = ['tests/lib/harness', 'packaging/python/odradek']
 
 
 def is_shell_script(root: Path, path: str) -> bool:

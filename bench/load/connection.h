@@ -8,7 +8,7 @@
 #include <string>
 
 #include "bench/load/options.h"
-#include "cmd/tls/tls_stream.h"
+#include "cmd/platform/tls/tls_stream.h"
 #include "wire/base/result.h"
 
 namespace load {

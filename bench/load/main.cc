@@ -16,7 +16,7 @@
 #include "bench/load/replayer.h"
 #include "bench/load/topic.h"
 #include "bench/load/verify.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/error_code.h"
 
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "cmd/tls/tls_context.h"
+#include "cmd/platform/tls/tls_context.h"
 #include "wire/records/compression.h"
 
 namespace load {

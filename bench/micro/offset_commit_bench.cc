@@ -9,8 +9,8 @@
 #include "benchmark/benchmark.h"
 #include "cluster/groups/group_coordinator.h"
 #include "storage/kv/rocks_store.h"
-#include "tests/cluster/coordinator/memory_partition.h"
-#include "tests/cluster/fake_timers.h"
+#include "tests/unit/cluster/coordinator/memory_partition.h"
+#include "tests/unit/cluster/fake_timers.h"
 #include "wire/base/log.h"
 
 namespace cluster::groups {

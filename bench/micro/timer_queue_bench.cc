@@ -1,7 +1,7 @@
 // Setting, cancelling and firing timers beside 10,000 that wait.
 #include <benchmark/benchmark.h>
 
-#include "cmd/server/runtime/timer_queue.h"
+#include "cmd/broker/server/runtime/timer_queue.h"
 
 namespace {
 

@@ -9,8 +9,8 @@
 #include "cluster/config/sources/config_sources.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/zookeeper.h"
-#include "cmd/os/ip_address.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/ip_address.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/server_processes.h"
 
 namespace cli::shims {

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "cmd/cli/terminal/output.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 
 namespace cli::shims {
 

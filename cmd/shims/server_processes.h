@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cluster/config/sources/properties.h"
-#include "cmd/os/program.h"
+#include "cmd/platform/os/program.h"
 #include "cmd/shims/shims.h"
 
 namespace cli::shims {

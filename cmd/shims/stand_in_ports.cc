@@ -5,7 +5,7 @@
 #include <cstring>
 #include <utility>
 
-#include "cmd/os/listen.h"
+#include "cmd/platform/os/listen.h"
 #include "wire/base/log.h"
 
 namespace cli::shims {

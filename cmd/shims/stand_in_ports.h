@@ -9,7 +9,7 @@
 #include <memory>
 #include <vector>
 
-#include "cmd/http/server.h"
+#include "cmd/platform/http/server.h"
 
 namespace cli::shims {
 

@@ -12,7 +12,7 @@
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/zookeeper_option.h"
 #include "wire/base/text.h"
 

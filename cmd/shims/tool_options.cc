@@ -8,7 +8,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/properties.h"
+#include "cmd/client/kafka/properties.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {

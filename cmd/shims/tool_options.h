@@ -3,7 +3,7 @@
 //
 //   --name value, --name=value, -name value; an option may be given again; what is none is left over.
 //
-// An option has its effect or is refused: tests/cmd/shims/tool_rows_test.cc looks for the place where each row is read.
+// An option has its effect or is refused: tests/unit/cmd/shims/tool_rows_test.cc looks for the place where each row is read.
 #pragma once
 
 #include <cstdint>

@@ -2,9 +2,9 @@
 # run.sh [python|node|java]: these three suites of this folder, on $ODRADEK or the release build.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-source compat/lib/python_package.sh
-source compat/lib/npm_package.sh
-source compat/lib/jvm_packages.sh
+source tests/lib/python_package.sh
+source tests/lib/npm_package.sh
+source tests/lib/jvm_packages.sh
 
 [[ ${1:-} =~ ^(python|node|java)?$ ]] || { echo "the suites are python, node and java, not $1" >&2; exit 2; }
 [[ ${1:-python} != python ]] || run_pytest examples/testing/python

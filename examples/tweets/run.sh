@@ -5,7 +5,7 @@
 # Puts the programs together in build/example/tweets/programs: what the containers hold, and what runs on hosts, is the same.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-source compat/lib/venv.sh
+source tests/lib/venv.sh
 
 kind=${1:-containers}
 ((EUID == 0)) || { echo "the example needs root: network namespaces, and podman as most servers have it" >&2; exit 1; }
@@ -15,8 +15,8 @@ programs=$work/programs
 producer() {  # NAME COMPILER_CLASS COMPILER LIBRARY CLIENTS: compiled once, with its jars beside it
   local name=$1 class=$2 compiler libs source=examples/tweets/$1/TweetsProducer.scala home=$programs/$1
   [[ ! -e $home/complete || $source -nt $home/complete ]] || return 0
-  compiler=$(compat/lib/jars.sh "example-compiler-$name" "$3" "$4")
-  libs=$(compat/lib/jars.sh "example-$name" "$4" "$5" org.slf4j:slf4j-simple:1.7.36)
+  compiler=$(tests/lib/jars.sh "example-compiler-$name" "$3" "$4")
+  libs=$(tests/lib/jars.sh "example-$name" "$4" "$5" org.slf4j:slf4j-simple:1.7.36)
   rm -rf "$home"; mkdir -p "$home/classes"
   cp -r "$libs" "$home/libs"
   java -cp "$compiler/*" "$class" -usejavacp -cp "$(echo "$compiler"/*library*.jar "$home"/libs/*.jar | tr ' ' :)" -d "$home/classes" "$source"
@@ -43,10 +43,10 @@ tell() { PYTHONPATH=$programs/python/kafka-python-3.0.12 exec "$@" python3 examp
 case $kind in
   hosts) tell unshare --net --mount --pid --mount-proc --uts --fork --kill-child ;;
   containers | three)
-    compat/scenarios/images/setup.sh
+    tests/system/images/setup.sh
     [[ ${ODRADEK_IMAGE:-} ]] || ./dev image -q >/dev/null
     podman build -q --format docker --isolation chroot --network host -t odradek-tweets -f examples/tweets/Dockerfile "$programs" >/dev/null
     # The compose file's ports are fixed, and those of the machine are left alone.
-    tell compat/lib/podman_network.sh ;;
+    tell tests/lib/podman_network.sh ;;
   *) echo "run.sh [three | hosts]" >&2; exit 2 ;;
 esac

@@ -8,7 +8,7 @@ open_repository "$3" "$4"
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
 # The oldest releases that the artifacts work with.  Only the compiler sees them.
-libs=$(../../compat/lib/jars.sh --alone jvm-packages org.apache.kafka:kafka-clients:2.8.2 org.apiguardian:apiguardian-api:1.1.2 \
+libs=$(../../tests/lib/jars.sh --alone jvm-packages org.apache.kafka:kafka-clients:2.8.2 org.apiguardian:apiguardian-api:1.1.2 \
   org.junit.jupiter:junit-jupiter-api:5.8.2 org.junit.platform:junit-platform-{commons,engine,launcher}:1.8.2 org.opentest4j:opentest4j:1.2.0 \
   org.springframework.kafka:spring-kafka-test:3.3.10 org.springframework:spring-{beans,context,core,test}:6.2.11 com.google.code.findbugs:jsr305:3.0.2)
 

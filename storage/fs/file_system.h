@@ -1,7 +1,7 @@
 // The file system, as a port: everything that storage does to a disk goes through here.
 //
 // posix_file_system.h is the program's, behind descriptor_cache.h.  memory_file_system.h serves
-// odradek.durability=memory and tests.  That of tests/storage/faulty fails on command.
+// odradek.durability=memory and tests.  That of tests/unit/storage/faulty fails on command.
 //
 // Every failure but a lock that is held is KAFKA_STORAGE_ERROR with the operation, the path and the
 // system's text.  A file that does not exist is such a failure too: ask exists() where absence is

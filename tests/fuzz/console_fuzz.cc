@@ -6,12 +6,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cmd/console/api/field_filter.h"
-#include "cmd/console/api/record_scan.h"
-#include "cmd/console/client_pool.h"
-#include "cmd/console/control/reset_request.h"
-#include "cmd/console/json.h"
-#include "cmd/http/server.h"
+#include "cmd/broker/console/api/field_filter.h"
+#include "cmd/broker/console/api/record_scan.h"
+#include "cmd/broker/console/client_pool.h"
+#include "cmd/broker/console/json.h"
+#include "cmd/broker/testing/control/reset_request.h"
+#include "cmd/platform/http/server.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"

@@ -6,7 +6,7 @@
 #include "cmd/cli/container/written_file.h"
 #include "cmd/cli/container/zookeeper.h"
 #include "cmd/cli/fixture/launch.h"
-#include "tests/cmd/cli/container/fake_container.h"
+#include "tests/unit/cmd/cli/container/fake_container.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 

@@ -5,11 +5,11 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/dataset/files/json_scan.h"
-#include "cmd/dataset/files/key_lines.h"
-#include "cmd/dataset/files/record_file.h"
-#include "cmd/dataset/manifest.h"
-#include "tests/cmd/dataset/files/bytes_in_pieces.h"
+#include "cmd/client/dataset/files/json_scan.h"
+#include "cmd/client/dataset/files/key_lines.h"
+#include "cmd/client/dataset/files/record_file.h"
+#include "cmd/client/dataset/manifest.h"
+#include "tests/unit/cmd/client/dataset/files/bytes_in_pieces.h"
 #include "wire/base/check.h"
 
 namespace {

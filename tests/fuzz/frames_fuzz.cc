@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/server/connections/frame_reader.h"
+#include "cmd/broker/server/connections/frame_reader.h"
 #include "wire/base/check.h"
 #include "wire/frame.h"
 

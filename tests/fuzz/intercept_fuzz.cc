@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/api/intercept/strike.h"
+#include "cmd/broker/testing/intercept/message_text.h"
+#include "cmd/broker/testing/intercept/strike.h"
 #include "wire/api_key.h"
 #include "wire/base/check.h"
 #include "wire/json/json_text.h"

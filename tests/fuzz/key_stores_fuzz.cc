@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "cmd/tls/key_store.h"
+#include "cmd/platform/tls/key_store.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);

@@ -4,7 +4,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/security/subnet.h"
-#include "cmd/os/network_facts.h"
+#include "cmd/platform/os/network_facts.h"
 #include "wire/base/check.h"
 
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/http/client.h"
-#include "cmd/security/jaas.h"
-#include "cmd/security/oauth/token_keys.h"
-#include "cmd/security/principals/principal_rules.h"
-#include "cmd/security/sasl/sasl_server.h"
+#include "cmd/platform/http/client.h"
+#include "cmd/platform/security/jaas.h"
+#include "cmd/platform/security/oauth/token_keys.h"
+#include "cmd/platform/security/principals/principal_rules.h"
+#include "cmd/platform/security/sasl/sasl_server.h"
 
 namespace {
 

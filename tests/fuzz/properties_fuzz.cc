@@ -4,7 +4,7 @@
 
 #include "cluster/config/iso_duration.h"
 #include "cluster/config/sources/properties.h"
-#include "cmd/cli/broker/properties_text.h"
+#include "cmd/cli/properties_text.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

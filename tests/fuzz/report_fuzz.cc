@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "cmd/api/intercept/report/client_id_pattern.h"
-#include "cmd/api/intercept/report/report_journal.h"
-#include "cmd/api/intercept/report/report_json.h"
+#include "cmd/broker/testing/intercept/report/client_id_pattern.h"
+#include "cmd/broker/testing/intercept/report/report_journal.h"
+#include "cmd/broker/testing/intercept/report/report_json.h"
 #include "cmd/cli/control/report_text.h"
 #include "wire/base/check.h"
 

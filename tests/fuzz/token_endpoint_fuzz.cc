@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "cmd/security/oauth/token_endpoint.h"
+#include "cmd/platform/security/oauth/token_endpoint.h"
 #include "wire/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -20,8 +20,13 @@ FOLDER_ORDERS = {
     'cluster': ['', 'metadata', 'config', 'coordinator', 'quota', 'security', 'raft', 'controller', 'replica',
                 'share_state', 'groups', 'share',
                 'transactions', 'telemetry', 'membership', 'options', 'invariants'],
-    'cmd': ['version', 'os', 'tls', 'http', 'kerberos', 'security', 'client', 'schema', 'registry', 'dataset', 'api', 'metrics', 'console', 'server', 'cli', 'shims', ''],
-    'cmd/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
+    'cmd': ['platform', 'client', 'broker', 'cli', 'shims', ''],
+    'cmd/platform': ['version', 'os', 'tls', 'http', 'kerberos', 'security'],
+    'cmd/client': ['kafka', 'schema', 'registry', 'dataset'],
+    'cmd/broker': ['api', 'metrics', 'console', 'testing', 'server'],
+    'cmd/broker/testing': ['intercept', 'seed', 'control'],
+    'cmd/broker/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
+    'cmd/cli': ['terminal', '', 'kafka_home', 'container', 'admin', 'control', 'data', 'records', 'doctor', 'perf', 'broker', 'fixture', 'compose', 'run', 'program'],
     'cmd/shims': ['zookeeper', '', 'kafka', 'kcat', 'rpk'],
 }
 FILE_LINES, LINE_COLUMNS, FUNCTION_LINES = 600, 100, 70
@@ -41,13 +46,13 @@ EXCEPTIONS = {
         'wire/json/': 'some files of Kafka are JSON, and the command line shares its parser',
     },
     'throwing': {
-        'cmd/api/topics/startup_topics.cc': 'it reads back a number that std::to_string wrote',
+        'cmd/broker/api/topics/startup_topics.cc': 'it reads back a number that std::to_string wrote',
     },
     'address order': {
         'wire/base/hash_map.h': 'it hides the order of the tables',
         'wire/base/iterable_map.h': 'it never walks its index',
-        'cmd/schema/': 'its tables serve lookups within one schema, and no simulation runs it',
-        'cmd/registry/': 'its tables serve lookups, and no simulation runs it',
+        'cmd/client/schema/': 'its tables serve lookups within one schema, and no simulation runs it',
+        'cmd/client/registry/': 'its tables serve lookups, and no simulation runs it',
     },
     'file length': {},
     'function length': {},
@@ -165,16 +170,16 @@ def rule_folder_order(tree: Tree) -> Iterator[str]:
 
 
 def rule_libuv(tree):
-    """libuv is for the loops of cmd/server. The sources of cmd/os call it, too, and their headers do not spread it."""
+    """libuv is for the loops of cmd/broker/server. The sources of cmd/platform/os call it, too, and their headers do not spread it."""
     for path in tree.cpp():
-        is_os_source = path.startswith('cmd/os/') and path.endswith('.cc')
-        if not (is_os_source or path.startswith(('cmd/server/', 'tests/cmd/server/'))):
+        is_os_source = path.startswith('cmd/platform/os/') and path.endswith('.cc')
+        if not (is_os_source or path.startswith(('cmd/broker/server/', 'tests/unit/cmd/broker/server/'))):
             for number, target in includes(tree, path):
                 if target == 'uv.h' or target.startswith('uv/'):
-                    yield '%s:%d: uv.h is for cmd/server and the sources of cmd/os only' % (path, number)
+                    yield '%s:%d: uv.h is for cmd/broker/server and the sources of cmd/platform/os only' % (path, number)
 
 
-OS_LAYER = ('cmd/os/', 'storage/fs/', 'wire/base/')
+OS_LAYER = ('cmd/platform/os/', 'storage/fs/', 'wire/base/')
 OS_HEADER = re.compile(
     r'(?:linux|asm|gnu)/.*|(?:netdb|ifaddrs|malloc|sched|endian|byteswap|mntent|syscall)\.h'
     r'|sys/(?:auxv|epoll|eventfd|inotify|mount|pidfd|prctl|random|sendfile|signalfd|statfs|syscall|sysinfo|sysmacros|timerfd|vfs|xattr)\.h')
@@ -191,11 +196,11 @@ LINUX_CONSTANTS = (
 # What the code may not have, and what to do instead.
 OS_CODE = {
     rf'(?<![\w.>])(?:{LINUX_FUNCTIONS})(?=\s*\()|\b(?:{LINUX_CONSTANTS})\b|(?<![\w>])::(?:splice|tee)\b':
-        'only Linux has it; call it from a function in cmd/os',
+        'only Linux has it; call it from a function in cmd/platform/os',
     r'\b(?:uv_)?get(?:addr|name)info\b|\bgethostby\w+|\btcp::resolver\b': 'use os::resolve',
     # No socket is opened without a SOCK_ constant, whatever the call looks like.
     r'\bSOCK_[A-Z]+\b|(?<![\w>])::(?:socket|socketpair|connect|accept)\b|\b(?:uv_tcp|async|BIO_new|BIO_do)_connect\b':
-        'use os::dial, or cmd/os/listen.h',
+        'use os::dial, or cmd/platform/os/listen.h',
 }
 
 
@@ -216,17 +221,17 @@ def rule_os_layer(tree: Tree) -> Iterator[str]:
     for path in outside.cpp():
         for number, target in includes(outside, path):
             if OS_HEADER.fullmatch(target):
-                yield f'{path}:{number}: {target}: include it in cmd/os, and call a function there'
+                yield f'{path}:{number}: {target}: include it in cmd/platform/os, and call a function there'
         for number, literal in literals(outside.files[path]):
             if named := OS_PATH.search(literal):
-                yield f'{path}:{number}: {named.group(0)}: only Linux has it; name it in cmd/os'
+                yield f'{path}:{number}: {named.group(0)}: only Linux has it; name it in cmd/platform/os'
     for pattern, advice in OS_CODE.items():
         yield from found(outside, 'os layer', pattern, advice, ())
 
 
 def rule_system_folders(tree: Tree) -> Iterator[str]:
-    """Within cmd/os and storage/fs, and in the unit tests, Linux's own calls are in folders named linux: macOS compiles the others."""
-    folders = ('cmd/os', 'storage/fs', 'tests/cmd', 'tests/cluster', 'tests/storage', 'tests/malformed')
+    """Within cmd/platform/os and storage/fs, and in the unit tests, Linux's own calls are in folders named linux: macOS compiles the others."""
+    folders = ('cmd/platform/os', 'storage/fs', 'tests/unit/cmd', 'tests/unit/cluster', 'tests/unit/storage')
     shared = Tree({path: tree.files[path] for path in tree.cpp(*folders) if not re.search('/(linux|darwin)/', path)})
     shared.codes = tree.codes
     pattern = rf'(?<![\w.>])(?:{LINUX_FUNCTIONS})(?=\s*\()|\b(?:{LINUX_CONSTANTS}|SOCK_CLOEXEC|SOCK_NONBLOCK)\b'
@@ -236,19 +241,19 @@ def rule_system_folders(tree: Tree) -> Iterator[str]:
 def rule_rocksdb(tree):
     """RocksDB is for storage/kv only."""
     for path in tree.cpp():
-        if not path.startswith(('storage/kv/', 'tests/storage/kv/')):
+        if not path.startswith(('storage/kv/', 'tests/unit/storage/kv/')):
             for number, target in includes(tree, path):
                 if target.startswith('rocksdb/'):
                     yield '%s:%d: rocksdb/ is for storage/kv only' % (path, number)
 
 
 def rule_boost(tree):
-    """Boost's headers are slow to compile: only sources of cmd/http include them."""
+    """Boost's headers are slow to compile: only sources of cmd/platform/http include them."""
     for path in tree.cpp():
-        if not (path.startswith('cmd/http/') and path.endswith('.cc')):
+        if not (path.startswith('cmd/platform/http/') and path.endswith('.cc')):
             for number, target in includes(tree, path):
                 if target.startswith('boost/'):
-                    yield '%s:%d: boost/ is for the sources of cmd/http only' % (path, number)
+                    yield '%s:%d: boost/ is for the sources of cmd/platform/http only' % (path, number)
 
 
 def rule_cli11(tree: Tree) -> Iterator[str]:
@@ -261,9 +266,9 @@ def rule_cli11(tree: Tree) -> Iterator[str]:
 
 
 def rule_client(tree: Tree) -> Iterator[str]:
-    """cmd/client also runs inside the broker. It knows its program only as a Caller."""
+    """cmd/client/kafka also runs inside the broker. It knows its program only as a Caller."""
     pattern = r'\b(?:thread_local|std(?:in|out|err)|STD\w+_FILENO|f?printf|f?puts|isatty|sig(?:action|nal)|SIG[A-Z]{3,4}|exit)\b'
-    return found(tree, 'client', pattern, 'a client has no terminal, signal or state of a thread; use its Caller', ['cmd/client'])
+    return found(tree, 'client', pattern, 'a client has no terminal, signal or state of a thread; use its Caller', ['cmd/client/kafka'])
 
 
 HEAVY_LIBRARIES = ('nlohmann/json.hpp', 'spdlog/', 'fmt/format.h', 'fmt/ranges.h', 'absl/strings/str_', 'regex', 'iostream')
@@ -325,7 +330,7 @@ def rule_random(tree):
     return found(tree, 'random', r'\bs?rand\s*\(|std::random_device|std::mt19937\w*', 'take a wire::Random', LEVELS[:3])
 
 
-SIMULATED = (*LEVELS, 'tests/sim', 'tests/node', 'tests/storage/faulty')
+SIMULATED = (*LEVELS, 'tests/sim', 'tests/unit/storage/faulty')
 
 
 def rule_address_order(tree: Tree) -> Iterator[str]:
@@ -467,10 +472,11 @@ def rule_headers(tree):
 
 def rule_tests_built(tree):
     """A test is in the build: in a folder that tests/CMakeLists.txt globs, and named as it globs."""
-    folders = re.findall(r'\b[a-z]+\b', re.sub(r'#[^\n]*', '', tree.files.get('tests/CMakeLists.txt', '')))
+    named = re.findall(r'[\w/]+', re.sub(r'#[^\n]*', '', tree.files.get('tests/CMakeLists.txt', '')))
+    folders = tuple(f'tests/{folder}/' for folder in named)
     for path in tree.cpp('tests'):
         has_tests = re.search(r'^\s*TEST(?:_F|_P)?\s*\(', tree.code(path), re.M)
-        if has_tests and (path.split('/')[1] not in folders or not path.endswith('_test.cc')):
+        if has_tests and (not path.startswith(folders) or not path.endswith('_test.cc')):
             yield '%s: has tests, but is not among the *_test.cc that tests/CMakeLists.txt builds' % path
         elif path.endswith('_test.cc') and not has_tests:
             yield '%s: has no tests' % path
@@ -510,7 +516,7 @@ API_ROW = re.compile(r'\{ApiKey::k(\w+),[^}]*?\b((?:handle|serve)_\w+)')
 
 def rule_handlers(tree):
     """The schema of each API that is served names the file with its handler, which is named as the API is."""
-    page = 'cmd/api/api_table.cc'
+    page = 'cmd/broker/api/api_table.cc'
     served = dict(API_ROW.findall(tree.code(page))) if page in tree.files else {}
     for path in sorted(tree.files):
         named = re.match(r'wire/schema/\d+_(\w+)\.json$', path)
@@ -524,8 +530,8 @@ def rule_handlers(tree):
                 yield '%s: %s serves it, and no "handler" says where that is' % (path, function)
         elif function is None:
             yield '%s: has a handler, and %s has no row' % (path, page)
-        elif not re.fullmatch(r'cmd/api/\w+/%s\.cc' % name, file):
-            yield '%s: its handler is to be in cmd/api/FAMILY/%s.cc, not in %s' % (path, name, file)
+        elif not re.fullmatch(r'cmd/broker/api/\w+/%s\.cc' % name, file):
+            yield '%s: its handler is to be in cmd/broker/api/FAMILY/%s.cc, not in %s' % (path, name, file)
         elif file not in tree.files:
             yield '%s: there is no %s' % (path, file)
         elif not re.search(r'^void %s\(' % function, tree.code(file), re.M):

@@ -21,9 +21,9 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
     def test_levels(self):
         self.planted('levels', 'wire/a.cc', '#include "storage/log/log.h"\n')
         self.planted('levels', 'storage/a.h', '#include "cluster/timers.h"\n')
-        self.planted('levels', 'cmd/a.cc', '#include "tests/wire/a.h"\n')
+        self.planted('levels', 'cmd/a.cc', '#include "tests/unit/wire/a.h"\n')
         self.allowed('levels', 'cluster/a.cc', '#include "wire/reader.h"\n#include "cluster/timers.h"\n')
-        self.allowed('levels', 'tests/wire/a.cc', '#include "cmd/server/runtime/shard.h"\n')
+        self.allowed('levels', 'tests/unit/wire/a.cc', '#include "cmd/broker/server/runtime/shard.h"\n')
 
     def test_no_order_depends_on_addresses(self) -> None:
         for line in ('absl::flat_hash_map<int, int> a;', 'std::map<const Log*, int> a;', 'std::set<std::shared_ptr<Log>> a;',
@@ -42,27 +42,28 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
     def test_includes_between_folders_run_one_way(self) -> None:
         self.planted('folder order', 'cluster/config/a.h', '#include "cluster/controller/decision.h"\n')
         self.planted('folder order', 'cluster/timers.h', '#include "cluster/metadata/image.h"\n')
-        self.planted('folder order', 'cmd/server/net/a.cc', '#include "cmd/server/node/node.h"\n')
+        self.planted('folder order', 'cmd/broker/server/net/a.cc', '#include "cmd/broker/server/node/node.h"\n')
         self.planted('folder order', 'cmd/shims/tool.cc', '#include "cmd/shims/rpk/rpk.h"\n')
         self.allowed('folder order', 'cluster/options/a.h', '#include "cluster/config/a.h"\n#include "cluster/options/b.h"\n')
         self.allowed('folder order', 'cluster/raft/a.h', '#include "cluster/timers.h"\n#include "storage/log/log.h"\n')
 
     def test_the_folders_of_cmd_have_an_order(self) -> None:
-        order = ['os', 'tls', 'http', 'security', 'client', 'schema', 'registry', 'api', 'metrics', 'console', 'cli', 'shims']
+        order = ['platform/os', 'platform/tls', 'platform/http', 'platform/security', 'client/kafka', 'client/schema', 'client/registry', 'broker/api',
+                 'broker/metrics', 'broker/console', 'broker/testing/intercept', 'broker/testing/control', 'cli/container', 'cli/broker', 'cli/program', 'shims']
         for lower, higher in itertools.combinations(order, 2):
             self.planted('folder order', f'cmd/{lower}/a.cc', f'#include "cmd/{higher}/a.h"\n')
             self.allowed('folder order', f'cmd/{higher}/a.cc', f'#include "cmd/{lower}/a.h"\n')
-        self.planted('folder order', 'cmd/console/api/a.cc', '#include "cmd/server/node/node.h"\n')
-        self.planted('folder order', 'cmd/server/node/a.cc', '#include "cmd/cli/cli.h"\n')
+        self.planted('folder order', 'cmd/broker/console/api/a.cc', '#include "cmd/broker/server/node/node.h"\n')
+        self.planted('folder order', 'cmd/broker/server/node/a.cc', '#include "cmd/cli/program/cli.h"\n')
         self.planted('folder order', 'cmd/unlisted/a.cc', '')
         self.allowed('folder order', 'cmd/main.cc', '#include "cmd/shims/shims.h"\n')
 
     def test_the_client_knows_no_terminal_signal_or_thread(self) -> None:
         for line in ('thread_local int n;', 'std::fprintf(stderr, "a");', 'isatty(0);', 'write(STDOUT_FILENO, a, 1);',
                      'raise(SIGINT);', 'sigaction(n, &a, nullptr);', 'std::exit(1);'):
-            self.planted('client', 'cmd/client/admin/a.cc', line)
+            self.planted('client', 'cmd/client/kafka/admin/a.cc', line)
             self.allowed('client', 'cmd/cli/a.cc', line)
-        self.allowed('client', 'cmd/client/a.cc', 'caller.warn("see stderr");  // no signal\nsend(s, a, 1, MSG_NOSIGNAL);\n')
+        self.allowed('client', 'cmd/client/kafka/a.cc', 'caller.warn("see stderr");  // no signal\nsend(s, a, 1, MSG_NOSIGNAL);\n')
 
     def test_the_system_stays_in_its_layer(self) -> None:
         for line in ('#include <linux/sockios.h>', '#include <sys/epoll.h>', '#include <netdb.h>', '#include <malloc.h>',
@@ -72,14 +73,14 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
                      'if (::connect(s, a, n) == 0) {}', 'uv_tcp_connect(&r, &t, a, f);',
                      'read("/proc/self/stat");', 'list("/proc");', 'auto a = "file2:/proc/self/fd/";', 'fail("mount /proc");',
                      'read(R"(/sys/fs/cgroup)");', 'auto a = "/dev/shm/" + name;'):
-            for path in 'cmd/server/net/a.cc', 'cmd/cli/a.h', 'cluster/a.cc', 'storage/a.cc', 'wire/a.cc':
+            for path in 'cmd/broker/server/net/a.cc', 'cmd/cli/a.h', 'cluster/a.cc', 'storage/a.cc', 'wire/a.cc':
                 self.planted('os layer', path, line)
-            for path in 'cmd/os/a.cc', 'storage/fs/a.cc', 'wire/base/a.h', 'tests/cmd/a_test.cc', 'bench/load/a.cc':
+            for path in 'cmd/platform/os/a.cc', 'storage/fs/a.cc', 'wire/base/a.h', 'tests/unit/cmd/a_test.cc', 'bench/load/a.cc':
                 self.allowed('os layer', path, line)
 
     def test_calls_of_linux_are_in_its_folders(self) -> None:
         for line in '::eventfd(0, 0);', '::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);':
-            for folder in 'cmd/os', 'storage/fs', 'tests/cmd':
+            for folder in 'cmd/platform/os', 'storage/fs', 'tests/unit/cmd':
                 self.planted('system folders', f'{folder}/a.cc', line)
                 self.planted('system folders', f'{folder}/posix/a.cc', line)
                 self.allowed('system folders', f'{folder}/linux/a.cc', line)
@@ -92,33 +93,33 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
     def test_a_path_of_the_system_is_named_with_its_line(self) -> None:
         text = 'auto a = "a";\n\nauto b = "b"\n  "/proc/stat";\n'
-        self.assertEqual(['cmd/a.cc:4: /proc: only Linux has it; name it in cmd/os'], breaches('os layer', {'cmd/a.cc': text}))
+        self.assertEqual(['cmd/a.cc:4: /proc: only Linux has it; name it in cmd/platform/os'], breaches('os layer', {'cmd/a.cc': text}))
 
     def test_a_folder_has_a_place_in_the_order(self) -> None:
         self.planted('folder order', 'cluster/tiers/a.cc', '')
-        self.planted('folder order', 'cmd/server/a.cc', '')
+        self.planted('folder order', 'cmd/broker/server/a.cc', '')
 
     def test_libraries_stay_in_their_folder(self):
-        self.planted('libuv', 'cmd/api/a.cc', '#include <uv.h>\n')
-        self.allowed('libuv', 'cmd/server/runtime/shard.h', '#include <uv.h>\n')
-        self.allowed('libuv', 'cmd/os/a.cc', '#include <uv.h>\n')
-        self.planted('libuv', 'cmd/os/a.h', '#include <uv.h>\n')
+        self.planted('libuv', 'cmd/broker/api/a.cc', '#include <uv.h>\n')
+        self.allowed('libuv', 'cmd/broker/server/runtime/shard.h', '#include <uv.h>\n')
+        self.allowed('libuv', 'cmd/platform/os/a.cc', '#include <uv.h>\n')
+        self.planted('libuv', 'cmd/platform/os/a.h', '#include <uv.h>\n')
         self.planted('rocksdb', 'cluster/groups/a.cc', '#include <rocksdb/db.h>\n')
         self.allowed('rocksdb', 'storage/kv/a.cc', '#include <rocksdb/db.h>\n')
-        self.planted('boost', 'cmd/http/a.h', '#include <boost/beast.hpp>\n')
-        self.allowed('boost', 'cmd/http/a.cc', '#include <boost/beast.hpp>\n')
+        self.planted('boost', 'cmd/platform/http/a.h', '#include <boost/beast.hpp>\n')
+        self.allowed('boost', 'cmd/platform/http/a.cc', '#include <boost/beast.hpp>\n')
         self.planted('json', 'cluster/a.cc', '#include <nlohmann/json.hpp>\n')
         self.allowed('json', 'wire/codegen/a.cc', '#include <nlohmann/json.hpp>\n')
 
     def test_slow_libraries_do_not_spread(self) -> None:
         self.planted('cli11', 'cmd/shims/kafka/a.cc', '#include <CLI/CLI.hpp>\n')
         self.planted('cli11', 'cmd/shims/a.cc', '#include "cmd/cli/verbs.h"\n')
-        self.planted('cli11', 'cmd/client/a.cc', '#include <CLI/CLI.hpp>\n')
+        self.planted('cli11', 'cmd/client/kafka/a.cc', '#include <CLI/CLI.hpp>\n')
         self.allowed('cli11', 'cmd/cli/admin/a.cc', '#include "cmd/cli/verbs.h"\n')
         self.allowed('cli11', 'cmd/cli/a.cc', '#include <CLI/CLI.hpp>\n')
-        self.planted('heavy headers', 'cmd/api/a.h', '#include <nlohmann/json.hpp>\n')
-        self.allowed('heavy headers', 'cmd/api/a.h', '#include <nlohmann/json_fwd.hpp>\n')
-        self.allowed('heavy headers', 'cmd/api/a.cc', '#include <nlohmann/json.hpp>\n')
+        self.planted('heavy headers', 'cmd/broker/api/a.h', '#include <nlohmann/json.hpp>\n')
+        self.allowed('heavy headers', 'cmd/broker/api/a.h', '#include <nlohmann/json_fwd.hpp>\n')
+        self.allowed('heavy headers', 'cmd/broker/api/a.cc', '#include <nlohmann/json.hpp>\n')
 
     def test_calls_that_throw_are_not_used(self) -> None:
         self.planted('throwing', 'cmd/cli/a.cc', 'auto n = std::stoll(text);\n')
@@ -164,9 +165,9 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
     def test_anomalies_have_their_tests(self):
         page = {'tests/anomalies.md': '| A2 | torn | elsewhere | none | one |\n'}
         self.assertEqual(['tests/anomalies.md: no test is about A2'], breaches('anomalies', page))
-        tested = {'tests/storage/log_test.cc': 'TEST_F(LogTest, A2_IsWhole) {\n'}
+        tested = {'tests/unit/storage/log_test.cc': 'TEST_F(LogTest, A2_IsWhole) {\n'}
         self.assertEqual([], breaches('anomalies', {**page, **tested}))
-        unknown = {'tests/chaos/a_test.py': '    def test_A3_is_whole(self):\n'}
+        unknown = {'tests/system/chaos/a_test.py': '    def test_A3_is_whole(self):\n'}
         self.assertEqual(['tests/anomalies.md: there is no A3, and a test is about it'], breaches('anomalies', {**page, **tested, **unknown}))
 
     def test_leftovers_and_machine_paths(self):
@@ -190,15 +191,15 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('headers', 'cmd/a.h', '// What it is.\n#pragma once\n')
 
     def test_every_test_is_in_the_build(self):
-        built = {'tests/CMakeLists.txt': 'foreach(level wire)\n  file(GLOB sources ${level}/*_test.cc)\n# other\n'}
-        for path, text in (('wire/a.cc', 'TEST(A, B) {}\n'), ('other/a_test.cc', 'TEST(A, B) {}\n'), ('wire/a_test.cc', '\n')):
+        built = {'tests/CMakeLists.txt': 'add_batch(wire_tests test unit/wire)\n# unit/other\n'}
+        for path, text in (('unit/wire/a.cc', 'TEST(A, B) {}\n'), ('unit/other/a_test.cc', 'TEST(A, B) {}\n'), ('unit/wire/a_test.cc', '\n')):
             self.assertEqual(1, len(breaches('tests built', {'tests/' + path: text, **built})), path)
-        self.assertEqual([], breaches('tests built', {'tests/wire/raft/a_test.cc': 'TEST_F(A, B) {}\n', **built}))
+        self.assertEqual([], breaches('tests built', {'tests/unit/wire/raft/a_test.cc': 'TEST_F(A, B) {}\n', **built}))
 
 
     def test_documents_name_what_is_there(self):
-        text = 'see `cmd/api/a.cc`, `cmd/api/` and [b](b.md); not `tests/<level>/` or `build/x`\n'
-        there = {'docs/a.md': text, 'docs/b.md': '', 'cmd/api/a.cc': ''}
+        text = 'see `cmd/broker/api/a.cc`, `cmd/broker/api/` and [b](b.md); not `tests/<level>/` or `build/x`\n'
+        there = {'docs/a.md': text, 'docs/b.md': '', 'cmd/broker/api/a.cc': ''}
         self.assertEqual([], breaches('documents', there))
         self.assertEqual(3, len(breaches('documents', {'docs/a.md': text})))
 
@@ -214,20 +215,20 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
 
 
     def test_schemas_name_their_handlers(self):
-        schema = '{"api": "JoinGroup", "handler": "cmd/api/groups/%s.cc"}'
-        table = {'cmd/api/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
-        file, definition = 'cmd/api/groups/join_group.cc', {'cmd/api/groups/join_group.cc': 'void handle_join_group(int) {}\n'}
+        schema = '{"api": "JoinGroup", "handler": "cmd/broker/api/groups/%s.cc"}'
+        table = {'cmd/broker/api/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
+        file, definition = 'cmd/broker/api/groups/join_group.cc', {'cmd/broker/api/groups/join_group.cc': 'void handle_join_group(int) {}\n'}
         path = 'wire/schema/11_join_group.json'
         self.assertEqual([], breaches('handlers', {path: schema % 'join_group', **table, **definition}))
         self.assertEqual([], breaches('handlers', {path: '{"api": "JoinGroup"}', **definition}))
         for wrong, files in (
                 (path + ': there is no ' + file, {path: schema % 'join_group', **table}),
-                (path + ': its handler is to be in cmd/api/FAMILY/join_group.cc, not in cmd/api/groups/groups.cc',
+                (path + ': its handler is to be in cmd/broker/api/FAMILY/join_group.cc, not in cmd/broker/api/groups/groups.cc',
                  {path: schema % 'groups', **table, **definition}),
                 (file + ': does not define handle_join_group', {path: schema % 'join_group', **table, file: '// handle_join_group(\n'}),
-                (path + ': has a handler, and cmd/api/api_table.cc has no row', {path: schema % 'join_group', **definition}),
+                (path + ': has a handler, and cmd/broker/api/api_table.cc has no row', {path: schema % 'join_group', **definition}),
                 (path + ': handle_join_group serves it, and no "handler" says where that is', {path: '{"api": "JoinGroup"}', **table}),
-                ('cmd/api/api_table.cc: JoinGroup has no schema', table)):
+                ('cmd/broker/api/api_table.cc: JoinGroup has no schema', table)):
             self.assertEqual([wrong], breaches('handlers', files))
 
 

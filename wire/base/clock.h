@@ -17,7 +17,7 @@ class Clock {
   // The same, of this very moment: for what something costs.
   virtual int64_t precise_ns() const = 0;
   // wall_ms(), to decide whether a timestamp is more than `lifetime_ms` old.  It is later where a test
-  // has skipped time (cmd/api/test_clock.h).  Never store it.
+  // has skipped time (cmd/broker/api/test_clock.h).  Never store it.
   virtual TimestampMs expiry_now_ms(DurationMs /*lifetime_ms*/) const { return wall_ms(); }
 };
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/core.h>
+
 namespace wire {
 namespace {
 
@@ -102,6 +104,23 @@ void append_utf8(std::string& out, uint32_t code) {
     add_tail(6);
     add_tail(0);
   }
+}
+
+std::string escape_controls(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    const Utf8Character character = first_character(text);
+    const uint32_t code = character.code;
+    const bool is_obeyed = code < 0x20 || (code >= 0x7F && code < 0xA0) ||
+                           (code >= 0x2028 && code <= 0x202E) || (code >= 0x2066 && code <= 0x2069);
+    if (is_obeyed) {
+      out += fmt::format("\\u{:04x}", code);
+    } else {
+      append_utf8(out, code);
+    }
+    text.remove_prefix(character.size);
+  }
+  return out;
 }
 
 }  // namespace wire

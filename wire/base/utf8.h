@@ -57,6 +57,10 @@ bool is_utf8(std::string_view bytes);
 // between characters: replacement characters are longer than what they replace.
 std::string decode_utf8(std::string_view bytes, size_t size_max);
 
+// Valid UTF-8, with \uXXXX for what a terminal would obey: control characters, and those that turn
+// the direction of the text.  JSON on one line stays valid.
+std::string escape_controls(std::string_view text);
+
 // True of each byte of a character but the first.
 constexpr bool is_utf8_continuation(char byte) {
   return (static_cast<uint8_t>(byte) & 0xC0) == 0x80;

@@ -5,10 +5,10 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/verbs.h"
-#include "cmd/client/admin/acls.h"
+#include "cmd/client/kafka/admin/acls.h"
 
 namespace cli {
 namespace {

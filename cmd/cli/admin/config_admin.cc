@@ -7,10 +7,10 @@
 #include <nlohmann/json.hpp>
 
 #include "cluster/config/validation/unsupported_values.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/verbs.h"
-#include "cmd/client/admin/configs.h"
+#include "cmd/client/kafka/admin/configs.h"
 #include "wire/base/text.h"
 
 namespace cli {

@@ -7,21 +7,21 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/admin/offsets_file.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/cli/verbs.h"
-#include "cmd/client/admin/group_members.h"
-#include "cmd/client/admin/groups.h"
-#include "cmd/client/admin/offsets.h"
-#include "cmd/client/admin/reset_plan.h"
-#include "cmd/client/admin/share_positions.h"
-#include "cmd/client/records/reader.h"
-#include "cmd/os/text_file.h"
+#include "cmd/client/kafka/admin/group_members.h"
+#include "cmd/client/kafka/admin/groups.h"
+#include "cmd/client/kafka/admin/offsets.h"
+#include "cmd/client/kafka/admin/reset_plan.h"
+#include "cmd/client/kafka/admin/share_positions.h"
+#include "cmd/client/kafka/records/reader.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli {
@@ -141,7 +141,7 @@ int describe_members(client::Client& client, const GroupOptions& options) {
               group->members.size() == 1 ? "" : "s", group->type.c_str());
   table.print();
   for (const client::MemberWait& wait : waits)
-    print_output("\n{}", api::tree::escape_controls(wait.text));
+    print_output("\n{}", wire::escape_controls(wait.text));
   if (!waits.empty()) print_output("\n`odradek group remove-member GROUP MEMBER` ends the wait.\n");
   return kDone;
 }
@@ -184,7 +184,7 @@ wire::Result<std::string> member_id_for(const client::GroupDescription& group,
     if (ids.size() == 1) return ids.front();
     return client::wrong(fmt::format("{} members have the client id \"{}\". Name one of them: {}",
                                      ids.size(), name,
-                                     api::tree::escape_controls(wire::join(ids, ", "))));
+                                     wire::escape_controls(wire::join(ids, ", "))));
   }
   return name;
 }
@@ -203,11 +203,11 @@ int remove_members(client::Client& client, const GroupOptions& options) {
   for (const std::string& id : ids) {
     if (const wire::Status status = remove_member(client, *group, id); !status.ok()) {
       exit_code =
-          fail(wire::Error{status.error().code, api::tree::escape_controls(status.error().detail)});
+          fail(wire::Error{status.error().code, wire::escape_controls(status.error().detail)});
       continue;
     }
     removed.push_back(id);
-    if (!options.surface.json()) print_output("removed {}\n", api::tree::escape_controls(id));
+    if (!options.surface.json()) print_output("removed {}\n", wire::escape_controls(id));
   }
   if (options.surface.json()) print_json({{"group", group->id}, {"removed", std::move(removed)}});
   return exit_code;

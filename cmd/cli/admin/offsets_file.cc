@@ -10,7 +10,7 @@
 
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/text.h"
 
 namespace cli {

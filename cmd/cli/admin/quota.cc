@@ -7,10 +7,10 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/verbs.h"
-#include "cmd/client/admin/quotas.h"
+#include "cmd/client/kafka/admin/quotas.h"
 #include "wire/base/text.h"
 
 namespace cli {

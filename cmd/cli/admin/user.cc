@@ -7,15 +7,15 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/password.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/cli/verbs.h"
-#include "cmd/client/admin/scram.h"
-#include "cmd/client/errors.h"
-#include "cmd/client/properties.h"
+#include "cmd/client/kafka/admin/scram.h"
+#include "cmd/client/kafka/errors.h"
+#include "cmd/client/kafka/properties.h"
 
 namespace cli {
 namespace {

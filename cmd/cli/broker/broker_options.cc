@@ -7,7 +7,7 @@
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/written_file.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
 
 namespace cli {

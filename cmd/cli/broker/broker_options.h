@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cluster/config/sources/config_sources.h"
-#include "cmd/os/process_environment.h"
+#include "cmd/platform/os/process_environment.h"
 #include "wire/base/result.h"
 
 namespace CLI {

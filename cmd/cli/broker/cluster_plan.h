@@ -9,7 +9,7 @@
 #include "cmd/cli/broker/dev.h"
 #include "cmd/cli/broker/listener_list.h"
 #include "cmd/cli/broker/local_cluster.h"
-#include "cmd/os/reserved_ports.h"
+#include "cmd/platform/os/reserved_ports.h"
 #include "wire/base/result.h"
 
 namespace cli {

@@ -13,11 +13,11 @@
 #include "cluster/config/validation/unsupported_values.h"
 #include "cmd/cli/admin/config_admin.h"
 #include "cmd/cli/broker/broker_options.h"
-#include "cmd/cli/broker/properties_text.h"
-#include "cmd/cli/cli.h"
-#include "cmd/cli/container/container_commands.h"
+#include "cmd/cli/broker/planned_config.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/container/this_container.h"
-#include "cmd/os/text_file.h"
+#include "cmd/cli/properties_text.h"
+#include "cmd/platform/os/text_file.h"
 
 namespace cli {
 namespace {

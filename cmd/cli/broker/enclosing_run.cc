@@ -5,8 +5,8 @@
 
 #include <unistd.h>
 
-#include "cmd/api/intercept/report/report_journal.h"
-#include "cmd/os/processes.h"
+#include "cmd/broker/testing/intercept/report/report_journal.h"
+#include "cmd/platform/os/processes.h"
 
 namespace cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cmd/server/node/node.h"
+#include "cmd/broker/server/node/node.h"
 #include "wire/base/clock.h"
 
 namespace cli {

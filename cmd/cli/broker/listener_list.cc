@@ -4,7 +4,7 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/listeners.h"
-#include "cmd/os/ip_address.h"
+#include "cmd/platform/os/ip_address.h"
 #include "wire/base/text.h"
 
 namespace cli {

@@ -15,14 +15,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cmd/broker/server/runtime/signals.h"
 #include "cmd/cli/broker/taken_ports.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/surface.h"
-#include "cmd/os/child_process.h"
-#include "cmd/os/local_socket.h"
-#include "cmd/os/process_watch.h"
-#include "cmd/os/signal_queue.h"
-#include "cmd/server/runtime/signals.h"
+#include "cmd/platform/os/child_process.h"
+#include "cmd/platform/os/local_socket.h"
+#include "cmd/platform/os/process_watch.h"
+#include "cmd/platform/os/signal_queue.h"
 #include "wire/base/check.h"
 #include "wire/base/text.h"
 

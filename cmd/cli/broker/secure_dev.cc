@@ -11,10 +11,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd/cli/broker/properties_text.h"
-#include "cmd/os/network_facts.h"
-#include "cmd/os/text_file.h"
-#include "cmd/tls/new_authority.h"
+#include "cmd/cli/properties_text.h"
+#include "cmd/platform/os/network_facts.h"
+#include "cmd/platform/os/text_file.h"
+#include "cmd/platform/tls/new_authority.h"
 #include "wire/base/base64.h"
 
 namespace cli {

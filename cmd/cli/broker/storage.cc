@@ -18,10 +18,10 @@
 #include "cluster/metadata/features.h"
 #include "cluster/security/first_users.h"
 #include "cmd/cli/broker/broker_options.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/this_container.h"
-#include "cmd/os/system_random.h"
+#include "cmd/platform/os/system_random.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/text.h"
 

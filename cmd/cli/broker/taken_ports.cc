@@ -11,9 +11,9 @@
 
 #include "cluster/config/config_text.h"
 #include "cluster/config/listeners.h"
-#include "cmd/os/ip_address.h"
-#include "cmd/os/processes.h"
-#include "cmd/server/connections/listener.h"
+#include "cmd/broker/server/connections/listener.h"
+#include "cmd/platform/os/ip_address.h"
+#include "cmd/platform/os/processes.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 

@@ -8,15 +8,15 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
+#include "cmd/broker/server/runtime/signals.h"
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/broker/cluster_plan.h"
 #include "cmd/cli/broker/dev.h"
 #include "cmd/cli/broker/git_ignore.h"
 #include "cmd/cli/broker/local_cluster.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/standard_streams.h"
-#include "cmd/server/runtime/signals.h"
 #include "wire/base/text.h"
 
 namespace cli {

@@ -8,10 +8,10 @@
 #include <CLI/CLI.hpp>
 
 #include "cmd/cli/broker/broker_options.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/conversion.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 
 namespace cli {
 namespace {

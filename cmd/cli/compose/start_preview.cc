@@ -12,10 +12,10 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/sources/java_options.h"
+#include "cmd/broker/server/listeners/security_reader.h"
 #include "cmd/cli/compose/kafka_service.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/plan.h"
-#include "cmd/server/listeners/security_reader.h"
 #include "wire/base/text.h"
 #include "wire/text_encoding.h"
 

@@ -6,9 +6,9 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
-#include "cmd/os/ip_address.h"
-#include "cmd/server/connections/advertised_address.h"
-#include "cmd/server/node/initial_voters.h"
+#include "cmd/broker/server/connections/advertised_address.h"
+#include "cmd/broker/server/node/initial_voters.h"
+#include "cmd/platform/os/ip_address.h"
 #include "wire/base/text.h"
 
 namespace cli::container {

@@ -14,18 +14,18 @@
 #include <unistd.h>
 
 #include "cluster/config/config_text.h"
-#include "cmd/cli/broker/properties_text.h"
+#include "cmd/broker/server/net/name_lookup.h"
+#include "cmd/broker/server/node/initial_voters.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/edits.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/written_file.h"
-#include "cmd/os/mounts.h"
-#include "cmd/os/network_facts.h"
-#include "cmd/os/process_environment.h"
-#include "cmd/os/system_random.h"
-#include "cmd/os/text_file.h"
-#include "cmd/server/net/name_lookup.h"
-#include "cmd/server/node/initial_voters.h"
+#include "cmd/cli/properties_text.h"
+#include "cmd/platform/os/mounts.h"
+#include "cmd/platform/os/network_facts.h"
+#include "cmd/platform/os/process_environment.h"
+#include "cmd/platform/os/system_random.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
 
 namespace cli::container {

@@ -4,7 +4,7 @@
 
 #include <fmt/core.h>
 
-#include "cmd/cli/broker/properties_text.h"
+#include "cmd/cli/properties_text.h"
 #include "wire/base/crc32c.h"
 
 namespace cli::container {

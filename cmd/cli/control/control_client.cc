@@ -8,19 +8,19 @@
 #include <nlohmann/json.hpp>
 
 #include "cluster/config/listeners.h"
-#include "cmd/api/intercept/interceptor.h"
-#include "cmd/api/intercept/message_text.h"
+#include "cmd/broker/api/own_clients.h"
+#include "cmd/broker/server/connections/advertised_address.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/admin/configs.h"
-#include "cmd/client/properties.h"
-#include "cmd/http/client.h"
-#include "cmd/os/ip_address.h"
-#include "cmd/os/text_file.h"
-#include "cmd/security/client_login.h"
-#include "cmd/server/connections/advertised_address.h"
+#include "cmd/client/kafka/admin/configs.h"
+#include "cmd/client/kafka/properties.h"
+#include "cmd/platform/http/client.h"
+#include "cmd/platform/os/ip_address.h"
+#include "cmd/platform/os/text_file.h"
+#include "cmd/platform/security/client_login.h"
 #include "wire/base/base64.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli {
@@ -161,7 +161,7 @@ wire::Result<std::string> ControlPort::call(std::string_view method, std::string
   if (status / 100 == 2) return std::move(response->body);
   const auto refusal = wire::parse_json(response->body);
   std::string why = refusal.contains("message") && refusal["message"].is_string()
-                        ? api::tree::escape_controls(refusal["message"].get<std::string>())
+                        ? wire::escape_controls(refusal["message"].get<std::string>())
                         : fmt::format("{} responds with status {}", url, status);
   if (status == 401 && login.empty())
     why += ": set $ODRADEK_USER and $ODRADEK_PASSWORD. They go to another machine only with --url";

@@ -5,12 +5,13 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/cli/cli.h"
+#include "cmd/broker/testing/intercept/message_text.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/control/control_client.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
-#include "cmd/client/duration.h"
+#include "cmd/client/kafka/duration.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli {
@@ -73,8 +74,7 @@ int add_fault_everywhere(const ControlPorts& ports, FaultOptions& options) {
   if (options.control.surface.json()) {
     print_json(added);
   } else {
-    print_output("fault {}: {}{}\n", id,
-                 api::tree::escape_controls(added.at("text").get<std::string>()),
+    print_output("fault {}: {}{}\n", id, wire::escape_controls(added.at("text").get<std::string>()),
                  ports.size() > 1 ? fmt::format(" (on each of {} brokers)", ports.size()) : "");
   }
   return kDone;
@@ -106,7 +106,7 @@ int list_faults(const ControlPorts& ports, FaultOptions& options) {
     table.add({api::tree::word(fault["id"].get<std::string>()), wire::json_text(fault["struck"]),
                fault["active"].get<bool>() ? "active" : "spent",
                brokers.substr(1, brokers.size() - 2),
-               api::tree::escape_controls(fault["text"].get<std::string>())});
+               wire::escape_controls(fault["text"].get<std::string>())});
   }
   options.control.surface.json() ? print_json(faults) : table.print();
   return kDone;

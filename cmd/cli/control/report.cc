@@ -5,9 +5,9 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cmd/api/intercept/report/report_json.h"
-#include "cmd/api/intercept/report/software_guess.h"
-#include "cmd/cli/cli.h"
+#include "cmd/broker/testing/intercept/report/report_json.h"
+#include "cmd/broker/testing/intercept/report/software_guess.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/control/control_client.h"
 #include "cmd/cli/control/report_text.h"
 #include "cmd/cli/terminal/print.h"

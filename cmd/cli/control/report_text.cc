@@ -7,12 +7,12 @@
 
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/api/intercept/report/report_json.h"
-#include "cmd/api/intercept/report/verdict.h"
+#include "cmd/broker/testing/intercept/report/report_json.h"
+#include "cmd/broker/testing/intercept/report/verdict.h"
 #include "cmd/cli/terminal/output.h"
 #include "wire/base/ci_commands.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace cli {
 namespace {
@@ -45,9 +45,7 @@ class TextReportStyle final : public ReportStyle {
     return aligned.text() + "\n";
   }
 
-  std::string quote(std::string_view text) const override {
-    return api::tree::escape_controls(text);
-  }
+  std::string quote(std::string_view text) const override { return wire::escape_controls(text); }
 };
 
 class MarkdownReportStyle final : public ReportStyle {
@@ -67,7 +65,7 @@ class MarkdownReportStyle final : public ReportStyle {
   // Only a code span also prevents automatic links and mentions.  A backtick or a bar would end it.
   std::string quote(std::string_view text) const override {
     std::string span = "`";
-    for (const char c : api::tree::escape_controls(text)) {
+    for (const char c : wire::escape_controls(text)) {
       const bool is_markup = c == '`' || c == '|' || c == '<';
       span += is_markup ? fmt::format("\\u{:04x}", int{c}) : std::string(1, c);
     }
@@ -211,7 +209,7 @@ class ReportRenderer {
 };
 
 std::string render_in_format(const api::report::Report& report, std::string_view format) {
-  if (format == "json") return api::tree::escape_controls(report_json(report)) + "\n";
+  if (format == "json") return wire::escape_controls(report_json(report)) + "\n";
   if (format == "markdown") return ReportRenderer(MarkdownReportStyle()).render(report);
   return ReportRenderer(TextReportStyle()).render(report);
 }

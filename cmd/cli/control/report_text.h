@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "cmd/api/intercept/report/report.h"
+#include "cmd/broker/testing/intercept/report/report.h"
 
 namespace cli {
 

@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cmd/api/intercept/report/report_file.h"
+#include "cmd/broker/testing/intercept/report/report_file.h"
 #include "cmd/cli/control/report_text.h"
 #include "cmd/cli/terminal/print.h"
 #include "storage/fs/posix_file_system.h"

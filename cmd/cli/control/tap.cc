@@ -7,12 +7,13 @@
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/cli/cli.h"
+#include "cmd/broker/testing/intercept/message_text.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/control/control_client.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/print.h"
 #include "wire/base/ci_commands.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli {
@@ -107,7 +108,7 @@ void print_events(const std::vector<Json>& rounds, const TapCommand& command, in
     ++next[from];
     const std::string line = command.control.surface.json() ? wire::json_text(*first)
                                                             : tap_line(*first, rounds.size() > 1);
-    print_output("{}\n", wire::escape_ci_commands(api::tree::escape_controls(line)));
+    print_output("{}\n", wire::escape_ci_commands(wire::escape_controls(line)));
   }
   std::fflush(stdout);
 }

@@ -1,14 +1,14 @@
 // `odradek import`: a data folder into any cluster.
-#include "cmd/dataset/import/import.h"
+#include "cmd/client/dataset/import/import.h"
 
 #include <memory>
 
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/data/transfer.h"
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "wire/base/text.h"
 

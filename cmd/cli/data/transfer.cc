@@ -4,12 +4,12 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/process_environment.h"
-#include "cmd/registry/reading/registry_properties.h"
+#include "cmd/client/registry/reading/registry_properties.h"
+#include "cmd/platform/os/process_environment.h"
 #include "wire/json/json_writer.h"
 
 namespace cli {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <unistd.h>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/doctor/examine.h"
 #include "cmd/cli/doctor/judge.h"
 #include "cmd/cli/terminal/output.h"

@@ -6,7 +6,7 @@
 
 #include <fmt/core.h>
 
-#include "cmd/os/ip_address.h"
+#include "cmd/platform/os/ip_address.h"
 
 namespace cli::doctor {
 namespace {

@@ -11,9 +11,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/os/dial.h"
-#include "cmd/os/network_facts.h"
-#include "cmd/os/resolve.h"
+#include "cmd/platform/os/dial.h"
+#include "cmd/platform/os/network_facts.h"
+#include "cmd/platform/os/resolve.h"
 #include "wire/api/api_versions.h"
 #include "wire/frame.h"
 

@@ -10,7 +10,7 @@
 
 #include "cmd/cli/kafka_home/layout.h"
 #include "cmd/cli/kafka_home/release.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/text.h"
 
 namespace cli::kafka_home {

@@ -6,17 +6,17 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/records/format.h"
 #include "cmd/cli/records/print_records.h"
 #include "cmd/cli/records/record_properties.h"
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/records/group_reader.h"
-#include "cmd/registry/reading/record_codec.h"
+#include "cmd/client/kafka/records/group_reader.h"
+#include "cmd/client/registry/reading/record_codec.h"
+#include "wire/base/utf8.h"
 
 namespace cli {
 namespace {
@@ -124,7 +124,7 @@ class Printer final : public RecordPrinter {
       warn_once(fmt::format("{}, offset {}: the {} does not decode by {}{}",
                             fetched.partition.to_string(), fetched.record.offset,
                             part == registry::Part::kKey ? "key" : "value",
-                            api::tree::escape_controls(error.detail),
+                            wire::escape_controls(error.detail),
                             warnings_ == kWarningsMax ? ". Further ones are not reported" : ""));
     }
     return std::nullopt;

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "cmd/dataset/files/json_scan.h"
-#include "cmd/dataset/files/record_file.h"
+#include "cmd/client/dataset/files/json_scan.h"
+#include "cmd/client/dataset/files/record_file.h"
 #include "wire/base/text.h"
 
 namespace cli {

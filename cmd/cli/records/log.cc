@@ -4,7 +4,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/records/segment_dump.h"
 
 namespace cli {

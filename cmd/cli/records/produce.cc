@@ -12,17 +12,17 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cmd/cli/cli.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/data/transfer.h"
 #include "cmd/cli/records/format.h"
 #include "cmd/cli/records/produce_input.h"
 #include "cmd/cli/records/record_properties.h"
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/records/producer.h"
-#include "cmd/registry/reading/record_codec.h"
+#include "cmd/client/kafka/records/producer.h"
+#include "cmd/client/registry/reading/record_codec.h"
 #include "wire/base/text.h"
 
 namespace cli {

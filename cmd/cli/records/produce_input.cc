@@ -12,7 +12,7 @@
 #include "cmd/cli/records/line_source.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/polling.h"
+#include "cmd/platform/os/polling.h"
 #include "wire/base/text.h"
 
 namespace cli {

@@ -7,16 +7,16 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/message_text.h"
-#include "cmd/cli/cli.h"
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/commands.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/text_file.h"
-#include "cmd/registry/reading/registry_properties.h"
+#include "cmd/client/registry/reading/registry_properties.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace cli {
 namespace {
@@ -85,7 +85,7 @@ wire::Result<int> show_schema(const RegistryClient& registry, const SchemaOption
   const std::string& text = (*found)["schema"].text();
   if (const auto json = schema::Json::parse(text)) return print_document(*json);
   for (const std::string& line : os::split_lines(text))
-    print_output("{}\n", api::tree::escape_controls(line));
+    print_output("{}\n", wire::escape_controls(line));
   return kDone;
 }
 
@@ -154,7 +154,7 @@ wire::Result<int> check_file(const RegistryClient& registry, const SchemaOptions
   } else {
     print_output("{}\n", is_compatible ? "compatible" : "not compatible");
     for (const schema::Json& message : (*verdict)["messages"].items())
-      print_output("  {}\n", api::tree::escape_controls(message.text()));
+      print_output("  {}\n", wire::escape_controls(message.text()));
   }
   return is_compatible ? kDone : kFailed;
 }

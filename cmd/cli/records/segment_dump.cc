@@ -8,7 +8,7 @@
 
 #include "cmd/cli/records/index_check.h"
 #include "cmd/cli/terminal/output.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/text.h"
 #include "wire/base/varint.h"

@@ -2,8 +2,8 @@
 
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/report/software_guess.h"
-#include "cmd/api/intercept/report/verdict.h"
+#include "cmd/broker/testing/intercept/report/software_guess.h"
+#include "cmd/broker/testing/intercept/report/verdict.h"
 #include "wire/base/text.h"
 
 namespace cli {

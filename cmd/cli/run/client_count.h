@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/api/intercept/report/report.h"
+#include "cmd/broker/testing/intercept/report/report.h"
 
 namespace cli {
 

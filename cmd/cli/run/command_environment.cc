@@ -5,7 +5,7 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/broker/cluster_plan.h"
-#include "cmd/client/errors.h"
+#include "cmd/client/kafka/errors.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 

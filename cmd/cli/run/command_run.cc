@@ -23,9 +23,9 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/print.h"
-#include "cmd/os/process_environment.h"
-#include "cmd/os/processes.h"
-#include "cmd/os/spawning.h"
+#include "cmd/platform/os/process_environment.h"
+#include "cmd/platform/os/processes.h"
+#include "cmd/platform/os/spawning.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 

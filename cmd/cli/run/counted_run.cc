@@ -6,8 +6,8 @@
 
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/report/report_file.h"
-#include "cmd/api/intercept/report/report_journal.h"
+#include "cmd/broker/testing/intercept/report/report_file.h"
+#include "cmd/broker/testing/intercept/report/report_journal.h"
 #include "cmd/cli/run/client_count.h"
 #include "cmd/cli/run/run_folder.h"
 #include "cmd/cli/surface.h"

@@ -16,15 +16,15 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cmd/broker/server/runtime/signals.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/standard_streams.h"
-#include "cmd/os/child_process.h"
-#include "cmd/os/polling.h"
-#include "cmd/os/process_watch.h"
-#include "cmd/os/processes.h"
-#include "cmd/os/signal_queue.h"
-#include "cmd/server/runtime/signals.h"
+#include "cmd/platform/os/child_process.h"
+#include "cmd/platform/os/polling.h"
+#include "cmd/platform/os/process_watch.h"
+#include "cmd/platform/os/processes.h"
+#include "cmd/platform/os/signal_queue.h"
 
 namespace cli {
 namespace {

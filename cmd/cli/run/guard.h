@@ -15,7 +15,7 @@
 
 #include <sys/types.h>
 
-#include "cmd/os/descriptor.h"
+#include "cmd/platform/os/descriptor.h"
 #include "wire/base/result.h"
 
 namespace cli {

@@ -10,8 +10,8 @@
 
 #include "cluster/config/releases.h"
 #include "cmd/cli/broker/broker_options.h"
-#include "cmd/cli/cli.h"
 #include "cmd/cli/command_words.h"
+#include "cmd/cli/commands.h"
 #include "cmd/cli/run/client_count.h"
 #include "cmd/cli/run/counted_run.h"
 #include "cmd/cli/run/guard.h"

@@ -9,7 +9,7 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
-#include "cmd/api/intercept/report/report_journal.h"
+#include "cmd/broker/testing/intercept/report/report_journal.h"
 #include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/terminal/print.h"
 #include "storage/fs/posix_file_system.h"

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/api/intercept/report/report.h"
-#include "cmd/os/descriptor.h"
+#include "cmd/broker/testing/intercept/report/report.h"
+#include "cmd/platform/os/descriptor.h"
 #include "wire/base/result.h"
 
 namespace cli {

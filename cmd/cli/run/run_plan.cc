@@ -13,7 +13,7 @@
 #include "cluster/config/config_text.h"
 #include "cluster/config/releases.h"
 #include "cmd/cli/broker/git_ignore.h"
-#include "cmd/os/ip_address.h"
+#include "cmd/platform/os/ip_address.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
 

@@ -9,7 +9,7 @@
 #include "cluster/config/releases.h"
 #include "cmd/cli/broker/cluster_plan.h"
 #include "cmd/cli/run/command_environment.h"
-#include "cmd/os/reserved_ports.h"
+#include "cmd/platform/os/reserved_ports.h"
 #include "wire/base/result.h"
 
 namespace cli {

@@ -9,7 +9,7 @@
 #include <poll.h>
 
 #include "cmd/cli/terminal/standard_streams.h"
-#include "cmd/os/polling.h"
+#include "cmd/platform/os/polling.h"
 
 namespace cli {
 namespace {

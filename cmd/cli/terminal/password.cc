@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 #include "cmd/cli/terminal/interrupt.h"
-#include "cmd/client/errors.h"
-#include "cmd/os/text_file.h"
+#include "cmd/client/kafka/errors.h"
+#include "cmd/platform/os/text_file.h"
 
 namespace cli {
 namespace {

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "cmd/cli/terminal/interrupt.h"
-#include "cmd/os/polling.h"
+#include "cmd/platform/os/polling.h"
 
 namespace cli {
 namespace {

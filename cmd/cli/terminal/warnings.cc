@@ -4,7 +4,7 @@
 #include <set>
 
 #include "cmd/cli/terminal/interrupt.h"
-#include "cmd/client/address.h"
+#include "cmd/client/kafka/address.h"
 
 namespace cli {
 namespace {

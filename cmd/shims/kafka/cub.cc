@@ -7,7 +7,7 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/http/client.h"
+#include "cmd/platform/http/client.h"
 #include "cmd/shims/tool.h"
 #include "cmd/shims/zookeeper_option.h"
 #include "wire/base/base64.h"

@@ -16,10 +16,10 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/client/records/producer.h"
-#include "cmd/client/records/transaction.h"
-#include "cmd/os/system_random.h"
-#include "cmd/os/text_file.h"
+#include "cmd/client/kafka/records/producer.h"
+#include "cmd/client/kafka/records/transaction.h"
+#include "cmd/platform/os/system_random.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/tool.h"
 
 namespace cli::shims {

@@ -1,5 +1,5 @@
 // kafka-storage: StorageTool of Apache Kafka, whose options the verb `storage` has.
-#include "cmd/cli/cli.h"
+#include "cmd/cli/program/cli.h"
 #include "cmd/shims/shims.h"
 
 namespace cli::shims {

@@ -2,10 +2,9 @@
 
 #include <fmt/core.h>
 
-#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/records/format.h"
-#include "cmd/cli/records/schema_options.h"
-#include "cmd/schema/avro/avro.h"
+#include "cmd/cli/schema_options.h"
+#include "cmd/client/schema/avro/avro.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
 
@@ -37,7 +36,7 @@ wire::Result<registry::Decoded> KcatAvro::decode(const client::FetchedRecord& fe
   const bool is_key = part == registry::Part::kKey;
   return schema::invalid(
       fmt::format("Avro/Schema-registry {} deserialization: {}{}", is_key ? "key" : "message",
-                  decoded ? api::tree::escape_controls(decoded->error().detail)
+                  decoded ? wire::escape_controls(decoded->error().detail)
                           : "it does not begin with a zero byte and the id of a schema",
                   is_key && !decoded ? ". -s value=avro leaves keys as they are" : ""));
 }

@@ -8,7 +8,7 @@
 #include "cmd/cli/records/record_properties.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/kcat/kcat.h"
 #include "cmd/shims/kcat/kcat_avro.h"
 #include "cmd/shims/tool.h"

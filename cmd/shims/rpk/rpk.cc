@@ -12,21 +12,21 @@
 #include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
-#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/broker/own_broker.h"
-#include "cmd/cli/cli.h"
-#include "cmd/cli/records/schema_options.h"
+#include "cmd/cli/commands.h"
+#include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
+#include "cmd/platform/version/version.h"
 #include "cmd/shims/rpk/redpanda_start.h"
 #include "cmd/shims/rpk/rpk_connection.h"
 #include "cmd/shims/rpk/rpk_registry.h"
 #include "cmd/shims/tool.h"
-#include "cmd/version/version.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 
 namespace cli::shims {
@@ -242,7 +242,7 @@ int run_registry_verb(const RpkRegistryVerb& verb, const Words& words) {
   for (const std::string& warning : connection->warnings) warn_once(warning);
   const auto registry = connect_registry_at(connection->schema_registry);
   const auto done = registry.ok() ? verb.run({*registry, *options, subjects}) : registry.error();
-  return done.ok() ? *done : failed(api::tree::escape_controls(done.error().detail));
+  return done.ok() ? *done : failed(wire::escape_controls(done.error().detail));
 }
 
 void emit_yaml(const RpkJson& document, YAML::Emitter& out) {

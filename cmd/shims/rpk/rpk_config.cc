@@ -12,9 +12,9 @@
 
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
-#include "cmd/client/admin/cluster.h"
-#include "cmd/client/admin/configs.h"
-#include "cmd/os/text_file.h"
+#include "cmd/client/kafka/admin/cluster.h"
+#include "cmd/client/kafka/admin/configs.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/rpk/redpanda_properties.h"
 #include "cmd/shims/rpk/redpanda_security.h"
 #include "cmd/shims/rpk/rpk.h"

@@ -14,7 +14,7 @@
 #include "cmd/cli/records/line_source.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
-#include "cmd/os/polling.h"
+#include "cmd/platform/os/polling.h"
 #include "wire/base/base64.h"
 #include "wire/json/json_text.h"
 

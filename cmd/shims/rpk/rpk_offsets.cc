@@ -8,7 +8,7 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/surface.h"
-#include "cmd/client/records/reader.h"
+#include "cmd/client/kafka/records/reader.h"
 
 namespace cli::shims {
 namespace {

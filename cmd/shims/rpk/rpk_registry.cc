@@ -6,13 +6,13 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
-#include "cmd/api/intercept/message_text.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/rpk/rpk.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace cli::shims {
 namespace {
@@ -95,7 +95,7 @@ int print_schema_versions(const RpkRegistryCall& call, const std::vector<schema:
 
 void print_registry_text(const std::string& text) {
   for (const std::string& line : os::split_lines(text))
-    print_output("{}\n", api::tree::escape_controls(line));
+    print_output("{}\n", wire::escape_controls(line));
 }
 
 std::string with_deleted_query(const RpkRegistryCall& call, const std::string& path) {
@@ -291,8 +291,7 @@ wire::Result<int> registry_subject_list(const RpkRegistryCall& call) {
   const auto subjects = named_or_all_subjects(call);
   if (!subjects) return subjects.error();
   if (const auto code = print_formatted(call.options, *subjects)) return *code;
-  for (const std::string& subject : *subjects)
-    print_output("{}\n", api::tree::escape_controls(subject));
+  for (const std::string& subject : *subjects) print_output("{}\n", wire::escape_controls(subject));
   return 0;
 }
 

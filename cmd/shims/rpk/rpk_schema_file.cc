@@ -3,7 +3,7 @@
 #include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
-#include "cmd/os/text_file.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/rpk/rpk_registry.h"
 #include "wire/base/text.h"
 

@@ -11,12 +11,12 @@
 #include <unistd.h>
 
 #include "cluster/config/config_def.h"
-#include "cmd/cli/broker/properties_text.h"
 #include "cmd/cli/container/zookeeper.h"
-#include "cmd/client/errors.h"
-#include "cmd/os/listen.h"
-#include "cmd/os/system_random.h"
-#include "cmd/os/text_file.h"
+#include "cmd/cli/properties_text.h"
+#include "cmd/client/kafka/errors.h"
+#include "cmd/platform/os/listen.h"
+#include "cmd/platform/os/system_random.h"
+#include "cmd/platform/os/text_file.h"
 #include "cmd/shims/zookeeper/connect_string.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/log.h"

@@ -13,8 +13,8 @@
 #include <unistd.h>
 
 #include "cmd/cli/broker/run_broker.h"
-#include "cmd/os/child_process.h"
-#include "cmd/os/polling.h"
+#include "cmd/platform/os/child_process.h"
+#include "cmd/platform/os/polling.h"
 #include "wire/base/log.h"
 
 namespace cli::shims::zookeeper {

@@ -10,11 +10,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "cmd/cli/broker/properties_text.h"
-#include "cmd/client/errors.h"
-#include "cmd/os/dial.h"
-#include "cmd/os/polling.h"
-#include "cmd/os/resolve.h"
+#include "cmd/cli/properties_text.h"
+#include "cmd/client/kafka/errors.h"
+#include "cmd/platform/os/dial.h"
+#include "cmd/platform/os/polling.h"
+#include "cmd/platform/os/resolve.h"
 
 namespace cli::shims::zookeeper {
 namespace {

@@ -1,4 +1,4 @@
-"""What compat/scenarios/defaults/defaults.py asks of every client, for aiokafka with its own default configs."""
+"""What tests/system/defaults/defaults.py asks of every client, for aiokafka with its own default configs."""
 import asyncio
 from collections.abc import Callable, Coroutine
 

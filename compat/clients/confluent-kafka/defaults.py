@@ -1,4 +1,4 @@
-"""What compat/scenarios/defaults/defaults.py asks of every client, for confluent-kafka with its own default configs."""
+"""What tests/system/defaults/defaults.py asks of every client, for confluent-kafka with its own default configs."""
 from confluent_kafka import Consumer, KafkaError, Message, Producer, TopicPartition
 
 from load import Load, TRANSACTION

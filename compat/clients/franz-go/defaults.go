@@ -9,7 +9,7 @@ import (
 	"odradek.compat/tweets"
 )
 
-// What compat/scenarios/defaults/defaults.py asks of every client, for franz-go with its own default options.
+// What tests/system/defaults/defaults.py asks of every client, for franz-go with its own default options.
 var defaultProducers = []func(*tweets.Load) error{
 	func(load *tweets.Load) error { return defaultProduce(load) },
 	func(load *tweets.Load) error {

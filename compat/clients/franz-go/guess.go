@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 )
 
-// Prints the release that franz-go takes the broker for (compat/scenarios/other-releases).
+// Prints the release that franz-go takes the broker for (tests/system/other-releases).
 func guess(bootstrap string) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap))
 	if err != nil {

@@ -2,7 +2,7 @@
 # run.sh VERSION setup | ROLE...: franz-go.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/golang.sh
+source tests/lib/golang.sh
 
 version=$1; shift
 golang compat/clients/franz-go github.com/twmb/franz-go "$version"

@@ -13,7 +13,7 @@ import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** What compat/scenarios/defaults/defaults.py asks of every client, for the Java client with its own default configs. */
+/** What tests/system/defaults/defaults.py asks of every client, for the Java client with its own default configs. */
 public final class Defaults {
     static final int AHEAD_MAX = 20000;
     static final int LARGE_EVERY = 2000;

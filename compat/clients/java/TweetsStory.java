@@ -15,7 +15,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The tweets story's roles for the Java client; compat/lib/tweets.py tells the command line and the files.  What differs from
+ * The tweets story's roles for the Java client; tests/lib/tweets.py tells the command line and the files.  What differs from
  * era to era (Topics, Reading, Poll) is in folders of its own, of which run.sh takes those that fit.
  */
 public final class TweetsStory {

@@ -2,10 +2,10 @@
 # run.sh VERSION setup | ROLE...: one Java program, compiled against kafka-clients of each era.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/jvm.sh
+source tests/lib/jvm.sh
 
 version=$1; shift
-libs=$(compat/lib/jars.sh "kafka-clients-$version" "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36)
+libs=$(tests/lib/jars.sh "kafka-clients-$version" "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36)
 classes=build/compat/java/$version
 # The consumer came with 0.9, the admin client with 0.11; poll(long) became poll(Duration) in 2.0 and went away in 4.0.
 idempotent=false

@@ -9,7 +9,7 @@ import (
 	"odradek.compat/tweets"
 )
 
-// What compat/scenarios/defaults/defaults.py asks of every client, for kafka-go with its own default configuration; it has no transactions.
+// What tests/system/defaults/defaults.py asks of every client, for kafka-go with its own default configuration; it has no transactions.
 var defaultProducers = []func(*tweets.Load) error{
 	func(load *tweets.Load) error { return defaultProduce(load, 0) },
 	func(load *tweets.Load) error { return defaultProduce(load, kafka.Gzip) },

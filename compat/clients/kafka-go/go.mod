@@ -12,4 +12,4 @@ require (
 	github.com/pierrec/lz4/v4 v4.1.15 // indirect
 )
 
-replace odradek.compat/tweets => ../../lib/golang
+replace odradek.compat/tweets => ../../../tests/lib/golang

@@ -2,7 +2,7 @@
 # run.sh VERSION setup | ROLE...: kafka-go.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/golang.sh
+source tests/lib/golang.sh
 
 version=$1; shift
 golang compat/clients/kafka-go github.com/segmentio/kafka-go "$version"

@@ -1,4 +1,4 @@
-"""What compat/scenarios/defaults/defaults.py asks of every client, for kafka-python with its own default configs."""
+"""What tests/system/defaults/defaults.py asks of every client, for kafka-python with its own default configs."""
 import kafka
 from kafka.structs import OffsetAndMetadata, TopicPartition
 

@@ -1,4 +1,4 @@
-// What compat/scenarios/defaults/defaults.py asks of every client, for kafkajs with its own default configs.
+// What tests/system/defaults/defaults.py asks of every client, for kafkajs with its own default configs.
 'use strict'
 const { CompressionTypes, Kafka, logLevel } = require('kafkajs')
 

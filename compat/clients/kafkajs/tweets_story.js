@@ -1,4 +1,4 @@
-// The tweets story's roles for kafkajs; compat/lib/tweets.py tells the command line and the files.
+// The tweets story's roles for kafkajs; tests/lib/tweets.py tells the command line and the files.
 'use strict'
 const fs = require('fs')
 const { CompressionTypes, Kafka, Partitioners, logLevel } = require('kafkajs')

@@ -5,4 +5,4 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
 version=$1; shift
 [[ $(kcat -V) == *"Version $version"* ]] || { echo "kcat $version is wanted" >&2; exit 1; }
-[[ $1 == setup ]] || PYTHONPATH=compat/lib exec python3 compat/clients/kcat/tweets_story.py "$@"
+[[ $1 == setup ]] || PYTHONPATH=tests/lib exec python3 compat/clients/kcat/tweets_story.py "$@"

@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 version=$1; shift
 source=compat/clients/rust-rdkafka target=$PWD/build/compat/rust-rdkafka
 program=$target/release/rust-rdkafka-story
-librdkafka=$(compat/lib/librdkafka.sh)/src
+librdkafka=$(tests/lib/librdkafka.sh)/src
 grep -q "\"=$version\"" "$source/Cargo.toml" || { echo "$source/Cargo.toml has another version than $version" >&2; exit 1; }
 if [[ ! -x $program || $(find "$source" -newer "$program") ]]; then
   command -v cargo >/dev/null || ./dev setup rust >&2

@@ -9,7 +9,7 @@ import (
 	"odradek.compat/tweets"
 )
 
-// What compat/scenarios/defaults/defaults.py asks of every client, for Sarama with its own default configuration.
+// What tests/system/defaults/defaults.py asks of every client, for Sarama with its own default configuration.
 var defaultProducers = []func(*tweets.Load) error{
 	func(load *tweets.Load) error { return defaultProduce(load, sarama.CompressionNone) },
 	func(load *tweets.Load) error { return defaultProduce(load, sarama.CompressionGZIP) },

@@ -24,4 +24,4 @@ require (
 	golang.org/x/sys v0.48.0 // indirect
 )
 
-replace odradek.compat/tweets => ../../lib/golang
+replace odradek.compat/tweets => ../../../tests/lib/golang

@@ -10,7 +10,7 @@ import org.apache.kafka.common.{KafkaException, TopicPartition}
 import scala.collection.JavaConverters._
 import scala.io.Source
 
-/** The tweets story's roles as a Scala program of 2017 had them; compat/lib/tweets.py tells the command line and the files. */
+/** The tweets story's roles as a Scala program of 2017 had them; tests/lib/tweets.py tells the command line and the files. */
 object TweetsStory {
   def main(args: Array[String]): Unit = args.toList match {
     case "create" :: bootstrap :: topic :: partitions :: Nil => create(bootstrap, topic, partitions.toInt)

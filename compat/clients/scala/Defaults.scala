@@ -7,7 +7,7 @@ import org.apache.kafka.common.serialization.{StringDeserializer, StringSerializ
 import scala.jdk.CollectionConverters._
 import scala.util.Using
 
-/** What compat/scenarios/defaults/defaults.py asks of every client, for a Scala program that sets nothing but names. */
+/** What tests/system/defaults/defaults.py asks of every client, for a Scala program that sets nothing but names. */
 object Defaults {
   private val produced, consumed, committed = new AtomicLong
   @volatile private var failure: Option[Throwable] = None

@@ -15,7 +15,7 @@ import scala.io.Source
 import scala.jdk.CollectionConverters._
 import scala.util.Using
 
-/** The tweets story's roles for a Scala program; compat/lib/tweets.py tells the command line and the files. */
+/** The tweets story's roles for a Scala program; tests/lib/tweets.py tells the command line and the files. */
 object TweetsStory {
   def main(args: Array[String]): Unit = args.toList match {
     case "create" :: bootstrap :: topic :: partitions :: Nil => create(bootstrap, topic, partitions.toInt)

@@ -2,15 +2,15 @@
 # run.sh VERSION setup | ROLE...: a Scala 2.13 program on kafka-clients VERSION, compiled without sbt.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/jvm.sh
+source tests/lib/jvm.sh
 
 scala=2.13.16
 version=$1; shift
-libs=$(compat/lib/jars.sh "scala-kafka-$version" "org.scala-lang:scala-library:$scala" \
+libs=$(tests/lib/jars.sh "scala-kafka-$version" "org.scala-lang:scala-library:$scala" \
   "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36)
 classes=build/compat/scala/$version
 if [[ ! -e $classes/complete || -n $(find compat/clients/scala -name '*.scala' -newer "$classes/complete") ]]; then
-  compiler=$(compat/lib/jars.sh "scala-$scala" "org.scala-lang:scala-compiler:$scala")
+  compiler=$(tests/lib/jars.sh "scala-$scala" "org.scala-lang:scala-compiler:$scala")
   mkdir -p "$classes"
   java -cp "$compiler/*" scala.tools.nsc.Main -cp "$(echo "$libs"/*.jar | tr ' ' :)" -d "$classes" compat/clients/scala/*.scala
   touch "$classes/complete"

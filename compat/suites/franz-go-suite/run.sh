@@ -3,7 +3,7 @@
 # run.sh --three [--record] [TEST...]: all that need a broker, against three nodes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/golang.sh
+source tests/lib/golang.sh
 
 program=$PWD/build/compat/golang/franz-go.test
 if [[ ! -x $program || compat/clients/franz-go/go.mod -nt $program ]]; then
@@ -13,6 +13,6 @@ if [[ ! -x $program || compat/clients/franz-go/go.mod -nt $program ]]; then
   (cd compat/clients/franz-go && "$go" mod download && cd "$("$go" list -m -f '{{.Dir}}' github.com/twmb/franz-go)" && "$go" test -c -o "$program" ./pkg/kgo) >&2
 fi
 if [[ ${1:-} == --three ]]; then
-  PYTHONPATH=compat/lib exec python3 compat/suites/franz-go-suite/three.py "$program" "${@:2}"
+  PYTHONPATH=tests/lib exec python3 compat/suites/franz-go-suite/three.py "$program" "${@:2}"
 fi
-PYTHONPATH=compat/lib:compat/scenarios/security:tests/oracle exec python3 compat/suites/franz-go-suite/suite.py "$program"
+PYTHONPATH=tests/lib:tests/system/security:compat/apache/oracle exec python3 compat/suites/franz-go-suite/suite.py "$program"

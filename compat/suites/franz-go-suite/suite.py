@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""franz-go's own tests by TLS, and those of its SCRAM logins, against the broker of compat/scenarios/security; see run.sh.
+"""franz-go's own tests by TLS, and those of its SCRAM logins, against the broker of tests/system/security; see run.sh.
 
   suite.py PROGRAM        BROKER=odradek (default) or apache
 """

@@ -8,8 +8,8 @@
 # package sources.  KAFKA_VERSION is what the tests believe to talk to (0.10.2.2, 1.1.1 and 2.4.0 unless told).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/venv.sh
-source compat/lib/debian_source.sh
+source tests/lib/venv.sh
+source tests/lib/debian_source.sh
 
 home=$PWD/build/compat/kafka-python-suite
 if [[ ! -e $home/complete ]]; then
@@ -33,4 +33,4 @@ if [[ ${1:-} == --security || ${1:-} == --releases ]]; then
   fi
   set -- "$1" "$sources" "${@:2}"
 fi
-PYTHONPATH=compat/lib exec "$python" compat/suites/kafka-python-suite/suite.py "$home" "$@"
+PYTHONPATH=tests/lib exec "$python" compat/suites/kafka-python-suite/suite.py "$home" "$@"

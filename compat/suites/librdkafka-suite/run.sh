@@ -3,5 +3,5 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
-home=$(compat/lib/librdkafka.sh)
-PYTHONPATH=compat/lib exec python3 compat/suites/librdkafka-suite/suite.py "$home" "$@"
+home=$(tests/lib/librdkafka.sh)
+PYTHONPATH=tests/lib exec python3 compat/suites/librdkafka-suite/suite.py "$home" "$@"

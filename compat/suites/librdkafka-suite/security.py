@@ -5,7 +5,7 @@ import subprocess
 
 import harness
 
-STORES = os.path.join(harness.ROOT, 'tests', 'cmd', 'tls', 'stores')
+STORES = os.path.join(harness.ROOT, 'tests', 'unit', 'cmd', 'platform', 'tls', 'stores')
 LISTENERS = {'acls': 'PLAINTEXT', 'tls': 'SSL', 'sasl': 'SASL_SSL'}
 PASSWORD = 'testpass'
 REAUTHENTICATE_MS = 5000

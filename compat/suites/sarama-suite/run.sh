@@ -2,7 +2,7 @@
 # run.sh [--record] [TEST...]: Sarama's functional tests against three nodes (BROKER=odradek or apache).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/golang.sh
+source tests/lib/golang.sh
 
 folder=$PWD/build/compat/golang
 program=$folder/sarama.test proxy=$folder/toxiproxy
@@ -14,4 +14,4 @@ if [[ ! -x $program || compat/clients/sarama/go.mod -nt $program || compat/suite
   (cd compat/clients/sarama && "$go" mod download && cd "$("$go" list -m -f '{{.Dir}}' github.com/IBM/sarama)" && "$go" test -c -tags functional -o "$program" .) >&2
   touch "$program" "$proxy"
 fi
-PYTHONPATH=compat/lib:tests/cluster_of_three exec python3 compat/suites/sarama-suite/suite.py "$program" "$@"
+PYTHONPATH=tests/lib:tests/system/three-nodes exec python3 compat/suites/sarama-suite/suite.py "$program" "$@"

@@ -1,7 +1,7 @@
 # Sourced: Scala's compilers and embedded-kafka, as jars from Maven Central.  Nothing needs sbt.
 #
 #   use_scala 2.12|2.13|3    sets the command $scalac, the class paths $scala_jars and $library_jar, and $library_version
-jars=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../compat/lib/jars.sh")
+jars=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../../../tests/lib/jars.sh")
 # shellcheck disable=SC2034  # the caller reads it
 clients_version=3.1.0  # the oldest that embedded-kafka works with
 collection_compat=2.6.0  # gives Scala 2.12 the classes of 2.13 that embedded-kafka and we use

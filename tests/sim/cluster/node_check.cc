@@ -4,7 +4,7 @@
 
 #include "cluster/raft/driver.h"
 #include "cluster/replica/replica_set.h"
-#include "cmd/server/node/node.h"
+#include "cmd/broker/server/node/node.h"
 #include "sim/cluster/health.h"
 #include "sim/cluster/sim_node.h"
 #include "storage/manager/log_directories.h"

@@ -8,7 +8,7 @@
 #include "cluster/config/sources/properties.h"
 #include "cluster/metadata/image.h"
 #include "cluster/transport.h"
-#include "cmd/server/node/node.h"
+#include "cmd/broker/server/node/node.h"
 #include "sim/cluster/world.h"
 
 namespace sim {

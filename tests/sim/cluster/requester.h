@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-#include "cmd/api/request_context.h"
+#include "cmd/broker/api/request_context.h"
 #include "sim/cluster/sim_node.h"
 #include "sim/cluster/topics.h"
 #include "sim/cluster/world.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/ranges.h>
 
-#include "cmd/server/node/node.h"
+#include "cmd/broker/server/node/node.h"
 #include "sim/cluster/sim_node.h"
 #include "storage/directory/boot_mark.h"
 #include "storage/directory/partition_directory.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "cmd/server/node/machine.h"
+#include "cmd/broker/server/node/machine.h"
 #include "storage/fs/descriptor_cache.h"
 #include "wire/base/random.h"
 

@@ -5,15 +5,15 @@
 
 #include "cluster/membership/formatter.h"
 #include "cluster/raft/driver.h"
-#include "cmd/server/node/node.h"
-#include "cmd/server/node/node_broker.h"
-#include "cmd/server/node/node_quorum.h"
+#include "cmd/broker/server/node/node.h"
+#include "cmd/broker/server/node/node_broker.h"
+#include "cmd/broker/server/node/node_quorum.h"
 #include "sim/cluster/planted_faults.h"
 #include "sim/cluster/sim_machine.h"
 #include "sim/cluster/sim_peers.h"
 #include "sim/cluster/sim_properties.h"
 #include "storage/directory/meta_properties.h"
-#include "tests/node/node_invariants.h"
+#include "tests/sim/node/node_invariants.h"
 
 namespace sim {
 namespace {

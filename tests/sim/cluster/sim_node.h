@@ -1,5 +1,5 @@
 // A machine of the simulated cluster, and the process that may run on it: the node of the program
-// (cmd/server/node/node.h) with real broker properties, on a simulated disk, clock and network.
+// (cmd/broker/server/node/node.h) with real broker properties, on a simulated disk, clock and network.
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@
 #include "sim/cluster/sim_loop.h"
 #include "sim/cluster/sim_store.h"
 #include "sim/cluster/world.h"
-#include "tests/node/plain_network.h"
-#include "tests/storage/faulty/faulty_file_system.h"
+#include "tests/sim/node/plain_network.h"
+#include "tests/unit/storage/faulty/faulty_file_system.h"
 
 namespace server {
 class Node;

@@ -5,8 +5,8 @@
 
 #include "cluster/controller/controller.h"
 #include "cluster/replica/replica_set.h"
-#include "cmd/api/api_table.h"
-#include "cmd/server/peers/peer_codec.h"
+#include "cmd/broker/api/api_table.h"
+#include "cmd/broker/server/peers/peer_codec.h"
 #include "sim/cluster/planted_faults.h"
 #include "sim/cluster/sim_node.h"
 #include "wire/base/check.h"

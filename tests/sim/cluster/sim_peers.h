@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/server/peers/peer_transport.h"
+#include "cmd/broker/server/peers/peer_transport.h"
 #include "sim/cluster/world.h"
-#include "tests/node/plain_network.h"
+#include "tests/sim/node/plain_network.h"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-//! The tweets story's roles for Rust's rdkafka; compat/lib/tweets.py tells the arguments and what is in the files.
+//! The tweets story's roles for Rust's rdkafka; tests/lib/tweets.py tells the arguments and what is in the files.
 use std::error::Error;
 use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};

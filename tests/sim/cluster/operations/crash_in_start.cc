@@ -1,6 +1,6 @@
 // A broker crashes, or all nodes do, and crashes again at one of the first changes of its log directories:
 // while it loads its logs, or before it has written its new epoch.
-#include "cmd/server/node/node.h"
+#include "cmd/broker/server/node/node.h"
 #include "sim/cluster/operations/kinds.h"
 
 namespace sim {

@@ -9,7 +9,7 @@
 #include "storage/directory/checkpoints.h"
 #include "storage/log/manifest_format.h"
 #include "storage/segment/segment.h"
-#include "tests/storage/faulty/faulty_file_system.h"
+#include "tests/unit/storage/faulty/faulty_file_system.h"
 
 namespace sim {
 

@@ -1,0 +1,17 @@
+// The handler of the request by which clients find brokers and topics.
+#pragma once
+
+#include "cmd/broker/api/request_context.h"
+#include "wire/base/reply.h"
+
+namespace wire {
+struct MetadataRequest;
+struct MetadataResponse;
+}  // namespace wire
+
+namespace api {
+
+void handle_metadata(RequestContext& context, wire::MetadataRequest request,
+                     wire::Reply<wire::MetadataResponse> reply);
+
+}  // namespace api

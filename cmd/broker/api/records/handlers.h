@@ -1,0 +1,33 @@
+// Handlers of requests for records, which the leader of a partition serves.
+//
+// Each is in the file that is named as its API.  A header a family, so that a change of one does
+// not compile all handlers again.
+#pragma once
+
+#include "cmd/broker/api/request_context.h"
+#include "wire/base/reply.h"
+
+namespace wire {
+struct DeleteRecordsRequest;
+struct DeleteRecordsResponse;
+struct FetchRequest;
+struct FetchResponse;
+struct ListOffsetsRequest;
+struct ListOffsetsResponse;
+struct OffsetForLeaderEpochRequest;
+struct OffsetForLeaderEpochResponse;
+}  // namespace wire
+
+namespace api {
+
+void handle_fetch(RequestContext& context, wire::FetchRequest request,
+                  wire::Reply<wire::FetchResponse> reply);
+void handle_list_offsets(RequestContext& context, wire::ListOffsetsRequest request,
+                         wire::Reply<wire::ListOffsetsResponse> reply);
+void handle_delete_records(RequestContext& context, wire::DeleteRecordsRequest request,
+                           wire::Reply<wire::DeleteRecordsResponse> reply);
+void handle_offset_for_leader_epoch(RequestContext& context,
+                                    wire::OffsetForLeaderEpochRequest request,
+                                    wire::Reply<wire::OffsetForLeaderEpochResponse> reply);
+
+}  // namespace api

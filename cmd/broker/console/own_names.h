@@ -1,0 +1,29 @@
+// Keeps web pages of other people from reading this port through a browser that can reach it.
+//
+// Such a page says by Origin where it comes from, or lets its own name stand for our address (DNS rebinding): then
+// Host is a public name that is none of ours.  Names that nobody can buy are always ours.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "cmd/platform/http/server.h"
+
+namespace console {
+
+class OwnNames {
+ public:
+  // "*" among them: any name.
+  explicit OwnNames(std::set<std::string, std::less<>> names) : names_(std::move(names)) {}
+
+  // Empty: it may be answered.
+  std::string refusal(const http::ServerRequest& request) const;
+
+ private:
+  bool has(std::string_view host) const;
+
+  const std::set<std::string, std::less<>> names_;
+};
+
+}  // namespace console

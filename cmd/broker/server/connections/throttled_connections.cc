@@ -1,0 +1,25 @@
+#include "cmd/broker/server/connections/throttled_connections.h"
+
+#include <unistd.h>
+
+namespace server {
+
+ThrottledConnections::~ThrottledConnections() {
+  for (const auto& [socket, timer] : waiting_) {
+    timers_.cancel(timer);
+    ::close(socket);
+  }
+}
+
+void ThrottledConnections::take(int socket, wire::DurationMs wait_ms) {
+  if (waiting_.size() >= kWaitingMax) {
+    ::close(socket);
+    return;
+  }
+  waiting_[socket] = timers_.schedule(wait_ms, [this, socket] {
+    waiting_.erase(socket);
+    ::close(socket);
+  });
+}
+
+}  // namespace server

@@ -1,0 +1,49 @@
+// Gives the console or the schema registry its worker threads, and tells it of the listeners.  Lives on shard 0.
+#pragma once
+
+#include <vector>
+
+#include "cluster/config/broker_config.h"
+#include "cmd/broker/console/host.h"
+#include "cmd/broker/server/listeners/listeners.h"
+#include "cmd/broker/server/listeners/node_security.h"
+#include "cmd/broker/server/runtime/disk_pool.h"
+#include "cmd/broker/server/runtime/shard.h"
+
+namespace server {
+
+class ConsoleHost final : public console::Host {
+ public:
+  struct Threads {
+    const char* name;
+    int count;  // they start when they are needed
+    DiskPool::Priority priority;
+  };
+  // A page that follows a topic keeps one busy.
+  static constexpr Threads kOfConsole{"console", 8, DiskPool::Priority::kLow};
+
+  // REQUIRES: all of them outlive this.
+  ConsoleHost(Shard& shard, const cluster::config::BrokerConfig& config, Listeners& listeners,
+              const NodeSecurity& security, Threads threads = kOfConsole);
+
+  void run(wire::Callback<void()> work) override;
+  void stop() override { threads_.stop(); }
+  void post(wire::Callback<void()> task) override;
+
+  bool has_logins() const override;
+  wire::Result<console::OwnListener> listener_for_people() const override;
+  wire::Result<console::OwnListener> listener_for_brokers() const override;
+  std::vector<console::OfferedListener> offers(const http::ServerRequest& request) const override;
+
+ private:
+  bool is_for_clients(const SecuredListener& listener) const;
+  wire::Result<console::OwnListener> own_listener(const SecuredListener* secured) const;
+
+  Shard& shard_;
+  const cluster::config::BrokerConfig& config_;
+  Listeners& listeners_;
+  const NodeSecurity& security_;
+  DiskPool threads_;
+};
+
+}  // namespace server

@@ -1,0 +1,24 @@
+// Whether a listener on the loopback of a container listens on every address instead.
+//
+// In a compose file such a listener is a mistake, because published ports do not reach it.  Elsewhere it is
+// meant: it lets local tools and sidecars in, past the rules for everybody else.
+#pragma once
+
+#include <string_view>
+
+#include "cluster/config/broker_config.h"
+#include "cmd/broker/server/connections/advertised_address.h"
+
+namespace server {
+
+struct WideningFacts {
+  os::Place place = os::Place::kContainer;
+  bool has_secured_listener = false;  // with TLS or logins, also by a dynamic config
+  bool is_in_host_network = false;
+};
+
+// The reason, to follow "because"; empty if it is widened.
+std::string_view why_not_widened(const cluster::config::BrokerConfig& config,
+                                 const WideningFacts& facts);
+
+}  // namespace server

@@ -1,0 +1,256 @@
+#include "cmd/broker/testing/intercept/report/client_recorder.h"
+
+#include <utility>
+
+#include "cluster/config/broker_config.h"
+#include "cmd/broker/testing/intercept/report/client_id_pattern.h"
+#include "cmd/broker/testing/intercept/report/verdict.h"
+#include "wire/api/produce.h"
+#include "wire/control/request_header.h"
+#include "wire/reader.h"
+
+namespace api {
+namespace {
+
+constexpr int16_t kFirstVersionWithSoftware = 3;  // of ApiVersions (KIP-511)
+
+bool has_old_message_format(const Intercepted& request) {
+  constexpr size_t kMagicPosition = 16;  // in all formats
+  wire::Reader reader(request.body());
+  wire::ProduceRequest produce;
+  produce.decode(reader, request.version);
+  if (!reader.ok()) return false;
+  for (const auto& topic : produce.topic_data) {
+    for (const auto& partition : topic.partition_data) {
+      const auto& records = partition.records;
+      if (records && records->size() > kMagicPosition && (*records)[kMagicPosition] < 2)
+        return true;
+    }
+  }
+  return false;
+}
+
+// Every version of the response to ApiVersions begins with the correlation id and the error code.
+bool refuses_version_probe(wire::Writer& response) {
+  wire::Reader reader(response.chunks().front());
+  int32_t correlation_id = 0;
+  int16_t code = 0;
+  reader.read(correlation_id);
+  reader.read(code);
+  return reader.ok() && wire::ErrorCode{code} == wire::ErrorCode::kUnsupportedVersion;
+}
+
+}  // namespace
+
+report::ClientKey ClientRecorder::Session::key() const {
+  return {software.name, software.version, report::client_id_pattern(client_id)};
+}
+
+ClientRecorder::ClientRecorder(Services& services)
+    : services_(services), guesser_(services.config->release()) {
+  report_.release = services.config->release();
+  report_.brokers[services.node_id].state = report::Broker::State::kOff;
+}
+
+ClientRecorder::~ClientRecorder() {
+  if (services_.clients.recorder == this) attach(nullptr);
+}
+
+wire::Status ClientRecorder::save_in(std::shared_ptr<storage::FileSystem> files,
+                                     const std::string& directory) {
+  auto file = std::make_unique<report::ReportFile>(services_, report_, std::move(files), directory);
+  if (auto opened = file->open(); !opened.ok()) return opened;
+  file_ = std::move(file);
+  return {};
+}
+
+void ClientRecorder::attach(ClientRecorder* recorder) {
+  services_.clients.recorder = recorder;
+  set_interceptor(services_, kRecorder, recorder);
+}
+
+void ClientRecorder::keep_journal(std::unique_ptr<report::ReportJournal> journal) {
+  journal_ = std::move(journal);
+  attach(this);
+}
+
+void ClientRecorder::start() {
+  is_recording_ = true;
+  attach(this);
+  report_.brokers[services_.node_id].state = report::Broker::State::kRecording;
+  save_soon();
+}
+
+void ClientRecorder::stop() {
+  is_recording_ = false;
+  forget_report_rows();
+  if (journal_ == nullptr) {
+    attach(nullptr);
+    sessions_ = {};
+    guesser_.clear();
+  }
+  report_.brokers[services_.node_id].state = report::Broker::State::kOff;
+  save_soon();
+}
+
+void ClientRecorder::forget_report_rows() {
+  for (const auto& entry : sessions_.in_any_order()) sessions_.at(entry.first).client = nullptr;
+  epoch_ = std::make_shared<bool>();
+}
+
+void ClientRecorder::clear() {
+  forget_report_rows();
+  report_.clear();
+  report_.release = services_.config->release();
+  save_soon();
+}
+
+void ClientRecorder::identify(const Intercepted& request, Session& session) {
+  const auto update = [&session](std::string& known, const std::string& sent) {
+    if (known == sent) return;
+    std::string name = report::bounded_name(sent);
+    if (known != name) session.client = nullptr;
+    known = std::move(name);
+  };
+  using Source = report::ConnectionSoftware::Source;
+  const auto name_software = [&](const std::string& name, const std::string& version) {
+    if (name.empty()) return;
+    session.software.source = Source::kNamed;
+    update(session.software.name, name);
+    update(session.software.version, version);
+  };
+  if (request.key != wire::ApiKey::kApiVersions || request.version < kFirstVersionWithSoftware) {
+    update(session.client_id, request.client_id);
+    // The connection may be older than the recording.
+    if (session.software.source == Source::kNamed) return;
+    return name_software(request.connection.client_software_name,
+                         request.connection.client_software_version);
+  }
+  // No handler reads a version that the broker or the emulated release lacks, and the client's next
+  // attempt may be too old to name its software.  All versions so far begin with these fields.
+  wire::Reader reader(request.frame);
+  wire::RequestHeader header;
+  header.decode(reader, wire::request_header_version(request.key, kFirstVersionWithSoftware));
+  update(session.client_id, header.client_id.value_or(""));
+  std::string name;
+  std::string version;
+  reader.set_flexible(true);
+  reader.read(name);
+  reader.read(version);
+  if (reader.ok()) name_software(name, version);
+}
+
+report::Client& ClientRecorder::client_of(Session& session) {
+  if (session.client != nullptr) return *session.client;
+  session.client = &report_.client(session.key());
+  session.client->ids.add(session.client_id);
+  return *session.client;
+}
+
+ClientRecorder::ErrorTarget ClientRecorder::error_target_of(Session& session) {
+  return {.client = is_recording_ ? &client_of(session) : nullptr,
+          .journal_key = journal_takes_all() ? std::optional(session.key()) : std::nullopt};
+}
+
+void ClientRecorder::take(Intercepted& request, ResponseSlot& slot) {
+  const uint64_t id = request.connection.id;
+  // With several shards, a request may be served after its connection has closed.
+  Session of_closed;
+  Session& session = request.connection.is_closed ? of_closed : sessions_[id];
+  const bool counts_all = is_recording_ || journal_takes_all();
+  if (session.has_worked && !counts_all) return request.pass_on(slot);
+  session.is_ignored = request.is_internal() || request.is_of_own_command();
+  if (session.is_ignored) return request.pass_on(slot);
+  identify(request, session);
+  count_request(request, session);
+  if (!counts_all) return request.pass_on(slot);
+  request.pass_on(
+      catch_outcome(slot, [this, epoch = std::weak_ptr(epoch_), target = error_target_of(session),
+                           key = request.key, id](Outcome outcome) {
+        if (!epoch.expired()) count_outcome(target, key, id, outcome);
+        outcome.deliver();
+      }));
+}
+
+void ClientRecorder::count_request(const Intercepted& request, Session& session) {
+  const report::RequestKind kind{request.key, request.version};
+  if (session.client == nullptr && is_recording_) session.has_produced = false;
+  const bool is_removed = report::is_removed_in_kafka4(kind);
+  const bool has_old_format = !is_removed && request.key == wire::ApiKey::kProduce &&
+                              !std::exchange(session.has_produced, true) &&
+                              has_old_message_format(request);
+  const bool is_refused = has_old_format || session.skips_sasl_handshake ||
+                          judge_request(kind, report_.release) == report::Verdict::kRefused;
+  if (guesser_.update({session.client_id, kind, is_refused}, session.software))
+    session.client = nullptr;
+  const auto note_legacy = [&](report::Client& client) {
+    client.sends_old_message_format |= has_old_format;
+    client.skips_sasl_handshake |= session.skips_sasl_handshake;
+    if (is_removed || is_refused) client.legacy_ids.add(session.client_id);
+  };
+  if (journal_takes_all() || (journal_ != nullptr && !session.has_worked)) {
+    report::Client change;
+    change.ids.add(session.client_id);
+    change.requests[kind] = 1;
+    note_legacy(change);
+    journal_->add(session.key(), change);
+  }
+  session.has_worked |= report::is_work(request.key);
+  if (!is_recording_) return;
+  report::Client& client = client_of(session);
+  note_legacy(client);
+  report_.add_requests(client, kind, 1) ? save_soon() : save_later();
+}
+
+void ClientRecorder::count_outcome(const ErrorTarget& target, wire::ApiKey key,
+                                   uint64_t connection_id, Outcome& outcome) {
+  if (outcome.has_failed) {
+    // A connection closes once, however many of its requests fail.
+    const auto session = sessions_.find(connection_id);
+    if (session == sessions_.end() || std::exchange(session->second.has_failed, true)) return;
+    return count_errors(target, {key, std::string(report::kConnectionClosed), outcome.failure}, 1);
+  }
+  if (key == wire::ApiKey::kApiVersions && refuses_version_probe(outcome.message)) {
+    return count_errors(target,
+                        {key, "UNSUPPORTED_VERSION", "a normal step of version negotiation"}, 1);
+  }
+  for (const ErrorCount& error : outcome.errors.all())
+    count_errors(target, {key, std::string(wire::error_name(error.code))}, error.count);
+}
+
+void ClientRecorder::count_errors(const ErrorTarget& target, report::ErrorKind kind,
+                                  int64_t count) {
+  if (target.journal_key) {
+    report::Client change;
+    change.errors[kind] = count;
+    journal_->add(*target.journal_key, change);
+  }
+  if (target.client == nullptr) return;
+  report_.add_errors(*target.client, std::move(kind), count) ? save_soon() : save_later();
+}
+
+void ClientRecorder::on_token_without_handshake(const ConnectionInfo& connection) {
+  if (connection.is_closed) return;
+  sessions_[connection.id].skips_sasl_handshake = true;
+}
+
+void ClientRecorder::on_connection_closed(const ConnectionInfo& connection) {
+  auto entry = sessions_.extract(connection.id);
+  if (connection.close_reason.empty() || connection.kind != ListenerKind::kBroker) return;
+  Session session = entry.empty() ? Session() : std::move(entry.mapped());
+  if (session.is_ignored || session.has_failed) return;
+  const ErrorTarget target = error_target_of(session);
+  if (target.client != nullptr) target.client->skips_sasl_handshake |= session.skips_sasl_handshake;
+  count_errors(target,
+               {std::nullopt, std::string(report::kConnectionClosed), connection.close_reason}, 1);
+}
+
+void ClientRecorder::save_soon() {
+  if (file_ != nullptr) file_->save_soon();
+}
+
+void ClientRecorder::save_later() {
+  if (file_ != nullptr) file_->save_later();
+}
+
+}  // namespace api

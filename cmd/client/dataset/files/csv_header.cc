@@ -1,0 +1,142 @@
+#include "cmd/client/dataset/files/csv_header.h"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+#include <fmt/core.h>
+
+#include "wire/base/log.h"
+#include "wire/base/text.h"
+
+namespace dataset {
+namespace {
+
+constexpr std::string_view kDigits = "0123456789";
+
+bool has_digit(std::string_view cell) {
+  return cell.find_first_of(kDigits) != std::string_view::npos;
+}
+
+// A number, a date, a time or an IP address.
+bool is_numeric_cell(std::string_view cell) {
+  return has_digit(cell) &&
+         cell.find_first_not_of("0123456789.,-+:/% TZ") == std::string_view::npos &&
+         cell.find_first_of("TZ") != 0;
+}
+
+bool is_year(std::string_view cell) {
+  return cell.size() == 4 && (cell.starts_with("19") || cell.starts_with("20")) &&
+         cell.find_first_not_of(kDigits) == std::string_view::npos;
+}
+
+// What the cells of one column of data have in common.  Words have only themselves.
+std::string pattern_of(std::string_view cell) {
+  constexpr size_t kHexDigitsMin = 16;
+  const std::string lower = wire::to_lower(cell);
+  if (lower == "true" || lower == "false") return "true";
+  if (lower.find('@') != std::string::npos && !lower.starts_with('@')) return "@";
+  if (lower.find("://") != std::string::npos) return "://";
+  if (is_year(cell)) return "1999";
+  if (has_digit(cell) &&
+      wire::trim(lower, "+-").find_first_not_of("0123456789.,") == std::string::npos)
+    return "9";
+  if (cell.size() >= kHexDigitsMin &&
+      lower.find_first_not_of("0123456789abcdef-") == std::string::npos)
+    return "f-f";
+  std::string pattern;
+  for (const char c : cell) {
+    const bool is_digit = kDigits.find(c) != std::string_view::npos;
+    if (!is_digit || !pattern.ends_with('9')) pattern += is_digit ? '9' : c;
+  }
+  return pattern;
+}
+
+// Later columns may be named by years or dates, above cells of another kind.
+bool is_like_its_column(const CsvCells& first, std::span<const CsvCells> rows, size_t column) {
+  const std::string& cell = first[column];
+  if (cell.empty()) return false;
+  if (column == 0 && is_numeric_cell(cell)) return true;
+  const std::string pattern = pattern_of(cell);
+  const auto alike = std::ranges::count_if(rows, [&](const CsvCells& row) {
+    return row != first && pattern_of(row[column]) == pattern;
+  });
+  // One word that equals the name of its column may be chance.
+  const bool is_word = pattern == cell && !has_digit(cell);
+  return alike > 0 && alike * (is_word ? 10 : 2) >= std::ssize(rows);
+}
+
+// A number, a time, an address or a UUID.
+bool is_never_a_name(std::string_view cell) {
+  const std::string pattern = pattern_of(cell);
+  return is_numeric_cell(cell) || pattern == "@" || pattern == "://" || pattern == "f-f";
+}
+
+// Whether the first of the rows has only names, one of them above a column of numbers.
+bool begins_with_header(std::span<const CsvCells> rows) {
+  constexpr size_t kRowsMin = 3;
+  static const std::set<std::string, std::less<>> kNoValue = {
+      "", "-", "?", "n/a", "na", "nan", "none", "null", "unknown", "\\n"};
+  if (rows.size() < kRowsMin) return false;
+  const CsvCells& names = rows.front();
+  if (names.size() < 2 || std::ranges::any_of(names, [](const std::string& name) {
+        return is_numeric_cell(name) || kNoValue.contains(wire::to_lower(name));
+      }))
+    return false;
+  for (size_t column = 0; column < names.size(); ++column) {
+    const auto is_number = [column](const CsvCells& row) { return is_numeric_cell(row[column]); };
+    if (!has_digit(names[column]) && std::ranges::all_of(rows.subspan(1), is_number)) return true;
+  }
+  return false;
+}
+
+// Kafka UI and Redpanda Console can save messages as CSV, which lacks the bytes of keys and values.
+bool names_parts_of_records(const CsvCells& names) {
+  const auto has = [&names](const char* name) { return std::ranges::count(names, name) > 0; };
+  return (has("partitionID") && has("offset") && has("timestamp")) ||
+         (has("Partition") && has("Offset") && has("Timestamp") && has("Key"));
+}
+
+}  // namespace
+
+HeaderDoubt doubt_about_header(const CsvCells& first, std::span<const CsvCells> rows) {
+  constexpr std::string_view kIfHeader =
+      "If it is the header, give the topic \"header\": true in odradek.json, or give `produce` the "
+      "option --has-header";
+  if (names_parts_of_records(first)) {
+    return {
+        "the rows seem to be messages that Kafka UI or Redpanda Console has saved, but each "
+        "becomes "
+        "one value without a key. Save the messages as JSON to load whole records. If the rows are "
+        "values, give the topic \"header\": true in odradek.json, or give `produce` the option "
+        "--has-header"};
+  }
+  // A title leaves cells empty.  Without that, the second row may just have a word among numbers.
+  if (first.size() > 1 && std::find(first.begin() + 1, first.end(), "") != first.end() &&
+      begins_with_header(rows)) {
+    return {
+        fmt::format("the first row seems to be a title, because the second looks like a header. "
+                    "Remove the row that is neither the header nor data. {}",
+                    kIfHeader),
+        true};
+  }
+  // pandas leaves the name of its index empty, and numbers columns that have no names.
+  const bool is_of_pandas = first.size() > 1 && first[0].empty() && first[1] == "0";
+  for (size_t column = 0; column < first.size() && !is_of_pandas; ++column) {
+    if (!is_like_its_column(first, rows, column)) continue;
+    const bool is_certain = column == 0 && is_never_a_name(first[0]);
+    return {fmt::format("the first row {} {}, so it {}. Add a header, or name the columns with "
+                        "\"columns\" in odradek.json or `produce --columns`. {}",
+                        column == 0 ? "begins with" : "has", wire::log::printable(first[column]),
+                        is_certain ? "seems to be data" : "may be data, but is read as the header",
+                        kIfHeader),
+            is_certain};
+  }
+  if (!begins_with_header(rows)) return {};
+  return {fmt::format(
+      "the first row is read as the header, but may be a title, because the second looks like a "
+      "header, too. If it is a title, remove it. {}",
+      kIfHeader)};
+}
+
+}  // namespace dataset

@@ -1,0 +1,82 @@
+#include "cmd/client/dataset/import/id_choice.h"
+
+#include <algorithm>
+
+#include <fmt/core.h>
+
+#include "cmd/client/dataset/import/registry_settings.h"
+#include "wire/base/percent_encoding.h"
+
+namespace dataset {
+namespace {
+
+// A user who may not look at an id does not choose one.
+wire::Result<std::optional<int32_t>> no_id_if_refused(const wire::Error& error) {
+  if (is_refusal(error)) return std::optional<int32_t>();
+  return error;
+}
+
+}  // namespace
+
+IdChoice::IdChoice(const registry::RegistryClient& registry, const Schemas& schemas)
+    : registry_(registry), schemas_(schemas) {
+  for (const auto& [name, entry] : schemas.versions) {
+    int64_t& highest = highest_in_folder_[registry::Subject::parse(name.subject).context];
+    highest = std::max<int64_t>(highest, entry.id.value_or(0));
+  }
+  highest_chosen_ = highest_in_folder_;
+}
+
+wire::Result<std::optional<int32_t>> IdChoice::choose(const SchemaVersion& name,
+                                                      const registry::Content& content) {
+  const std::string context = registry::Subject::parse(name.subject).context;
+  int64_t highest_in_registry = 0;
+  if (const std::optional<int32_t> id = schemas_.versions.at(name).id) {
+    const auto stored = look_up(context, *id);
+    if (!stored) return no_id_if_refused(stored.error());
+    if (stored->is_null() || is_same(*stored, name, content)) return id;
+    highest_in_registry = (*stored)["maxId"].integer().value_or(0);
+  }
+  // The registry's next id may be one that a later schema of the folder wants to keep.  And only a
+  // schema that comes with an id is exempt from the rules for new ones.
+  if (highest_in_registry >= highest_in_folder_.at(context) &&
+      schemas_.parse(name, schema::Origin::kNew))
+    return std::optional<int32_t>();
+  return id_above_all(context);
+}
+
+wire::Result<schema::Json> IdChoice::look_up(const std::string& context, int64_t id) const {
+  std::string target = fmt::format("/schemas/ids/{}?fetchMaxId=true", id);
+  if (context != registry::kDefaultContext)
+    target += "&subject=" + wire::percent_encoded(registry::Subject{context}.text());
+  auto json = registry_.call({.target = target});
+  if (!json && json.error().code == wire::ErrorCode::kResourceNotFound) return schema::Json();
+  return json;
+}
+
+// Registries print a schema in different ways.
+bool IdChoice::is_same(const schema::Json& stored, const SchemaVersion& name,
+                       const registry::Content& content) const {
+  const auto other = registry::Content::read(stored);
+  if (!other || other->type != content.type || other->references != content.references ||
+      other->metadata != content.metadata || other->rule_set != content.rule_set)
+    return false;
+  const auto theirs = registry_.parse(stored);
+  const auto ours = schemas_.parse(name);
+  return theirs && ours &&
+         *(*theirs)->text(schema::Form::kCanonical) == *(*ours)->text(schema::Form::kCanonical);
+}
+
+wire::Result<std::optional<int32_t>> IdChoice::id_above_all(const std::string& context) {
+  constexpr int kAttemptsMax = 100;
+  int64_t& highest = highest_chosen_.at(context);
+  for (int attempt = 0; attempt < kAttemptsMax && highest < INT32_MAX; ++attempt) {
+    const auto stored = look_up(context, ++highest);
+    if (!stored) return no_id_if_refused(stored.error());
+    if (stored->is_null()) return std::optional(static_cast<int32_t>(highest));
+    highest = std::max(highest, (*stored)["maxId"].integer().value_or(0));
+  }
+  return std::optional<int32_t>();
+}
+
+}  // namespace dataset

@@ -1,0 +1,37 @@
+// Chooses the id under which an import registers a schema: that of the folder, wherever the registry has it free.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "cmd/client/dataset/manifest.h"
+#include "cmd/client/registry/reading/registry_client.h"
+
+namespace dataset {
+
+class IdChoice {
+ public:
+  // REQUIRES: both outlive this.
+  IdChoice(const registry::RegistryClient& registry, const Schemas& schemas);
+
+  // `content` is that of the version, with the registry's numbers in its references.
+  // Nothing: the registry shall choose, as for any new schema.
+  wire::Result<std::optional<int32_t>> choose(const SchemaVersion& name,
+                                              const registry::Content& content);
+
+ private:
+  // Null if the id is free.
+  wire::Result<schema::Json> look_up(const std::string& context, int64_t id) const;
+  bool is_same(const schema::Json& stored, const SchemaVersion& name,
+               const registry::Content& content) const;
+  wire::Result<std::optional<int32_t>> id_above_all(const std::string& context);
+
+  const registry::RegistryClient& registry_;
+  const Schemas& schemas_;
+  std::map<std::string, int64_t> highest_in_folder_;  // by context, as is the next
+  std::map<std::string, int64_t> highest_chosen_;
+};
+
+}  // namespace dataset

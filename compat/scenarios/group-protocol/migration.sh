@@ -1,7 +1,0 @@
-#!/usr/bin/env bash
-# migration.sh: a working group moves to the consumer protocol and back, one consumer at a time (BROKER=odradek or apache).
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/venv.sh
-venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
-PYTHONPATH=compat/lib exec "$python" compat/scenarios/group-protocol/check_migration.py "$@"

@@ -1,5 +1,0 @@
-#!/usr/bin/env bash
-# tweets.sh [--long]: a consumer group and a share group read tweets on a secured cluster whose brokers are killed (BROKER=odradek or apache).
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-PYTHONPATH=compat/lib:compat/scenarios/security exec python3 compat/scenarios/group-protocol/check_tweets.py "$@"

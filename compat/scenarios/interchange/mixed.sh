@@ -1,8 +1,0 @@
-#!/usr/bin/env bash
-# mixed.sh [--long] [STORY...]: clusters of Odradek and Apache Kafka nodes; see mixed.py.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/venv.sh
-
-venv "confluent-kafka-2.16.1" "confluent-kafka==2.16.1"
-exec "$python" compat/scenarios/interchange/mixed.py "$@"

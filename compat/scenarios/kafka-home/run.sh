@@ -1,5 +1,0 @@
-#!/usr/bin/env bash
-# run.sh [STORY...]: the folder of `odradek shims` in place of Kafka's: quick starts, clusters with ZooKeeper, tools with --zookeeper.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-PYTHONPATH=compat/lib:compat/scenarios/commands exec python3 compat/scenarios/kafka-home/check_home.py "$@"

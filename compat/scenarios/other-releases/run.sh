@@ -1,8 +1,0 @@
-#!/usr/bin/env bash
-# run.sh: clients find the release that `odradek dev --as-version` names, and work with it.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/venv.sh
-
-venv other-releases kafka-python==3.0.12 confluent-kafka==2.16.1
-PYTHONPATH=compat/lib exec "$python" compat/scenarios/other-releases/check_releases.py "$@"

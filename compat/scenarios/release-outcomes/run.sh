@@ -1,6 +1,0 @@
-#!/usr/bin/env bash
-# run.sh [OPTION...]: real clients have the same outcomes on an emulated release as on the real one. --help lists the options.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-
-PYTHONPATH=.:compat/lib:tests/oracle:tests/releases exec python3 compat/scenarios/release-outcomes/check_outcomes.py "$@"

@@ -1,7 +1,0 @@
-#!/usr/bin/env bash
-# run.sh [CHECK...]: `odradek run` around kafka-python, tox, nox, shells and terminals, and its examples in the README and the manual.
-set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-source compat/lib/venv.sh
-venv run kafka-python==3.0.12 pytest==8.4.2 tox==4.71.1 nox==2026.12.24
-PYTHONPATH=$PWD/compat/lib exec "$python" compat/scenarios/run/check_run.py "$@"

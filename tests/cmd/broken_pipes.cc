@@ -1,8 +1,0 @@
-// The tests run parts of the broker, which ignores SIGPIPE (cmd/server/runtime/signals.h): a lost client is seen by the write.
-#include <csignal>
-
-namespace {
-
-[[maybe_unused]] const auto kBefore = std::signal(SIGPIPE, SIG_IGN);
-
-}  // namespace

@@ -1,5 +1,0 @@
-#include "tests/source_folder.h"
-
-std::string source_folder() {
-  return ODRADEK_SOURCE_DIR;
-}

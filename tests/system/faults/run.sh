@@ -1,0 +1,7 @@
+#!/usr/bin/env bash
+# run.sh: `odradek fault` and `odradek tap` against unchanged clients, on one broker, with security, and on three.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+source tests/lib/venv.sh
+venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+PYTHONPATH=tests/lib exec "$python" tests/system/faults/check_faults.py

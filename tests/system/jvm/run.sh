@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# run.sh [core|brokers|oldest|released|start]...: the packages for Java and JUnit; by default core.
+#   core      brokers, clusters, forks, records and the JUnit extension
+#   brokers   of these only brokers and clusters, which also pass with ODRADEK_FIXTURES=container
+#   oldest    records and the extension with kafka-clients 2.8 and JUnit 5.8
+#   released  the API and the example of 0.2.0, as sources and as classes; needs the git history
+#   start     how soon a broker serves, beside Spring's own
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+source tests/lib/jvm_packages.sh
+
+jvm_packages
+here=tests/system/jvm
+release=0dccf30e  # 0.2.0
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+
+compile() { javac -J-XX:TieredStopAtLevel=1 -encoding UTF-8 -proc:none -cp "$1" -d "$2" "${@:3}"; }  # CLASS-PATH FOLDER FILE...
+
+launch() {  # CLASS-PATH OPTION...
+  XDG_CACHE_HOME=$scratch timeout 600 "${jvm[@]}" -cp "$odradek_jars$1" org.junit.platform.console.ConsoleLauncher \
+    --disable-banner --disable-ansi-colors --fail-if-no-tests "${@:2}"
+}
+
+libs_with_client() {  # RELEASE
+  tests/lib/jars.sh "junit-5.8-kafka-$1" "org.apache.kafka:kafka-clients:$1" org.slf4j:slf4j-nop:1.7.36 org.junit.platform:junit-platform-console-standalone:1.8.2
+}
+
+# Prints each public member of these classes, if the class is public.
+api_of() {  # CLASS-PATH CLASS...
+  javap -public -cp "$@" | sed 's/ synchronized//' |
+    awk '/{$/ { is_public = /^public/; match($0, /io\.odradek[[:alnum:].$]*/); class = substr($0, RSTART, RLENGTH) } is_public && /;$/ { print class $0 }' | sort
+}
+
+core() { run_junit "$here"/{Broker,Fork,Records,Extension}Test.java; }
+
+brokers() { run_junit "$here/BrokerTest.java"; }
+
+oldest() {
+  local libs; libs=$(libs_with_client 2.8.2)
+  compile "$odradek_jars$libs/*" "$scratch/oldest" "$here"/{Broker,Records,Extension}Test.java
+  launch "$libs/*:$scratch/oldest" -c RecordsTest -c ExtensionTest
+}
+
+released() {
+  local libs classes; libs=$(libs_with_client "$(<tests/lib/apache_release)")
+  git archive "$release" packaging/jvm examples/testing/java | tar -x -C "$scratch"
+  compile "$libs/*" "$scratch/api" "$scratch"/packaging/jvm/{core/io/odradek,junit5/io/odradek/junit}/*.java
+  mapfile -t classes < <(find "$scratch/api" -name '*.class' ! -name 'OdradekExtension*' -printf '%P\n' | sed 's/\.class$//')
+  api_of "$scratch/api" "${classes[@]}" >"$scratch/old"
+  api_of "$odradek_jars" "${classes[@]}" >"$scratch/new"
+  # Records inherits await() now, with type variables in place of String.
+  api_of "$odradek_jars" io.odradek.TypedRecords | sed 's/TypedRecords/Records/; s/<K, V>/<java.lang.String, java.lang.String>/' >>"$scratch/new"
+  [[ -s $scratch/old ]]
+  if grep -vxFf "$scratch/new" "$scratch/old"; then echo "these members of 0.2.0 are missing" >&2; return 1; fi
+  compile "$odradek_jars$libs/*" "$scratch/recompiled" "$scratch"/examples/testing/java/*.java
+  compile "$scratch/api:$libs/*" "$scratch/binary" "$scratch"/examples/testing/java/*.java
+  for folder in recompiled binary; do launch "$libs/*:$scratch/$folder" --scan-class-path "$scratch/$folder"; done
+}
+
+start() {
+  local libs; libs=$(tests/lib/jars.sh spring-broker org.springframework.kafka:spring-kafka-test:4.0.9 org.slf4j:slf4j-nop:2.0.17)
+  timeout 300 java -cp "$odradek_jars$libs/*" tests/system/jvm/StartTimes.java
+}
+
+for part in "${@:-core}"; do
+  case $part in
+    core | brokers | oldest | released | start) "$part" ;;
+    *) sed -n '2,7s/^# //p' "$0" >&2; exit 2 ;;
+  esac
+done
+echo "$(($# ? $# : 1)) passed, 0 failed"  # a part that fails ends the script

@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# run.sh [STORY...]: the report of what clients did. The story `verdicts` compares it with what happens on Apache Kafka 4.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+source tests/lib/venv.sh
+
+pythons=()
+for version in 1.4.7 2.0.2 3.0.12; do
+  venv "report-$version" "kafka-python==$version"
+  pythons+=(--python "$version=$python")
+done
+for version in 2.1.5 2.2.15 2.3.0; do
+  venv "report-$version" "kafka-python==$version"
+  pythons+=(--python-that-probes-once "$version=$python")
+done
+PYTHONPATH=tests/lib exec "$python" tests/system/report/check_report.py "${pythons[@]}" "$@"

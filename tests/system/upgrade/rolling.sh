@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# rolling.sh [--from RELEASE] [STORY...]: upgrades from the last release, or from an earlier one; see rolling.py.
+# $ODRADEK_RELEASED names that release's program. Without it, the release is built from the git history, once on a machine.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+source tests/lib/venv.sh
+
+version=0.2.0
+if [[ ${1:-} == --from ]]; then
+  version=${2:?--from needs a release, such as 0.1.0}
+  shift 2
+fi
+case $version in
+  0.1.0) release=bf248392181593eae550e8c92d0ca580702d195e ;;
+  0.2.0) release=0dccf30e8c7fb04ff6a0d22994dd5c85aac851fa ;;
+  *) echo "there is no release $version: --from takes 0.1.0 or 0.2.0" >&2; exit 2 ;;
+esac
+root=$PWD
+
+build_release() {
+  mkdir source && git -C "$root" archive "$release" | tar -x -C source &&
+    cmake -S source -B build -G Ninja -DODRADEK_WERROR=OFF && ninja -C build odradek &&
+    mv build/odradek . && rm -rf source build
+}
+
+if [[ -z ${ODRADEK_RELEASED:-} ]]; then
+  git cat-file -e "$release" 2>/dev/null ||
+    { echo "this clone lacks the commit $release: run git fetch --unshallow, or set ODRADEK_RELEASED to that release's program" >&2; exit 1; }
+  echo "the first run builds the release ${release:0:7}, which takes minutes" >&2
+  ODRADEK_RELEASED=$(install_once odradek-released "$release" build_release)/odradek
+fi
+[[ $("$ODRADEK_RELEASED" --version) == *"$version" ]] ||
+  { echo "$ODRADEK_RELEASED is not the release $version: name its release with --from" >&2; exit 2; }
+export ODRADEK_RELEASED
+venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+PYTHONPATH=tests/lib:tests/system/three-nodes exec "$python" tests/system/upgrade/rolling.py "$@"

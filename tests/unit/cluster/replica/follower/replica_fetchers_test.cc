@@ -1,0 +1,67 @@
+// num.replica.fetchers, changed while partitions are copied.
+#include "tests/unit/cluster/replica/replication_fixture.h"
+
+namespace cluster::replica {
+namespace {
+
+// A leader that holds each fetch until the test lets it respond.
+class HeldFetches final : public Transport {
+ public:
+  void send(Peer, PeerRequest request,
+            wire::Callback<void(wire::Result<PeerResponse>)> done) override {
+    const auto& fetch = std::get<wire::FetchRequest>(request);
+    for (const auto& topic : fetch.topics) partitions += topic.partitions.size();
+    held.push_back(std::move(done));
+  }
+  // Without a session, so the next fetches name all their partitions again.
+  void respond() {
+    partitions = 0;
+    for (auto& done : std::exchange(held, {})) done(PeerResponse(wire::FetchResponse()));
+  }
+
+  std::vector<wire::Callback<void(wire::Result<PeerResponse>)>> held;
+  size_t partitions = 0;  // in the held fetches
+};
+
+TEST(ReplicaFetchers, SpreadThePartitionsAgainWhenTheirNumberChanges) {
+  wire::ManualClock clock;
+  FakeTimers timers{clock};
+  HeldFetches leader;
+  Broker follower(2, clock, timers, leader);
+  metadata::PartitionImage image;
+  image.replicas = image.isr = {1, 2};
+  image.leader = 1;
+  std::vector<std::shared_ptr<Partition>> partitions;
+  for (wire::PartitionIndex index = 1; index <= 8; ++index) {
+    const storage::TopicPartition name{"tweets", index};
+    storage::Log* const log =
+        follower.directories->create(name, kTopic, std::make_shared<const storage::LogOptions>())
+            .value();
+    partitions.push_back(
+        std::make_shared<Partition>(*follower.services, name, kTopic, *log, PartitionOptions{}, 0));
+    partitions.back()->follow(image);
+    follower.fetchers.follow(partitions.back(), 1);
+  }
+  for (const int32_t fetchers : {1, 2, 4, 8, 4, 2, 1}) {
+    follower.fetchers.resize(fetchers);
+    for (int round = 0; round < 3; ++round) {
+      leader.respond();
+      follower.disk.run_all();
+      timers.advance(10);
+    }
+    EXPECT_EQ(leader.held.size(), static_cast<size_t>(fetchers));
+    EXPECT_EQ(leader.partitions, partitions.size());
+  }
+  for (const auto& partition : partitions) follower.fetchers.unfollow(*partition);
+}
+
+TEST_F(ReplicationTest, GoesOnCopyingWhenTheNumberOfFetchersChanges) {
+  for (const int32_t fetchers : {2, 3, 5, 7, 1}) {
+    broker(2).fetchers.resize(fetchers);
+    EXPECT_EQ(append(1).value().error, wire::ErrorCode::kNone);
+  }
+  EXPECT_EQ(broker(2).end(), 5);
+}
+
+}  // namespace
+}  // namespace cluster::replica

@@ -1,0 +1,41 @@
+#include "cmd/broker/console/own_names.h"
+
+#include <gtest/gtest.h>
+
+namespace console {
+namespace {
+
+bool answers(const std::string& host, const std::string& origin = "") {
+  const OwnNames names({"kafka.example.com"});
+  http::ServerRequest request;
+  request.host = host;
+  request.origin = origin;
+  return names.refusal(request).empty();
+}
+
+TEST(OwnNames, AnswersWhoCallsTheBrokerByAnAddressOrANameOfItsOwn) {
+  for (const char* const host :
+       {"", "localhost:9644", "127.0.0.1:9644", "[::1]:9644", "kafka:9644", "Kafka.Example.com",
+        "kafka.default.svc.cluster.local:9644", "kafka.default.svc"}) {
+    EXPECT_TRUE(answers(host)) << host;
+  }
+}
+
+// A page of example.org whose name stands for 127.0.0.1 by now.
+TEST(OwnNames, RefusesOtherPublicNames) {
+  EXPECT_FALSE(answers("example.org:9644"));
+  EXPECT_FALSE(answers("127.0.0.1.example.org"));
+  http::ServerRequest request;
+  request.host = "example.org";
+  EXPECT_EQ(OwnNames({"*"}).refusal(request), "");
+}
+
+TEST(OwnNames, RefusesPagesOfOtherOrigins) {
+  EXPECT_TRUE(answers("localhost:9644", "http://localhost:9644"));
+  EXPECT_FALSE(answers("localhost:9644", "http://localhost:8080"));
+  EXPECT_FALSE(answers("localhost:9644", "https://example.org"));
+  EXPECT_FALSE(answers("localhost:9644", "null"));
+}
+
+}  // namespace
+}  // namespace console

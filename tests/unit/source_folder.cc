@@ -1,0 +1,5 @@
+#include "tests/unit/source_folder.h"
+
+std::string source_folder() {
+  return ODRADEK_SOURCE_DIR;
+}
