@@ -2,17 +2,17 @@
 # run.sh [CLIENT@VERSION...]: clients log in by TLS and SASL, and get their own errors where they may not (BROKER=odradek or apache).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
-export PYTHONPATH=compat/lib:tests/oracle
+export PYTHONPATH=tests/lib:compat/apache/oracle
 if (($# == 0)); then
-  python3 compat/scenarios/security/check_token_keys.py
-  [[ ${BROKER:-odradek} == apache ]] || python3 compat/scenarios/security/check_secrets.py
-  [[ ${BROKER:-odradek} == apache ]] || python3 compat/scenarios/security/check_own_logins.py
-  [[ ${BROKER:-odradek} == apache ]] || python3 compat/scenarios/security/check_stale_log.py
+  python3 tests/system/security/check_token_keys.py
+  [[ ${BROKER:-odradek} == apache ]] || python3 tests/system/security/check_secrets.py
+  [[ ${BROKER:-odradek} == apache ]] || python3 tests/system/security/check_own_logins.py
+  [[ ${BROKER:-odradek} == apache ]] || python3 tests/system/security/check_stale_log.py
   if [[ ${BROKER:-odradek} != apache ]]; then
-    source compat/lib/venv.sh
+    source tests/lib/venv.sh
     venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
-    "$python" compat/scenarios/security/check_manual.py
+    "$python" tests/system/security/check_manual.py
   fi
-  python3 compat/scenarios/security/check_story.py
+  python3 tests/system/security/check_story.py
 fi
-exec python3 compat/scenarios/security/check_security.py "$@"
+exec python3 tests/system/security/check_security.py "$@"
