@@ -1,7 +1,6 @@
 #include "bench/ideal/service.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include "bench/ideal/fields.h"
 #include "wire/api/api_versions.h"
@@ -10,6 +9,7 @@
 #include "wire/api/list_offsets.h"
 #include "wire/api/metadata.h"
 #include "wire/api_key.h"
+#include "wire/base/number.h"
 #include "wire/frame.h"
 
 namespace ideal {
@@ -51,9 +51,7 @@ void answer(const wire::RequestHeader& header, const Response& response, Outbox&
 }
 
 int64_t number_of(const std::optional<std::string>& text, int64_t otherwise) {
-  if (!text) return otherwise;
-  std::from_chars(text->data(), text->data() + text->size(), otherwise);
-  return otherwise;
+  return text ? wire::leading_number<int64_t>(*text).value_or(otherwise) : otherwise;
 }
 
 }  // namespace

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <ctime>
 #include <random>
 #include <string>
 
+#include "wire/base/number.h"
 #include "wire/records/record.h"
 #include "wire/records/record_batch.h"
 #include "wire/records/record_batch_builder.h"
@@ -70,7 +70,7 @@ int64_t number_of(const wire::Bytes& batch) {
   const auto read =
       wire::for_each_record(*view, wire::kDefaultInflateLimit, [&](wire::Record record) {
         const std::string_view text = record.value ? record.value->view() : std::string_view();
-        std::from_chars(text.data(), text.data() + text.size(), number);
+        number = wire::leading_number<int64_t>(text).value_or(-1);
         return false;  // the first one tells
       });
   return read.ok() ? number : -1;

@@ -1,7 +1,6 @@
 // Values: from text, checked as Kafka's ConfigDef does, in its words.
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 #include <limits>
 
@@ -12,6 +11,7 @@
 #include "cluster/config/config_text.h"
 #include "cluster/config/iso_duration.h"
 #include "wire/base/check.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::config {
@@ -32,10 +32,8 @@ std::optional<int64_t> parse_whole(std::string_view text, int64_t min, int64_t m
     text.remove_prefix(1);
     if (text.starts_with('-')) return std::nullopt;
   }
-  int64_t value = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  if (value < min || value > max) return std::nullopt;
+  const auto value = wire::parse_number<int64_t>(text);
+  if (!value || *value < min || *value > max) return std::nullopt;
   return value;
 }
 

@@ -1,7 +1,6 @@
 #include "cluster/config/describe_configs.h"
 
 #include <algorithm>
-#include <charconv>
 #include <tuple>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include "cluster/config/replication_throttles.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 
 namespace cluster::config {
 namespace {
@@ -249,12 +249,11 @@ void describe_all_brokers(const Asked& asked, const DescribeOptions& options, co
 }
 
 wire::Result<wire::NodeId> broker_id(std::string_view name) {
-  wire::NodeId id = 0;
-  const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), id);
-  if (problem != std::errc() || end != name.data() + name.size()) {
+  const auto id = wire::parse_number<wire::NodeId>(name);
+  if (!id) {
     return invalid_request(fmt::format("Broker id must be an integer, but it is: {}", name));
   }
-  return id;
+  return *id;
 }
 
 Status describe_broker(const Asked& asked, const DescribeOptions& options, const Layers& layers,

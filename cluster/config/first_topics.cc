@@ -1,10 +1,10 @@
 #include "cluster/config/first_topics.h"
 
-#include <charconv>
 #include <optional>
 
 #include <fmt/core.h>
 
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::config {
@@ -18,10 +18,8 @@ constexpr int kTopicFields = 4;
 template <typename Number>
 std::optional<Number> count_of(std::string_view text, Number fallback) {
   if (text.empty()) return fallback;
-  Number value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < 1) return std::nullopt;
-  return value;
+  const auto value = wire::parse_number<Number>(text);
+  return value >= 1 ? value : std::nullopt;
 }
 
 // The comma of "t:1:1:compact,delete" belongs to the list of policies.

@@ -1,11 +1,11 @@
 #include "cluster/config/iso_duration.h"
 
-#include <charconv>
 #include <string>
 
 #include <re2/re2.h>
 
 #include "cluster/config/config_text.h"
+#include "wire/base/number.h"
 
 namespace cluster::config {
 
@@ -24,17 +24,15 @@ std::optional<int64_t> iso_duration_ms(std::string_view text) {
     return std::nullopt;
   }
   fraction.resize(3, '0');
-  int64_t total = 0;
-  std::from_chars(fraction.data(), fraction.data() + fraction.size(), total);
+  int64_t total = wire::parse_number<int64_t>(fraction).value_or(0);
   if (numbers[3].starts_with('-')) total = -total;
   for (size_t unit = 0; unit < 4; ++unit) {
     const std::string& number = numbers[unit];
     if (number.empty()) continue;
-    int64_t value = 0;
-    const char* const begin = number.data() + (number.starts_with('+') ? 1 : 0);
-    if (std::from_chars(begin, number.data() + number.size(), value).ec != std::errc() ||
-        __builtin_mul_overflow(value, kUnitMs[unit], &value) ||
-        __builtin_add_overflow(total, value, &total)) {
+    auto value = wire::leading_number<int64_t>(
+        std::string_view(number).substr(number.starts_with('+') ? 1 : 0));
+    if (!value || __builtin_mul_overflow(*value, kUnitMs[unit], &*value) ||
+        __builtin_add_overflow(total, *value, &total)) {
       return std::nullopt;
     }
   }

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::config {
@@ -19,14 +19,6 @@ using wire::Status;
 
 constexpr std::array<std::string_view, 4> kProtocolNames = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT",
                                                             "SASL_SSL"};
-
-template <typename Number>
-std::optional<Number> parse_number(std::string_view text) {
-  Number value = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 constexpr std::string_view kAuto = "auto";
 
@@ -94,7 +86,7 @@ Status check_distinct(std::string_view property, const std::vector<Endpoint>& en
 std::optional<HostAndPort> parse_host_and_port(std::string_view text) {
   const size_t colon = text.rfind(':');
   if (colon == std::string_view::npos) return std::nullopt;
-  const std::optional<uint16_t> port = parse_number<uint16_t>(text.substr(colon + 1));
+  const std::optional<uint16_t> port = wire::parse_number<uint16_t>(text.substr(colon + 1));
   std::string_view host = text.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   if (!port.has_value() || !is_host(host)) return std::nullopt;
@@ -218,7 +210,7 @@ Result<std::vector<QuorumVoter>> parse_voters(const std::vector<std::string>& te
     const size_t at = text.find('@');
     const auto id = at == std::string::npos
                         ? std::nullopt
-                        : parse_number<wire::NodeId>(std::string_view(text).substr(0, at));
+                        : wire::parse_number<wire::NodeId>(std::string_view(text).substr(0, at));
     const auto address = at == std::string::npos
                              ? std::nullopt
                              : parse_host_and_port(std::string_view(text).substr(at + 1));

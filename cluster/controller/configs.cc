@@ -1,10 +1,10 @@
 #include "cluster/controller/configs.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include "cluster/controller/min_isr_change.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::controller {
@@ -72,11 +72,10 @@ ApiError check_exists(const ControllerState& state, const ConfigResource& resour
   switch (resource.type) {
     case ConfigResourceType::kBroker: {
       if (resource.name.empty()) return {};
-      wire::NodeId id = -1;
-      const char* end = resource.name.data() + resource.name.size();
-      const auto parsed = std::from_chars(resource.name.data(), end, id);
+      const auto number = wire::parse_number<wire::NodeId>(resource.name);
       // What is no number has been refused by the validator.
-      if (parsed.ec != std::errc() || parsed.ptr != end) return {};
+      if (!number) return {};
+      const wire::NodeId id = *number;
       if (state.cluster().broker(id) != nullptr || state.cluster().controllers.contains(id) ||
           id == state.options.node_id) {
         return {};

@@ -1,7 +1,8 @@
 #include "cluster/controller/state.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "wire/base/number.h"
 
 namespace cluster::controller {
 
@@ -19,8 +20,7 @@ bool ControllerState::unclean_election_enabled(std::string_view topic) const {
 
 int32_t ControllerState::min_isr(const metadata::TopicImage& topic) const {
   const std::string text = topic_config(topic.name, "min.insync.replicas");
-  int32_t value = 1;
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  const int32_t value = wire::leading_number<int32_t>(text).value_or(1);
   const size_t replicas = topic.partitions.empty() ? 1 : topic.partitions.front()->replicas.size();
   return std::min(value, static_cast<int32_t>(replicas));
 }

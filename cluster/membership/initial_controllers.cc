@@ -1,12 +1,12 @@
 #include "cluster/membership/initial_controllers.h"
 
-#include <charconv>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/listeners.h"
+#include "wire/base/number.h"
 #include "wire/base/uuid.h"
 
 namespace cluster {
@@ -18,9 +18,9 @@ std::optional<raft::Voter> parse_controller(std::string_view text, const std::st
   if (at == std::string_view::npos || last_colon == std::string_view::npos || last_colon < at) {
     return std::nullopt;
   }
-  wire::NodeId id = wire::kNoNode;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + at, id);
-  if (problem != std::errc() || end != text.data() + at || id < 0) return std::nullopt;
+  const wire::NodeId id =
+      wire::parse_number<wire::NodeId>(text.substr(0, at)).value_or(wire::kNoNode);
+  if (id < 0) return std::nullopt;
   const auto address = config::parse_host_and_port(text.substr(at + 1, last_colon - at - 1));
   const auto directory_id = wire::Uuid::parse(text.substr(last_colon + 1));
   if (!address || address->host.empty() || !directory_id || directory_id->is_zero()) {

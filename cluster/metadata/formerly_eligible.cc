@@ -1,12 +1,12 @@
 #include "cluster/metadata/formerly_eligible.h"
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <utility>
 #include <vector>
 
 #include "cluster/metadata/registration.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::metadata {
@@ -23,8 +23,7 @@ int32_t recorded_min_isr(const ConfigsImage& configs, std::string_view topic) {
   for (const ConfigMap* const layer : {&configs.cluster_default(), &configs.topic(topic)}) {
     const auto found = layer->find(kMinIsrConfig);
     if (found == layer->end()) continue;
-    const std::string_view text = wire::java_trim(found->second);
-    std::from_chars(text.data(), text.data() + text.size(), value);
+    value = wire::leading_number<int32_t>(wire::java_trim(found->second)).value_or(value);
   }
   return value;
 }

@@ -1,6 +1,5 @@
 #include "cluster/options/config_validator.h"
 
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
@@ -15,6 +14,7 @@
 #include "cluster/metadata/tiered_topics.h"
 #include "cluster/metadata/topic_name.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::options {
@@ -88,12 +88,11 @@ Status check_topic_values(const config::Release* release, const ConfigMap& confi
 
 Status check_broker_name(std::string_view name) {
   if (name.empty()) return {};
-  int32_t id = 0;
-  const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), id);
-  if (problem != std::errc() || end != name.data() + name.size()) {
+  const auto id = wire::parse_number<int32_t>(name);
+  if (!id) {
     return invalid_request("Unable to parse broker name as a base 10 number.");
   }
-  if (id < 0) return invalid_request("Invalid negative broker ID.");
+  if (*id < 0) return invalid_request("Invalid negative broker ID.");
   return {};
 }
 

@@ -1,7 +1,6 @@
 #include "cluster/options/replica_options.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +8,7 @@
 
 #include "cluster/config/releases.h"
 #include "cluster/config/replication_throttles.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/records/compression.h"
 
@@ -75,11 +75,7 @@ int64_t limit_of(std::string_view name, const Layers& layers) {
 }
 
 std::optional<int32_t> id_in(std::string_view text) {
-  text = wire::trim(text, " ");
-  int32_t value = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return wire::parse_number<int32_t>(wire::trim(text, " "));
 }
 
 // What a topic's list of replicas, `*` or partition:broker pairs, says of this broker.

@@ -1,11 +1,11 @@
 #include "cluster/raft/snapshot_store.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <utility>
 
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/records/record.h"
 #include "wire/records/record_batch.h"
 #include "wire/records/record_batch_builder.h"
@@ -24,11 +24,9 @@ inline constexpr int32_t kBatchRecordsMax = 10'000;
 
 template <typename T>
 bool parse_digits(std::string_view text, T& value) {
-  if (!std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; })) {
-    return false;
-  }
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size();
+  const auto number = wire::parse_number<T>(text);
+  value = number.value_or(0);
+  return number && !text.starts_with('-');
 }
 
 }  // namespace

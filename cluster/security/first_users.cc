@@ -1,6 +1,5 @@
 #include "cluster/security/first_users.h"
 
-#include <charconv>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,6 +10,7 @@
 #include "cluster/config/config_text.h"
 #include "cluster/security/scram.h"
 #include "wire/base/base64.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cluster::security {
@@ -66,10 +66,9 @@ std::string random_salt(wire::Random& random) {
 wire::Result<int32_t> read_iterations(Fields& fields, ScramMechanism mechanism) {
   const auto text = take(fields, "iterations");
   if (!text) return kScramIterationsMin;
-  int32_t count = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), count);
-  if (error != std::errc() || end != text->data() + text->size())
-    return invalid_config(fmt::format("Failed to parse iterations count: {}", *text));
+  const auto number = wire::parse_number<int32_t>(*text);
+  if (!number) return invalid_config(fmt::format("Failed to parse iterations count: {}", *text));
+  const int32_t count = *number;
   if (count < kScramIterationsMin || count > kScramIterationsMax) {
     return invalid_config(
         fmt::format("The 'iterations' value must be {} {} for add-scram using {}",

@@ -1,13 +1,13 @@
 #include "cluster/security/subnet.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include <arpa/inet.h>
 #include <fmt/core.h>
 
 #include "cluster/quota/quota_address.h"
+#include "wire/base/number.h"
 
 namespace cluster::security {
 namespace {
@@ -18,9 +18,9 @@ wire::Error no_subnet(std::string_view text, std::string_view why = {}) {
 
 template <typename Number>
 bool read_decimal(std::string_view digits, Number& value) {
-  const char* const end = digits.data() + digits.size();
-  const auto parsed = std::from_chars(digits.data(), end, value);
-  return parsed.ec == std::errc() && parsed.ptr == end;
+  const auto number = wire::parse_number<Number>(digits);
+  if (number) value = *number;
+  return number.has_value();
 }
 
 }  // namespace

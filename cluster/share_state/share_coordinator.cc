@@ -1,11 +1,11 @@
 #include "cluster/share_state/share_coordinator.h"
 
-#include <charconv>
 #include <string>
 #include <utility>
 
 #include "cluster/coordinator/partition_hash.h"
 #include "cluster/share_state/state_shard.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 template class cluster::coordinator::Leadership<cluster::share_state::StateShard>;
@@ -22,13 +22,9 @@ std::optional<ShareKey> parse_coordinator_key(std::string_view text) {
   if (first == std::string_view::npos) return std::nullopt;
   const auto topic_id = wire::Uuid::parse(text.substr(first + 1, last - first - 1));
   const std::string_view group_id = text.substr(0, first);
-  wire::PartitionIndex partition = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data() + last + 1, end, partition);
-  if (!topic_id || wire::java_trim(group_id).empty() || parsed.ec != std::errc() ||
-      parsed.ptr != end)
-    return std::nullopt;
-  return ShareKey{std::string(group_id), *topic_id, partition};
+  const auto partition = wire::parse_number<wire::PartitionIndex>(text.substr(last + 1));
+  if (!topic_id || wire::java_trim(group_id).empty() || !partition) return std::nullopt;
+  return ShareKey{std::string(group_id), *topic_id, *partition};
 }
 
 wire::PartitionIndex state_partition(const metadata::MetadataImage& image, const ShareKey& key) {

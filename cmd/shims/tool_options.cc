@@ -1,7 +1,6 @@
 #include "cmd/shims/tool_options.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -9,6 +8,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/client/kafka/properties.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -30,15 +30,8 @@ const OptionRow* find_row(std::span<const OptionRow> rows, std::string_view name
 }
 
 bool is_number(Takes takes, const std::string& text) {
-  const char* const end = text.data() + text.size();
-  if (takes == Takes::kInteger) {
-    int32_t number = 0;
-    const auto parsed = std::from_chars(text.data(), end, number);
-    return parsed.ec == std::errc() && parsed.ptr == end;
-  }
-  int64_t number = 0;
-  const auto parsed = std::from_chars(text.data(), end, number);
-  return parsed.ec == std::errc() && parsed.ptr == end;
+  if (takes == Takes::kInteger) return wire::parse_number<int32_t>(text).has_value();
+  return wire::parse_number<int64_t>(text).has_value();
 }
 
 // A word that begins an option: -5 and - alone do not.
@@ -178,10 +171,7 @@ std::vector<std::string> ToolOptions::values(std::string_view name) const {
 }
 
 int64_t ToolOptions::number(std::string_view name) const {
-  const std::string text = value_or(name, "0");
-  int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return wire::leading_number<int64_t>(value_or(name, "0")).value_or(0);
 }
 
 int64_t ToolOptions::number_or(std::string_view name, int64_t otherwise) const {

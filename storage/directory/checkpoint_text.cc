@@ -1,12 +1,12 @@
 #include "storage/directory/checkpoint_text.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
 #include "wire/base/crc32c.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace storage {
@@ -70,10 +70,7 @@ Checksum verify_checksum(std::string_view text) {
 }
 
 std::optional<int64_t> parse_number(std::string_view text) {
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return wire::parse_number<int64_t>(text);
 }
 
 std::vector<std::string_view> split_words(std::string_view line) {

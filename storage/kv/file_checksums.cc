@@ -1,13 +1,13 @@
 #include "storage/kv/file_checksums.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <utility>
 #include <vector>
 
 #include "wire/base/crc32c.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 
 namespace storage {
 namespace {
@@ -45,10 +45,10 @@ template <typename T>
 bool take_number(std::string_view& text, char separator, T& number) {
   const size_t end = text.find(separator);
   if (end == std::string_view::npos) return false;
-  const auto [last, error] = std::from_chars(text.data(), text.data() + end, number);
-  const bool is_number = error == std::errc() && last == text.data() + end;
+  const auto parsed = wire::parse_number<T>(text.substr(0, end));
+  if (parsed) number = *parsed;
   text.remove_prefix(end + 1);
-  return is_number;
+  return parsed.has_value();
 }
 
 // Adds the bytes from `read.size` to `end` to its checksum.

@@ -45,6 +45,9 @@ EXCEPTIONS = {
     'json': {
         'wire/json/': 'some files of Kafka are JSON, and the command line shares its parser',
     },
+    'numbers': {
+        'wire/base/number.h': 'it is that function',
+    },
     'throwing': {
         'cmd/broker/api/topics/startup_topics.cc': 'it reads back a number that std::to_string wrote',
     },
@@ -313,9 +316,14 @@ def rule_join(tree: Tree) -> Iterator[str]:
     return found(tree, 'join', r'\bfmt::join\b', 'use wire::join', (*LEVELS, 'tests', 'bench'))
 
 
+def rule_numbers(tree: Tree) -> Iterator[str]:
+    """One function reads integers, so that all parsers refuse the same texts."""
+    return found(tree, 'numbers', r'\bstd::from_chars\b', 'use wire/base/number.h', (*LEVELS, 'tests', 'bench'))
+
+
 def rule_throwing(tree: Tree) -> Iterator[str]:
     """Nothing catches what these throw, so bad input or a full disk would abort the program."""
-    yield from found(tree, 'throwing', r'\bstd::sto(?:i|u?ll?|f|l?d)\b', 'use std::from_chars', LEVELS)
+    yield from found(tree, 'throwing', r'\bstd::sto(?:i|u?ll?|f|l?d)\b', 'use wire/base/number.h', LEVELS)
     yield from found(tree, 'throwing', r'\bfmt::print\b', 'use cmd/cli/terminal/print.h', LEVELS)
 
 

@@ -121,6 +121,10 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.allowed('heavy headers', 'cmd/broker/api/a.h', '#include <nlohmann/json_fwd.hpp>\n')
         self.allowed('heavy headers', 'cmd/broker/api/a.cc', '#include <nlohmann/json.hpp>\n')
 
+    def test_one_function_reads_integers(self) -> None:
+        self.planted('numbers', 'cluster/a.cc', 'std::from_chars(a, b, n);\n')
+        self.allowed('numbers', 'wire/base/number.h', 'std::from_chars(a, b, n);\n')
+
     def test_calls_that_throw_are_not_used(self) -> None:
         self.planted('throwing', 'cmd/cli/a.cc', 'auto n = std::stoll(text);\n')
         self.planted('throwing', 'cmd/cli/a.cc', 'fmt::print("a");\n')

@@ -1,10 +1,11 @@
 // The escapes of URLs (RFC 3986).
 #pragma once
 
-#include <charconv>
 #include <cstdint>
 #include <string>
 #include <string_view>
+
+#include "wire/base/number.h"
 
 namespace wire {
 
@@ -12,12 +13,11 @@ namespace wire {
 inline std::string percent_decoded(std::string_view text) {
   std::string decoded;
   for (size_t at = 0; at < text.size(); ++at) {
-    uint8_t byte = 0;
-    const char* const digits = text.data() + at + 1;
-    const bool is_escape = text[at] == '%' && at + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[at];
-    at += is_escape ? 2 : 0;
+    const bool may_be_escape = text[at] == '%' && at + 2 < text.size();
+    const auto byte =
+        may_be_escape ? parse_number<uint8_t>(text.substr(at + 1, 2), 16) : std::nullopt;
+    decoded += byte ? static_cast<char>(*byte) : text[at];
+    at += byte ? 2U : 0U;
   }
   return decoded;
 }

@@ -1,12 +1,12 @@
 #include "cluster/config/sources/properties.h"
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "wire/base/number.h"
 #include "wire/base/utf8.h"
 #include "wire/text_encoding.h"
 
@@ -74,11 +74,7 @@ std::optional<LogicalLine> take_logical_line(std::string_view& text, int& lines)
 
 // The four digits of a \u escape: a unit of UTF-16.
 std::optional<uint16_t> hex(std::string_view digits) {
-  uint16_t value = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto parsed = std::from_chars(digits.data(), end, value, 16);
-  if (digits.size() != 4 || parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return value;
+  return digits.size() == 4 ? wire::parse_number<uint16_t>(digits, 16) : std::nullopt;
 }
 
 // Takes the \u escapes at the beginning of `text`, which may be surrogates of one character; false if one is malformed.

@@ -1,13 +1,13 @@
 #include "cmd/broker/console/route.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
 #include "cmd/broker/console/router.h"
+#include "wire/base/number.h"
 #include "wire/json/json_text.h"
 
 namespace console {
@@ -58,10 +58,8 @@ std::string Call::required(const char* name) {
 int64_t Call::integer(const char* name, int64_t absent, int64_t min, int64_t max) {
   const std::string text = find(name).value_or("");
   if (text.empty()) return absent;
-  int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc() && end == text.data() + text.size() && number >= min && number <= max)
-    return number;
+  const auto number = wire::parse_number<int64_t>(text);
+  if (number && *number >= min && *number <= max) return *number;
   reject(fmt::format("{} must be a whole number from {} to {}", name, min, max));
   return absent;
 }

@@ -1,7 +1,6 @@
 #include "cmd/cli/admin/offsets_file.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <map>
 #include <utility>
@@ -11,6 +10,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/platform/os/text_file.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -55,13 +55,10 @@ std::optional<CsvFields> split_csv_row(std::string_view line, char separator) {
 // Also 40.0 and 40,00.  Not 1.000, which is one or a thousand, nor 1.2E+07, which has lost digits.
 std::optional<int64_t> csv_integer(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  int64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  const std::string_view rest(parsed.ptr, static_cast<size_t>(end - parsed.ptr));
+  const auto number = wire::take_number<int64_t>(text);
   const bool is_whole =
-      rest.empty() || rest == ".0" || rest == ".00" || rest == ",0" || rest == ",00";
-  return parsed.ec == std::errc() && is_whole ? std::optional(number) : std::nullopt;
+      text.empty() || text == ".0" || text == ".00" || text == ",0" || text == ",00";
+  return is_whole ? number : std::nullopt;
 }
 
 bool has_topic_characters(std::string_view name) {
@@ -150,7 +147,7 @@ class OffsetsParser {
 
  private:
   bool read_header(CsvFields fields, char separator, int number) {
-    // The table of `odradek group reset` has a blank in the name of its last column.
+    // The table of `odradek group reset-offsets` has a blank in the name of its last column.
     if (const size_t size = fields.size();
         separator == ' ' && size > 2 && fields[size - 2] == "NEW") {
       fields[size - 2] += fields.back();

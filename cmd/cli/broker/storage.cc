@@ -4,7 +4,6 @@
 #include "cmd/cli/broker/storage.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <map>
@@ -23,6 +22,7 @@
 #include "cmd/cli/container/this_container.h"
 #include "cmd/platform/os/system_random.h"
 #include "storage/fs/posix_file_system.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -75,14 +75,12 @@ wire::Status read_features(const FormatFlags& flags, cluster::FormatOptions& opt
     if (equals == std::string::npos) {
       return refuse("Can't parse feature=level string " + text + ": equals sign not found.");
     }
-    int16_t level = 0;
-    const char* end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data() + equals + 1, end, level);
-    if (parsed.ec != std::errc() || parsed.ptr != end) {
+    const auto level = wire::parse_number<int16_t>(text.substr(equals + 1));
+    if (!level) {
       return refuse("Can't parse feature=level string " + text + ": unable to parse " +
                     text.substr(equals + 1) + " as a short.");
     }
-    options.features[text.substr(0, equals)] = level;
+    options.features[text.substr(0, equals)] = *level;
   }
   return {};
 }

@@ -1,7 +1,6 @@
 #include "cmd/cli/container/formatting.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -9,6 +8,7 @@
 #include "cmd/broker/server/connections/advertised_address.h"
 #include "cmd/broker/server/node/initial_voters.h"
 #include "cmd/platform/os/ip_address.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -106,9 +106,7 @@ std::string sign_in_factors(const cluster::config::ConfigSources& config) {
   for (const char* name :
        {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
         "default.replication.factor", "min.insync.replicas"}) {
-    const std::string text = config.value(name);
-    int value = 0;
-    std::from_chars(text.data(), text.data() + text.size(), value);
+    const int value = wire::leading_number<int>(config.value(name)).value_or(0);
     if (value > 1) return fmt::format("{} is {}", name, value);
   }
   return {};

@@ -1,8 +1,8 @@
 #include "cmd/cli/container/mounts.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -14,12 +14,9 @@ std::string unescape_path(std::string_view text) {
   constexpr int kOctal = 8;
   std::string path;
   while (!text.empty()) {
-    unsigned char code = 0;
-    const char* const end = text.data() + std::min(kEscapeSize, text.size());
-    const auto parsed = std::from_chars(text.data() + 1, end, code, kOctal);
-    const bool is_escape = text.front() == '\\' && text.size() >= kEscapeSize &&
-                           parsed.ec == std::errc() && parsed.ptr == end;
-    path += is_escape ? static_cast<char>(code) : text.front();
+    const auto code = wire::parse_number<unsigned char>(text.substr(1, kEscapeSize - 1), kOctal);
+    const bool is_escape = text.front() == '\\' && text.size() >= kEscapeSize && code;
+    path += is_escape ? static_cast<char>(*code) : text.front();
     text.remove_prefix(is_escape ? kEscapeSize : 1);
   }
   return path;

@@ -1,6 +1,5 @@
 // The broker that has zookeeper.connect.
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -8,6 +7,7 @@
 #include "cluster/config/listeners.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/zookeeper.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -22,9 +22,7 @@ constexpr std::string_view kEnsembleMark = "Ensemble";
 constexpr const char* kOtherBrokersWaitMs = "10000";
 
 int leading_number(std::string_view text) {
-  int number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return wire::leading_number<int>(text).value_or(0);
 }
 
 // What shows that this broker is one of several; empty if nothing does.

@@ -1,6 +1,5 @@
 // The container in ZooKeeper's place.
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -8,6 +7,7 @@
 #include "cmd/cli/container/controller_variables.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/zookeeper.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -15,13 +15,6 @@ namespace {
 
 constexpr const char* kControllerOrigin = "for ZooKeeper's place";
 constexpr std::string_view kDigits = "0123456789";
-
-std::optional<int> to_number(std::string_view text) {
-  uint16_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 std::string first_variable(const Container& container, std::initializer_list<const char*> names) {
   for (const char* name : names) {
@@ -34,13 +27,13 @@ std::string first_variable(const Container& container, std::initializer_list<con
 // HOST:PORT:ELECTION_PORT, and perhaps ::NUMBER behind it.
 std::optional<Member> parse_member(std::string_view text, int number) {
   const std::vector<std::string> parts = wire::split(text, ':');
-  if (parts.size() < 3 || !cluster::config::is_host(parts[0]) || !to_number(parts[1]) ||
-      text.find(":observer") != std::string_view::npos) {
+  if (parts.size() < 3 || !cluster::config::is_host(parts[0]) ||
+      !wire::parse_number<uint16_t>(parts[1]) || text.find(":observer") != std::string_view::npos) {
     return std::nullopt;
   }
   constexpr size_t kPartsWithNumber = 5;
   if (parts.size() == kPartsWithNumber && parts[3].empty())
-    number = to_number(parts.back()).value_or(number);
+    number = wire::parse_number<uint16_t>(parts.back()).value_or(number);
   return Member{number, parts[0], parts[1]};
 }
 
@@ -213,7 +206,7 @@ std::vector<Member> parse_ensemble(std::string_view servers) {
     if (has_names) {
       const size_t equals = entry.find('=');
       if (!entry.starts_with(kPrefix) || equals == std::string_view::npos) continue;
-      number = to_number(entry.substr(kPrefix.size(), equals - kPrefix.size()));
+      number = wire::parse_number<uint16_t>(entry.substr(kPrefix.size(), equals - kPrefix.size()));
       entry.remove_prefix(equals + 1);
     }
     if (!number) continue;
@@ -232,14 +225,15 @@ wire::Status plan_controller(const Container& container, const Findings& finding
   const std::string id =
       first_variable(container, {"ZOOKEEPER_SERVER_ID", "ZOO_MY_ID", "ZOO_SERVER_ID"});
   StandIn self;
-  self.number = to_number(id).value_or(1);
+  self.number = wire::parse_number<uint16_t>(id).value_or(1);
   self.client_port = first_variable(container, {"ZOOKEEPER_CLIENT_PORT", "ZOO_PORT_NUMBER"});
   if (self.client_port.empty()) self.client_port = client_port_in(servers, self.number);
   if (self.client_port.empty()) self.client_port = "2181";
   self.directory = directory->path;
   self.members = parse_ensemble(servers);
   self.identity = container.identity_in(self.directory);
-  if (!to_number(self.client_port) || (self.members.size() > 1 && !id.empty() && !to_number(id))) {
+  if (!wire::parse_number<uint16_t>(self.client_port) ||
+      (self.members.size() > 1 && !id.empty() && !wire::parse_number<uint16_t>(id))) {
     return cluster::config::invalid_config(fmt::format(
         "ZooKeeper's client port is \"{}\" and its server id \"{}\": both must be numbers",
         self.client_port, id));

@@ -1,7 +1,6 @@
 #include "cmd/cli/records/segment_dump.h"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 
 #include <fmt/core.h>
@@ -10,6 +9,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/platform/os/text_file.h"
 #include "wire/base/big_endian.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/base/varint.h"
 #include "wire/json/json_writer.h"
@@ -189,9 +189,7 @@ void dump_batches(const std::string& path, const std::string& bytes,
 
 int64_t base_offset_of(const std::string& path) {
   const std::string name = std::filesystem::path(path).filename().string();
-  int64_t offset = 0;
-  std::from_chars(name.data(), name.data() + name.size(), offset);
-  return offset;
+  return wire::leading_number<int64_t>(name).value_or(0);
 }
 
 // Entries that a crash or preallocation left as zeros end the index.
@@ -261,8 +259,7 @@ void begin_checkpoint(const std::string& path, SegmentDump& dump) {
     dump.text += "KRaft bootstrap snapshot\n";
     return;
   }
-  int32_t epoch = 0;
-  std::from_chars(name.data() + dash + 1, name.data() + name.size(), epoch);
+  const int32_t epoch = wire::leading_number<int32_t>(name.substr(dash + 1)).value_or(0);
   dump.text += fmt::format("Snapshot end offset: {}, epoch: {}\n", base_offset_of(path), epoch);
 }
 

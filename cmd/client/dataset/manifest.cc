@@ -1,7 +1,6 @@
 #include "cmd/client/dataset/manifest.h"
 
 #include <algorithm>
-#include <charconv>
 #include <initializer_list>
 #include <memory>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "cmd/client/registry/state/records.h"
 #include "cmd/client/registry/state/subject.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace dataset {
@@ -126,8 +126,7 @@ class ManifestParser {
 
   void read_position(const Json& json, int32_t partitions, GroupPositions& into) {
     const std::string& name = json.name();
-    wire::PartitionIndex partition = -1;
-    std::from_chars(name.data(), name.data() + name.size(), partition);
+    const auto partition = wire::parse_number<wire::PartitionIndex>(name).value_or(-1);
     if (partition < 0 || partition >= partitions || std::to_string(partition) != name) {
       fail(fmt::format(R"(a group names the partition "{}", which "partitions" must include)",
                        wire::log::printable(name)));

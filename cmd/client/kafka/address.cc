@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <optional>
 
 #include <arpa/inet.h>
 #include <fmt/core.h>
 
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace client {
@@ -62,10 +62,8 @@ wire::Result<BrokerAddress> parse_broker_address(std::string_view entry) {
     return refuse("it takes host:port, or :port for this machine");
   BrokerAddress address{host.empty() ? "localhost" : std::string(host), kDefaultBrokerPort};
   if (!port) return address;
-  const char* const end = port->data() + port->size();
-  const auto parsed = std::from_chars(port->data(), end, address.port);
-  if (parsed.ec != std::errc() || parsed.ptr != end || address.port < 1 ||
-      address.port > UINT16_MAX)
+  address.port = wire::parse_number<uint16_t>(*port).value_or(0);
+  if (address.port == 0)
     return refuse("it takes host:port, and a port is a number from 1 to 65535");
   return address;
 }

@@ -1,7 +1,6 @@
 #include "cmd/client/kafka/properties.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
@@ -9,6 +8,7 @@
 #include "cmd/client/kafka/connection.h"
 #include "cmd/client/kafka/errors.h"
 #include "cmd/client/kafka/security.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace client {
@@ -146,14 +146,12 @@ wire::Status read_integer(const ClientProperties& properties, std::string_view n
   const auto found = properties.find(name);
   if (found == properties.end()) return {};
   const std::string& text = found->second;
-  const char* const end = text.data() + text.size();
-  int64_t number = 0;
-  const auto parsed = std::from_chars(text.data(), end, number);
-  if (parsed.ec != std::errc() || parsed.ptr != end || number < min)
+  const auto number = wire::parse_number<int64_t>(text);
+  if (!number || *number < min)
     return invalid_value(name, text, fmt::format("not a number of at least {}", min));
-  if (number > max)
+  if (*number > max)
     return invalid_value(name, text, fmt::format("Value must be no more than {}", max));
-  into = number;
+  into = *number;
   return {};
 }
 

@@ -1,7 +1,6 @@
 #include "cmd/platform/http/client.h"
 
 #include <algorithm>
-#include <charconv>
 #include <stdexcept>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include <fmt/core.h>
 
 #include "cmd/platform/http/client_socket.h"
+#include "wire/base/number.h"
 
 namespace http {
 namespace {
@@ -141,9 +141,8 @@ wire::Status check_encoding(const ResponseParser::value_type& message) {
 
 wire::DurationMs retry_after_ms(const ResponseParser::value_type& message) {
   const auto text = message[field::retry_after];
-  uint32_t seconds = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  return read.ptr == text.data() + text.size() ? wire::DurationMs{seconds} * 1000 : 0;
+  return wire::DurationMs{wire::parse_number<uint32_t>({text.data(), text.size()}).value_or(0)} *
+         1000;
 }
 
 wire::Result<Response> read_response(Stream& stream, const Request& request,

@@ -1,10 +1,10 @@
 // URLs of the HTTP client (client.h), and the queries of the server (server.h).
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 
 #include "cmd/platform/http/client.h"
 #include "cmd/platform/http/server.h"
+#include "wire/base/number.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
 
@@ -12,9 +12,7 @@ namespace http {
 namespace {
 
 bool is_port(std::string_view text) {
-  uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return error == std::errc() && end == text.data() + text.size() && port > 0;
+  return wire::parse_number<uint16_t>(text) > 0;
 }
 
 std::string decode_component(std::string_view text) {

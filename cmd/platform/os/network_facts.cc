@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
@@ -17,6 +16,7 @@
 #include <uv.h>
 
 #include "cmd/platform/os/mounts.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace os {
@@ -36,10 +36,7 @@ void each_line(std::string_view text, const Visit& visit) {
 }
 
 std::optional<uint32_t> parse_hex(std::string_view text) {
-  uint32_t value = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value, 16);
-  if (problem != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
+  return wire::parse_number<uint32_t>(text, 16);
 }
 
 int prefix_bits_of(const sockaddr* mask) {

@@ -1,17 +1,15 @@
 #include "cmd/platform/os/process_facts.h"
 
-#include <charconv>
 #include <vector>
 
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace os {
 namespace {
 
 uint64_t number(std::string_view word) {
-  uint64_t value = 0;
-  std::from_chars(word.data(), word.data() + word.size(), value);
-  return value;
+  return wire::leading_number<uint64_t>(word).value_or(0);
 }
 
 // proc(5): the fields behind the program's name, which may hold spaces and parentheses itself.

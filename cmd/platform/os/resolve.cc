@@ -1,22 +1,18 @@
 #include "cmd/platform/os/resolve.h"
 
 #include <array>
-#include <charconv>
 #include <string_view>
 
 #include <netdb.h>
 
 #include "cmd/platform/os/sockets.h"
+#include "wire/base/number.h"
 
 namespace os {
 namespace {
 
 std::optional<uint16_t> port_number(std::string_view port) {
-  uint16_t number = 0;
-  const char* const end = port.data() + port.size();
-  const auto parsed = std::from_chars(port.data(), end, number);
-  if (!port.empty() && (parsed.ec != std::errc() || parsed.ptr != end)) return std::nullopt;
-  return number;
+  return port.empty() ? uint16_t{0} : wire::parse_number<uint16_t>(port);
 }
 
 }  // namespace

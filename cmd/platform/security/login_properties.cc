@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -11,6 +10,7 @@
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace security {
@@ -41,11 +41,8 @@ int64_t LoginProperties::integer(const std::string& name, int64_t otherwise, int
                                  int64_t max) {
   const auto value = text(name);
   if (!value) return otherwise;
-  int64_t number = 0;
-  const char* const end = value->data() + value->size();
-  const auto parsed = std::from_chars(value->data(), end, number);
-  if (parsed.ec == std::errc() && parsed.ptr == end && number >= min && number <= max)
-    return number;
+  const auto number = wire::parse_number<int64_t>(*value);
+  if (number && *number >= min && *number <= max) return *number;
   refuse(name, *value, fmt::format("it must be an integer from {} to {}", min, max));
   return otherwise;
 }

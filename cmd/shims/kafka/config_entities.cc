@@ -1,7 +1,6 @@
 #include "cmd/shims/kafka/config_entities.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <set>
@@ -13,6 +12,7 @@
 #include "cmd/client/kafka/admin/quotas.h"
 #include "cmd/client/kafka/admin/scram.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -60,10 +60,9 @@ wire::Result<client::ScramUpsert> parse_credential(const std::string& user,
   constexpr std::string_view kIterations = "iterations=";
   if (rest.starts_with(kIterations)) {
     const size_t comma = rest.find(',');
-    const std::string number = rest.substr(kIterations.size(), comma - kIterations.size());
-    const auto parsed =
-        std::from_chars(number.data(), number.data() + number.size(), upsert.iterations);
-    rest = comma == std::string::npos || parsed.ec != std::errc() ? "" : rest.substr(comma + 1);
+    const auto number = wire::leading_number<int32_t>(rest.substr(kIterations.size()));
+    if (number) upsert.iterations = *number;
+    rest = comma == std::string::npos || !number ? "" : rest.substr(comma + 1);
     if (upsert.iterations == -1) upsert.iterations = client::kScramIterationsMin;
   }
   constexpr std::string_view kPassword = "password=";
@@ -155,10 +154,7 @@ wire::Status print_credentials(client::Client& client, const std::vector<std::st
 }  // namespace
 
 bool is_number(const std::string& text) {
-  int32_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  return parsed.ec == std::errc() && parsed.ptr == end;
+  return wire::parse_number<int32_t>(text).has_value();
 }
 
 wire::Result<std::vector<std::pair<std::string, std::string>>> parse_config_list(

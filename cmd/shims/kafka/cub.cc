@@ -1,6 +1,5 @@
 // cub and ub: Confluent's utility belts, which compose files and entrypoints call to wait for what they need.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 
@@ -11,6 +10,7 @@
 #include "cmd/shims/tool.h"
 #include "cmd/shims/zookeeper_option.h"
 #include "wire/base/base64.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -48,14 +48,6 @@ constexpr Service kServices[] = {{"sr-ready", "/config", "compatibilityLevel"},
                                  {"control-center-ready", "/", "Control Center"}};
 
 constexpr wire::DurationMs kServiceTimeoutMs = 30'000;
-
-std::optional<int64_t> parse_int64(const std::string& text) {
-  int64_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return value;
-}
 
 struct Wanted {
   std::string bootstrap;
@@ -115,7 +107,7 @@ int kafka_ready(const ToolOptions& options) {
   if (const auto protocol = options.value("s")) wanted.configs["security.protocol"] = *protocol;
   std::vector<int64_t> numbers;
   for (const std::string& word : arguments_of(options)) {
-    if (const auto value = parse_int64(word)) {
+    if (const auto value = wire::parse_number<int64_t>(word)) {
       numbers.push_back(*value);
     } else if (wanted.bootstrap.empty()) {
       wanted.bootstrap = word;
@@ -139,7 +131,8 @@ int kafka_ready(const ToolOptions& options) {
 
 int service_ready(const ToolOptions& options, const Service& service) {
   const Words arguments = arguments_of(options);
-  const auto seconds = arguments.size() == 3 ? parse_int64(arguments[2]) : std::nullopt;
+  const auto seconds =
+      arguments.size() == 3 ? wire::parse_number<int64_t>(arguments[2]) : std::nullopt;
   if (!seconds) {
     return usage(fmt::format("{} takes a host, a port and the seconds to wait", service.verb),
                  kCubOptions);

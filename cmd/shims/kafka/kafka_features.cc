@@ -1,5 +1,4 @@
 // kafka-features: FeatureCommand of Apache Kafka.
-#include <charconv>
 #include <cstdio>
 #include <map>
 
@@ -12,6 +11,7 @@
 #include "cmd/client/kafka/admin/cluster.h"
 #include "cmd/shims/tool.h"
 #include "wire/api/update_features.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -76,15 +76,13 @@ wire::Status parse_level(const std::string& text, std::map<std::string, int16_t>
     return client::wrong(
         fmt::format("Can't parse feature=level string {}: equals sign not found.", text));
   }
-  int16_t level = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data() + equals + 1, end, level);
-  if (parsed.ec != std::errc() || parsed.ptr != end) {
+  const auto level = wire::parse_number<int16_t>(text.substr(equals + 1));
+  if (!level) {
     return client::wrong(
         fmt::format("Can't parse feature=level string {}: unable to parse {} as a short.", text,
                     text.substr(equals + 1)));
   }
-  if (!updates.emplace(text.substr(0, equals), level).second) {
+  if (!updates.emplace(text.substr(0, equals), *level).second) {
     return client::wrong(
         fmt::format("Feature {} was specified more than once.", text.substr(0, equals)));
   }

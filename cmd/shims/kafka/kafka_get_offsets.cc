@@ -1,5 +1,4 @@
 // kafka-get-offsets: GetOffsetShell of Apache Kafka.
-#include <charconv>
 #include <climits>
 #include <cstdio>
 
@@ -11,6 +10,7 @@
 #include "cmd/client/kafka/admin/topics.h"
 #include "cmd/shims/kafka/topic_pattern.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -33,15 +33,6 @@ constexpr OptionRow kGetOffsetsOptions[] = {
     kVersionRow,
 };
 
-template <typename Number>
-std::optional<Number> number(std::string_view text) {
-  Number value = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return value;
-}
-
 wire::Result<wire::TimestampMs> parse_spec(const std::string& text) {
   constexpr std::pair<std::string_view, wire::TimestampMs> kNames[] = {
       {"latest", client::kLatestTime},
@@ -53,7 +44,7 @@ wire::Result<wire::TimestampMs> parse_spec(const std::string& text) {
   for (const auto& [name, time] : kNames) {
     if (text == name) return time;
   }
-  if (const auto time = number<int64_t>(text)) return *time;
+  if (const auto time = wire::parse_number<int64_t>(text)) return *time;
   return client::wrong(
       "Malformed time argument " + text +
       ". Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or "
@@ -78,14 +69,14 @@ wire::Result<Rule> parse_rule(const std::string& text) {
   const std::string range = text.substr(colon + 1);
   const size_t dash = range.find('-');
   const std::string first = range.substr(0, dash);
-  const auto from = number<int32_t>(first);
+  const auto from = wire::parse_number<int32_t>(first);
   if (dash == std::string::npos && !first.empty() && from) {
     rule.from = *from;
     rule.below = *from + 1;
     return rule;
   }
   const std::string second = dash == std::string::npos ? "" : range.substr(dash + 1);
-  const auto below = number<int32_t>(second);
+  const auto below = wire::parse_number<int32_t>(second);
   if ((!first.empty() && !from) || (!second.empty() && !below)) {
     return client::wrong("Invalid rule specification: " + text);
   }
@@ -113,7 +104,7 @@ class Filter {
     const std::string partitions = options.value_or("partitions", "");
     if (partitions.empty()) return filter;
     for (const std::string& text : wire::split(partitions, ',')) {
-      const auto index = number<int32_t>(text);
+      const auto index = wire::parse_number<int32_t>(text);
       if (!index) {
         return client::wrong(
             "--partitions expects a comma separated list of numeric partition ids, but "

@@ -1,6 +1,5 @@
 // kafka-log-dirs: LogDirsCommand of Apache Kafka.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <set>
 
@@ -11,6 +10,7 @@
 #include "cmd/client/kafka/admin/cluster.h"
 #include "cmd/shims/kafka/java_order.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/json/json_text.h"
 
@@ -81,10 +81,9 @@ int kafka_log_dirs(const Words& words) {
   std::vector<wire::NodeId> wanted;
   for (const std::string& text : wire::split(options.value_or("broker-list", ""), ',')) {
     if (text.empty()) continue;
-    wire::NodeId id = 0;
-    const auto read = std::from_chars(text.data(), text.data() + text.size(), id);
-    if (read.ec != std::errc()) return failed(fmt::format("For input string: \"{}\"", text));
-    wanted.push_back(id);
+    const auto id = wire::leading_number<wire::NodeId>(text);
+    if (!id) return failed(fmt::format("For input string: \"{}\"", text));
+    wanted.push_back(*id);
   }
   std::set<std::string> topics;
   for (const std::string& topic : wire::split(options.value_or("topic-list", ""), ',')) {

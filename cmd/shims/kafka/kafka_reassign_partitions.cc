@@ -1,6 +1,5 @@
 // kafka-reassign-partitions: ReassignPartitionsCommand of Apache Kafka.
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <memory>
 #include <set>
@@ -22,6 +21,7 @@
 #include "cmd/shims/kafka/reassignment_proposal.h"
 #include "cmd/shims/kafka/reassignment_states.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -99,10 +99,7 @@ wire::Result<int64_t> number_of(const ToolOptions& options, std::string_view opt
                                 int64_t otherwise) {
   const auto text = options.value(option);
   if (!text) return otherwise;
-  int64_t number = 0;
-  const char* const end = text->data() + text->size();
-  const auto parsed = std::from_chars(text->data(), end, number);
-  if (parsed.ec == std::errc() && parsed.ptr == end) return number;
+  if (const auto number = wire::parse_number<int64_t>(*text)) return *number;
   return java_exception("joptsimple.OptionArgumentConversionException",
                         fmt::format("Cannot parse argument '{}' of option {}", *text, option));
 }

@@ -1,6 +1,5 @@
 // kafka-server-stop and zookeeper-server-stop: Kafka's scripts that end what their counterparts have started.
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -11,6 +10,7 @@
 
 #include "cmd/shims/server_processes.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -25,9 +25,7 @@ constexpr OptionRow kServerStopOptions[] = {
 std::optional<int> signal_to_send() {
   const char* const variable = std::getenv("SIGNAL");
   std::string_view text = variable == nullptr || *variable == '\0' ? "TERM" : variable;
-  int number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec == std::errc() && parsed.ptr == text.data() + text.size()) return number;
+  if (const auto number = wire::parse_number<int>(text)) return number;
   if (text.starts_with("SIG")) text.remove_prefix(3);
   constexpr std::pair<std::string_view, int> kNames[] = {
       {"TERM", SIGTERM}, {"KILL", SIGKILL}, {"INT", SIGINT}, {"QUIT", SIGQUIT}, {"HUP", SIGHUP}};

@@ -1,6 +1,5 @@
 // kafka-topics: TopicCommand of Apache Kafka.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <optional>
 #include <set>
@@ -17,6 +16,7 @@
 #include "cmd/shims/kafka/topic_pattern.h"
 #include "cmd/shims/tool.h"
 #include "cmd/shims/zookeeper_option.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -83,13 +83,9 @@ wire::Result<std::map<wire::PartitionIndex, std::vector<wire::NodeId>>> parse_as
   for (const std::string& partition : wire::split(text, ',')) {
     std::vector<wire::NodeId>& replicas = assignment[index];
     for (const std::string& broker : wire::split(partition, ':')) {
-      wire::NodeId id = 0;
-      const char* const end = broker.data() + broker.size();
-      const auto parsed = std::from_chars(broker.data(), end, id);
-      if (parsed.ec != std::errc() || parsed.ptr != end) {
-        return client::wrong(fmt::format("For input string: \"{}\"", broker));
-      }
-      replicas.push_back(id);
+      const auto id = wire::parse_number<wire::NodeId>(broker);
+      if (!id) return client::wrong(fmt::format("For input string: \"{}\"", broker));
+      replicas.push_back(*id);
     }
     if (std::set<wire::NodeId>(replicas.begin(), replicas.end()).size() != replicas.size()) {
       return client::wrong("Partition replica lists may not contain duplicate entries: " +
@@ -397,10 +393,7 @@ bool is_reported(const ToolOptions& options, const client::PartitionState& parti
 size_t min_isr_of(const std::vector<client::ConfigEntry>& configs) {
   for (const client::ConfigEntry& config : configs) {
     if (config.name == "min.insync.replicas") {
-      size_t count = 1;
-      const std::string text = config.value.value_or("1");
-      std::from_chars(text.data(), text.data() + text.size(), count);
-      return count;
+      return wire::leading_number<size_t>(config.value.value_or("1")).value_or(1);
     }
   }
   return 1;

@@ -1,6 +1,5 @@
 #include "cmd/shims/kafka/quorum_changes.h"
 
-#include <charconv>
 #include <map>
 
 #include <fmt/core.h>
@@ -14,6 +13,7 @@
 #include "storage/fs/posix_file_system.h"
 #include "wire/api/remove_raft_voter.h"
 #include "wire/api/unregister_controller.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -31,11 +31,9 @@ wire::Result<wire::NodeId> read_id(const PropertyFile& properties) {
   if (!properties.contains("node.id"))
     return client::wrong(fmt::format("node.id not found in configuration file.{}", kIsValid));
   const std::string text = value_of(properties, "node.id");
-  wire::NodeId id = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, id);
-  if (parsed.ec != std::errc() || parsed.ptr != end)
-    return client::wrong(fmt::format("For input string: \"{}\"", text));
+  const auto number = wire::parse_number<wire::NodeId>(text);
+  if (!number) return client::wrong(fmt::format("For input string: \"{}\"", text));
+  const wire::NodeId id = *number;
   if (id < 0)
     return client::wrong(fmt::format("node.id was negative in configuration file.{}", kIsValid));
   if (value_of(properties, "process.roles").find("controller") == std::string::npos) {

@@ -1,7 +1,6 @@
 #include "cmd/shims/kafka/reassignment_proposal.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -14,6 +13,7 @@
 #include "cmd/shims/kafka/java_exception.h"
 #include "cmd/shims/kafka/java_order.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -73,11 +73,12 @@ wire::Result<std::vector<NodeId>> parse_broker_list(const std::string& text) {
   while (words.size() > 1 && words.back().empty()) words.pop_back();
   std::vector<NodeId> brokers;
   for (const std::string& word : words) {
-    const char* const end = word.data() + word.size();
-    const auto parsed = std::from_chars(word.data(), end, brokers.emplace_back());
-    if (parsed.ec == std::errc() && parsed.ptr == end) continue;
-    return java_exception("java.lang.NumberFormatException",
-                          fmt::format("For input string: \"{}\"", word));
+    const auto id = wire::parse_number<NodeId>(word);
+    if (!id) {
+      return java_exception("java.lang.NumberFormatException",
+                            fmt::format("For input string: \"{}\"", word));
+    }
+    brokers.push_back(*id);
   }
   const auto twice = duplicates_of(brokers);
   if (twice.empty()) return brokers;

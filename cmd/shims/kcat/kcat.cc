@@ -2,7 +2,6 @@
 #include "cmd/shims/kcat/kcat.h"
 
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstring>
 
@@ -22,6 +21,7 @@
 #include "cmd/platform/os/text_file.h"
 #include "cmd/shims/kcat/kcat_avro.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -42,9 +42,10 @@ constexpr const char* kKcatUsage =
 // -1 is the default of each.
 template <typename Number>
 wire::Status set_count(int option, const std::string& text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  if (parsed.ec == std::errc() && parsed.ptr == end && number >= -1) return {};
+  if (const auto parsed = wire::parse_number<Number>(text); parsed >= -1) {
+    number = *parsed;
+    return {};
+  }
   return client::wrong(
       fmt::format("-{} takes a number, 0 or more, not \"{}\"", static_cast<char>(option), text));
 }

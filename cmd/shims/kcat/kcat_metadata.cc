@@ -1,6 +1,5 @@
 // kcat -L and -Q: what there is, as text or, with -J, as JSON.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 
 #include <fmt/core.h>
@@ -9,6 +8,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/client/kafka/admin/offsets.h"
 #include "cmd/shims/kcat/kcat.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/json/json_text.h"
 
@@ -19,9 +19,9 @@ using KcatJson = nlohmann::ordered_json;
 
 template <typename Number>
 bool parse_whole(const std::string& text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  return parsed.ec == std::errc() && parsed.ptr == end;
+  const auto parsed = wire::parse_number<Number>(text);
+  if (parsed) number = *parsed;
+  return parsed.has_value();
 }
 
 KcatJson ids_json(const std::vector<wire::NodeId>& ids) {

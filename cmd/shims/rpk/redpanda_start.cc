@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdio>
 #include <fstream>
 #include <map>
@@ -27,6 +26,7 @@
 #include "cmd/shims/rpk/redpanda_security.h"
 #include "cmd/shims/stand_in_ports.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -67,13 +67,6 @@ std::string listener_name(std::string_view name) {
   return text;
 }
 
-std::optional<uint16_t> parse_port(std::string_view text) {
-  uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return port;
-}
-
 // name://host:port, name://host, host:port, host; several with commas between them.
 Result<std::vector<Listener>> parse_addresses(const std::string& text) {
   std::vector<Listener> listeners;
@@ -90,7 +83,7 @@ Result<std::vector<Listener>> parse_addresses(const std::string& text) {
     const bool has_port = colon != std::string::npos && address.back() != ']' &&
                           (address.front() == '[' || address.find(':') == colon);
     if (has_port) {
-      const auto port = parse_port(std::string_view(address).substr(colon + 1));
+      const auto port = wire::parse_number<uint16_t>(std::string_view(address).substr(colon + 1));
       if (!port) return refusal(fmt::format("\"{}\" has no port that is a number", one));
       listener.port = *port;
       address.resize(colon);
@@ -129,7 +122,7 @@ Result<std::vector<Listener>> listeners_of(const YAML::Node& list, const char* k
     const std::string name = listener_name(text_of(element["name"]));
     if (auto set = security.set_method(name, text_of(element["authentication_method"])); !set.ok())
       return set.error();
-    const auto port = parse_port(text_of(element["port"]));
+    const auto port = wire::parse_number<uint16_t>(text_of(element["port"]));
     if (!port) return refusal(fmt::format("a listener of {} has no port", key));
     listeners.push_back({name, bare_host(text_of(element["address"])), *port});
   }
@@ -171,7 +164,8 @@ void read_cluster_properties(Told& told, const YAML::Node& map) {
 void read_http_port(Told& told, const std::string& which, const YAML::Node& list) {
   for (const YAML::Node& element : elements(list)) {
     if (!element.IsMap()) continue;
-    if (const auto port = parse_port(text_of(element["port"]))) told.http[which] = *port;
+    if (const auto port = wire::parse_number<uint16_t>(text_of(element["port"])))
+      told.http[which] = *port;
   }
 }
 
@@ -179,7 +173,8 @@ void read_registry(Told& told, const YAML::Node& registry) {
   read_http_port(told, "schema registry", registry["schema_registry_api"]);
   bool is_guarded = !elements(registry["schema_registry_api_tls"]).empty();
   for (const YAML::Node& element : elements(registry["schema_registry_api"])) {
-    const auto port = element.IsMap() ? parse_port(text_of(element["port"])) : std::nullopt;
+    const auto port =
+        element.IsMap() ? wire::parse_number<uint16_t>(text_of(element["port"])) : std::nullopt;
     if (!port) continue;
     told.registry.push_back(os::host_and_port(bare_host(text_of(element["address"])), *port));
     is_guarded |=

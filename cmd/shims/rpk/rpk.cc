@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 
@@ -25,6 +24,7 @@
 #include "cmd/shims/rpk/rpk_connection.h"
 #include "cmd/shims/rpk/rpk_registry.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
@@ -312,13 +312,12 @@ wire::Result<std::set<wire::PartitionIndex>> parse_indexes(const std::vector<std
   std::set<wire::PartitionIndex> indexes;
   for (const std::string& list : lists) {
     for (const std::string& text : wire::split(list, ',')) {
-      wire::PartitionIndex index = 0;
-      const auto parsed = std::from_chars(text.data(), text.data() + text.size(), index);
-      if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) {
+      const auto index = wire::parse_number<wire::PartitionIndex>(text);
+      if (!index) {
         return client::wrong("\"" + text +
                              "\" is no partition: they are numbers, divided by commas");
       }
-      indexes.insert(index);
+      indexes.insert(*index);
     }
   }
   return indexes;

@@ -1,6 +1,5 @@
 // rpk group: list, describe, seek, delete, offset-delete.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 
 #include <fmt/core.h>
@@ -14,6 +13,7 @@
 #include "cmd/client/kafka/records/reader.h"
 #include "cmd/shims/rpk/rpk.h"
 #include "cmd/shims/tool.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace cli::shims {
@@ -152,7 +152,7 @@ int group_describe(const RpkCall& call) {
   const bool commits_only = call.options.has("print-commits");
   if (commits_only &&
       (call.options.has("print-summary") || call.options.has("print-lag-per-topic"))) {
-    return failed("--print-commits can't be used with another --print option");
+    return failed("--print-commits can't be used with another --print-... option");
   }
   for (const std::string& name : *names) {
     if (name != names->front()) std::printf("\n");
@@ -185,9 +185,8 @@ wire::Result<Commits> commits_at(const RpkCall& call, const std::string& to, con
                                  const std::set<std::string>& topics) {
   client::StartPosition start;
   using Kind = client::StartPosition::Kind;
-  int64_t time = 0;
-  const bool is_time = to.find_first_not_of("0123456789") == std::string::npos &&
-                       std::from_chars(to.data(), to.data() + to.size(), time).ec == std::errc();
+  const int64_t time = wire::parse_number<int64_t>(to).value_or(-1);
+  const bool is_time = time >= 0 && !to.starts_with('-');
   if (to == "start" || to == "end") {
     start.kind = to == "start" ? Kind::kEarliest : Kind::kLatest;
   } else if (is_time && (to.size() == 10 || to.size() == 13 || to.size() == 19)) {

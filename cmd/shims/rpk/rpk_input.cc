@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 
 #include <fmt/core.h>
@@ -16,6 +15,7 @@
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/platform/os/polling.h"
 #include "wire/base/base64.h"
+#include "wire/base/number.h"
 #include "wire/json/json_text.h"
 
 namespace cli::shims {
@@ -30,11 +30,9 @@ wire::Error cut_short() {
 wire::Result<std::string> from_hex(const std::string& text) {
   std::string bytes;
   for (size_t i = 0; i < text.size(); i += 2) {
-    uint8_t byte = 0;
-    const char* const end = text.data() + std::min(i + 2, text.size());
-    const auto parsed = std::from_chars(text.data() + i, end, byte, 16);
-    if (parsed.ptr != text.data() + i + 2) return client::wrong("\"" + text + "\" is not hex");
-    bytes += static_cast<char>(byte);
+    const auto byte = wire::parse_number<uint8_t>(text.substr(i, 2), 16);
+    if (!byte || i + 2 > text.size()) return client::wrong("\"" + text + "\" is not hex");
+    bytes += static_cast<char>(*byte);
   }
   return bytes;
 }
@@ -65,9 +63,8 @@ wire::Result<RpkInput::Step> RpkInput::compile_field(const LayoutPart& part,
             .of_header = {}};
   constexpr std::string_view kNumbers = "TKVHpoedxy";
   if (kNumbers.find(part.field) != std::string_view::npos) {
-    const char* const end = part.text.data() + part.text.size();
-    const auto parsed = std::from_chars(part.text.data(), end, step.size);
-    if (parsed.ec == std::errc() && parsed.ptr == end && step.size > 0) {
+    step.size = wire::parse_number<decltype(step.size)>(part.text).value_or(0);
+    if (step.size > 0) {
       step.kind = Step::Kind::kFixed;
       return step;
     }
@@ -278,21 +275,18 @@ wire::Result<uint64_t> RpkInput::read_number(const NumberLayout& layout) {
       text += buffer_[at_++];
     }
     if (is_flag && (text == "true" || text == "false")) return uint64_t{text == "true"};
-    uint64_t number = 0;
-    const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (is_flag || parsed.ec != std::errc())
+    const auto number = wire::leading_number<uint64_t>(text);
+    if (is_flag || !number)
       return client::wrong("there is no number where one is expected: \"" + text + "\"");
-    return number;
+    return *number;
   }
   const auto bytes = read_sized(layout.width);
   if (!bytes.ok()) return bytes.error();
-  uint64_t number = 0;
   if (layout.kind == NumberLayout::Kind::kHex) {
-    const auto parsed = std::from_chars(bytes->data(), bytes->data() + bytes->size(), number, 16);
-    if (parsed.ptr != bytes->data() + bytes->size())
-      return client::wrong("\"" + *bytes + "\" is not hex");
-    return number;
+    if (const auto number = wire::parse_number<uint64_t>(*bytes, 16)) return *number;
+    return client::wrong("\"" + *bytes + "\" is not hex");
   }
+  uint64_t number = 0;
   for (size_t i = 0; i < bytes->size(); ++i) {
     const size_t at = layout.kind == NumberLayout::Kind::kBig ? i : bytes->size() - 1 - i;
     number = number << 8 | static_cast<uint8_t>((*bytes)[at]);

@@ -1,12 +1,12 @@
 #include "cmd/shims/rpk/rpk_layout.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include <fmt/core.h>
 
 #include "cmd/cli/surface.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -18,15 +18,13 @@ wire::Result<char> take_escape(std::string_view& text) {
   text.remove_prefix(1);
   constexpr std::string_view kLetters = "tnr\\";
   if (const size_t at = kLetters.find(letter); at != std::string_view::npos) return "\t\n\r\\"[at];
-  uint8_t byte = 0;
-  const std::string_view digits = text.substr(0, 2);
-  const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
-  if (letter != 'x' || digits.size() != 2 || parsed.ptr != digits.data() + 2) {
+  const auto byte = wire::parse_number<uint8_t>(text.substr(0, 2), 16);
+  if (letter != 'x' || text.size() < 2 || !byte) {
     return client::wrong(
         fmt::format("unknown escape \\{}: there are \\t \\n \\r \\\\ \\xNN", letter));
   }
   text.remove_prefix(2);
-  return static_cast<char>(byte);
+  return static_cast<char>(*byte);
 }
 
 // The end of what is wrapped at the beginning of the text: [..], {{..}}, ##..##.

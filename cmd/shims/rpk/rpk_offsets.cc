@@ -1,7 +1,6 @@
 #include "cmd/shims/rpk/rpk_offsets.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
 #include <absl/strings/charconv.h>
@@ -9,6 +8,7 @@
 
 #include "cmd/cli/surface.h"
 #include "cmd/client/kafka/records/reader.h"
+#include "wire/base/number.h"
 
 namespace cli::shims {
 namespace {
@@ -16,11 +16,8 @@ namespace {
 using Kind = OffsetBound::Kind;
 
 std::optional<int64_t> whole_number(std::string_view text) {
-  int64_t number = 0;
   if (text.starts_with('+')) text.remove_prefix(1);
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
+  return wire::parse_number<int64_t>(text);
 }
 
 bool is_digits(std::string_view text) {

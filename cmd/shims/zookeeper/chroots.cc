@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 #include <set>
 #include <vector>
@@ -20,6 +19,7 @@
 #include "cmd/shims/zookeeper/connect_string.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/base/uuid.h"
 
@@ -32,9 +32,7 @@ constexpr const char* kNodeFile = "node.properties";
 
 template <typename Number>
 Number number_in(const Message& message, std::string_view name, Number otherwise) {
-  const std::string text = field(message, name);
-  std::from_chars(text.data(), text.data() + text.size(), otherwise);
-  return otherwise;
+  return wire::leading_number<Number>(field(message, name)).value_or(otherwise);
 }
 
 Message controller_configs(const Message& message) {

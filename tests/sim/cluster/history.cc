@@ -1,8 +1,8 @@
 #include "sim/cluster/history.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "wire/base/number.h"
 #include "wire/records/control_record.h"
 
 namespace sim {
@@ -10,9 +10,7 @@ namespace sim {
 size_t record_number(const wire::RecordView& record) {
   std::string_view text = record.value.value_or("");
   if (!record.headers.empty()) text = record.headers.front().value.value_or("");
-  size_t number = SIZE_MAX;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return wire::leading_number<size_t>(text).value_or(SIZE_MAX);
 }
 
 CommittedLog& History::log(const PartitionKey& partition, std::string_view topic) {

@@ -1,7 +1,6 @@
 #include "sim/cluster/scenario.h"
 
 #include <algorithm>
-#include <charconv>
 #include <fstream>
 #include <iterator>
 #include <optional>
@@ -10,6 +9,7 @@
 #include <type_traits>
 
 #include "sim/cluster/operations/kinds.h"
+#include "wire/base/number.h"
 
 namespace sim {
 namespace {
@@ -52,12 +52,8 @@ constexpr std::string_view kScriptedTopics[] = {kLastingTopic,       kIdleTopic,
                                                 "__consumer_offsets"};
 
 std::optional<int64_t> number_between(const std::string& word, int64_t least, int64_t most) {
-  int64_t value = 0;
-  const char* const end = word.data() + word.size();
-  const auto parsed = std::from_chars(word.data(), end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end || value < least || value > most)
-    return std::nullopt;
-  return value;
+  const auto value = wire::parse_number<int64_t>(word);
+  return value && *value >= least && *value <= most ? value : std::nullopt;
 }
 
 void set_favourite(SimSettings& settings, const std::string& topic) {

@@ -1,6 +1,5 @@
 #include "cmd/broker/api/configs/config_changes.h"
 
-#include <charconv>
 #include <system_error>
 
 #include <fmt/core.h>
@@ -8,6 +7,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/config/validation/broker_config_changes.h"
 #include "cmd/broker/api/emulated_release.h"
+#include "wire/base/number.h"
 
 namespace api {
 
@@ -15,18 +15,17 @@ using cluster::metadata::ConfigResourceType;
 using wire::Status;
 
 Status check_is_this_node(const Services& services, std::string_view name, NodeResource resource) {
-  wire::NodeId id = 0;
-  const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), id);
-  if (problem != std::errc() || end != name.data() + name.size()) {
+  const auto id = wire::parse_number<wire::NodeId>(name);
+  if (!id) {
     return invalid_request(fmt::format("Node id must be an integer, but it is: {}", name));
   }
   if (id == services.node_id) return {};
   if (resource == NodeResource::kBrokerLogger) {
     return invalid_request(
-        fmt::format("Unexpected node id. Expected {}, but received {}", services.node_id, id));
+        fmt::format("Unexpected node id. Expected {}, but received {}", services.node_id, *id));
   }
   return invalid_request(
-      fmt::format("Unexpected broker id, expected {}, but received {}", services.node_id, id));
+      fmt::format("Unexpected broker id, expected {}, but received {}", services.node_id, *id));
 }
 
 Status check_resource_type(int8_t type) {

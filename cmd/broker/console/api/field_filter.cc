@@ -1,9 +1,9 @@
 #include "cmd/broker/console/api/field_filter.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -45,10 +45,8 @@ bool FieldFilter::has_match_below(const schema::Json& parent, std::string_view p
         children, [&](const schema::Json& member) { return matches_child(member, member.name()); });
   }
   const std::string_view name = path.substr(0, path.find('.'));
-  size_t index = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), index);
-  if (error == std::errc() && end == name.data() + name.size())
-    return index < children.size() && matches_child(children[index], name);
+  if (const auto index = wire::parse_number<size_t>(name))
+    return *index < children.size() && matches_child(children[*index], name);
   return std::ranges::any_of(
       children, [&](const schema::Json& element) { return has_match_below(element, path); });
 }

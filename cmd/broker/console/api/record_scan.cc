@@ -1,7 +1,6 @@
 #include "cmd/broker/console/api/record_scan.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
@@ -10,6 +9,7 @@
 #include "cmd/broker/console/api/transaction_outcomes.h"
 #include "cmd/broker/console/json.h"
 #include "wire/base/base64.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
@@ -426,12 +426,11 @@ ScanStep Scan::merge() {
 std::optional<Offsets> parse_cursor(const std::string& topic, std::string_view text) {
   Offsets positions;
   for (const std::string_view pair : wire::split_words(text, ",")) {
-    const char* const end = pair.data() + pair.size();
-    wire::PartitionIndex index = -1;
-    wire::Offset offset = -1;
-    const char* const colon = std::from_chars(pair.data(), end, index).ptr;
-    if (colon == end || *colon != ':' || std::from_chars(colon + 1, end, offset).ptr != end ||
-        index < 0 || offset < 0) {
+    std::string_view rest = pair;
+    const auto index = wire::take_number<wire::PartitionIndex>(rest).value_or(-1);
+    const auto offset =
+        rest.starts_with(':') ? wire::parse_number<wire::Offset>(rest.substr(1)).value_or(-1) : -1;
+    if (index < 0 || offset < 0) {
       return std::nullopt;
     }
     positions[{topic, index}] = offset;

@@ -1,6 +1,5 @@
 #include "cmd/broker/testing/control/intercept_routes.h"
 
-#include <charconv>
 #include <memory>
 #include <utility>
 
@@ -21,6 +20,7 @@
 #include "cmd/platform/os/system_random.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/spelling.h"
 #include "wire/base/text.h"
 #include "wire/base/uuid.h"
@@ -264,9 +264,7 @@ http::ServerResponse open_tap(api::Taps& taps, const http::ServerRequest& reques
 
 // -1 if it is none.
 int64_t whole_number_of(std::string_view text) {
-  int64_t number = -1;
-  const char* const end = text.data() + text.size();
-  return std::from_chars(text.data(), end, number).ptr == end ? number : -1;
+  return wire::parse_number<int64_t>(text).value_or(-1);
 }
 
 void serve_tap(api::Taps& taps, const http::ServerRequest& request,

@@ -1,7 +1,6 @@
 #include "cmd/client/dataset/files/dumps.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -9,6 +8,7 @@
 #include "cmd/client/kafka/errors.h"
 #include "wire/base/base64.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 
 namespace dataset {
 namespace {
@@ -51,11 +51,7 @@ std::string_view member_or_null(std::string_view json, std::string_view name) {
 }
 
 std::optional<int64_t> number_member(std::string_view json, std::string_view name) {
-  const std::string_view text = member_or_null(json, name);
-  int64_t number = 0;
-  if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc())
-    return std::nullopt;
-  return number;
+  return wire::leading_number<int64_t>(member_or_null(json, name));
 }
 
 // Ordinary values may have members of these names, too.  Kafka UI saves a value as a string, and

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
 #include <cstring>
 #include <utility>
 
+#include "wire/base/number.h"
 #include "wire/base/utf8.h"
 
 namespace dataset {
@@ -183,8 +183,7 @@ size_t closing_quote(std::string_view json, size_t opening) {
 
 // Takes an escape such as \u00e9 off the text.
 uint32_t take_utf16_unit(std::string_view& text) {
-  uint32_t unit = 0;
-  std::from_chars(text.data() + 2, text.data() + 2 + kUnitDigits, unit, 16);
+  const uint32_t unit = wire::parse_number<uint32_t>(text.substr(2, kUnitDigits), 16).value_or(0);
   text.remove_prefix(2 + kUnitDigits);
   return unit;
 }

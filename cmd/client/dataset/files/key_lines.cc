@@ -1,11 +1,10 @@
 #include "cmd/client/dataset/files/key_lines.h"
 
-#include <charconv>
-
 #include <fmt/core.h>
 
 #include "cmd/client/dataset/files/json_scan.h"
 #include "cmd/client/schema/json/json.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace dataset {
@@ -61,13 +60,10 @@ class PrefixFields {
   template <typename Number>
   bool take(std::string_view label, Number& into) {
     if (!rest_.starts_with(label)) return false;
-    Number number = 0;
-    const auto read =
-        std::from_chars(rest_.data() + label.size(), rest_.data() + rest_.size(), number);
-    if (read.ec != std::errc() || number < -1 ||
-        !end_at(static_cast<size_t>(read.ptr - rest_.data())))
-      return false;
-    into = number;
+    std::string_view behind = rest_.substr(label.size());
+    const auto number = wire::take_number<Number>(behind);
+    if (!number || *number < -1 || !end_at(rest_.size() - behind.size())) return false;
+    into = *number;
     return true;
   }
 

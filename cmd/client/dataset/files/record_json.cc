@@ -1,7 +1,6 @@
 #include "cmd/client/dataset/files/record_json.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
@@ -12,6 +11,7 @@
 #include "cmd/client/schema/json/json.h"
 #include "wire/base/base64.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/utf8.h"
 
 namespace dataset {
@@ -139,8 +139,10 @@ template <typename Number>
 wire::Status read_json_number(std::string_view name, std::string_view json, Number& into) {
   into = -1;
   if (json == "null") return {};
-  const auto read = std::from_chars(json.data(), json.data() + json.size(), into);
-  if (read.ec == std::errc() && read.ptr == json.data() + json.size() && into >= -1) return {};
+  if (const auto number = wire::parse_number<Number>(json); number >= -1) {
+    into = *number;
+    return {};
+  }
   return client::wrong(fmt::format("\"{}\" takes a whole number, 0 or more, not {}", name,
                                    wire::log::printable(json)));
 }

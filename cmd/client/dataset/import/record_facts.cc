@@ -1,7 +1,8 @@
 #include "cmd/client/dataset/import/record_facts.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "wire/base/number.h"
 
 namespace dataset {
 
@@ -26,11 +27,7 @@ void RecordFacts::add(const client::OutgoingRecord& record) {
 std::optional<int64_t> config_number(const TopicConfigs& configs, const std::string& name) {
   const auto found = configs.find(name);
   if (found == configs.end()) return std::nullopt;
-  const std::string& text = found->second;
-  int64_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (read.ec != std::errc() || read.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
+  return wire::parse_number<int64_t>(found->second);
 }
 
 bool has_cleanup_policy(const TopicConfigs& configs, const char* policy) {

@@ -1,7 +1,6 @@
 #include "cmd/client/dataset/import/target_topic.h"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "cmd/client/kafka/admin/configs.h"
 #include "cmd/client/kafka/records/reader.h"
 #include "wire/base/log.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace dataset {
@@ -55,12 +55,8 @@ bool has_code(const wire::Status& status, ErrorCode code) {
 std::optional<int64_t> minimum_in(const std::string& refusal) {
   constexpr std::string_view kRule = "must be at least ";
   const size_t at = refusal.find(kRule);
-  int64_t minimum = 0;
-  if (at == std::string::npos ||
-      std::from_chars(refusal.data() + at + kRule.size(), refusal.data() + refusal.size(), minimum)
-              .ec != std::errc())
-    return std::nullopt;
-  return minimum;
+  if (at == std::string::npos) return std::nullopt;
+  return wire::leading_number<int64_t>(refusal.substr(at + kRule.size()));
 }
 
 // Produce names a topic by its name, so a broker that still knows a deleted one would write there.

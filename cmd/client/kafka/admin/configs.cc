@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "cluster/config/config_def.h"
 #include "wire/api/describe_configs.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/list_config_resources.h"
+#include "wire/base/number.h"
 
 namespace client {
 namespace {
@@ -18,14 +18,12 @@ wire::Result<std::optional<wire::NodeId>> node_for(ConfigResourceType type,
   const bool one_broker =
       type == ConfigResourceType::kBroker || type == ConfigResourceType::kBrokerLogger;
   if (!one_broker || name.empty()) return std::optional<wire::NodeId>();
-  wire::NodeId id = 0;
-  const char* const end = name.data() + name.size();
-  const auto parsed = std::from_chars(name.data(), end, id);
-  if (parsed.ec != std::errc() || parsed.ptr != end) {
+  const auto id = wire::parse_number<wire::NodeId>(name);
+  if (!id) {
     return wire::Error{wire::ErrorCode::kInvalidRequest,
                        "a broker is named by its number, not \"" + name + "\""};
   }
-  return std::optional(id);
+  return id;
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "cmd/client/kafka/admin/reset_plan.h"
 
 #include <algorithm>
-#include <charconv>
 #include <vector>
 
 #include <fmt/core.h>
@@ -10,6 +9,7 @@
 #include "cmd/client/kafka/admin/offsets.h"
 #include "cmd/client/kafka/admin/share_positions.h"
 #include "cmd/client/kafka/errors.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace client {
@@ -17,9 +17,9 @@ namespace {
 
 template <typename Number>
 bool parse_number(const std::string& text, Number& number) {
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  return parsed.ec == std::errc() && parsed.ptr == end && !text.empty();
+  const auto parsed = wire::parse_number<Number>(text);
+  if (parsed) number = *parsed;
+  return parsed.has_value();
 }
 
 wire::Result<ListedOffsets> listed(Client& client, const std::set<TopicPartition>& partitions,

@@ -1,21 +1,13 @@
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <ctime>
 
 #include "cmd/client/kafka/records/reader.h"
+#include "wire/base/number.h"
 
 namespace client {
 namespace {
-
-std::optional<int64_t> number(std::string_view text) {
-  int64_t value = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, value);
-  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  return value;
-}
 
 // Z, +01:00, -0330; UTC if there is none.
 std::optional<int64_t> zone_minutes(const std::string& text) {
@@ -137,14 +129,14 @@ std::optional<StartPosition> parse_start(const std::string& text) {
   if (text.starts_with("@") || text.starts_with("s@")) {
     const std::string time = text.substr(text.find('@') + 1);
     // ListOffsets has other meanings for negative times.
-    if (const auto ms = number(time); ms && *ms >= kEarliestTime)
+    if (const auto ms = wire::parse_number<int64_t>(time); ms && *ms >= kEarliestTime)
       return StartPosition{.kind = Kind::kTimestamp, .value = *ms};
     if (const auto ms = parse_time(time)) {
       return StartPosition{.kind = Kind::kTimestamp, .value = *ms};
     }
     return std::nullopt;
   }
-  const auto offset = number(text);
+  const auto offset = wire::parse_number<int64_t>(text);
   if (!offset || *offset == INT64_MIN) return std::nullopt;
   if (text.starts_with('-')) return StartPosition{.kind = Kind::kFromEnd, .value = -*offset};
   return StartPosition{.kind = Kind::kOffset, .value = *offset};

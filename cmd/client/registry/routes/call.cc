@@ -1,12 +1,12 @@
 #include "cmd/client/registry/routes/call.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include <fmt/core.h>
 
 #include "cmd/client/registry/state/imports.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace registry {
@@ -14,9 +14,7 @@ namespace {
 
 // Nothing if it is negative, or no number.
 std::optional<size_t> count_of(std::string_view text) {
-  size_t count = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), count);
-  return read.ec == std::errc() ? std::optional(count) : std::nullopt;
+  return wire::leading_number<size_t>(text);
 }
 
 struct Format {
@@ -97,9 +95,7 @@ Refusal unsupported(std::string_view what) {
 Outcome<int32_t> version_number(const Call& call) {
   const std::string_view text = wire::trim(call.argument);
   if (text == "-1" || wire::equals_ignore_case(text, "latest")) return kLatestVersion;
-  int32_t number = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, number).ptr == end && number > 0) return number;
+  if (const auto number = wire::parse_number<int32_t>(text); number > 0) return *number;
   // Tests of clients match the beginning.
   return Refusal{Code::kInvalidVersion,
                  fmt::format("The specified version '{}' is not a valid version id. That is 1 to "

@@ -1,12 +1,12 @@
 // The routes that read schemas by their ids, and across subjects.
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 
 #include "cmd/client/registry/routes/call.h"
 #include "cmd/client/registry/state/contracts.h"
 #include "cmd/client/registry/state/settings.h"
+#include "wire/base/number.h"
 
 namespace registry {
 namespace {
@@ -41,11 +41,9 @@ Outcome<FoundId> with_use(const Call& call, const Subject& asked, int32_t id) {
 }
 
 Outcome<FoundId> find_id(const Call& call) {
-  int32_t id = 0;
-  const char* const end = call.argument.data() + call.argument.size();
-  const auto read = std::from_chars(call.argument.data(), end, id);
-  if (read.ptr != end || read.ec != std::errc())
-    return Refusal{Code::kNoSuchRoute, "the id of a schema is a number"};
+  const auto number = wire::parse_number<int32_t>(call.argument);
+  if (!number) return Refusal{Code::kNoSuchRoute, "the id of a schema is a number"};
+  const int32_t id = *number;
   const Subject asked =
       follow_alias(call.store, Subject::parse(call.parameter("subject"), call.context));
   // A consumer knows its topic, but not the context in which the producer has registered.

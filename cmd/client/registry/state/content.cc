@@ -1,13 +1,13 @@
 #include "cmd/client/registry/state/content.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 #include <openssl/evp.h>
 
 #include "cmd/client/registry/state/contracts.h"
 #include "wire/base/check.h"
+#include "wire/base/number.h"
 
 namespace registry {
 namespace {
@@ -18,9 +18,7 @@ constexpr int32_t kTextVersion = 2;
 
 // Confluent's registry also takes it in quotes.  0 if it is no integer.
 int64_t referenced_version(const schema::Json& version) {
-  int64_t number = 0;
-  const char* const end = version.text().data() + version.text().size();
-  return std::from_chars(version.text().data(), end, number).ptr == end ? number : 0;
+  return wire::parse_number<int64_t>(version.text()).value_or(0);
 }
 
 Outcome<std::vector<Reference>> read_references(const schema::Json& list) {
@@ -56,8 +54,9 @@ std::optional<Fingerprint> parse_guid(std::string_view text) {
   Fingerprint fingerprint{};
   if (digits.size() != 2 * fingerprint.size()) return std::nullopt;
   for (size_t at = 0; at < fingerprint.size(); ++at) {
-    const char* const pair = digits.data() + 2 * at;
-    if (std::from_chars(pair, pair + 2, fingerprint[at], 16).ptr != pair + 2) return std::nullopt;
+    const auto byte = wire::parse_number<uint8_t>(digits.substr(2 * at, 2), 16);
+    if (!byte) return std::nullopt;
+    fingerprint[at] = *byte;
   }
   return fingerprint;
 }

@@ -1,7 +1,6 @@
 #include "cmd/client/schema/json/json.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <numeric>
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "wire/base/number.h"
 #include "wire/base/utf8.h"
 
 namespace schema {
@@ -203,11 +203,7 @@ const std::vector<Json>& Json::items() const {
 }
 
 std::optional<int64_t> Json::integer() const {
-  int64_t value = 0;
-  const char* const end = text().data() + text().size();
-  const auto read = std::from_chars(text().data(), end, value);
-  if (!is_number() || read.ec != std::errc() || read.ptr != end) return std::nullopt;
-  return value;
+  return is_number() ? wire::parse_number<int64_t>(text()) : std::nullopt;
 }
 
 long double Json::real() const {

@@ -1,11 +1,11 @@
 #include "cmd/client/schema/json_schema/documents.h"
 
-#include <charconv>
 #include <vector>
 
 #include <fmt/core.h>
 
 #include "cmd/client/schema/schema.h"
+#include "wire/base/number.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
 
@@ -45,8 +45,7 @@ const Json* follow_pointer(const Json* json, std::string_view pointer) {
       if (name[at + 1] == '0' || name[at + 1] == '1')
         name.replace(at, 2, name[at + 1] == '1' ? "/" : "~");
     }
-    size_t index = SIZE_MAX;
-    std::from_chars(name.data(), name.data() + name.size(), index);
+    const size_t index = wire::leading_number<size_t>(name).value_or(SIZE_MAX);
     json =
         json->is_array() && index < json->items().size() ? &json->items()[index] : json->find(name);
     if (json == nullptr) break;

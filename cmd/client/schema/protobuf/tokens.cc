@@ -1,13 +1,13 @@
 #include "cmd/client/schema/protobuf/tokens.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 #include <google/protobuf/io/tokenizer.h>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "wire/base/number.h"
 
 namespace schema::protobuf {
 namespace {
@@ -172,10 +172,7 @@ std::optional<uint64_t> parse_unsigned(std::string_view word) {
                    : word.starts_with('0')                          ? 8
                                                                     : 10;
   if (base == 16) word.remove_prefix(2);
-  uint64_t number = 0;
-  const char* const end = word.data() + word.size();
-  const auto read = std::from_chars(word.data(), end, number, base);
-  return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
+  return wire::parse_number<uint64_t>(word, base);
 }
 
 std::optional<double> parse_real_number(std::string_view word) {

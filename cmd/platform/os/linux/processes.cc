@@ -1,7 +1,6 @@
 #include "cmd/platform/os/processes.h"
 
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <filesystem>
 #include <fstream>
@@ -14,6 +13,7 @@
 
 #include "cmd/platform/os/process_watch.h"
 #include "cmd/platform/os/text_file.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace os {
@@ -30,18 +30,13 @@ std::vector<std::filesystem::path> entries_in_proc(const std::string& directory)
   return paths;
 }
 
-std::optional<pid_t> leading_pid(std::string_view text) {
-  pid_t pid = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), pid);
-  return parsed.ec == std::errc() ? std::optional(pid) : std::nullopt;
-}
-
 }  // namespace
 
 std::vector<pid_t> all_processes() {
   std::vector<pid_t> processes;
   for (const auto& path : entries_in_proc("/proc")) {
-    if (const auto pid = leading_pid(path.filename().native())) processes.push_back(*pid);
+    if (const auto pid = wire::leading_number<pid_t>(path.filename().native()))
+      processes.push_back(*pid);
   }
   return processes;
 }
@@ -51,7 +46,7 @@ std::optional<pid_t> parent_of(pid_t process) {
   const auto status = read_bytes(fmt::format("/proc/{}/status", process));
   const size_t at = status.ok() ? status->find(kField) : std::string::npos;
   if (at == std::string::npos) return std::nullopt;
-  return leading_pid(std::string_view(*status).substr(at + kField.size()));
+  return wire::leading_number<pid_t>(std::string_view(*status).substr(at + kField.size()));
 }
 
 std::string program_name_of(pid_t process) {

@@ -1,6 +1,5 @@
 #include "cmd/platform/security/kerberos/gssapi_client.h"
 
-#include <charconv>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -11,6 +10,7 @@
 #include "cluster/config/config_text.h"
 #include "cmd/platform/security/credential_cache.h"
 #include "cmd/platform/security/kerberos/kerberos_process.h"
+#include "wire/base/number.h"
 
 namespace security {
 namespace {
@@ -112,8 +112,7 @@ class KerberosLogin final : public ClientLogin {
     if (!lifetime.ok()) return lifetime.error();
     auto tickets = call(**process, Operation::kExport);
     if (!tickets.ok()) return tickets.error();
-    int64_t seconds = 0;
-    std::from_chars(lifetime->data(), lifetime->data() + lifetime->size(), seconds);
+    const int64_t seconds = wire::leading_number<int64_t>(*lifetime).value_or(0);
     // Kerberos counts whole seconds, so up to one of them has passed already.
     return Credential{.secret = *std::move(tickets),
                       .issued_ms = now_ms,

@@ -1,12 +1,12 @@
 #include "cmd/platform/security/kerberos/kerberos_rules.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include <fmt/core.h>
 
 #include "cluster/config/config_text.h"
+#include "wire/base/number.h"
 
 namespace security {
 namespace {
@@ -26,14 +26,6 @@ std::optional<std::string_view> take_until(std::string_view& text, char end) {
   const std::string_view part = text.substr(0, at);
   text.remove_prefix(at + 1);
   return part;
-}
-
-std::optional<size_t> to_number(std::string_view digits) {
-  size_t number = 0;
-  const char* const end = digits.data() + digits.size();
-  const auto [at, error] = std::from_chars(digits.data(), end, number);
-  if (error != std::errc() || at != end) return std::nullopt;
-  return number;
 }
 
 wire::Error no_rule(std::string_view text) {
@@ -64,7 +56,7 @@ std::optional<std::string> fill_in(std::string_view format,
     format.remove_prefix(dollar);
     if (!take(format, "$")) break;
     const size_t digits = std::min(format.find_first_not_of("0123456789"), format.size());
-    const auto number = to_number(format.substr(0, digits));
+    const auto number = wire::parse_number<size_t>(format.substr(0, digits));
     if (!number || *number >= components.size()) return std::nullopt;
     text += components[*number];
     format.remove_prefix(digits);
@@ -85,7 +77,7 @@ wire::Result<KerberosRules::Rule> KerberosRules::parse_rule(std::string_view tex
   if (rule.is_default) return rule;
   if (!take(text, "RULE:[")) return no_rule(whole);
   const auto components = take_until(text, ':');
-  const auto number = to_number(components.value_or(""));
+  const auto number = wire::parse_number<size_t>(components.value_or(""));
   const auto format = take_until(text, ']');
   if (!number || !format) return no_rule(whole);
   rule.components = *number;

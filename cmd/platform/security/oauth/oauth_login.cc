@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <functional>
 #include <memory>
 #include <string>
@@ -15,6 +14,7 @@
 #include "cmd/platform/security/credential_cache.h"
 #include "cmd/platform/security/oauth/token_endpoint.h"
 #include "wire/base/base64.h"
+#include "wire/base/number.h"
 
 namespace security {
 namespace {
@@ -144,13 +144,12 @@ wire::Result<ClientLoginPtr> make_unsecured_login(const LoginModule& module) {
   }
   const std::string lifetime =
       option_text(module, "unsecuredLoginLifetimeSeconds").value_or("3600");
-  int64_t seconds = 0;
-  const char* const end = lifetime.data() + lifetime.size();
-  const auto parsed = std::from_chars(lifetime.data(), end, seconds);
-  if (parsed.ec != std::errc() || parsed.ptr != end) {
+  const auto number = wire::parse_number<int64_t>(lifetime);
+  if (!number) {
     return invalid_config(
         fmt::format("the JAAS option unsecuredLoginLifetimeSeconds={} is no integer", lifetime));
   }
+  const int64_t seconds = *number;
   auto claims = unsecured_claims(module);
   if (!claims.ok()) return claims.error();
   auto extensions = read_extensions(module, "unsecuredLoginExtension_");

@@ -1,13 +1,13 @@
 #include "cmd/platform/security/sasl/scram_messages.h"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/core.h>
 #include <openssl/rand.h>
 
 #include "wire/base/base64.h"
 #include "wire/base/check.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 
 namespace security {
@@ -91,10 +91,8 @@ std::optional<ScramServerFirst> parse_scram_server_first(std::string_view messag
   const auto iterations = attributes.take("i");
   if (!nonce || !salt || !iterations || !is_printable(*nonce)) return std::nullopt;
   auto decoded = decode_base64(*salt);
-  const char* const end = iterations->data() + iterations->size();
-  const auto parsed = std::from_chars(iterations->data(), end, first.iterations);
-  if (!decoded || parsed.ec != std::errc() || parsed.ptr != end || first.iterations <= 0)
-    return std::nullopt;
+  first.iterations = wire::parse_number<int32_t>(*iterations).value_or(0);
+  if (!decoded || first.iterations <= 0) return std::nullopt;
   first.nonce = *nonce;
   first.salt = *std::move(decoded);
   return first;

@@ -6,7 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cmd/cli/commands.h"
+#include "cmd/cli/program/cli.h"
 #include "tests/unit/cmd/broker/server/peers/fake_sasl_node.h"
 
 namespace cli {
