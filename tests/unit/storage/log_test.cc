@@ -127,9 +127,14 @@ TEST_F(LogTest, ConsumersAtTheEndAreServedFromMemory) {
 }
 
 TEST_F(LogTest, NoDiskIsAskedForWhatTheTailHolds) {
-  auto log = open();
+  FaultyFileSystem files(clock_);
+  ASSERT_TRUE(files.make_directory("/data").ok());
+  StorageServices services{files, clock_, random_, disk_};
+  LogDirectory directory(services, "/data");
+  auto log = *Log::open(directory, how());
   (void)log->read({.offset = 0, .max_bytes = 100});  // waits at the end
   for (int i = 0; i < 3; ++i) append(*log, {.value_size = 100'000});
+  files.evict_all();
   const auto fetched = log->read({.offset = 0, .max_bytes = 1 << 20, .may_wait = false});
   ASSERT_TRUE(fetched.ok());
   EXPECT_FALSE(fetched->cold.has_value());

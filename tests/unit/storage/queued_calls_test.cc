@@ -226,6 +226,8 @@ TEST_F(QueuedCallsTest, AFullQueueRefusesProducersUntilTheDiskIsBack) {
   EXPECT_EQ(log().append_as_leader(make_batch(), 0).error().code,
             wire::ErrorCode::kKafkaStorageError);
   EXPECT_TRUE(log().directory().online());
+  write_all();
+  EXPECT_TRUE(log().append_as_leader(make_batch(), 0).ok());
 }
 
 TEST_F(QueuedCallsTest, ADirectoryInTheWayOfANewLogIsSetAside) {

@@ -345,9 +345,15 @@ TEST_F(RecoveryTest, DamagedProducerSnapshotsAreDroppedAndReplayed) {
 }
 
 TEST_F(RecoveryTest, AFailedWriteTakesTheDirectoryOffline) {
-  auto log = open();
+  FaultyFileSystem files(clock_);
+  ASSERT_TRUE(files.make_directory("/data").ok());
+  StorageServices services{files, clock_, random_, disk_};
+  LogDirectory directory(services, "/data");
+  auto log = *Log::open(directory, how());
   append(*log);
-  (void)directory_->fail({wire::ErrorCode::kKafkaStorageError, "write: Input/output error"});
+  files.plan(Fault::kFail, 1);
+  EXPECT_FALSE(log->append_as_leader(make_batch(), 0).ok());
+  EXPECT_FALSE(directory.online());
   EXPECT_EQ(log->append_as_leader(make_batch(), 0).error().code,
             wire::ErrorCode::kKafkaStorageError);
   EXPECT_EQ(log->read({.offset = 0, .max_bytes = 1}).error().code,

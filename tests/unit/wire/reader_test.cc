@@ -134,6 +134,10 @@ TEST(Reader, BelievesAnArrayOfStructsOnlyIfTheSmallestFit) {
   request.decode(in, 9);
   EXPECT_FALSE(in.ok());
   EXPECT_TRUE(!request.topics || request.topics->empty());
+  // 4 topics of at least 2 bytes, in 7 bytes.
+  Reader tight = flexible_reader_of({5, 1, 2, 3, 4, 5, 6, 7});
+  request.decode(tight, 9);
+  EXPECT_EQ(tight.error(), "an array is longer than what the message contains");
 }
 
 TEST(Reader, DecodesIntoWhatAMessageBeforeHasLeft) {

@@ -39,6 +39,7 @@ TEST(SpreadReplicas, AddsReplicasWithoutMovingEvenOnes) {
   std::vector<TopicAssignment> topics = {before};
   spread_replicas(brokers_in_racks(4, 2), {}, 2, ReplicaOrder::kKept, topics);
   for (size_t i = 0; i < before.size(); ++i) EXPECT_EQ(topics[0][i][0], before[i][0]);
+  EXPECT_THAT(topics[0], testing::Each(testing::SizeIs(2)));
 }
 
 TEST(SpreadReplicas, DropsTheReplicaThatSharesARack) {

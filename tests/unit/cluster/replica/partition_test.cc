@@ -227,8 +227,13 @@ TEST_F(PartitionTest, A6_AFailedSyncIsNoDefiniteAnswerToThoseWhoWait) {
   lead_alone();
   std::optional<AppendOutcome> outcome;
   append(-1, outcome);
-  (void)log_->directory().fail({ErrorCode::kKafkaStorageError, "fsync: Input/output error"});
+  files_.intercept([](std::string_view operation, const std::string&) {
+    return operation == "fdatasync"
+               ? wire::Error{ErrorCode::kKafkaStorageError, "Input/output error"}
+               : wire::Status();
+  });
   disk_.run_all();
+  EXPECT_FALSE(log_->directory().online());
   ASSERT_TRUE(outcome.has_value());
   EXPECT_EQ(outcome->error, ErrorCode::kKafkaStorageError) << "which producers retry";
   EXPECT_EQ(partition_->high_watermark(), 0);

@@ -149,7 +149,13 @@ TEST(RocksStore, WritesTheSameFormatWithEveryRelease) {
 
 TEST(RocksStore, DatabaseThatDoesNotOpenIsMadeAnew) {
   TemporaryFolder folder;
-  { ASSERT_TRUE(RocksStore::open(folder.path("db")).ok()); }
+  {
+    auto before = RocksStore::open(folder.path("db"));
+    ASSERT_TRUE(before.ok());
+    WriteBatch batch;
+    batch.put("key", "value");
+    ASSERT_TRUE((*before)->write(batch).ok());
+  }
   for (const auto& file : std::filesystem::directory_iterator(folder.path("db"))) {
     if (file.path().filename().string().starts_with("MANIFEST")) {
       std::ofstream(file.path(), std::ios::trunc) << "not a manifest";

@@ -1,14 +1,17 @@
 #include "wire/records/compression.h"
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include <gtest/gtest.h>
 #include <lz4frame.h>
 #include <snappy.h>
+#include <sys/resource.h>
 #include <zlib.h>
 
+#include "wire/base/big_endian.h"
 #include "wire/base/random.h"
 
 namespace wire {
@@ -64,14 +67,31 @@ TEST_P(EveryCodec, StreamsInPiecesOfAnySize) {
   }
 }
 
+// The places in xerial's frame at which a block ends.  The frame has no mark for its own end.
+std::set<size_t> ends_of_snappy_blocks(const Bytes& packed) {
+  constexpr size_t kHeaderSize = 16;
+  std::set<size_t> ends;
+  for (size_t at = kHeaderSize; at < packed.size();
+       at += sizeof(uint32_t) + load_big_endian<uint32_t>(packed.data() + at))
+    ends.insert(at);
+  return ends;
+}
+
 TEST_P(EveryCodec, RefusesInputThatIsCutOff) {
   const std::string plain = sample(70'000, 9);
   const Bytes packed = compress({GetParam(), std::nullopt}, bytes(plain));
-  for (size_t size = 1; size < packed.size(); size += 1 + packed.size() / 97) {
+  const auto ends =
+      GetParam() == CompressionType::kSnappy ? ends_of_snappy_blocks(packed) : std::set<size_t>();
+  std::set<size_t> sizes = ends;
+  for (size_t size = 1; size < packed.size(); size += 1 + packed.size() / 97) sizes.insert(size);
+  for (size_t size = 1; size <= 32; ++size) sizes.insert({size, packed.size() - size});
+  for (const size_t size : sizes) {
     const auto back = decompress(GetParam(), packed.span().first(size), kNoLimit);
-    // A gzip or zstd stream of no bytes, or snappy cut between blocks, reads as a short one.
+    ASSERT_EQ(back.ok(), ends.contains(size)) << size;
     if (back.ok()) {
-      EXPECT_LT(back->size(), plain.size()) << size;
+      EXPECT_TRUE(plain.starts_with(back->view()) && back->size() < plain.size()) << size;
+    } else {
+      EXPECT_EQ(back.error().code, ErrorCode::kCorruptMessage) << size;
     }
   }
 }
@@ -82,7 +102,13 @@ TEST_P(EveryCodec, SurvivesEveryFlippedByte) {
   for (size_t at = 0; at < packed.size(); ++at) {
     std::string broken(packed.view());
     broken[at] = static_cast<char>(broken[at] ^ (1 << at % 8));
-    (void)decompress(GetParam(), bytes(broken), 1 << 20);  // an answer, whichever
+    const auto back = decompress(GetParam(), bytes(broken), 1 << 20);
+    // Only gzip has a checksum of its content, so the others may return other bytes.
+    if (back.ok() && GetParam() == CompressionType::kGzip) {
+      EXPECT_TRUE(back->view() == plain) << at;
+    } else if (!back.ok() && !exceeds_inflate_limit(back.error())) {
+      EXPECT_EQ(back.error().code, ErrorCode::kCorruptMessage) << at;
+    }
   }
 }
 
@@ -96,22 +122,44 @@ TEST_P(EveryCodec, StopsAtTheLimit) {
 }
 
 TEST(Compression, LevelsAreKafkas) {
-  const std::string plain = sample(50'000, 11);
+  const auto levels = [](CompressionType type) {
+    const auto range = compression_levels(type);
+    return range ? std::vector{range->min, range->max, range->default_level} : std::vector<int>();
+  };
+  EXPECT_EQ(levels(CompressionType::kGzip), (std::vector{1, 9, -1}));
+  EXPECT_EQ(levels(CompressionType::kLz4), (std::vector{1, 17, 9}));
+  EXPECT_EQ(levels(CompressionType::kZstd), (std::vector{-131'072, 22, 3}));
+  EXPECT_TRUE(levels(CompressionType::kSnappy).empty());
+  EXPECT_TRUE(levels(CompressionType::kNone).empty());
+}
+
+TEST(Compression, TheLevelReachesTheCodecAndIsClamped) {
+  std::string plain;
+  SeededRandom random(11);
+  while (plain.size() < 50'000) plain += "word " + std::to_string(random.next() % 500);
   for (const CompressionType type : kCodecs) {
     const auto range = compression_levels(type);
     if (!range.has_value()) continue;
-    for (const int level : {range->min, range->max, range->default_level, -1'000'000, 1000}) {
-      const Bytes packed = compress({type, level}, bytes(plain));
-      const auto back = decompress(type, packed.span(), kNoLimit);
-      ASSERT_TRUE(back.ok());
-      EXPECT_TRUE(back->view() == plain);
-    }
+    SCOPED_TRACE(compression_name(type));
+    const auto packed = [&](std::optional<int> level) {
+      const Bytes result = compress({type, level}, bytes(plain));
+      const auto back = decompress(type, result.span(), kNoLimit);
+      EXPECT_TRUE(back.ok() && back->view() == plain);
+      return std::string(result.view());
+    };
+    EXPECT_LT(packed(range->max).size(), packed(range->min).size());
+    EXPECT_TRUE(packed(std::nullopt) == packed(range->default_level));
+    EXPECT_TRUE(packed(-1'000'000) == packed(range->min));
+    EXPECT_TRUE(packed(1000) == packed(range->max));
   }
 }
 
 TEST(Compression, NamesAreKafkas) {
+  int id = 0;  // as in the attributes of a batch
   for (const std::string_view name : {"none", "gzip", "snappy", "lz4", "zstd"}) {
-    EXPECT_EQ(compression_name(*compression_by_name(name)), name);
+    const auto type = static_cast<CompressionType>(id++);
+    EXPECT_EQ(compression_by_name(name), type);
+    EXPECT_EQ(compression_name(type), name);
   }
   EXPECT_EQ(compression_by_name("producer"), std::nullopt);
 }
@@ -127,10 +175,24 @@ TEST(Snappy, AcceptsABareBlock) {
 
 TEST(Snappy, RefusesALengthThatNoBlockCanHold) {
   const std::string packed("\xFF\xFF\xFF\xFF\x0F\x00\x61", 7);
-  EXPECT_FALSE(decompress(CompressionType::kSnappy, bytes(packed), kNoLimit).ok());
+  const auto back = decompress(CompressionType::kSnappy, bytes(packed), kNoLimit);
+  ASSERT_FALSE(back.ok());
+  EXPECT_EQ(back.error().detail, "Broken snappy data: a block declares more than it can hold");
+}
+
+// The most memory that this process has had so far.
+int64_t peak_resident_bytes() {
+  rusage usage{};
+  EXPECT_EQ(getrusage(RUSAGE_SELF, &usage), 0);
+#ifdef __APPLE__
+  return usage.ru_maxrss;
+#else
+  return int64_t{usage.ru_maxrss} * 1024;
+#endif
 }
 
 TEST(Zstd, DeclaredWindowCostsNoMemory) {
+  const int64_t peak_before = peak_resident_bytes();
   // A header that declares a window of 128 MiB, and a block of one byte.
   const std::string packed("\x28\xB5\x2F\xFD\x00\x88\x09\x00\x00\x61", 10);
   std::vector<std::unique_ptr<Decompressor>> many;
@@ -142,6 +204,8 @@ TEST(Zstd, DeclaredWindowCostsNoMemory) {
     EXPECT_EQ(*got, 1U);
     EXPECT_EQ(out[0], 'a');
   }
+  // With huge pages, each window that is touched takes a few MiB.
+  EXPECT_LT(peak_resident_bytes() - peak_before, int64_t{512} << 20);
 }
 
 // Debian's library reads the formats before zstd 0.8 with decoders that allocate what they declare.

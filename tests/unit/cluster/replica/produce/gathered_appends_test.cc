@@ -106,6 +106,12 @@ TEST_F(GatheredAppendsTest, ManyBytesAreNotHeldUntilTheTurnEnds) {
 
 TEST_F(GatheredAppendsTest, FsyncModeSyncsOnceForATurn) {
   require_sync();
+  disk_.run_all();
+  int syncs = 0;
+  files_.intercept([&syncs](std::string_view operation, const std::string& path) {
+    if (operation == "fdatasync" && path.ends_with(".log")) ++syncs;
+    return wire::Status();
+  });
   std::optional<AppendOutcome> first, second;
   append(-1, first);
   append(-1, second);
@@ -113,6 +119,8 @@ TEST_F(GatheredAppendsTest, FsyncModeSyncsOnceForATurn) {
   EXPECT_FALSE(first || second);
   disk_.run_all();
   EXPECT_TRUE(first && second);
+  files_.intercept(nullptr);
+  EXPECT_EQ(syncs, 1);
 }
 
 class FlushMessagesTest : public GatheredAppendsTest {

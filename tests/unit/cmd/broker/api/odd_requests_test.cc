@@ -125,7 +125,9 @@ TEST_F(OddRequests, RecordsThatDoNotBeginWithABatchFailTheWholeProduce) {
     data.partition_data.emplace_back();
   }
   request.topic_data[1].partition_data[0].records = wire::Bytes::copy(std::string(61, '\0'));
-  for (const auto& topic : call<wire::ProduceResponse>(request, 12).responses) {
+  const auto response = call<wire::ProduceResponse>(request, 12);
+  ASSERT_EQ(response.responses.size(), 2U);
+  for (const auto& topic : response.responses) {
     EXPECT_EQ(topic.partition_responses.at(0).error_code, ErrorCode::kCorruptMessage);
     EXPECT_TRUE(topic.partition_responses.at(0).error_message.has_value());
   }
@@ -318,7 +320,9 @@ TEST_F(OddRequests, DescribeConfigsOfAnUnknownKindFailsAll) {
     resource.resource_type = type;
     resource.resource_name = "tweets";
   }
-  for (const auto& result : call<wire::DescribeConfigsResponse>(request).results) {
+  const auto response = call<wire::DescribeConfigsResponse>(request);
+  ASSERT_EQ(response.results.size(), 2U);
+  for (const auto& result : response.results) {
     EXPECT_EQ(result.error_code, ErrorCode::kInvalidRequest);
   }
 }

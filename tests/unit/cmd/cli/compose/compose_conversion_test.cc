@@ -100,10 +100,10 @@ TEST(Convert, LeavesCommandsAlone) {
       HasSubstr("command: [redpanda start]"));
 }
 
-TEST(Convert, KeepsAnchors) {
+TEST(Convert, WritesAnchorsOut) {
   EXPECT_THAT(converted("x-env: &env {A: 1}\nservices:\n  k:\n    image: apache/kafka\n    "
                         "environment: *env\n"),
-              HasSubstr("A: 1"));
+              HasSubstr("environment: {A: 1}"));
 }
 
 TEST(Convert, RefusesWhatItCannotConvert) {
@@ -411,9 +411,10 @@ TEST(Convert, GivesDebeziumsNodesTheirRoles) {
 }
 
 TEST(Convert, TakesBrokersOfDifferentProfiles) {
-  EXPECT_THAT(converted("services: {a: {image: apache/kafka, profiles: [x]}, "
-                        "b: {image: bitnami/kafka, profiles: [y]}}"),
-              Not(HasSubstr("/kafka")));
+  EXPECT_THAT(
+      converted("services: {a: {image: apache/kafka, profiles: [x]}, "
+                "b: {image: bitnami/kafka, profiles: [y]}}"),
+      AllOf(Not(HasSubstr("error: ")), HasSubstr("image: odradek"), Not(HasSubstr("/kafka"))));
 }
 
 TEST(Convert, SaysWhatTheBrokerWouldSay) {

@@ -155,7 +155,7 @@ TEST_F(SaslTest, BadMessagesFailTheExchange) {
           std::string_view("n,,\x01"
                            "auth=Basic x\x01\x01")}) {
       auto answer = server(mechanism)->respond(message);
-      EXPECT_NE(answer.state, State::kDone) << mechanism << " " << message;
+      EXPECT_EQ(answer.state, State::kFailed) << mechanism << " " << message;
     }
   }
 }
