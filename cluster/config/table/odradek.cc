@@ -154,7 +154,7 @@ constexpr ConfigDef kOdradekRows[] = {
      "the certificates. Both are read again when they change."},
     {"odradek.scram.users", Type::kPassword, "", any(), Update::kReadOnly, Effect::kYes,
      "Users that a new cluster begins with, one a line, as --add-scram of kafka-storage has them: "
-     "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and odradek user change "
+     "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and `odradek user` change "
      "them."},
     {"odradek.shards", Type::kInt, kNull, between(1, 64), Update::kReadOnly, Effect::kYes,
      "Threads that serve clients and other brokers. 1: one has everything. With more, one has the "

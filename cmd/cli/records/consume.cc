@@ -219,7 +219,7 @@ wire::Status warn_of_committed(client::Client& client, const ConsumeOptions& opt
     if (!partitions.contains(partition)) continue;
     warn_once("-o " + options.offset + " has no effect where group \"" + plan.group +
               "\" has committed, as in " + partition.to_string() +
-              "; `odradek group reset` moves its offsets");
+              "; `odradek group reset-offsets` moves its offsets");
     break;
   }
   return {};
