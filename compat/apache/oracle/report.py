@@ -111,7 +111,7 @@ def page(apache, counts, differing):
               % tuple(map(recorded_versions, ('odradek', 'apache'))), '',
               'For librdkafka, for Sarama, and for franz-go on three nodes, we run and count only the tests that Apache Kafka passes in the same setup.', '']
     lines += suite_table.lines(suite_results.suites(), suite_results.results())
-    lines += ['', "[compat/README.md](../../compat/README.md) says how to run these suites and Odradek's own scenarios.",
+    lines += ['', "[compat/README.md](../../compat/README.md) says how to run these suites.",
               '[compat/results.tsv](../../compat/results.tsv) has the result of each run.']
     return '\n'.join(lines) + '\n'
 
