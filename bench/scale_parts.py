@@ -136,7 +136,7 @@ def partitions(count: int) -> Iterator[Figure]:
 
 def commit_all(subject: Subject, count: int) -> None:
     subject.create_topic('read', OFFSETS_OF_A_GROUP)
-    until('the coordinator is there', lambda: subject.client.find_coordinator('any'))
+    until('the coordinator is there', lambda: subject.client.find_coordinator('any') == 0)
     left = [requests.commit(f'group-{number}', 'read', OFFSETS_OF_A_GROUP) for number in range(count)]
 
     def try_those_left() -> bool:

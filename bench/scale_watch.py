@@ -10,6 +10,7 @@ from multiprocessing.connection import Connection
 import scale_requests
 
 import harness  # rivals has added tests/lib to the path
+from waiting import poll
 
 PATIENCE_SECONDS = 600
 IDLE_CORES = 0.1
@@ -41,11 +42,8 @@ def own_memory_mib(pid: int) -> float:
 
 
 def until(what: str, condition: Callable[[], bool], pause_seconds: float = 0.2) -> None:
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            raise harness.BrokerError(f'not within {PATIENCE_SECONDS} s: {what}')
-        time.sleep(pause_seconds)
+    if not poll(condition, PATIENCE_SECONDS, pause_seconds):
+        raise harness.BrokerError(f'not within {PATIENCE_SECONDS} s: {what}')
 
 
 def settle(pids: Sequence[int]) -> None:

@@ -182,6 +182,7 @@ def processors() -> int:
 
 def main() -> None:
     start = time.monotonic()
+    os.environ['PYTHONPATH'] = str(ROOT / 'tests/lib')
     jobs = jobs_of(Path(sys.argv[1]).resolve(), sys.argv[2] if len(sys.argv) > 2 else '')
     # One more than there are processors, because tests with a whole broker wait for the disk.
     with concurrent.futures.ThreadPoolExecutor(processors() + 1) as pool:

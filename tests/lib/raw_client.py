@@ -3,12 +3,68 @@ import socket
 import struct
 
 
+def int16(value):
+    return struct.pack('>h', value)
+
+
+def int32(value):
+    return struct.pack('>i', value)
+
+
+def int64(value):
+    return struct.pack('>q', value)
+
+
 def string(text):
-    return struct.pack('>h', len(text)) + text.encode()
+    return int16(-1) if text is None else int16(len(text)) + text.encode()
 
 
-def frame(key: int, version: int, correlation_id: int, body: bytes) -> bytes:
-    message = struct.pack('>hhi', key, version, correlation_id) + string('raw') + body
+def data(value):
+    return int32(len(value)) + value
+
+
+def array(items):
+    return int32(-1) if items is None else int32(len(items)) + b''.join(items)
+
+
+class Answer:
+    """Takes fields off the front of a response."""
+
+    def __init__(self, body):
+        self.body, self.at = body, 0
+
+    def take(self, form):
+        value = struct.unpack_from(form, self.body, self.at)[0]
+        self.at += struct.calcsize(form)
+        return value
+
+    def int16(self):
+        return self.take('>h')
+
+    def int32(self):
+        return self.take('>i')
+
+    def int64(self):
+        return self.take('>q')
+
+    def string(self):
+        return self.slice(self.int16(), lambda piece: piece.decode())
+
+    def data(self):
+        return self.slice(self.int32(), lambda piece: piece)
+
+    def slice(self, size, read):
+        if size < 0:
+            return None
+        self.at += size
+        return read(self.body[self.at - size:self.at])
+
+    def array(self, item):
+        return [item() for _ in range(self.int32())]
+
+
+def frame(key: int, version: int, correlation_id: int, body: bytes, client_id: str = 'raw') -> bytes:
+    message = struct.pack('>hhi', key, version, correlation_id) + string(client_id) + body
     return struct.pack('>i', len(message)) + message
 
 
@@ -63,9 +119,12 @@ class RefusedError(ValueError):
 
 
 class RawClient:
+    client_id = 'raw'
+
     def __init__(self, port: int) -> None:
         self.socket = socket.create_connection(('127.0.0.1', port), 30)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.sent = 0
 
     def receive(self) -> bytes:
         """The next answer's body behind its correlation id."""
@@ -85,13 +144,29 @@ class RawClient:
         self.socket.sendall(request)
         return self.receive()
 
+    def send_request(self, key: int, version: int, body: bytes, flexible: bool = False) -> None:
+        self.sent += 1
+        self.socket.sendall(frame(key, version, self.sent, b'\0' * flexible + body, self.client_id))
+
+    def response(self) -> Answer:
+        return Answer(self.receive())
+
+    def request(self, key: int, version: int, body: bytes, skip_throttle: bool = True) -> Answer:
+        self.send_request(key, version, body)
+        response = self.response()
+        if skip_throttle:
+            response.int32()
+        return response
+
     def api_versions(self):
         """The first thing that a broker answers."""
         self.call(frame(18, 0, 1, b''))
 
-    def create_topic(self, name, partitions=1):
-        answer = self.call(frame(19, 2, 1, struct.pack('>i', 1) + string(name) + struct.pack('>ihiiib', partitions, 1, 0, 0, 10000, 0)))
-        code = struct.unpack_from('>h', answer, 8 + 2 + len(name))[0]
+    def create_topic(self, name, partitions=1, **configs):
+        """Names of configs have _ for their dots."""
+        pairs = [string(config.replace('_', '.')) + string(value) for config, value in configs.items()]
+        answer = self.request(19, 2, array([string(name) + int32(partitions) + int16(1) + array([]) + array(pairs)]) + int32(10000) + b'\0')
+        code = answer.array(lambda: (answer.string(), answer.int16()))[0][1]
         if code not in (0, 36):  # or it exists
             raise RefusedError('CreateTopics', code)
 
@@ -125,8 +200,9 @@ class RawClient:
             raise RefusedError('OffsetFetch', code)
         return struct.unpack_from('>q', answer, 4 + 4 + 2 + len(topic) + 4 + 4)[0]
 
-    def find_coordinator(self, group: str) -> bool:
-        return struct.unpack_from('>h', self.call(frame(10, 2, 1, string(group) + b'\0')), 4)[0] == 0
+    def find_coordinator(self, key: str, kind: int = 0) -> int:
+        """The error code."""
+        return self.request(10, 2, string(key) + bytes([kind])).int16()
 
     def fetch(self, topic, offset):
         """The value of the one record in the batch at `offset`."""

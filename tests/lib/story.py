@@ -16,9 +16,9 @@ import collections
 import json
 import os
 import subprocess
-import time
 
 import harness
+from waiting import poll
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 TOPIC, GROUP, PARTITIONS = 'tweets', 'readers', 3
@@ -77,16 +77,15 @@ class Story:
         return self.program(name, 'produce', self.broker.bootstrap, TOPIC, codec, self.tweets_file, first, count, rate, acked)
 
     def wait(self, what, done, seconds, alive=()):
-        deadline = time.monotonic() + seconds
-        while True:
-            value = done()
-            if value:
+        def look():
+            if value := done():
                 return value
             for consumer in alive:
                 expect(consumer.process.poll() is None, 'consumer %s ended early; see %s', consumer.name, self.home)
             self.broker.check_alive()
-            expect(time.monotonic() < deadline, 'waited %d s for %s; see %s', seconds, what, self.home)
-            time.sleep(0.1)
+        value = poll(look, seconds)
+        expect(value, 'waited %d s for %s; see %s', seconds, what, self.home)
+        return value
 
     # ---- what has happened so far
 

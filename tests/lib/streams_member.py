@@ -19,7 +19,7 @@ class StreamsMember:
         self.group, self.topic, self.name = group, topic, name
         self.epoch = 0
         deadline = time.monotonic() + 30
-        while not self.client.find_coordinator(group):
+        while self.client.find_coordinator(group) != 0:
             assert time.monotonic() < deadline, 'the group has no coordinator'
             time.sleep(0.01)
 

@@ -1,7 +1,7 @@
 #include <algorithm>
-#include <charconv>
 #include <set>
 
+#include "wire/base/number.h"
 #include "wire/codegen/names.h"
 #include "wire/codegen/schema.h"
 
@@ -13,9 +13,7 @@ bool is_bool(std::string_view text) {
 }
 
 bool is_integer(std::string_view text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size();
+  return wire::parse_number<int64_t>(text).has_value();
 }
 
 class Checker {

@@ -1,7 +1,8 @@
 #include "wire/codegen/parse_field.h"
 
-#include <charconv>
 #include <utility>
+
+#include "wire/base/number.h"
 
 namespace codegen {
 namespace {
@@ -15,10 +16,8 @@ constexpr std::pair<std::string_view, Kind> kKinds[] = {
 };
 
 std::optional<int> parse_number(std::string_view text) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < 0) return std::nullopt;
-  return value;
+  const auto value = wire::parse_number<int>(text);
+  return value >= 0 ? value : std::nullopt;
 }
 
 // Takes the brackets off `text`: "[x]" is left as "x".

@@ -10,7 +10,8 @@ import time
 import harness
 import transcript
 from message_set import LOG_APPEND_TIME, TIME, message, messages, read, wrapper
-from wire import SUBSCRIPTION, Client, array, data, int16, int32, int64, string
+from group_client import SUBSCRIPTION, GroupClient
+from raw_client import array, data, int16, int32, int64, string
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'old-versions')
@@ -19,11 +20,11 @@ KEYS = [0, 1, 2, 3, 8, 9, 10, 11, 12, 13, 14, 15, 16, 18, 19, 20, 21, 22, 23, 32
 LONG_AGO = 5  # a log append time is now, and is shown as this
 
 
-class Old(Client):
+class Old(GroupClient):
     """The requests, at the versions that a walk asks for."""
 
     def api_floors(self):
-        answer = self.call(18, 0, b'', skip_throttle=False)
+        answer = self.request(18, 0, b'', skip_throttle=False)
         error = answer.int16()
         versions = answer.array(lambda: (answer.int16(), answer.int16(), answer.int16()))
         return error, [(key, low) for key, low, _ in versions if key in KEYS]
@@ -31,15 +32,15 @@ class Old(Client):
     def create(self, version, name, partitions=1, replicas=1, configs=(), validate_only=False, timeout=10000):
         pairs = [string(key) + string(value) for key, value in configs]
         body = array([string(name) + int32(partitions) + int16(replicas) + array([]) + array(pairs)]) + int32(timeout)
-        answer = self.call(19, version, body + (bytes([validate_only]) if version else b''), skip_throttle=False)
+        answer = self.request(19, version, body + (bytes([validate_only]) if version else b''), skip_throttle=False)
         return answer.array(lambda: (answer.string(), answer.int16()) + ((answer.string(),) if version else ()))
 
     def delete(self, *names):
-        answer = self.call(20, 0, array([string(name) for name in names]) + int32(10000), skip_throttle=False)
+        answer = self.request(20, 0, array([string(name) for name in names]) + int32(10000), skip_throttle=False)
         return sorted(answer.array(lambda: (answer.string(), answer.int16())))  # Apache shuffles them
 
     def produce(self, version, topic, records, acks=-1, partition=0):
-        answer = self.call(0, version, int16(acks) + int32(5000) + array([string(topic) + array([
+        answer = self.request(0, version, int16(acks) + int32(5000) + array([string(topic) + array([
             int32(partition) + data(records)])]), skip_throttle=False)
 
         def partition_answer():
@@ -49,7 +50,7 @@ class Old(Client):
 
     def fetch(self, version, topic, offset, partition_bytes=1 << 20, partition=0, max_wait=0):
         limit = int32(1 << 20) if version >= 3 else b''
-        answer = self.call(1, version, int32(-1) + int32(max_wait) + int32(1) + limit + array([string(topic) + array([
+        answer = self.request(1, version, int32(-1) + int32(max_wait) + int32(1) + limit + array([string(topic) + array([
             int32(partition) + int64(offset) + int32(partition_bytes)])]), skip_throttle=version >= 1)
         partitions = lambda: (answer.int32(), answer.int16(), answer.int64(), self.shown(read(answer.data())))
         return answer.array(lambda: (answer.string(), answer.array(partitions)))[0][1]
@@ -60,7 +61,7 @@ class Old(Client):
                       self.shown(item) if isinstance(item, list) else item for item in row) for row in found]
 
     def list_offsets(self, topic, timestamp, limit=10, partition=0):
-        answer = self.call(2, 0, int32(-1) + array([string(topic) + array([int32(partition) + int64(timestamp) + int32(limit)])]),
+        answer = self.request(2, 0, int32(-1) + array([string(topic) + array([int32(partition) + int64(timestamp) + int32(limit)])]),
                            skip_throttle=False)
         partitions = lambda: (answer.int32(), answer.int16(), answer.array(answer.int64))
         return answer.array(lambda: (answer.string(), answer.array(partitions)))[0][1]
@@ -68,55 +69,55 @@ class Old(Client):
     def old_commit(self, version, group, *topics):
         partition = int32(0) + int64(7) + (int64(-1) if version == 1 else b'') + string('m')
         member = int32(-1) + string('') if version else b''
-        answer = self.call(8, version, string(group) + member + array([string(topic) + array([partition]) for topic in topics]),
+        answer = self.request(8, version, string(group) + member + array([string(topic) + array([partition]) for topic in topics]),
                            skip_throttle=False)
         return sorted(answer.array(lambda: (answer.string(), answer.array(lambda: (answer.int32(), answer.int16())))))
 
     def old_fetch_offsets(self, version, group, *topics):
-        answer = self.call(9, version, string(group) + array([string(topic) + array([int32(0)]) for topic in topics]),
+        answer = self.request(9, version, string(group) + array([string(topic) + array([int32(0)]) for topic in topics]),
                            skip_throttle=False)
         partition = lambda: (answer.int32(), answer.int64(), answer.string(), answer.int16())
         return sorted(answer.array(lambda: (answer.string(), answer.array(partition))))
 
     def metadata(self, *topics):
-        answer = self.call(3, 0, array([string(topic) for topic in topics]), skip_throttle=False)
+        answer = self.request(3, 0, array([string(topic) for topic in topics]), skip_throttle=False)
         nodes = answer.array(lambda: (answer.int32(), answer.string(), answer.int32())[0])
         partition = lambda: (answer.int16(), answer.int32(), answer.int32(), answer.array(answer.int32), answer.array(answer.int32))
         return nodes, sorted(answer.array(lambda: (answer.int16(), answer.string(), answer.array(partition))), key=str)
 
     def epoch_end(self, version, topic, epoch, partition=0):
-        answer = self.call(23, version, array([string(topic) + array([int32(partition) + int32(epoch)])]), skip_throttle=False)
+        answer = self.request(23, version, array([string(topic) + array([int32(partition) + int32(epoch)])]), skip_throttle=False)
         end = lambda: (answer.int16(), answer.int32(), *((answer.int32(),) if version else ()), answer.int64())
         return answer.array(lambda: (answer.string(), answer.array(end)))
 
     def describe_configs(self, kind, name, *keys):
-        answer = self.call(32, 0, array([bytes([kind]) + string(name) + array([string(key) for key in keys])]))
+        answer = self.request(32, 0, array([bytes([kind]) + string(name) + array([string(key) for key in keys])]))
         entry = lambda: (answer.string(), answer.string(), *answer.take('>3s'))
         return answer.array(lambda: (answer.int16(), answer.string() is None, answer.take('>b'), answer.string(),
                                      sorted(answer.array(entry))))
 
     def log_dirs(self, *topics):
-        answer = self.call(35, 0, array([string(topic) + array([int32(0)]) for topic in topics]))
+        answer = self.request(35, 0, array([string(topic) + array([int32(0)]) for topic in topics]))
         partition = lambda: (answer.int32(), answer.int64() > 0, answer.int64(), answer.take('>b'))
         return answer.array(lambda: (answer.int16(), answer.string() != '', sorted(answer.array(
             lambda: (answer.string(), answer.array(partition))))))
 
     def old_join(self, group, member='', session=10000, kind='consumer'):
-        answer = self.call(11, 0, string(group) + int32(session) + string(member) + string(kind) +
+        answer = self.request(11, 0, string(group) + int32(session) + string(member) + string(kind) +
                            array([string('range') + data(SUBSCRIPTION)]), skip_throttle=False)
         result = answer.int16(), answer.int32(), answer.string(), answer.string(), answer.string()
         return result, answer.array(lambda: (answer.string(), answer.data()))
 
     def old_sync(self, group, generation, member):
-        answer = self.call(14, 0, string(group) + int32(generation) + string(member) + array([string(member) + data(b'mine')]),
+        answer = self.request(14, 0, string(group) + int32(generation) + string(member) + array([string(member) + data(b'mine')]),
                            skip_throttle=False)
         return answer.int16(), answer.data()
 
     def old_heartbeat(self, group, generation, member):
-        return self.call(12, 0, string(group) + int32(generation) + string(member), skip_throttle=False).int16()
+        return self.request(12, 0, string(group) + int32(generation) + string(member), skip_throttle=False).int16()
 
     def old_leave(self, group, member):
-        return self.call(13, 0, string(group) + string(member), skip_throttle=False).int16()
+        return self.request(13, 0, string(group) + string(member), skip_throttle=False).int16()
 
 
 def topics(note, one):

@@ -6,6 +6,7 @@ import time
 import codec
 import records
 import schema
+from waiting import poll
 
 VERSIONS = {'Produce': 8, 'Fetch': 11, 'ListOffsets': 5, 'CreateTopics': 5, 'OffsetCommit': 7, 'OffsetFetch': 5, 'JoinGroup': 3, 'InitProducerId': 4, 'FindCoordinator': 3,
             'DescribeProducers': 0, 'DescribeTopicPartitions': 0, 'ApiVersions': 0}
@@ -82,11 +83,8 @@ class Client:
 
     def until_ready(self, ask):
         """ask() -> error code"""
-        deadline = time.monotonic() + 30
-        while ask() in NOT_READY:
-            if time.monotonic() > deadline:
-                raise ValueError('not ready after 30 s')
-            time.sleep(0.02)
+        if not poll(lambda: ask() not in NOT_READY, 30, 0.02):
+            raise ValueError('not ready after 30 s')
 
     def offset(self, topic, timestamp, partition=0):
         """The entry that ListOffsets has for it."""

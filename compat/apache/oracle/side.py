@@ -5,6 +5,7 @@ import time
 
 import codec
 import schema
+from waiting import poll
 
 ANSWER_SECONDS = 20
 CLOSED = 'closed'
@@ -184,9 +185,4 @@ class Side:
 
 def wait_until(condition, seconds=5.0):
     """Whether it came true in time."""
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.003)
-    return True
+    return bool(poll(condition, seconds, 0.003))

@@ -4,7 +4,6 @@ Its failures raise BrokerError, so they never become the outcome of a task.
 """
 import contextlib
 import struct
-import time
 from collections.abc import Callable, Mapping
 from typing import Any, Optional, TypeVar
 
@@ -13,6 +12,7 @@ import codec
 import harness
 import records
 import schema
+from waiting import poll
 
 SECONDS = 120
 VERSIONS = {'ApiVersions': 0, 'Metadata': 4, 'CreateTopics': 2, 'ListOffsets': 1, 'Produce': 3, 'FindCoordinator': 1, 'DescribeGroups': 0, 'InitProducerId': 0}
@@ -22,12 +22,8 @@ Found = TypeVar('Found')
 
 
 def wait_for(what: str, look: Callable[[], Optional[Found]]) -> Found:
-    deadline, pause = time.monotonic() + SECONDS, 0.02
-    while not (found := look()):
-        if time.monotonic() > deadline:
-            raise harness.BrokerError(f'not within {SECONDS} s: {what}')
-        time.sleep(pause)
-        pause = min(2 * pause, 0.5)
+    if not (found := poll(look, SECONDS)):
+        raise harness.BrokerError(f'not within {SECONDS} s: {what}')
     return found
 
 

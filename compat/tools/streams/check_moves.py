@@ -20,6 +20,7 @@ import apache_tools
 import harness
 from confluent_kafka import Consumer, KafkaError, Message, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'streams-moves')
 NODES = (1, 2, 3, 4)
@@ -152,12 +153,7 @@ def is_exact(bootstrap: str, written: dict[str, str]) -> bool:
 
 
 def eventually(holds: Callable[[], bool]) -> bool:
-    deadline = time.monotonic() + SETTLE_SECONDS
-    while not holds():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(2)
-    return True
+    return poll(holds, SETTLE_SECONDS, 2)
 
 
 def start_streams(cluster: TwoDisks) -> subprocess.Popen[bytes]:

@@ -1,9 +1,10 @@
 """What Apache's kafka-streams-groups says of the word count's group, which has two threads and two subtopologies of three tasks each."""
 import re
-import time
 from collections.abc import Callable
 
 import apache_tools
+
+from waiting import poll
 
 # Longer than the session of a member that has stopped without leaving.
 PATIENCE_SECONDS = 120
@@ -16,12 +17,7 @@ def run(libs: str, bootstrap: str, *arguments: str) -> str:
 
 
 def eventually(holds: Callable[[], bool]) -> bool:
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while not holds():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(10)
-    return True
+    return poll(holds, PATIENCE_SECONDS, 10)
 
 
 def has_state(libs: str, bootstrap: str, group: str, state: str) -> bool:

@@ -15,6 +15,7 @@ from collections.abc import Callable
 from typing import Any, Self
 
 import harness
+from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'commands', 'operators')
 PATIENCE_SECONDS = 90
@@ -33,10 +34,7 @@ def expect(condition: object, what: object) -> None:
 
 
 def until(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while not condition():
-        expect(time.monotonic() < deadline, f'not within {PATIENCE_SECONDS} s: {what}')
-        time.sleep(0.1)
+    expect(bool(poll(condition, PATIENCE_SECONDS)), f'not within {PATIENCE_SECONDS} s: {what}')
 
 
 class Operated(harness.Cluster):  # checked without tests/lib

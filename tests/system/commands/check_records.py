@@ -18,6 +18,7 @@ from collections.abc import Callable, Iterator
 from typing import IO
 
 import harness
+from waiting import poll
 
 PROGRAM = harness.Odradek.program
 SECONDS = 90
@@ -121,10 +122,7 @@ def read(path: str) -> bytes:
 
 
 def until(what: str, holds: Callable[[], object]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not holds():
-        assert time.monotonic() < deadline, f'waited in vain until {what}'
-        time.sleep(0.1)
+    assert poll(holds, SECONDS), f'waited in vain until {what}'
 
 
 @contextlib.contextmanager

@@ -12,7 +12,7 @@ import traceback
 from collections.abc import Callable, Mapping
 
 import harness
-from wire import Client, array, int16, int32, int64, string  # mypy takes it for the folder wire/
+from raw_client import RawClient, array, int16, int32, int64, string
 
 HOME = pathlib.Path(harness.ROOT, 'build', 'compat', 'commands', 'tools')
 PROGRAM = os.path.abspath(harness.Odradek.program)
@@ -222,28 +222,28 @@ def mistakes_change_nothing(broker: str) -> None:
 def consumers_wait_for_stable_offsets(broker: str) -> None:
     run('topic', 'create', 'paid', '-p', '1', '-b', broker)
     run('produce', 'paid', '-b', broker, stdin='done\nnext\n')
-    client = Client(int(broker.rpartition(':')[2]))
+    client = RawClient(int(broker.rpartition(':')[2]))
     for group, line in (('till', 'consume paid -g till -o start -n 1 --isolation-level read_committed'),
                         ('safe', 'kcat -C -t paid -o stored -X group.id=safe -X auto.offset.reset=earliest -c 1')):
         deadline = time.monotonic() + SECONDS
         while True:
             client.find_coordinator(group, 1)
             client.find_coordinator(group)
-            response = client.call(22, 0, string(group) + int32(900_000))  # InitProducerId
+            response = client.request(22, 0, string(group) + int32(900_000))  # InitProducerId
             if response.int16() == 0:
                 break
             assert time.monotonic() < deadline, 'no coordinator'
             time.sleep(0.05)
         run('group', 'reset-offsets', group, '--to', 'start', '-t', 'paid', '-b', broker)
         producer = int64(response.int64()) + int16(response.int16())
-        assert client.call(25, 0, string(group) + producer + string(group)).int16() == 0  # AddOffsetsToTxn
+        assert client.request(25, 0, string(group) + producer + string(group)).int16() == 0  # AddOffsetsToTxn
         offsets = array([string('paid') + array([int32(0) + int64(1) + string('')])])
-        client.call(28, 0, string(group) + string(group) + producer + offsets)  # TxnOffsetCommit
+        client.request(28, 0, string(group) + string(group) + producer + offsets)  # TxnOffsetCommit
         log = HOME / f'{group}.log'
         consumer = harness.start_program([PROGRAM, *line.split(), '-b', broker], str(log), str(HOME), {})
         try:
             eventually(lambda: 'an open transaction holds' in log.read_text() or consumer.poll() is not None)  # noqa: B023
-            assert client.call(26, 0, string(group) + producer + b'\1').int16() == 0  # EndTxn
+            assert client.request(26, 0, string(group) + producer + b'\1').int16() == 0  # EndTxn
             assert consumer.wait(SECONDS) == 0 and 'next' in log.read_text().splitlines(), log.read_text()
         finally:
             harness.end_program(consumer)

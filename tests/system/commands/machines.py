@@ -8,11 +8,11 @@ import os
 import shutil
 import subprocess
 import tempfile
-import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import IO
 
 import harness
+from waiting import poll
 
 SECONDS = 60
 ENVIRONMENT = {'PATH': '/machine/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME': '/user', 'LANG': 'C.UTF-8'}
@@ -53,11 +53,8 @@ def are_possible() -> bool:
 
 
 def wait_until(condition: Callable[[], object], failure: Callable[[], str]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failed(f'after {SECONDS} s: {failure()}')
-        time.sleep(0.03)
+    if not poll(condition, SECONDS, 0.03):
+        raise Failed(f'after {SECONDS} s: {failure()}')
 
 
 def hold(command: Sequence[str]) -> subprocess.Popen[bytes]:

@@ -6,21 +6,19 @@ import os
 import re
 import shutil
 import subprocess
-import time
 import urllib.parse
 from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
 import harness
+from waiting import poll
 
 Found = TypeVar('Found')
 
 
 def until(look: Callable[[], Found | None], what: str, seconds: float = 30) -> Found:
-    deadline = time.monotonic() + seconds
-    while not (found := look()):
-        assert time.monotonic() < deadline, f'not within {seconds} s: {what}'
-        time.sleep(0.1)
+    found = poll(look, seconds)
+    assert found, f'not within {seconds} s: {what}'
     return found
 
 

@@ -3,7 +3,6 @@ import json
 import os
 import re
 import subprocess
-import time
 import urllib.parse
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -12,6 +11,7 @@ from typing import Any
 import harness
 from confluent_kafka import Consumer, Producer
 from playwright.sync_api import Locator, Page, expect
+from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'console')
 SECONDS = 20
@@ -70,13 +70,12 @@ def dotted(config: dict[str, object]) -> dict[str, object]:
 
 def until(condition: Callable[[], object], *consumers: Consumer) -> None:
     """Polls the consumers meanwhile; none of them may get a record."""
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        assert time.monotonic() < deadline, 'waited in vain'
+    def look() -> object:
         for consumer in consumers:
             record = consumer.poll(0)
             assert record is None or record.error(), 'a consumer read a record'
-        time.sleep(0.05)
+        return condition()
+    assert poll(look, SECONDS, 0.05), 'waited in vain'
 
 
 def read(consumer: Consumer, count: int) -> list[str]:

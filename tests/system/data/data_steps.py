@@ -12,6 +12,7 @@ from typing import Any
 
 import harness
 from confluent_kafka import OFFSET_BEGINNING, OFFSET_STORED, Consumer, TopicPartition
+from waiting import poll
 
 SECONDS = 120
 LAST_YEAR = int(time.time() - 365 * 86400) * 1000
@@ -36,10 +37,7 @@ def equal(found: object, expected: object) -> None:
 
 
 def until(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        assert time.monotonic() < deadline, f'not within {SECONDS} s'
-        time.sleep(0.05)
+    assert poll(condition, SECONDS, 0.05), f'not within {SECONDS} s'
 
 
 def odradek(bootstrap: str | None, words: str, code: int = 0, says: str = '', given: str = '') -> str:

@@ -6,7 +6,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -15,6 +14,7 @@ import odradek
 import pytest
 from confluent_kafka import Producer
 from odradek.testing import Broker, BrokerError, Cluster
+from waiting import poll
 
 PACKAGING = Path(__file__).parents[3] / 'packaging'
 SECONDS = 120
@@ -50,10 +50,7 @@ def containers_of(process: int) -> list[str]:
 
 
 def soon(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
+    assert poll(condition, SECONDS, 0.2)
 
 
 @pytest.fixture(params=TESTS)

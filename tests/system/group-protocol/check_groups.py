@@ -9,7 +9,7 @@ import time
 
 import harness
 import transcript
-from wire import Client
+from group_client import GroupClient
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXPECTED = os.path.join(HERE, 'apache-4.3.1.txt')
@@ -52,8 +52,8 @@ def unknown_group(note, one):
     note('sync', one.sync('g', 1, 'm'))
     note('leave', one.leave('g', ('m', None)))
     note('commit of a generation', one.commit('g', 1, 'm'))
-    note('fetch', one.fetch('g', [('t', [0, 9])]))
-    note('fetch all', one.fetch('g', None))
+    note('fetch', one.fetch_offsets('g', [('t', [0, 9])]))
+    note('fetch all', one.fetch_offsets('g', None))
     note('delete', one.delete_groups('g'))
     note('delete offsets', one.delete_offsets('g', [('t', [0])]))
     note('list', one.list_groups())
@@ -107,8 +107,8 @@ def commits(note, one, member):
     note('commit to an unknown partition', one.commit('g', 1, member, partition=3))
     note('commit of much metadata', one.commit('g', 1, member, metadata='x' * 5000))
     note('commit without metadata', one.commit('g', 1, member, offset=6, metadata=None))
-    note('fetch', one.fetch('g', [('t', [0, 1]), ('none', [0])]))
-    note('fetch all', one.fetch('g', None))
+    note('fetch', one.fetch_offsets('g', [('t', [0, 1]), ('none', [0])]))
+    note('fetch all', one.fetch_offsets('g', None))
 
 
 def three_members(note, one, two, three, four, leader):
@@ -160,7 +160,7 @@ def leaving(note, one, two, leader, second, third):
     note('commit of a generation', one.commit('g', 5, leader))
     note('commit', one.commit('g', -1, '', offset=11))
     note('delete offsets', one.delete_offsets('g', [('t', [0])]))
-    note('fetch', one.fetch('g', [('t', [0])]))
+    note('fetch', one.fetch_offsets('g', [('t', [0])]))
     note('delete', one.delete_groups('g'))
     note('describe', one.describe('g'))
 
@@ -194,7 +194,7 @@ def simple_consumer(note, one):
     note('describe', one.describe('simple'))
     note('list', one.list_groups())
     note('delete offsets', one.delete_offsets('simple', [('t', [0]), ('none', [1])]))
-    note('fetch', one.fetch('simple', [('t', [0])]))
+    note('fetch', one.fetch_offsets('simple', [('t', [0])]))
     note('describe', one.describe('simple'))
     note('delete', one.delete_groups('simple'))
 
@@ -211,7 +211,7 @@ def expiry(note, one):
 
 def walk(port):
     note = Transcript()
-    one, two, three, four = (Client(port) for _ in range(4))
+    one, two, three, four = (GroupClient(port) for _ in range(4))
     one.create_topic('t')
     wait_for_coordinators(one)
     for part, steps in (('unknown group', lambda: unknown_group(note, one)), ('one member', lambda: one_member(note, one, two))):

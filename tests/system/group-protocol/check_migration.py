@@ -11,6 +11,7 @@ from collections.abc import Callable
 import harness
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+from waiting import poll
 
 TOPIC = 'tweets'
 PARTITIONS = 6
@@ -44,11 +45,8 @@ class Group:
             self.sent += 1
 
     def wait_for(self, what: str, condition: Callable[[], bool]) -> None:
-        deadline = time.monotonic() + WAIT_SECONDS
-        while not condition() and not self.problems:
-            if time.monotonic() > deadline:
-                self.problems.append(f'no {what} within {WAIT_SECONDS} s')
-            time.sleep(0.05)
+        if not poll(lambda: condition() or self.problems, WAIT_SECONDS, 0.05):
+            self.problems.append(f'no {what} within {WAIT_SECONDS} s')
         if self.problems:
             sys.exit(f'{self.name}: {"; ".join(self.problems)}')
 

@@ -19,6 +19,7 @@ import harness
 import story
 from group_readers import CONFLUENT, FRANZ_GO, JAVA, Reader
 from story_cluster import BROKERS, SECONDS, SecureCluster
+from waiting import poll
 
 KIND = os.environ.get('BROKER', 'odradek')
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'group-tweets', KIND)
@@ -34,10 +35,7 @@ SLOWER_DURING_KILLS = 12
 
 
 def until(what: str, condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not condition():
-        story.expect(time.monotonic() < deadline, 'waited %d s for %s', SECONDS, what)
-        time.sleep(0.2)
+    story.expect(poll(condition, SECONDS, 0.2), 'waited %d s for %s', SECONDS, what)
 
 
 class Cluster(SecureCluster):

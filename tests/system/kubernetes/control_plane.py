@@ -5,12 +5,12 @@ import os
 import secrets
 import ssl
 import subprocess
-import time
 from collections.abc import Callable
 from typing import Any
 
 import harness
 from network import GATEWAY
+from waiting import poll
 
 Object = dict[str, Any]
 NAMESPACE = 'shop'
@@ -25,11 +25,8 @@ class ApiError(harness.BrokerError):
 
 
 def wait_until(what: str, seconds: float, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            raise harness.BrokerError(f'not within {seconds} s: {what}')
-        time.sleep(0.2)
+    if not poll(condition, seconds, 0.2):
+        raise harness.BrokerError(f'not within {seconds} s: {what}')
 
 
 class ControlPlane:

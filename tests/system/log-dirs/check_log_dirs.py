@@ -13,7 +13,6 @@ import time
 
 import harness
 import raw_client
-import wire
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'log-dirs')
 TOPIC, PARTITIONS = 'tweets', 4
@@ -66,7 +65,7 @@ class World:
 
 def describe(client):
     """(directory's error, {partition: (is future, lag)}) by directory.  DescribeLogDirs v1."""
-    answer = wire.Answer(client.call(raw_client.frame(35, 1, 1, struct.pack('>i', -1))))
+    answer = raw_client.Answer(client.call(raw_client.frame(35, 1, 1, struct.pack('>i', -1))))
     answer.int32()
     directories = {}
     for _ in range(answer.int32()):
@@ -97,7 +96,7 @@ def move(client, path, partitions, topic=TOPIC):
     """The error code of each.  AlterReplicaLogDirs v1."""
     body = struct.pack('>i', 1) + strings(path) + struct.pack('>i', 1) + strings(topic)
     body += struct.pack('>i', len(partitions)) + b''.join(struct.pack('>i', p) for p in partitions)
-    answer = wire.Answer(client.call(raw_client.frame(34, 1, 1, body)))
+    answer = raw_client.Answer(client.call(raw_client.frame(34, 1, 1, body)))
     answer.int32()
     codes = {}
     for _ in range(answer.int32()):

@@ -10,6 +10,7 @@ from pathlib import Path
 
 import harness
 from queries import expect, parse
+from waiting import poll
 
 CONTROLLER, COORDINATOR = 9, 1
 BROKERS = (COORDINATOR, 2, 3)
@@ -71,10 +72,8 @@ class Cluster(harness.Cluster):
 
 
 def wait_until(what: str, read: Callable[[], object], wanted: object) -> None:
-    deadline = time.monotonic() + 30
-    while (found := read()) != wanted:
-        expect(time.monotonic() < deadline, f'{what} is {found}, not {wanted}')
-        time.sleep(0.1)
+    found = poll(read, 30, fits=lambda found: found == wanted)
+    expect(found == wanted, f'{what} is {found}, not {wanted}')
 
 
 def check_lag_without_replicas(cluster: Cluster) -> None:

@@ -22,6 +22,7 @@ sys.path[:0] = [os.path.join(ROOT, 'tests', 'lib'), os.path.join(ROOT, 'compat',
 import harness  # noqa: E402
 import records  # noqa: E402
 from client import Client, fetch, one_record, produce  # noqa: E402
+from waiting import poll  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'compat', 'operators')
 KIND = harness.KINDS[os.environ.get('BROKER', 'odradek')]
@@ -51,12 +52,7 @@ def expect(condition: object, text: str, *values: object) -> None:
 
 
 def wait_for(condition: Callable[[], object], seconds: float = RESULT_SECONDS) -> bool:
-    deadline = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(0.1)
-    return True
+    return bool(poll(condition, seconds))
 
 
 def at_once(count: int, work: Callable[[int], object]) -> list[object]:

@@ -9,8 +9,7 @@ import time
 
 import harness
 import transcript
-from raw_client import record_batch
-from wire import Client, array, int16, int32, int64, string
+from raw_client import RawClient, array, int16, int32, int64, record_batch, string
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXPECTED = os.path.join(HERE, 'apache-4.3.1.txt')
@@ -29,40 +28,35 @@ def compact(text):
     return bytes([len(text) + 1]) + text.encode()
 
 
-class QuotaClient(Client):
+class QuotaClient(RawClient):
     def __init__(self, port, client_id):
         super().__init__(port)
         self.client_id = client_id
 
-    def send(self, key, version, body, flexible=False):
-        self.sent += 1
-        message = int16(key) + int16(version) + int32(self.sent) + string(self.client_id) + b'\0' * flexible + body
-        self.socket.sendall(int32(len(message)) + message)
-
     def wait(self):
         """How long the broker does not hear this connection, by an ApiVersions."""
         start = time.monotonic()
-        self.call(18, 0, b'', skip_throttle=False)
+        self.request(18, 0, b'', skip_throttle=False)
         return half_seconds(time.monotonic() - start)
 
     def produce(self, size, acks=-1, topic='t', waits=True):
         """The error, the wait that the answer tells, and how long the next request then takes."""
         records = record_batch(b'x' * size)
-        self.send(0, 3, string(None) + int16(acks) + int32(30000) +
+        self.send_request(0, 3, string(None) + int16(acks) + int32(30000) +
                   array([string(topic) + array([int32(0) + int32(len(records)) + records])]))
         if acks == 0:
             time.sleep(0.1)  # what comes right behind may still be heard
             return self.wait()
-        answer = self.receive()
+        answer = self.response()
         partition = lambda: (answer.int32(), answer.int16(), answer.int64(), answer.int64())[1]
         error = answer.array(lambda: (answer.string(), answer.array(partition)))[0][1][0]
         return error, half_seconds(answer.int32() / 1000), self.wait() if waits else None
 
     def fetch_from_start(self, max_bytes):
         """How long the client is told to wait, whether it got records, and how long the next request then takes."""
-        self.send(1, 4, int32(-1) + int32(0) + int32(1) + int32(max_bytes) + b'\0' +
+        self.send_request(1, 4, int32(-1) + int32(0) + int32(1) + int32(max_bytes) + b'\0' +
                   array([string('read') + array([int32(0) + int64(0) + int32(max_bytes)])]))
-        answer = self.receive()
+        answer = self.response()
         wait = half_seconds(answer.int32() / 1000)
         aborted = lambda: (answer.int64(), answer.int64())
         partition = lambda: (answer.int32(), answer.int16(), answer.int64(), answer.int64(), answer.array(aborted), answer.data())[-1]
@@ -71,8 +65,8 @@ class QuotaClient(Client):
 
     def change_topics(self, key, version, items, more=b''):
         """Of CreateTopics v6, DeleteTopics v5 or CreatePartitions v3: the wait that is told, and each error."""
-        self.send(key, version, bytes([len(items) + 1]) + b''.join(items) + int32(10000) + more + b'\0', flexible=True)
-        answer = self.receive()
+        self.send_request(key, version, bytes([len(items) + 1]) + b''.join(items) + int32(10000) + more + b'\0', flexible=True)
+        answer = self.response()
         answer.take('b')
         wait, results = answer.int32(), []
         for _ in range(answer.take('B') - 1):
@@ -101,7 +95,7 @@ class QuotaClient(Client):
 
     def alter_quota(self, entity, key, value, settles=True):
         """In force everywhere when this returns.  value: None takes it away."""
-        self.call(49, 0, array([array([string(kind) + string(name) for kind, name in entity.items()]) + array(
+        self.request(49, 0, array([array([string(kind) + string(name) for kind, name in entity.items()]) + array(
             [string(key) + struct.pack('>d?', value or 0, value is None)])]) + b'\0')
         time.sleep(0.5 * settles)
 
@@ -162,11 +156,11 @@ def time_asked_for(note, admin, port):
     admin.alter_quota({'client-id': 'c'}, 'request_percentage', 0.0001)
     one = QuotaClient(port, 'c')
     start = time.monotonic()
-    one.send(3, 4, array([string('t')]) + b'\0')
-    note('Metadata says', half_seconds(one.receive().int32() / 1000))
+    one.send_request(3, 4, array([string('t')]) + b'\0')
+    note('Metadata says', half_seconds(one.response().int32() / 1000))
     note('and is heard again after', one.wait())
-    one.send(18, 1, b'')
-    answer = one.receive()
+    one.send_request(18, 1, b'')
+    answer = one.response()
     answer.int16()
     answer.array(lambda: (answer.int16(), answer.int16(), answer.int16()))
     note('ApiVersions says', half_seconds(answer.int32() / 1000))

@@ -3,12 +3,12 @@ import json
 import os
 import re
 import subprocess
-import time
 import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
 import harness
+from waiting import poll
 
 HOME = Path(harness.ROOT, 'build/compat/scrub')
 RECORDS = ''.join(f'{number % 50}:{number:01000}\n' for number in range(2500))
@@ -21,10 +21,7 @@ def expect(condition: object, what: str) -> None:
 
 
 def wait_until(condition: Callable[[], object], what: str) -> None:
-    deadline = time.monotonic() + 90
-    while not condition():
-        expect(time.monotonic() < deadline, what)
-        time.sleep(0.2)
+    expect(bool(poll(condition, 90, 0.2)), what)
 
 
 def run(*command: str, text: str = '') -> str:

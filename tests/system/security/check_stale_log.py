@@ -12,6 +12,7 @@ import time
 from typing import Callable
 
 import harness
+from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'stale-log')
 JAAS = 'listener.name.controller.plain.sasl.jaas.config'
@@ -41,11 +42,8 @@ def session_of_eve(port: int) -> socket.socket | None:
 
 
 def wait_for(what: str, holds: Callable[[], object]) -> None:
-    deadline = time.monotonic() + SECONDS
-    while not holds():
-        if time.monotonic() > deadline:
-            raise harness.BrokerError('waited %d s for %s' % (SECONDS, what))
-        time.sleep(0.1)
+    if not poll(holds, SECONDS):
+        raise harness.BrokerError('waited %d s for %s' % (SECONDS, what))
 
 
 def controllers(name: str, count: int, more: dict[str, str]) -> list[harness.Node]:

@@ -15,6 +15,7 @@ from confluent_kafka import KafkaError, KafkaException, Producer
 
 import client as oracle
 import harness
+from waiting import poll
 
 SECONDS = 20
 ANONYMOUS = 'ANONYMOUS'
@@ -75,10 +76,7 @@ class Case(NamedTuple):
 
 def soon(attempt: Callable[[], str]) -> str:
     """What is still wrong after a while: users and ACLs reach a broker a moment after the controller has answered."""
-    end = time.monotonic() + 3
-    while (wrong := attempt()) and time.monotonic() < end:
-        time.sleep(0.1)
-    return wrong
+    return poll(attempt, 3, fits=lambda wrong: not wrong)
 
 
 class Play:

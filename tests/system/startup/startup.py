@@ -74,7 +74,7 @@ def restart(_):
         client.create_topic(topic, PARTITIONS_OF_A_TOPIC)
         for partition in range(PARTITIONS_OF_A_TOPIC):
             client.produce(topic, b'v' * 1000, partition)
-    while not client.find_coordinator('group'):
+    while client.find_coordinator('group') != 0:
         time.sleep(0.05)
     times = {True: [], False: []}
     for cleanly in (True, False) * RESTARTS:
@@ -97,7 +97,7 @@ def offsets(count):
     client, _ = broker.timed_start()
     client.create_topic('tweets', PARTITIONS_OF_A_GROUP)
     groups = ['group-%d' % number for number in range(count // PARTITIONS_OF_A_GROUP)]
-    while not client.find_coordinator(groups[0]):
+    while client.find_coordinator(groups[0]) != 0:
         time.sleep(0.05)
     for group in groups[:50]:
         while client.committed_offset(group, 'tweets', 0) is None:

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'lib'))
 import harness  # noqa: E402
+from waiting import poll  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'cluster_of_three')
 BOTH = harness.BOTH
@@ -57,10 +58,8 @@ class Cluster(harness.Cluster):
     def until(self, what, condition, patience=PATIENCE_SECONDS):
         """The seconds until the condition holds."""
         begun = time.monotonic()
-        while not condition():
-            if time.monotonic() - begun > patience:
-                raise harness.BrokerError('not within %d s: %s; logs are in %s' % (patience, what, HOME))
-            time.sleep(0.02)
+        if not poll(condition, patience, 0.02):
+            raise harness.BrokerError('not within %d s: %s; logs are in %s' % (patience, what, HOME))
         seconds = time.monotonic() - begun
         report(what, seconds)
         return seconds

@@ -8,6 +8,7 @@ import threading
 import time
 
 from cluster import HOME, ROOT, harness
+from waiting import poll
 
 CLIENTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'clients')
 PARTITIONS = 6
@@ -169,6 +170,4 @@ class Traffic:
             self.failures.append('%s has ended; see %s.log' % (self.library, self.library))
 
     def wait_for(self, condition):
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while not condition() and self.process.poll() is None and time.monotonic() < deadline:
-            time.sleep(0.02)
+        poll(lambda: condition() or self.process.poll() is not None, PATIENCE_SECONDS, 0.02)

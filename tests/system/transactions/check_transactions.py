@@ -16,6 +16,7 @@ import time
 
 import harness
 from txn_wire import Pid, Producer
+from waiting import poll
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXPECTED = os.path.join(HERE, 'apache-4.3.1.txt')
@@ -191,7 +192,7 @@ def listing(note, one):
 
 def raw_protocol(note, broker):
     one = Producer(broker.port)
-    one.call(19, 4, topic_request('raw', 2))
+    one.request(19, 4, topic_request('raw', 2))
     wait_for_coordinator(one)
     for part in (without_an_id, since_kip_890, fencing, before_kip_890, timeout, listing):
         note.lines.append('# ' + part.__name__.replace('_', ' '))
@@ -199,7 +200,7 @@ def raw_protocol(note, broker):
 
 
 def topic_request(name, partitions):
-    from wire import array, int16, int32, string
+    from raw_client import array, int16, int32, string
     return array([string(name) + int32(partitions) + int16(1) + array([]) + array([])]) + int32(10000) + b'\0'
 
 
@@ -267,12 +268,10 @@ ASKED = {'KILL': kill, 'PRODUCERS': producers, 'FORGET': forget}
 
 
 def until(ask, fits):
-    for _ in range(600):
-        answer = ask()
-        if fits(answer):
-            return answer
-        time.sleep(0.05)
-    raise harness.BrokerError('still %s' % (answer,))
+    answer = poll(ask, 30, 0.05, fits)
+    if not fits(answer):
+        raise harness.BrokerError('still %s' % (answer,))
+    return answer
 
 
 def life_with_client(note, broker, name, command):

@@ -1,7 +1,8 @@
 """The requests of transactions over a plain socket: what a client library would not send."""
 import struct
 
-from wire import Client, array, int16, int32, int64, string
+from group_client import GroupClient
+from raw_client import array, int16, int32, int64, string
 
 TAGS = b'\0'
 
@@ -58,27 +59,25 @@ def topics(added, text=string, many=array, end=b''):
     return many([text(topic) + many([int32(partition) for partition in partitions]) + end for topic, partitions in added])
 
 
-class Producer(Client):
+class Producer(GroupClient):
     """Speaks as clients did before KIP-890 (classic) and as they do since."""
 
     def flexible(self, key, version, body):
-        self.sent += 1
-        message = int16(key) + int16(version) + int32(self.sent) + string('client') + TAGS + body + TAGS
-        self.socket.sendall(int32(len(message)) + message)
-        answer = Flexible(self.receive())
+        self.send_request(key, version, body + TAGS, flexible=True)
+        answer = Flexible(self.response())
         answer.int32()  # throttled
         return answer
 
     def init(self, id, timeout=60000, pid=-1, epoch=-1, version=4):
         if version < 2:
-            answer = self.call(22, version, string(id) + int32(timeout))
+            answer = self.request(22, version, string(id) + int32(timeout))
         else:
             expected = int64(pid) + int16(epoch) if version >= 3 else b''
             answer = self.flexible(22, version, compact(id) + int32(timeout) + expected)
         return answer.int16(), Pid(answer.int64()), answer.int16()
 
     def add_classic(self, id, pid, epoch, added, version=2):
-        answer = self.call(24, version, string(id) + int64(pid) + int16(epoch) + topics(added))
+        answer = self.request(24, version, string(id) + int64(pid) + int16(epoch) + topics(added))
         return answer.array(lambda: (answer.string(), answer.array(lambda: (answer.int32(), answer.int16()))))
 
     def add(self, *transactions, version=5):
@@ -91,10 +90,10 @@ class Producer(Client):
         return answer.int16(), answer.array(answer.string, lambda: answer.array(answer.string, partitions))
 
     def add_offsets(self, id, pid, epoch, group, version=2):
-        return self.call(25, version, string(id) + int64(pid) + int16(epoch) + string(group)).int16()
+        return self.request(25, version, string(id) + int64(pid) + int16(epoch) + string(group)).int16()
 
     def end_classic(self, id, pid, epoch, commit, version=2):
-        return self.call(26, version, string(id) + int64(pid) + int16(epoch) + bytes([commit])).int16()
+        return self.request(26, version, string(id) + int64(pid) + int16(epoch) + bytes([commit])).int16()
 
     def end(self, id, pid, epoch, commit):
         answer = self.flexible(26, 5, compact(id) + int64(pid) + int16(epoch) + bytes([commit]))
@@ -127,7 +126,7 @@ class Producer(Client):
 
     def end_offset(self, topic, committed):
         """Where a reader of partition 0 comes to the end: of all records, or of those of transactions that have ended."""
-        answer = self.call(2, 2, int32(-1) + bytes([committed]) + array([string(topic) + array([int32(0) + int64(-1)])]))
+        answer = self.request(2, 2, int32(-1) + bytes([committed]) + array([string(topic) + array([int32(0) + int64(-1)])]))
         partition = lambda: (answer.int32(), answer.int16(), answer.int64(), answer.int64())
         (_, ((_, error, _, offset),)), = answer.array(lambda: (answer.string(), answer.array(partition)))
         assert error == 0
@@ -136,12 +135,12 @@ class Producer(Client):
     def set_broker_config(self, name, value):
         """Of all brokers; None takes it back."""
         config = string(name) + (b'\1' if value is None else b'\0') + string(value)
-        answer = self.call(44, 0, array([b'\4' + string('') + array([config])]) + b'\0')
+        answer = self.request(44, 0, array([b'\4' + string('') + array([config])]) + b'\0')
         assert answer.array(answer.int16) == [0]
 
     def broker_config(self, name):
         """What is in force."""
-        answer = self.call(32, 1, array([b'\4' + string('1') + array([string(name)])]) + b'\0')
+        answer = self.request(32, 1, array([b'\4' + string('1') + array([string(name)])]) + b'\0')
         answer.take('>i')
         head = answer.int16(), answer.string(), answer.take('>b'), answer.string()
         assert head[0] == 0 and answer.take('>i') == 1 and answer.string() == name
