@@ -5,7 +5,7 @@
 Every `sh` block of the pages in PAGES must be run by a story. What a page says in prose, the story does in its own commands.
 
 There are stand-ins for what such a machine lacks. systemctl.sh runs the service file, dpkg runs the package's postinst, and Odradek's
-kafka-server-start takes the place of Apache Kafka. scenarios/packages installs the real package, and scenarios/interchange runs the real Apache Kafka.
+kafka-server-start takes the place of Apache Kafka. tests/system/packages installs the real package, and compat/apache/interchange runs the real Apache Kafka.
 """
 import re
 import sys
@@ -18,7 +18,7 @@ import machines
 from machines import Failed, Machine, Network
 
 PAGES = ('docs/operate/*.md', 'docs/develop/listeners.md', 'docs/develop/local-broker.md', 'docs/reference/replication.md', 'docs/reference/metrics.md')
-CHECKED_ELSEWHERE = 'kubernetes.md'  # by scenarios/kubernetes
+CHECKED_ELSEWHERE = 'kubernetes.md'  # by tests/system/kubernetes
 CLUSTER_ID, DIRECTORY_ID = 'MkU3OEVBNTcwNTJENDM2Qg', 'qVTjmxKoRjifU-LnZTSYmw'
 CONFIG = '/etc/odradek/server.properties'
 STARTED = 'Kafka Server started'

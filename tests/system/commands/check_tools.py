@@ -300,7 +300,7 @@ def rpk_version(broker: str) -> None:
 
 
 def streams_reset_of_a_running_application(broker: str) -> None:
-    """scenarios/shims compares the rest with Apache's tool."""
+    """compat/apache/shims compares the rest with Apache's tool."""
     for topic in ('words', 'app-counts-changelog'):
         run('topic', 'create', topic, '-p', '1', '-b', broker, '--wait', '60s')
     reset = ['kafka-streams-application-reset', '--bootstrap-server', broker, '--application-id', 'app', '--input-topics', 'words']

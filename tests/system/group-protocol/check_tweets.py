@@ -1,4 +1,4 @@
-"""The tweets story with a consumer group and a share group at once, on the secured cluster of scenarios/security. BROKER=odradek (default) or apache.
+"""The tweets story with a consumer group and a share group at once, on the secured cluster of tests/system/security. BROKER=odradek (default) or apache.
 
 Each consumer of the story has group.protocol=consumer, and a share consumer that starts and ends with it. Each of the three brokers is killed in turn, so
 each coordinator and each leader moves. The consumer group must keep the story's guarantees. The share group must read every tweet, also those that it

@@ -1,4 +1,4 @@
-"""What the registries ask of the files that packaging/build.sh makes. `echo` stands in for the program; scenarios/packages runs the real one."""
+"""What the registries ask of the files that packaging/build.sh makes. `echo` stands in for the program; tests/system/packages runs the real one."""
 import json
 import os
 import re

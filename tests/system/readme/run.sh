@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh: what the README and the pages of docs/ tell to type works: ./dev run, and the examples, copied out of them, on a free port.
-# The blocks that need port 9092 are run by scenarios/commands/check_manual.py.
+# The blocks that need port 9092 are run by tests/system/commands/check_manual.py.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
