@@ -66,16 +66,21 @@ wire::Result<SchemaPtr> parse(std::string_view text, const std::vector<Import>& 
   return SchemaPtr(std::move(parsed));
 }
 
-wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json) {
+wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json,
+                                  DecimalText decimals) {
   const auto value = Json::parse(json);
   if (!value) return value.error();
-  return encode(*static_cast<const AvroSchema&>(schema).types.root, *value);
+  return encode(*static_cast<const AvroSchema&>(schema).types.root, *value, decimals);
 }
 
 wire::Result<std::string> decode_as_avro_c(const Schema& schema, std::string_view data) {
   if (schema.type() != Type::kAvro)
     return invalid("its type is " + std::string(name_of(schema.type())) + ", not AVRO");
   return decode(*static_cast<const AvroSchema&>(schema).types.root, data, Dialect::kAvroC);
+}
+
+wire::Result<std::string> decode_as_standard(const Schema& schema, std::string_view data) {
+  return decode(*static_cast<const AvroSchema&>(schema).types.root, data, Dialect::kStandard);
 }
 
 }  // namespace schema::avro

@@ -41,14 +41,16 @@ std::string escape_non_ascii(std::string_view json) {
 class Decoder {
  public:
   Decoder(std::string_view data, Dialect dialect)
-      : data_(data), is_plain_(dialect == Dialect::kPlain) {}
+      : data_(data),
+        is_plain_(dialect == Dialect::kPlain),
+        is_avro_c_(dialect == Dialect::kAvroC) {}
 
   wire::Result<std::string> run(const Node& root) {
     value(root, 0);
     if (problem_.empty() && !data_.empty())
       fail(fmt::format("{} bytes are left behind the value", data_.size()));
     if (!problem_.empty()) return invalid(path_.empty() ? problem_ : path_ + ": " + problem_);
-    return is_plain_ ? std::move(json_) : escape_non_ascii(json_);
+    return is_avro_c_ ? escape_non_ascii(json_) : std::move(json_);
   }
 
  private:
@@ -60,7 +62,7 @@ class Decoder {
 
   void separate(char mark) {
     json_ += mark;
-    if (!is_plain_) json_ += ' ';
+    if (is_avro_c_) json_ += ' ';
   }
 
   int64_t integer() {
@@ -86,7 +88,7 @@ class Decoder {
     for (size_t at = 0; at < bytes.size(); ++at)
       bits |= Bits{static_cast<uint8_t>(bytes[at])} << (8 * at);
     const auto value = std::bit_cast<Real>(bits);
-    if (std::isfinite(value) && !is_plain_) return void(json_ += jansson_real(value));
+    if (std::isfinite(value) && is_avro_c_) return void(json_ += jansson_real(value));
     json_ += std::isfinite(value) ? fmt::format("{}", value)
              : std::isnan(value)  ? "\"NaN\""
              : value > 0          ? "\"Infinity\""
@@ -172,8 +174,8 @@ class Decoder {
     if (branch.kind == Kind::kNull || (is_plain_ && (type.parts.size() == 1 || is_optional)))
       return value(branch, depth + 1);
     json_ += '{';
-    append_quoted(is_plain_ || !branch.is_named() ? branch.label() : std::string(branch.name.name),
-                  json_);
+    append_quoted(
+        !is_avro_c_ || !branch.is_named() ? branch.label() : std::string(branch.name.name), json_);
     separate(':');
     value(branch, depth + 1);
     json_ += '}';
@@ -220,6 +222,7 @@ class Decoder {
 
   std::string_view data_;
   const bool is_plain_;
+  const bool is_avro_c_;
   std::string json_;
   std::string problem_;
   std::string path_;  // of the problem

@@ -94,16 +94,19 @@ enum class Notes : bool { kIgnore, kCompare };
 // Whether the two differ only in their spelling, such as the order of attributes.
 bool are_equal(const Node& first, const Node& second, Notes notes);
 
-enum class Dialect : bool {
+enum class Dialect : uint8_t {
   // A union with several branches beside null names the branch: {"string":"a"}.  Decimals are numbers.
   kPlain,
   // As Avro's library for C prints it: all unions name their branch, decimals are bytes, and the text is ASCII.
   kAvroC,
+  // The JSON encoding of Avro's specification: all unions have the full name of their branch, and decimals are bytes.
+  kStandard,
 };
 // Bytes are characters up to U+00FF.
 wire::Result<std::string> decode(const Node& root, std::string_view data, Dialect dialect);
 // Takes the plain dialect, and ordinary JSON: a union without its branch, no member for a field that has a
 // default or may be null, numbers in strings, and dates and times as text.
-wire::Result<Encoded> encode(const Node& root, const Json& value);
+wire::Result<Encoded> encode(const Node& root, const Json& value,
+                             DecimalText decimals = DecimalText::kNumber);
 
 }  // namespace schema::avro
