@@ -64,7 +64,7 @@ add_batch(cmd_tests test unit/cmd/cli unit/cmd/shims)
 add_batch(cmd_tests test unit/cmd/broker/server/connections unit/cmd/broker/server/net unit/cmd/broker/server/runtime)
 add_batch(cmd_tests test unit/cmd/broker/server)
 add_batch(cmd_tests test unit/cmd/client/kafka unit/cmd/platform/os)
-add_batch(cmd_tests test unit/cmd/client/schema unit/cmd/client/registry)
+add_batch(cmd_tests test unit/cmd/client/schema unit/cmd/client/registry unit/cmd/client/rest)
 add_batch(cmd_tests test unit/cmd)
 add_system_batch(cmd_tests test unit/cmd)
 add_dependencies(cmd_tests odradek_kerberos)  # beside them, as beside odradek

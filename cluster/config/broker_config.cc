@@ -339,11 +339,13 @@ Status BrokerConfig::check_listeners() const {
     return invalid_config(fmt::format(
         "odradek.http.listener takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"", http));
   }
-  for (const std::string& registry : get_list("odradek.schema.registry.listener")) {
-    if (parse_host_and_port(registry)) continue;
-    return invalid_config(fmt::format(
-        "odradek.schema.registry.listener takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"",
-        registry));
+  for (const char* name : {"odradek.schema.registry.listener", "odradek.rest.proxy.listener",
+                           "odradek.redpanda.admin.listener"}) {
+    for (const std::string& address : get_list(name)) {
+      if (parse_host_and_port(address)) continue;
+      return invalid_config(
+          fmt::format("{} takes HOST:PORT, [IPV6]:PORT or :PORT, not \"{}\"", name, address));
+    }
   }
   if (Status checked = check_assumed_protocol(*this); !checked.ok()) return checked;
   if (!is_broker_) return {};

@@ -22,11 +22,11 @@ FOLDER_ORDERS = {
                 'transactions', 'telemetry', 'membership', 'options', 'invariants'],
     'cmd': ['platform', 'client', 'broker', 'cli', 'shims', ''],
     'cmd/platform': ['version', 'os', 'tls', 'http', 'kerberos', 'security'],
-    'cmd/client': ['kafka', 'schema', 'registry', 'dataset'],
+    'cmd/client': ['kafka', 'schema', 'registry', 'dataset', 'rest'],
     'cmd/broker': ['api', 'metrics', 'console', 'testing', 'server'],
     'cmd/broker/testing': ['intercept', 'seed', 'control'],
     'cmd/broker/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
-    'cmd/cli': ['terminal', '', 'kafka_home', 'container', 'admin', 'control', 'data', 'records', 'doctor', 'perf', 'broker', 'fixture', 'compose', 'run', 'program'],
+    'cmd/cli': ['terminal', '', 'kafka_home', 'container', 'redpanda', 'admin', 'control', 'data', 'records', 'doctor', 'perf', 'broker', 'fixture', 'compose', 'run', 'program'],
     'cmd/shims': ['zookeeper', '', 'kafka', 'kcat', 'rpk'],
 }
 FILE_LINES, LINE_COLUMNS, FUNCTION_LINES = 600, 100, 70

@@ -64,7 +64,7 @@ constexpr std::array kNoProperties = {
     NoProperty{"KAFKA_CLIENT_LISTENER_NAME", kOfScripts},
     NoProperty{"KAFKA_CLIENT_SASL_MECHANISM", kOfScripts},
     // confluent-local starts it beside the broker.
-    NoProperty{"KAFKA_REST_*", "it is for Confluent's REST proxy"},
+    NoProperty{"KAFKA_REST_*", "it is for the REST proxy"},
 };
 
 const NoProperty* find_no_property(std::string_view variable) {

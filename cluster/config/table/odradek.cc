@@ -76,7 +76,7 @@ constexpr ConfigDef kOdradekRows[] = {
      "in the host's network, or on a node with TLS, logins or ACLs. true: there, too, and an "
      "advertised localhost becomes 127.0.0.1 or ::1."},
     {"odradek.loopback.ipv6", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
-     "Whether the listeners for clients, the HTTP port and the schema registry also listen on ::1 "
+     "Whether the listeners for clients and the HTTP ports also listen on ::1 "
      "if they are on 127.0.0.1. odradek dev and odradek up set it."},
     {"odradek.http.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "HOST:PORT of /healthz, /readyz and /metrics (Prometheus) over HTTP; port 0: any free one. If "
@@ -121,6 +121,34 @@ constexpr ConfigDef kOdradekRows[] = {
      Effect::kYes,
      "Connections to each port of the schema registry. A further one replaces an idle one, or gets "
      "a 503."},
+    {"odradek.rest.proxy.listener", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
+     "HOST:PORT of the REST proxy, or several; port 0: any free one. If empty, there is none. It "
+     "asks for a login if a listener does, and acts as that user."},
+    {"odradek.rest.proxy.tls.listener", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
+     "A listener with TLS, whose keys and ssl.* settings the REST proxy uses. If empty, it speaks "
+     "plain HTTP."},
+    {"odradek.rest.proxy.schema.registry.url", Type::kPassword, "", any(), Update::kReadOnly,
+     Effect::kYes,
+     "Another schema registry than the broker's own, for the REST proxy: http://HOST:PORT, or "
+     "https://USER:PASSWORD@HOST:PORT."},
+    {"odradek.rest.proxy.allowed.origins", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
+     "Web pages of these origins may use the REST proxy, such as http://localhost:3000. *: any "
+     "page that a browser near this broker opens."},
+    {"odradek.rest.proxy.max.body.bytes", Type::kInt, "8388608", at_least(1024), Update::kReadOnly,
+     Effect::kYes, "The largest body of a request to the REST proxy. A larger one gets a 413."},
+    {"odradek.rest.proxy.max.connections", Type::kInt, "500", at_least(1), Update::kReadOnly,
+     Effect::kYes,
+     "Connections to each port of the REST proxy. A further one replaces an idle one, or gets a "
+     "503."},
+    {"odradek.rest.proxy.max.consumers", Type::kInt, "500", at_least(0), Update::kReadOnly,
+     Effect::kYes,
+     "Consumer instances of the REST proxy. Each has a thread. A further one gets a 429."},
+    {"odradek.rest.proxy.consumer.timeout.ms", Type::kInt, "300000", at_least(100),
+     Update::kReadOnly, Effect::kYes,
+     "The REST proxy closes a consumer instance that has got no request for so long."},
+    {"odradek.redpanda.admin.listener", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
+     "HOST:PORT of the routes of Redpanda's admin API that only read, or several. If empty, there "
+     "are none. redpanda start sets it."},
     {"odradek.telemetry.max.series", Type::kInt, "100000", at_least(0), Update::kReadOnly,
      Effect::kYes,
      "Series on /metrics that clients have pushed (KIP-714). With 0, or without "

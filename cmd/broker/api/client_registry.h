@@ -20,6 +20,7 @@ struct RequestContext;
 
 // Of the console's own connections.
 inline constexpr std::string_view kConsoleClientId = "odradek-console";
+inline constexpr std::string_view kRestProxyClientId = "odradek-rest-proxy";
 
 class ClientRegistry {
  public:

@@ -16,7 +16,8 @@ bool is_internal_client(const ConnectionInfo& connection, std::string_view clien
 }
 
 bool is_own_command(std::string_view client_id) {
-  return client_id == "odradek-cli" || client_id == "odradek-doctor";
+  return client_id == "odradek-cli" || client_id == "odradek-doctor" ||
+         client_id == kRestProxyClientId;
 }
 
 }  // namespace api

@@ -70,7 +70,8 @@ class TransactionCoordinator;
 
 namespace console {
 class RegistryPort;
-}
+class RestPort;
+}  // namespace console
 
 namespace api {
 
@@ -141,6 +142,7 @@ struct Services {
     std::shared_ptr<cluster::telemetry::ClientSeries> telemetry_series;
     std::shared_ptr<ClientRegistry> registry;          // null without the console
     console::RegistryPort* schema_registry = nullptr;  // null if it is off
+    console::RestPort* rest_proxy = nullptr;           // the same
     // The logins that a listener has now; null if it is gone.  Empty: they never change.
     std::function<std::shared_ptr<const security::SaslSettings>(const std::string& listener)>
         logins_of;

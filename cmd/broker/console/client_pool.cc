@@ -4,7 +4,6 @@
 
 #include <openssl/ssl.h>
 
-#include "cmd/broker/api/client_registry.h"
 #include "cmd/platform/os/text_file.h"
 #include "cmd/platform/security/client_login.h"
 #include "wire/base/base64.h"
@@ -13,10 +12,6 @@
 
 namespace console {
 namespace {
-
-// Somebody looks at a page meanwhile.  Waits this short print no warning, either.
-constexpr wire::DurationMs kConsolePatienceMs = 3'000;
-constexpr wire::DurationMs kConsoleRequestTimeoutMs = 5'000;
 
 wire::Status add_logins(const std::vector<std::string>& mechanisms, const Credentials& person,
                         security::ClientSecurity& to) {
@@ -36,12 +31,16 @@ wire::Status add_logins(const std::vector<std::string>& mechanisms, const Creden
   return {};
 }
 
-std::unique_ptr<client::Caller> console_caller(const std::atomic<bool>& is_stopping) {
+std::unique_ptr<client::Caller> console_caller(const std::atomic<bool>& is_stopping,
+                                               const char* name) {
   using client::Cancellation;
   return std::make_unique<client::Caller>(client::Caller::Hooks{
       .cancellation =
           [&is_stopping] { return is_stopping ? Cancellation::kImmediate : Cancellation::kNone; },
-      .warn = [](const std::string& text) { wire::log::warn("Console: {}", text); },
+      .warn =
+          [name](const std::string& text) {
+            wire::log::warn("{}: {}", name, wire::log::printable(text));
+          },
   });
 }
 
@@ -115,12 +114,12 @@ wire::Result<ClientPool::Lease> ClientPool::take(wire::NodeId node, const OwnLis
   }
   client::ConnectOptions options;
   options.bootstrap = listener.address;
-  options.client_id = api::kConsoleClientId;
-  options.api_timeout_ms = options.connect_timeout_ms = kConsolePatienceMs;
-  options.request_timeout_ms = kConsoleRequestTimeoutMs;
+  options.client_id = purpose_.client_id;
+  options.api_timeout_ms = options.connect_timeout_ms = purpose_.patience_ms;
+  options.request_timeout_ms = purpose_.request_timeout_ms;
   options.own_node = node;
   if (auto secured = secure(listener, person, options); !secured.ok()) return secured.error();
-  auto caller = console_caller(is_stopping_);
+  auto caller = console_caller(is_stopping_, purpose_.name);
   auto client = client::Client::connect(options, *caller);
   if (!client.ok()) return client.error();
   return Lease{listener.address, person, std::chrono::steady_clock::now() + kLifetime,
@@ -129,7 +128,7 @@ wire::Result<ClientPool::Lease> ClientPool::take(wire::NodeId node, const OwnLis
 
 void ClientPool::give_back(Lease lease) {
   const std::lock_guard lock(mutex_);
-  if (idle_.size() == kIdleMax) idle_.erase(idle_.begin());
+  if (idle_.size() == purpose_.idle_max) idle_.erase(idle_.begin());
   idle_.push_back(std::move(lease));
 }
 

@@ -12,8 +12,10 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/broker/api/client_registry.h"
 #include "cmd/broker/console/host.h"
 #include "cmd/client/kafka/client.h"
+#include "cmd/client/kafka/records/topic_writer.h"
 
 namespace tls {
 class TlsContext;
@@ -33,7 +35,15 @@ std::optional<Credentials> parse_basic(std::string_view header);
 
 class ClientPool {
  public:
-  static constexpr size_t kIdleMax = 8;
+  struct Purpose {
+    const char* name;  // for the log
+    std::string_view client_id;
+    wire::DurationMs patience_ms;
+    wire::DurationMs request_timeout_ms;
+    size_t idle_max;
+  };
+  // Somebody looks at a page meanwhile.  Waits this short print no warning, either.
+  static constexpr Purpose kForConsole{"Console", api::kConsoleClientId, 3'000, 5'000, 8};
   // So long a password still works that was changed.
   static constexpr std::chrono::seconds kLifetime{60};
 
@@ -43,10 +53,12 @@ class ClientPool {
     std::chrono::steady_clock::time_point ends;
     std::unique_ptr<client::Caller> caller;  // of the client
     std::unique_ptr<client::Client> client;
+    client::TopicWriters writers = {};
   };
 
   // Once `is_stopping` is true, no client waits for a response.  It outlives the pool.
-  explicit ClientPool(const std::atomic<bool>& is_stopping) : is_stopping_(is_stopping) {}
+  explicit ClientPool(const std::atomic<bool>& is_stopping, Purpose purpose = kForConsole)
+      : is_stopping_(is_stopping), purpose_(purpose) {}
 
   // Blocks.  Without a `person`, the client has this broker's own login.
   wire::Result<Lease> take(wire::NodeId node, const OwnListener& listener,
@@ -61,6 +73,7 @@ class ClientPool {
   wire::Status load_tls();
 
   const std::atomic<bool>& is_stopping_;
+  const Purpose purpose_;
   std::mutex mutex_;
   std::vector<Lease> idle_;  // guarded by mutex_
   std::mutex tls_mutex_;     // not mutex_, which the shard takes: this reads files

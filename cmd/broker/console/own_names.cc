@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/platform/os/ip_address.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -28,7 +29,33 @@ bool is_address_or_word(std::string_view host) {
   });
 }
 
+// The name servers of container engines and of Kubernetes give these out.
+bool is_name_of_service(std::string_view host) {
+  return host.find('.') == std::string_view::npos || host.ends_with(".svc") ||
+         host.ends_with(".svc.cluster.local") || host.ends_with(".internal") ||
+         host.ends_with(".localhost");
+}
+
+// Over plain HTTP, a page reads from its own origin without Origin and Sec-Fetch-Site.
+bool is_of_browser(const http::ServerRequest& request) {
+  return !request.origin.empty() || !request.fetch_site.empty() ||
+         request.user_agent.starts_with("Mozilla/");
+}
+
+bool has_foreign_origin(const http::ServerRequest& request) {
+  // No page can set Sec-Fetch-Site.  Unlike Host, a proxy passes it on as it is.
+  if (request.origin.empty() || request.fetch_site == "same-origin") return false;
+  const size_t scheme_end = request.origin.find("://");
+  return scheme_end == std::string::npos ||
+         !wire::equals_ignore_case(request.origin.substr(scheme_end + 3), request.host);
+}
+
 }  // namespace
+
+bool is_of_foreign_page(const http::ServerRequest& request) {
+  return request.fetch_site == "cross-site" || request.fetch_site == "same-site" ||
+         has_foreign_origin(request);
+}
 
 bool OwnNames::has(std::string_view host) const {
   return is_address_or_word(host) || names_.contains(host) || names_.contains("*") ||
@@ -43,15 +70,25 @@ std::string OwnNames::refusal(const http::ServerRequest& request) const {
     return fmt::format(
         "{} is none of this broker's names; if it is one, add it to odradek.http.hosts", name);
   }
-  // No page can set Sec-Fetch-Site.  Unlike Host, a proxy passes it on as it is.
-  if (request.origin.empty() || request.fetch_site == "same-origin") return {};
-  const std::string origin = wire::to_lower(request.origin);
-  const size_t scheme_end = origin.find("://");
-  const bool is_own =
-      scheme_end != std::string::npos && std::string_view(origin).substr(scheme_end + 3) == host;
-  return is_own ? std::string()
-                : "web pages of other sites may not read this. A proxy must pass Host on with its "
-                  "port";
+  if (!has_foreign_origin(request)) return {};
+  return "web pages of other sites may not read this. A proxy must pass Host on with its port";
+}
+
+std::string OwnNames::host_refusal(const http::ServerRequest& request) const {
+  const std::string host = wire::to_lower(request.host);
+  const std::string_view name = without_port(host);
+  const bool is_known = name.empty() || names_.contains(name) || names_.contains("*") ||
+                        os::IpAddress::parse(std::string(wire::trim(name, "[]")));
+  if (is_known || (is_name_of_service(name) && !is_of_browser(request))) return {};
+  return fmt::format(
+      "{} is none of this broker's names. Use localhost or an IP address, or add the name to "
+      "odradek.http.hosts",
+      name);
+}
+
+std::string OwnNames::service_refusal(const http::ServerRequest& request) const {
+  if (std::string refusal = host_refusal(request); !refusal.empty()) return refusal;
+  return is_of_foreign_page(request) ? "web pages of other sites may not use this" : "";
 }
 
 }  // namespace console

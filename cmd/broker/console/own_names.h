@@ -12,6 +12,8 @@
 
 namespace console {
 
+bool is_of_foreign_page(const http::ServerRequest& request);
+
 class OwnNames {
  public:
   // "*" among them: any name.
@@ -19,6 +21,11 @@ class OwnNames {
 
   // Empty: it may be answered.
   std::string refusal(const http::ServerRequest& request) const;
+  // For the registry and the REST proxy.  As the console, they take IP addresses and the names that are known.
+  // Programs in containers may also use the name of a service, which the broker cannot know; browsers may not.
+  std::string host_refusal(const http::ServerRequest& request) const;
+  // That, or the request is from a foreign page.
+  std::string service_refusal(const http::ServerRequest& request) const;
 
  private:
   bool has(std::string_view host) const;

@@ -6,7 +6,7 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
 #include "cluster/replica/replica_set.h"
-#include "cmd/broker/console/router.h"
+#include "cmd/broker/console/admission.h"
 #include "cmd/platform/os/allocator.h"
 #include "cmd/platform/security/authorizer_options.h"
 #include "wire/base/log.h"
@@ -178,8 +178,6 @@ void RegistryPort::serve(const http::ServerRequest& request,
   const auto refuse = [&](Code code, std::string why) {
     reply(registry::response_to(request, {code, std::move(why)}));
   };
-  if (request.fetch_site == "cross-site" || request.fetch_site == "same-site")
-    return refuse(Code::kForbidden, "web pages of other sites may not use this");
   if (auto serving = refresh(); !serving.ok())
     return refuse(Code::kUnavailable, serving.error().detail);
   Credentials person;

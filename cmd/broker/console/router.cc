@@ -9,9 +9,8 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
-#include "cmd/broker/api/access/access_control.h"
+#include "cmd/broker/console/admission.h"
 #include "cmd/broker/console/json.h"
-#include "cmd/platform/os/ip_address.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/base/text.h"
 
@@ -31,25 +30,6 @@ std::optional<http::ServerResponse> refuse_foreign(const http::ServerRequest& re
   if (wire::equals_ignore_case(wire::trim(type.substr(0, type.find(';'))), "application/json"))
     return std::nullopt;
   return error_response(415, "UNSUPPORTED_MEDIA_TYPE", "send Content-Type: application/json");
-}
-
-bool is_from_this_machine(const http::ServerRequest& request) {
-  const auto peer = os::IpAddress::parse(request.peer_ip);
-  return peer && (peer->is_loopback() || request.peer_ip == request.local_ip);
-}
-
-std::string principal_of(const Credentials& person) {
-  return "User:" + (person.user.empty() ? "ANONYMOUS" : person.user);
-}
-
-// Brokers see the console's address, and behind a proxy the console does not know the browser's
-// either.  So no ACL with a host can be decided.
-bool has_acl_with_host(const cluster::metadata::MetadataImage& image, const Credentials& person) {
-  const std::string principal = principal_of(person);
-  for (const auto& [id, acl] : image.acls()) {
-    if (acl.host != "*" && (acl.principal == principal || acl.principal == "User:*")) return true;
-  }
-  return false;
 }
 
 void serve_on_shard(const Route& route, const http::ServerRequest& request,
@@ -82,12 +62,6 @@ wire::Status check_cluster_right(client::Client& client, Need need) {
   return wire::Error{
       wire::ErrorCode::kClusterAuthorizationFailed,
       fmt::format("this needs the operation {} on the cluster", alters ? "Alter" : "Describe")};
-}
-
-bool may_send_password(const http::ServerRequest& request,
-                       const cluster::config::BrokerConfig& config) {
-  return request.has_tls || is_from_this_machine(request) ||
-         config.get_bool("odradek.http.remote.logins");
 }
 
 Router::~Router() {
@@ -123,27 +97,21 @@ void Router::serve(const http::ServerRequest& request, wire::Reply<http::ServerR
   const bool is_guarded = has_logins || services_.clients.access_control != nullptr;
   if (route->on_shard && (route->need == Need::kNothing || !is_guarded))
     return serve_on_shard(*route, request, std::move(reply));
-  auto listener = host_->listener_for_people();
-  if (!listener.ok()) return reply(error_response(listener.error()));
-  if (has_logins && !may_send_password(request, *services_.config)) {
-    return reply(error_response(
-        403, "REMOTE_LOGIN",
-        "this port has no TLS, so it takes passwords only from the broker's own machine. Set "
-        "odradek.http.tls.listener. Behind a proxy with TLS, or for a container on your machine, "
-        "set "
-        "odradek.http.remote.logins=true"));
+  auto admitted = admit(request, *host_, services_, "odradek.http.tls.listener");
+  if (!admitted.ok()) {
+    const wire::Error& error = admitted.error();
+    if (error.code == wire::ErrorCode::kSaslAuthenticationFailed) {
+      return reply(error_response(401, "LOGIN_REQUIRED",
+                                  "log in with the user and the password of a Kafka client"));
+    }
+    const bool is_remote = host_->listener_for_people().ok();
+    return reply(is_remote ? error_response(403, "REMOTE_LOGIN", error.detail)
+                           : error_response(error));
   }
-  auto person = has_logins ? parse_basic(request.authorization) : Credentials();
-  if (!person) {
-    return reply(error_response(401, "LOGIN_REQUIRED",
-                                "log in with the user and the password of a Kafka client"));
-  }
-  const api::AccessControl* const access = services_.clients.access_control;
-  const bool has_acls =
-      access != nullptr && !access->authorizer().is_super_user({principal_of(*person), ""});
-  run([this, route, request = request, listener = *std::move(listener), person = *std::move(person),
-       acls = has_acls ? services_.image : nullptr, reply = std::move(reply)]() mutable {
-    if (auto response = work(*route, request, listener, person, acls.get()))
+  run([this, route, request = request, admission = *std::move(admitted),
+       reply = std::move(reply)]() mutable {
+    if (auto response =
+            work(*route, request, admission.listener, admission.person, admission.acls.get()))
       return reply(*std::move(response));
     host_->post([is_stopping = is_stopping_, route, request = std::move(request),
                  reply = std::move(reply)]() mutable {
@@ -163,12 +131,8 @@ std::optional<http::ServerResponse> Router::work(const Route& route,
   std::optional<http::ServerResponse> response;
   const wire::Status allowed =
       route.need > Need::kLogin ? check_cluster_right(*lease->client, route.need) : wire::Status();
-  if (acls != nullptr && has_acl_with_host(*acls, person)) {
-    response = error_response(
-        403, "ACL_WITH_HOST",
-        fmt::format("an ACL for {} or User:* names a host, and the brokers cannot see from which "
-                    "host an HTTP request comes. Use a Kafka client, or log in as a super user",
-                    principal_of(person)));
+  if (const wire::Status decidable = check_no_acl_has_host(acls, person); !decidable.ok()) {
+    response = error_response(403, "ACL_WITH_HOST", decidable.error().detail);
   } else if (!allowed.ok()) {
     response = error_response(allowed.error());
   } else if (route.on_worker) {

@@ -27,10 +27,6 @@ namespace console {
 // Whether the client's user has the operation on the cluster.  REQUIRES: need is one about the cluster.
 wire::Status check_cluster_right(client::Client& client, Need need);
 
-// It has TLS, comes from this machine, or odradek.http.remote.logins allows it.
-bool may_send_password(const http::ServerRequest& request,
-                       const cluster::config::BrokerConfig& config);
-
 class Router {
  public:
   // REQUIRES: services outlives this.

@@ -4,7 +4,9 @@
 
 #include "cluster/config/broker_config.h"
 #include "cmd/broker/console/api/console_api.h"
+#include "cmd/broker/console/redpanda_admin.h"
 #include "cmd/broker/console/registry_port.h"
+#include "cmd/broker/console/rest_port.h"
 #include "cmd/broker/console/router.h"
 #include "cmd/broker/console/web_files.h"
 #include "cmd/broker/metrics/exposition.h"
@@ -26,6 +28,7 @@ Routes::Routes(api::Services& services, metrics::MetricsOptions metrics, WhyNotR
       router_(std::make_unique<Router>(services)) {}
 
 Routes::~Routes() {
+  router_->services().clients.rest_proxy = nullptr;
   router_->services().clients.schema_registry = nullptr;
   if (registry_ != nullptr) registry_->cancel();
 }
@@ -34,6 +37,18 @@ RegistryPort& Routes::open_registry(std::unique_ptr<Host> readers, std::unique_p
   api::Services& services = router_->services();
   registry_ = std::make_unique<RegistryPort>(services, std::move(readers), std::move(writer));
   return *(services.clients.schema_registry = registry_.get());
+}
+
+wire::Result<RestPort*> Routes::open_rest_proxy(std::unique_ptr<Host> host) {
+  auto port = RestPort::open(router_->services(), std::move(host));
+  if (!port.ok()) return port.error();
+  rest_proxy_ = *std::move(port);
+  return router_->services().clients.rest_proxy = rest_proxy_.get();
+}
+
+RedpandaAdmin& Routes::open_redpanda_admin(std::unique_ptr<Host> host) {
+  redpanda_admin_ = std::make_unique<RedpandaAdmin>(router_->services(), std::move(host));
+  return *redpanda_admin_;
 }
 
 void Routes::add(Route route) {

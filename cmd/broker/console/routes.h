@@ -25,7 +25,9 @@
 namespace console {
 
 class Host;
+class RedpandaAdmin;
 class RegistryPort;
+class RestPort;
 class Router;
 
 enum class Readiness : uint8_t { kServing, kInSync };
@@ -49,6 +51,9 @@ class Routes {
 
   // Turns the schema registry on, which has ports of its own.
   RegistryPort& open_registry(std::unique_ptr<Host> readers, std::unique_ptr<Host> writer);
+  // The same for the REST proxy, after the registry, and for the routes of Redpanda's admin API.
+  wire::Result<RestPort*> open_rest_proxy(std::unique_ptr<Host> host);
+  RedpandaAdmin& open_redpanda_admin(std::unique_ptr<Host> host);
 
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
@@ -57,6 +62,8 @@ class Routes {
   const WhyNotReady why_not_ready_;
   std::unique_ptr<RegistryPort> registry_;  // the router's threads use it
   const std::unique_ptr<Router> router_;
+  std::unique_ptr<RestPort> rest_proxy_;  // its threads use the registry
+  std::unique_ptr<RedpandaAdmin> redpanda_admin_;
   bool has_console_ = false;
 };
 

@@ -40,17 +40,46 @@ std::vector<uint16_t> ports_from(uint16_t first, size_t count) {
 
 bool has_port(const ClusterLayout& layout, uint16_t port) {
   for (const auto* ports : {&layout.client_ports, &layout.controller_ports, &layout.http_ports,
-                            &layout.registry_ports, &layout.further_ports}) {
+                            &layout.registry_ports, &layout.rest_ports, &layout.further_ports}) {
     if (std::ranges::count(*ports, port) > 0) return true;
   }
   return false;
 }
 
+// `asked` has the port of the first broker, or one for each.  From one port on, those of `taken` are passed over.
+wire::Result<std::vector<uint16_t>> service_ports(const char* option,
+                                                  const std::vector<uint16_t>& asked,
+                                                  size_t brokers,
+                                                  const std::vector<uint16_t>& taken) {
+  std::vector<uint16_t> ports = asked;
+  if (asked.size() == 1) {
+    ports.assign(asked.front() == 0 ? brokers : 0, 0);
+    for (uint16_t port = asked.front(); port != 0 && ports.size() < brokers; ++port) {
+      if (std::ranges::count(taken, port) == 0) ports.push_back(port);
+    }
+  }
+  if (asked.empty() || ports.size() == brokers) return ports;
+  return client::wrong(
+      fmt::format("{1} takes the first of {0} ports, or a list of {0}", brokers, option));
+}
+
+wire::Status plan_service_ports(const DevOptions& options, ClusterLayout& layout) {
+  const auto brokers = static_cast<size_t>(layout.brokers);
+  const auto of_registry = service_ports("--schema-registry", options.registry_ports, brokers, {});
+  if (!of_registry.ok()) return of_registry.error();
+  layout.registry_ports = *of_registry;
+  // The usual port of the proxy is that of the second broker's registry.
+  const auto of_proxy = service_ports("--rest-proxy", options.rest_ports, brokers, *of_registry);
+  if (!of_proxy.ok()) return of_proxy.error();
+  layout.rest_ports = *of_proxy;
+  return {};
+}
+
 wire::Status take_given_ports(const std::vector<uint16_t>& given, ClusterLayout& layout) {
   if (given.empty()) return {};
   auto next = given.begin();
-  for (auto* ports :
-       {&layout.client_ports, &layout.http_ports, &layout.registry_ports, &layout.further_ports}) {
+  for (auto* ports : {&layout.client_ports, &layout.http_ports, &layout.registry_ports,
+                      &layout.rest_ports, &layout.further_ports}) {
     for (uint16_t& port : *ports) {
       if (port != 0) continue;
       if (next == given.end())
@@ -110,7 +139,7 @@ std::string listeners_of_node(const ClusterLayout& layout, int id) {
 // Replaces each 0.  Nodes must know each other's ports, and keep their own when they start again.
 wire::Status choose_free_ports(ClusterLayout& layout, os::ReservedPorts& reserved) {
   for (auto* ports : {&layout.client_ports, &layout.controller_ports, &layout.http_ports,
-                      &layout.registry_ports, &layout.further_ports}) {
+                      &layout.registry_ports, &layout.rest_ports, &layout.further_ports}) {
     for (uint16_t& port : *ports) {
       while (port == 0) {
         const auto found = reserved.add();
@@ -163,6 +192,8 @@ Properties node_properties(const UpOptions& options, const ClusterLayout& layout
     properties["odradek.http.listener"] = fmt::format("127.0.0.1:{}", layout.http_ports[index]);
   if (index < layout.registry_ports.size())
     add_registry(options.broker, layout.registry_ports[index], properties);
+  if (index < layout.rest_ports.size())
+    add_rest_proxy(options.broker, layout.rest_ports[index], properties);
   return properties;
 }
 
@@ -341,13 +372,8 @@ wire::Result<ClusterLayout> lay_out_cluster(const UpOptions& options, os::Reserv
   layout.client_ports.assign(ports.begin(), ports.begin() + layout.brokers);
   layout.controller_ports.assign(ports.begin() + layout.brokers, ports.end());
 
-  const std::vector<uint16_t>& asked = options.broker.registry_ports;
-  const bool is_first = asked.size() == 1 && asked.front() + brokers <= kPortsEnd;
-  layout.registry_ports = is_first ? ports_from(asked.front(), brokers) : asked;
-  if (!asked.empty() && layout.registry_ports.size() != brokers) {
-    return client::wrong(
-        fmt::format("--schema-registry takes the first of {0} ports, or a list of {0}", brokers));
-  }
+  if (auto planned = plan_service_ports(options.broker, layout); !planned.ok())
+    return planned.error();
   const uint16_t first_http = options.free_ports.empty() ? usual_http_port(options.broker) : 0;
   for (const uint16_t usual : ports_from(first_http, brokers))
     layout.http_ports.push_back(!has_port(layout, usual) && can_take_http_port(usual) ? usual : 0);

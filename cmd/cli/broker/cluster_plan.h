@@ -49,6 +49,7 @@ struct ClusterLayout {
   std::vector<uint16_t> controller_ports;
   std::vector<uint16_t> http_ports;  // of the brokers
   std::vector<uint16_t> registry_ports;
+  std::vector<uint16_t> rest_ports;
 
   int nodes() const { return std::max(brokers, controllers); }
   int last_id() const { return first_id + nodes() - 1; }

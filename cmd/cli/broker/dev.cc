@@ -56,6 +56,22 @@ void keep_defaults_on_loopback(const Properties& settings, Properties& node) {
   if (control == node.end() || control->second != "true") turn_off("odradek.test.faults");
 }
 
+void add_service_option(CLI::App& command, const char* name, const char* service,
+                        const char* usual_port, std::vector<uint16_t>& ports) {
+  command
+      .add_option(name, ports,
+                  fmt::format("Also run {}, on port {} or this one; 0: any that is free. Further "
+                              "brokers get the next ports, or those of a list",
+                              service, usual_port))
+      ->type_name("[PORT]")
+      ->expected(0, 1)
+      ->delimiter(',')
+      ->take_all()
+      ->default_str(usual_port)
+      // `up --schema-registry 3` would be one broker.
+      ->check(CLI::IsMember({0}) | CLI::Range(80, UINT16_MAX));
+}
+
 }  // namespace
 
 Properties dev_defaults(const std::string& data, bool memory) {
@@ -117,6 +133,11 @@ wire::Status apply_settings(const Properties& settings, Properties& properties) 
 void add_registry(const DevOptions& options, uint16_t port, Properties& properties) {
   properties["odradek.schema.registry.listener"] = fmt::format("127.0.0.1:{}", port);
   if (options.secure) properties["odradek.schema.registry.tls.listener"] = "SASL_SSL";
+}
+
+void add_rest_proxy(const DevOptions& options, uint16_t port, Properties& properties) {
+  properties["odradek.rest.proxy.listener"] = fmt::format("127.0.0.1:{}", port);
+  if (options.secure) properties["odradek.rest.proxy.tls.listener"] = "SASL_SSL";
 }
 
 wire::Status apply_dev_options(const DevOptions& options, Properties& properties) {
@@ -302,6 +323,9 @@ wire::Result<Properties> dev_properties(const DevOptions& options, const DevSecr
     return cluster::config::invalid_config("--schema-registry takes one port for one broker");
   if (!options.registry_ports.empty())
     add_registry(options, options.registry_ports.front(), properties);
+  if (options.rest_ports.size() > 1)
+    return cluster::config::invalid_config("--rest-proxy takes one port for one broker");
+  if (!options.rest_ports.empty()) add_rest_proxy(options, options.rest_ports.front(), properties);
   if (secrets != nullptr) {
     secure_listeners(*secrets, properties);
     properties["advertised.listeners"] = fmt::format("SASL_SSL://localhost:{}", options.port);
@@ -372,18 +396,9 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
                   "0.10.0 to 4.4")
       ->type_name("RELEASE")
       ->envname(kAsVersionVariable);
-  command
-      .add_option(
-          "--schema-registry", options.registry_ports,
-          "Also run a schema registry, on port 8081 or this one; 0: any that is free. Further "
-          "brokers get the next ports, or those of a list")
-      ->type_name("[PORT]")
-      ->expected(0, 1)
-      ->delimiter(',')
-      ->take_all()
-      ->default_str("8081")
-      // `up --schema-registry 3` would be one broker.
-      ->check(CLI::IsMember({0}) | CLI::Range(80, UINT16_MAX));
+  add_service_option(command, "--schema-registry", "a schema registry", "8081",
+                     options.registry_ports);
+  add_service_option(command, "--rest-proxy", "a REST proxy", "8082", options.rest_ports);
   command
       .add_option("--seed", options.seed,
                   "Start with the topics and records of this folder: files such as orders.json, "

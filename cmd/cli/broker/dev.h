@@ -39,6 +39,7 @@ struct DevOptions {
   std::string as_version;
   // --schema-registry: one port, or one for each broker.  Empty: it is off.
   std::vector<uint16_t> registry_ports;
+  std::vector<uint16_t> rest_ports;  // the same of --rest-proxy
   std::string log_level = "warn";
 };
 
@@ -59,6 +60,9 @@ wire::Status complete_dev_listeners(const cluster::config::Properties& settings,
 // For --schema-registry.
 void add_registry(const DevOptions& options, uint16_t port,
                   cluster::config::Properties& properties);
+// For --rest-proxy.
+void add_rest_proxy(const DevOptions& options, uint16_t port,
+                    cluster::config::Properties& properties);
 // For --as-version, --seed and --remove-disconnected-members; fails for an unknown release.
 wire::Status apply_dev_options(const DevOptions& options, cluster::config::Properties& properties);
 // The HTTP port that goes with --port; 0 for any.

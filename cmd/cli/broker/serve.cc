@@ -22,6 +22,7 @@
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/broker/first_topics_wait.h"
+#include "cmd/cli/broker/idle_ports.h"
 #include "cmd/cli/broker/run_broker.h"
 #include "cmd/cli/broker/test_mark.h"
 #include "cmd/cli/commands.h"
@@ -76,6 +77,10 @@ void print_ready(const server::Node& node, const server::SocketNetwork& network,
   }
   for (const auto& port : network.registry_ports()) {
     std::printf("Schema registry on %s://%s\n", port->scheme(),
+                os::host_and_port(port->address(), port->port()).c_str());
+  }
+  for (const auto& port : network.rest_ports()) {
+    std::printf("REST proxy on %s://%s\n", port->scheme(),
                 os::host_and_port(port->address(), port->port()).c_str());
   }
   if (const std::string version = node.config().get_string("odradek.as.version"); !version.empty())
@@ -158,6 +163,18 @@ Properties with_enclosing_run(Properties properties) {
   return properties;
 }
 
+std::list<os::ProcessWatch> stop_with_parents(const std::vector<pid_t>& parents,
+                                              server::Shard& shard, server::Node& node) {
+  std::list<os::ProcessWatch> watches;
+  for (const pid_t parent : parents) {
+    watches.emplace_back(shard, parent, [&shard, &node, parent] {
+      wire::log::info("process {} has ended: stopping", parent);
+      node.stop([&shard] { shard.stop(); });
+    });
+  }
+  return watches;
+}
+
 enum class KafkaLines : bool { kFew, kAll };
 
 int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines) {
@@ -193,16 +210,12 @@ int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines
                                                        : "SIGTERM");
     node.stop(leave);
   });
-  std::list<os::ProcessWatch> watches;
-  for (const pid_t parent : run.parents) {
-    watches.emplace_back(shard, parent, [&node, leave, parent] {
-      wire::log::info("process {} has ended: stopping", parent);
-      node.stop(leave);
-    });
-  }
+  const std::list<os::ProcessWatch> watches = stop_with_parents(run.parents, shard, node);
   std::optional<server::StartWatchdog> start_watchdog;
   start_watchdog.emplace(server::StartWatchdog::Options(), shard, log_blocked_start(node.config()));
+  IdlePorts idle_ports;
   const auto announce = [&](const std::vector<std::string>& missing_topics) {
+    if (run.is_service) idle_ports.open_jmx_port();
     report_missing_topics(missing_topics, run.first_topics);
     if (kafka_lines == KafkaLines::kAll) log_lines.start(node.quorum().loader());
     print_ready(node, machine.network(), started);

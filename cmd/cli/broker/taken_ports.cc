@@ -61,7 +61,8 @@ wire::Status check_no_odradek_has_ports(const cluster::config::Properties& node)
   constexpr std::pair<const char*, const char*> kPropertiesAndOptions[] = {
       {"listeners", "--port"},
       {"odradek.http.listener", "--set odradek.http.listener"},
-      {"odradek.schema.registry.listener", "--schema-registry"}};
+      {"odradek.schema.registry.listener", "--schema-registry"},
+      {"odradek.rest.proxy.listener", "--rest-proxy"}};
   for (const auto& [property, option] : kPropertiesAndOptions) {
     const auto list = node.find(property);
     if (list == node.end()) continue;

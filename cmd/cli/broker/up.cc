@@ -46,10 +46,13 @@ void print_cluster(const UpOptions& options, const ClusterLayout& layout, const 
     if (console == settings->end() || wire::equals_ignore_case(console->second, "true"))
       std::printf("Console on %s/\n", urls.front().c_str());
   }
-  urls.clear();
-  for (const uint16_t port : layout.registry_ports)
-    urls.push_back(fmt::format("{}://127.0.0.1:{}", secrets != nullptr ? "https" : "http", port));
-  if (!urls.empty()) std::printf("Schema registry on %s\n", wire::join(urls, ",").c_str());
+  for (const auto& [service, ports] : {std::pair("Schema registry", &layout.registry_ports),
+                                       std::pair("REST proxy", &layout.rest_ports)}) {
+    urls.clear();
+    for (const uint16_t port : *ports)
+      urls.push_back(fmt::format("{}://127.0.0.1:{}", secrets != nullptr ? "https" : "http", port));
+    if (!urls.empty()) std::printf("%s on %s\n", service, wire::join(urls, ",").c_str());
+  }
   if (!options.broker.as_version.empty())
     std::printf("Clients see Apache Kafka %s\n", options.broker.as_version.c_str());
   std::printf("%s\n", options.broker.memory ? "Data in memory"

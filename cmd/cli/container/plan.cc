@@ -6,6 +6,7 @@
 
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
+#include "cmd/cli/container/companion_variables.h"
 #include "cmd/cli/container/config_file.h"
 #include "cmd/cli/container/data_directory.h"
 #include "cmd/cli/container/edits.h"
@@ -272,6 +273,7 @@ wire::Status plan_broker(const Container& container, const Request& request,
   if (auto added = add_edits(container, request, file.has_value(), plan); !added.ok()) return added;
   if (auto added = add_defaults(container, kImageDefaults, plan.config); !added.ok()) return added;
   find_bitnami_copies(container, plan.config);
+  plan_rest_proxy(container, plan);
   const auto directory = plan_data(container, request, file, plan);
   if (!directory.ok()) return directory.error();
   // The scripts set this id where the user has set none.
@@ -313,6 +315,9 @@ wire::Result<Plan> plan_start(const Container& container, const Request& request
     }
     if (file) role = Role::kBroker;
   }
+  if (auto checked = role == Role::kByName ? check_is_no_companion(container) : wire::Status();
+      !checked.ok())
+    return checked.error();
   if (role != Role::kBroker && !findings.address) {
     plan.search = "names";
     return plan;

@@ -28,6 +28,7 @@ constexpr RunPlaceholder kRunPlaceholders[] = {
     {"http", &RunFacts::http, "ODRADEK_HTTP", "odradek.http.listener"},
     {"http_urls", &RunFacts::http_urls, "ODRADEK_HTTP_URLS", "odradek.http.listener"},
     {"registry", &RunFacts::registry, "ODRADEK_SCHEMA_REGISTRY", "--schema-registry"},
+    {"rest_proxy", &RunFacts::rest_proxy, "ODRADEK_REST_PROXY", "--rest-proxy"},
     {"user", &RunFacts::user, "ODRADEK_USER", "--secure"},
     {"password", &RunFacts::password, "ODRADEK_PASSWORD", "--secure"},
     {"ca", &RunFacts::ca, "ODRADEK_CA", "--secure"},

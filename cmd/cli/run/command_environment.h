@@ -21,6 +21,7 @@ struct RunFacts {
   std::string http;
   std::string http_urls;  // of all brokers
   std::string registry;
+  std::string rest_proxy;
   std::string user;
   std::string password;
   std::string ca;

@@ -41,6 +41,7 @@ The command gets these variables. With --env it gets the same values under any o
   {http}           ODRADEK_HTTP, of the first broker
   {http_urls}      ODRADEK_HTTP_URLS, of all
   {registry}       ODRADEK_SCHEMA_REGISTRY, SCHEMA_REGISTRY_URL; with --schema-registry
+  {rest_proxy}     ODRADEK_REST_PROXY, of the first broker; with --rest-proxy
   {user} {password} {ca} {client_config}
                    ODRADEK_USER, ODRADEK_PASSWORD, ODRADEK_CA, ODRADEK_CLIENT_CONFIG; with --secure
 Within the command, `odradek topic`, `fault`, `reset`, `up kill` and the others act on these
@@ -178,6 +179,9 @@ void add_run(CLI::App& app, int& exit_code) {
       ->type_name("RELEASE,...");
   command->get_option("--schema-registry")
       ->description("Also run a schema registry, on a free port or this one")
+      ->default_str("0");
+  command->get_option("--rest-proxy")
+      ->description("Also run a REST proxy, on a free port or this one")
       ->default_str("0");
   command->get_option("--log-level")
       ->description("Show the brokers' log as it comes: trace, debug, info, warn, error or off")

@@ -104,8 +104,8 @@ wire::Status RunPlan::make_nodes(const UpOptions& options) {
 
 // Replaces each port 0, also of --set: the command's variables must hold after a restart of the node.
 wire::Status RunPlan::choose_ports(LocalNode& node) {
-  for (const char* name :
-       {"listeners", "odradek.http.listener", "odradek.schema.registry.listener"}) {
+  for (const char* name : {"listeners", "odradek.http.listener", "odradek.schema.registry.listener",
+                           "odradek.rest.proxy.listener"}) {
     if (!node.properties.contains(name)) continue;
     std::vector<std::string> addresses;
     for (const std::string_view entry : wire::split_words(node.properties[name], ", \t\n")) {
@@ -147,6 +147,7 @@ wire::Status RunPlan::read_addresses(const LocalNode& node) {
   if (facts_.release.empty()) facts_.release = cluster::config::releases().back().name;
   facts_.http_urls = facts_.http = http;
   facts_.registry = url_of_listener(*config, "odradek.schema.registry");
+  facts_.rest_proxy = url_of_listener(*config, "odradek.rest.proxy");
   return {};
 }
 

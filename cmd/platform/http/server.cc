@@ -26,6 +26,7 @@
 
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/listen.h"
+#include "cmd/platform/os/socket_io.h"
 #include "cmd/platform/os/worker_thread.h"
 #include "cmd/platform/tls/tls_stream.h"
 #include "wire/base/limited_log.h"
@@ -107,7 +108,7 @@ const char* kafka_client_in(std::string_view first_bytes) {
 }
 
 // The status for a valid request that this server does not serve.
-std::optional<status> refusal_of(const RequestParser& parser) {
+std::optional<status> refusal_of(const RequestParser& parser, const ServerOptions& options) {
   const auto& request = parser.get();
   if (request.target().size() > Server::kTargetBytesMax) return status::uri_too_long;
   const auto fields = static_cast<size_t>(std::distance(request.begin(), request.end()));
@@ -115,7 +116,9 @@ std::optional<status> refusal_of(const RequestParser& parser) {
   if (!request.target().starts_with('/')) return status::bad_request;
   const verb method = request.method();
   const bool reads = method == verb::get || method == verb::head;
-  if (!reads && method != verb::post && method != verb::put && method != verb::delete_)
+  const bool writes = method == verb::post || method == verb::put || method == verb::delete_;
+  const bool is_further = method == verb::patch || method == verb::options;
+  if (!reads && !writes && !(is_further && options.has_all_methods))
     return status::method_not_allowed;
   // A proxy may take another part for the body, and pass the rest as a request that it has not seen.
   if (request.count(field::transfer_encoding) > 0 &&
@@ -143,6 +146,7 @@ ServerRequest request_of(const RequestParser& parser, int socket) {
   request.content_type = text_of(header[field::content_type]);
   request.accept = text_of(header[field::accept]);
   request.authorization = text_of(header[field::authorization]);
+  request.user_agent = text_of(header[field::user_agent]);
   request.peer_ip = os::peer_address(socket).ip.text();
   request.local_ip = os::local_address(socket).ip.text();
   return request;
@@ -156,7 +160,8 @@ ResponseMessage message_of(const ServerResponse& response, bool keeps_alive) {
   for (const std::string& piece : response.body) bytes += piece.size();
   message.body().reserve(bytes);
   for (const std::string& piece : response.body) message.body() += piece;
-  message.content_length(bytes);
+  if (message.result() != status::no_content) message.content_length(bytes);
+  for (const auto& [name, value] : response.headers) message.set(name, value);
   for (const auto& [name, value] : kBrowserRules) message.set(name, value);
   if (message.result() == status::unauthorized)
     message.set(field::www_authenticate, "Basic realm=\"odradek\", charset=\"UTF-8\"");
@@ -237,7 +242,11 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   void write(const ServerResponse& response) {
     serializer_.reset();
     message_ = message_of(response, keeps_alive_);
-    if (parser_->get().method() == verb::head) message_.body().clear();
+    if (parser_->get().method() == verb::head) {
+      message_.body().clear();
+    } else if (response.receipt != nullptr && !os::has_peer_closed(socket_.native_handle())) {
+      receipt_ = response.receipt;
+    }
     serializer_.emplace(message_);
     write_more();
   }
@@ -247,6 +256,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     beast::error_code ignored;
     socket_.close(ignored);
     timeout_.cancel();
+    receipt_.reset();
     loop_.connections_.erase(id_);
   }
 
@@ -354,7 +364,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
       if (parsed_bytes_ == 0) warn_of_kafka_client(unparsed);
       return refuse(refusal_of(error, *parser_, unparsed));
     }
-    if (const auto refusal = refusal_of(*parser_)) return refuse(*refusal);
+    if (const auto refusal = refusal_of(*parser_, loop_.options_)) return refuse(*refusal);
     keeps_alive_ = loop_.options_.keeps_alive && parser_->keep_alive();
     if (parser_->content_length().value_or(0) > loop_.options_.body_bytes_max)
       return refuse(status::payload_too_large);
@@ -412,6 +422,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
   void refuse(status code) {
     keeps_alive_ = false;
+    if (code == status::payload_too_large && loop_.options_.too_large)
+      return write(*loop_.options_.too_large);
     write(plain_response(static_cast<int>(code), text_of(beast::http::obsolete_reason(code))));
   }
 
@@ -424,6 +436,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   void on_written(beast::error_code error) {
     if (error) return close();
     if (!serializer_->is_done()) return write_more();
+    if (receipt_ != nullptr) std::exchange(receipt_, nullptr)->confirm();
     if (parser_->is_header_done() && !parser_->is_done()) {
       socket_.shutdown(Socket::shutdown_send, error);
       return skip_body();
@@ -448,6 +461,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   bool keeps_alive_ = false;
   ResponseMessage message_;
   std::optional<Serializer> serializer_;
+  std::shared_ptr<Receipt> receipt_;  // of that message
 };
 
 void Server::Loop::stop() {

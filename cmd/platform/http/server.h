@@ -9,11 +9,13 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "wire/base/callback.h"
 #include "wire/base/reply.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
@@ -31,7 +33,7 @@ using Query = std::vector<std::pair<std::string, std::string>>;
 Query parse_query(std::string_view text);
 
 struct ServerRequest {
-  std::string method = "GET";  // also for HEAD; or POST, PUT, DELETE
+  std::string method = "GET";  // also for HEAD; or POST, PUT, DELETE; see has_all_methods
   std::string path;            // without the query, not decoded
   Query query;
   std::string body;
@@ -41,6 +43,7 @@ struct ServerRequest {
   std::string content_type;
   std::string accept;
   std::string authorization;
+  std::string user_agent;
   bool has_tls = false;
   // The two ends of the connection.
   std::string peer_ip;
@@ -50,10 +53,28 @@ struct ServerRequest {
   const std::string* parameter(std::string_view name) const;
 };
 
+// Tells the sender of a response whether all of it was written to a connection that its client had not closed.
+class Receipt {
+ public:
+  // `done` runs once, on any thread.
+  explicit Receipt(wire::Callback<void(bool is_written)> done) : done_(std::move(done)) {}
+  ~Receipt() { done_(is_written_); }
+  Receipt(const Receipt&) = delete;
+  Receipt& operator=(const Receipt&) = delete;
+
+  void confirm() { is_written_ = true; }
+
+ private:
+  wire::Callback<void(bool)> done_;
+  bool is_written_ = false;
+};
+
 struct ServerResponse {
   int status = 200;
   std::string_view content_type = kPlainText;  // must be a constant
   std::vector<std::string> body = {};          // the server's thread joins the pieces
+  std::vector<std::pair<const char*, std::string>> headers = {};
+  std::shared_ptr<Receipt> receipt = nullptr;
 };
 
 // One line of text.
@@ -64,7 +85,10 @@ struct ServerOptions {
   // odradek.http.timeout.ms: for a whole request to arrive, and for each progress of a response.
   wire::DurationMs timeout_ms = 15'000;
   size_t body_bytes_max = size_t{64} << 10;
-  bool keeps_alive = true;  // false: a connection is closed after its first response
+  bool keeps_alive = true;       // false: a connection is closed after its first response
+  bool has_all_methods = false;  // also PATCH and OPTIONS
+  // The response to a request that is too large, if it is not a line of text.
+  std::optional<ServerResponse> too_large = std::nullopt;
   std::string connections_setting = "odradek.http.max.connections";
   // For TLS: the keys for a new connection, on the server's thread.  With null keys that is closed.
   std::function<std::shared_ptr<const tls::TlsContext>()> keys = nullptr;

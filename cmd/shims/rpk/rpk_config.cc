@@ -10,13 +10,13 @@
 #include <unistd.h>
 #include <yaml-cpp/yaml.h>
 
+#include "cmd/cli/redpanda/redpanda_properties.h"
+#include "cmd/cli/redpanda/redpanda_security.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/client/kafka/admin/cluster.h"
 #include "cmd/client/kafka/admin/configs.h"
 #include "cmd/platform/os/text_file.h"
-#include "cmd/shims/rpk/redpanda_properties.h"
-#include "cmd/shims/rpk/redpanda_security.h"
 #include "cmd/shims/rpk/rpk.h"
 #include "cmd/shims/tool.h"
 #include "wire/base/text.h"

@@ -26,6 +26,7 @@ constexpr OptionRow kConnectionRows[] = {
     {"tls-truststore", Takes::kText, "Certificates to trust, in PEM; $RPK_TLS_CA."},
     {"tls-cert", Takes::kText, "The client's certificate."},
     {"tls-key", Takes::kText, "Its key."},
+    {"api-urls|hosts", Takes::kText, "As -X admin.hosts: its host is asked on port 9092."},
 };
 
 using Settings = std::map<std::string, std::string, std::less<>>;
@@ -50,8 +51,8 @@ constexpr Setting kSettings[] = {
     {"tls.key", "tls-key", "RPK_TLS_KEY", "REDPANDA_TLS_KEY", "tls key_file"},
 };
 // Of Redpanda's admin API, whose work this tool does over Kafka's protocol.
-constexpr Setting kAdminHosts = {"admin.hosts", "", "RPK_ADMIN_HOSTS", "REDPANDA_API_ADMIN_ADDRS",
-                                 "addresses"};
+constexpr Setting kAdminHosts = {"admin.hosts", "api-urls", "RPK_ADMIN_HOSTS",
+                                 "REDPANDA_API_ADMIN_ADDRS", "addresses"};
 // In a file they are below schema_registry.
 constexpr Setting kRegistrySettings[] = {
     {"registry.hosts", "", "RPK_REGISTRY_HOSTS", "", "addresses"},
@@ -165,6 +166,9 @@ wire::Status read_pairs(Settings& settings, const std::vector<std::string>& word
 }
 
 void read_flags(Settings& settings, const ToolOptions& options) {
+  if (options.has(kAdminHosts.flag))
+    settings.insert_or_assign(std::string(kAdminHosts.name),
+                              wire::join(options.values(kAdminHosts.flag), ","));
   // `rpk user create anna --password secret`: hers, unless --user says who asks.
   const bool is_of_new_user =
       !options.rest().empty() && options.rest().front() == "user" && !options.has("user");

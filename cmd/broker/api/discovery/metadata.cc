@@ -334,7 +334,9 @@ void watch(const RequestContext& context, const PendingMetadata& pending) {
   const ConnectionInfo& connection = context.connection;
   if (services.clients.address_watch == nullptr || pending.all_topics) return;
   if (connection.reached_advertised_address || connection.dialled_address.empty()) return;
-  if (context.client_id_or_empty() == kConsoleClientId) return;  // it uses no advertised address
+  const std::string_view client_id = context.client_id_or_empty();
+  // They use no advertised address.
+  if (client_id == kConsoleClientId || client_id == kRestProxyClientId) return;
   const auto advertised = address_of(*services.image, services.node_id, *connection.view);
   if (!advertised) return;
   const bool is_v6 = advertised->host.find(':') != std::string::npos;

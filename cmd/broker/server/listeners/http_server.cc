@@ -34,7 +34,7 @@ wire::Status HttpServer::serve(int socket) {
         // As on a Kafka listener, the ACLs for 127.0.0.1 hold for the clients of ::1.
         if (is_on_ipv4_loopback && request.peer_ip == "::1") request.peer_ip = "127.0.0.1";
         shard.post([weak, request = std::move(request), reply = std::move(reply)]() mutable {
-          if (const auto handler = weak.lock()) (*handler)(request, std::move(reply));
+          if (const auto handler = weak.lock()) (*handler)(std::move(request), std::move(reply));
         });
       });
   if (!started.ok()) return started.error();

@@ -27,8 +27,7 @@ struct HttpOptions {
 
 class HttpServer {
  public:
-  using Handler =
-      std::function<void(const http::ServerRequest&, wire::Reply<http::ServerResponse>)>;
+  using Handler = std::function<void(http::ServerRequest&&, wire::Reply<http::ServerResponse>)>;
 
   // REQUIRES: shard outlives this.
   HttpServer(Shard& shard, HttpOptions options, Handler handler);

@@ -107,7 +107,7 @@ class Network {
 
   // --- HTTP
 
-  // Opens odradek.http.listener and the schema registry's ports, where they are set.
+  // Opens odradek.http.listener and the ports of the other HTTP services, where they are set.
   //  REQUIRES: routes lives until close_http().
   virtual wire::Status open_http(console::Routes& routes) = 0;
   virtual void close_http() = 0;

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "cmd/broker/console/own_names.h"
 #include "cmd/broker/server/connections/client_connections.h"
 #include "cmd/broker/server/listeners/http_keys.h"
 #include "cmd/broker/server/listeners/http_server.h"
@@ -56,9 +57,22 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   const ClientConnections& clients() const { return *clients_; }
   // Null if there is no odradek.http.listener, or the node has stopped.
   const HttpServer* http() const { return http_.get(); }
-  const std::vector<std::unique_ptr<HttpServer>>& registry_ports() const { return registry_ports_; }
+  using HttpPorts = std::vector<std::unique_ptr<HttpServer>>;
+  const HttpPorts& registry_ports() const { return registry_ports_; }
+  const HttpPorts& rest_ports() const { return rest_ports_; }
 
  private:
+  // What has HTTP ports of its own, by the names of its properties.
+  struct HttpService {
+    std::string_view setting;
+    const char* tls_setting;  // null: it has no TLS
+    const char* connections_setting;
+    std::function<void(http::ServerOptions&)> set_limits;
+    std::function<void(http::ServerRequest&&, const console::OwnNames&,
+                       wire::Reply<http::ServerResponse>)>
+        serve;
+  };
+
   bool is_in_use() const override { return keys().has_security(); }
   wire::Status start(const cluster::config::Layers& layers) override;
   void update(const cluster::config::Layers& layers) override { security_.update(layers); }
@@ -72,7 +86,11 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   wire::Result<HttpOptions> http_options(const std::string& address, const char* tls_setting);
   std::set<std::string, std::less<>> names_of(const HttpOptions& port);
   wire::Status open_console_port(console::Routes& routes);
+  bool has_service(std::string_view setting) const;
+  wire::Status open_service(const HttpService& service, HttpPorts& ports);
   wire::Status open_registry_ports(console::Routes& routes);
+  wire::Status open_rest_ports(console::Routes& routes);
+  wire::Status open_admin_ports(console::Routes& routes);
 
   Shard& shard_;
   Ports ports_;
@@ -86,7 +104,9 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   Listeners listeners_;
   std::vector<std::shared_ptr<HttpKeys>> http_keys_;
   std::unique_ptr<HttpServer> http_;
-  std::vector<std::unique_ptr<HttpServer>> registry_ports_;
+  HttpPorts registry_ports_;
+  HttpPorts rest_ports_;
+  HttpPorts admin_ports_;
   std::unique_ptr<console::Seeder> seeder_;
 };
 

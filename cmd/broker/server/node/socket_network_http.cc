@@ -1,4 +1,4 @@
-// SocketNetwork: the HTTP port, and the ports of the schema registry.
+// SocketNetwork: the HTTP port, and the ports of the schema registry, the REST proxy and Redpanda's admin API.
 #include <algorithm>
 #include <utility>
 
@@ -7,7 +7,9 @@
 #include "cluster/config/config_text.h"
 #include "cmd/broker/console/json.h"
 #include "cmd/broker/console/own_names.h"
+#include "cmd/broker/console/redpanda_admin.h"
 #include "cmd/broker/console/registry_port.h"
+#include "cmd/broker/console/rest_port.h"
 #include "cmd/broker/console/routes.h"
 #include "cmd/broker/server/listeners/console_host.h"
 #include "cmd/broker/server/node/socket_network.h"
@@ -28,6 +30,9 @@ constexpr size_t kTestBodyBytesMax = size_t{64} << 20;
 constexpr size_t kRegistryBodyBytesMax = size_t{2} << 20;
 constexpr ConsoleHost::Threads kRegistryReaders{"registry", 4, DiskPool::Priority::kNormal};
 constexpr ConsoleHost::Threads kRegistryWriter{"registry-write", 1, DiskPool::Priority::kNormal};
+constexpr ConsoleHost::Threads kRestThreads{"rest-proxy", console::RestPort::kThreads,
+                                            DiskPool::Priority::kNormal};
+constexpr ConsoleHost::Threads kAdminThreads{"admin-api", 2, DiskPool::Priority::kLow};
 
 // The names by which clients of the HTTP port may call this node.
 std::set<std::string, std::less<>> http_names(const cluster::config::BrokerConfig& config) {
@@ -63,12 +68,16 @@ std::optional<http::ServerResponse> refuse_unknown_name(
 
 wire::Status SocketNetwork::open_http(console::Routes& routes) {
   if (auto opened = open_console_port(routes); !opened.ok()) return opened;
-  return open_registry_ports(routes);
+  if (auto opened = open_registry_ports(routes); !opened.ok()) return opened;
+  if (auto opened = open_rest_ports(routes); !opened.ok()) return opened;
+  return open_admin_ports(routes);
 }
 
 void SocketNetwork::close_http() {
   http_.reset();
   registry_ports_.clear();
+  rest_ports_.clear();
+  admin_ports_.clear();
 }
 
 wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address,
@@ -77,7 +86,8 @@ wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address
   HttpOptions options{.host = where.host, .port = where.port};
   options.has_ipv6_loopback = config_.get_bool("odradek.loopback.ipv6");
   options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
-  const std::string listener = wire::to_upper(config_.get_string(tls_setting));
+  const std::string listener =
+      tls_setting == nullptr ? "" : wire::to_upper(config_.get_string(tls_setting));
   if (listener.empty()) return options;
   const auto shared = http_keys_.emplace_back(std::make_shared<HttpKeys>(listener));
   shared->update(keys());
@@ -126,41 +136,88 @@ wire::Status SocketNetwork::open_console_port(console::Routes& routes) {
   return opened;
 }
 
-wire::Status SocketNetwork::open_registry_ports(console::Routes& routes) {
-  const auto addresses = config_.get_list(console::kRegistryConfig);
-  if (addresses.empty()) return {};
-  if (!config_.is_broker()) {
-    wire::log::warn("{} has no effect: this node is not a broker", console::kRegistryConfig);
-    return {};
+bool SocketNetwork::has_service(std::string_view setting) const {
+  if (config_.get_list(setting).empty()) return false;
+  if (!config_.is_broker()) wire::log::warn("{} has no effect: this node is not a broker", setting);
+  return config_.is_broker();
+}
+
+wire::Status SocketNetwork::open_service(const HttpService& service, HttpPorts& ports) {
+  const auto addresses = config_.get_list(service.setting);
+  for (const std::string& address : addresses) {
+    auto options = http_options(address, service.tls_setting);
+    if (!options.ok()) return options.error();
+    options->setting = service.setting.data();
+    if (std::ranges::count(addresses, os::host_and_port("::1", options->port)) > 0)
+      options->has_ipv6_loopback = false;
+    http::ServerOptions& limits = options->limits;
+    limits.connections_setting = service.connections_setting;
+    limits.connections_max = static_cast<size_t>(config_.get_int(service.connections_setting));
+    service.set_limits(limits);
+    auto serve = [serve = service.serve, names = console::OwnNames(names_of(*options))](
+                     http::ServerRequest&& request, wire::Reply<http::ServerResponse> reply) {
+      serve(std::move(request), names, std::move(reply));
+    };
+    ports.push_back(std::make_unique<HttpServer>(shard_, *std::move(options), std::move(serve)));
+    if (auto opened = ports.back()->open(); !opened.ok()) return opened;
   }
+  return {};
+}
+
+wire::Status SocketNetwork::open_registry_ports(console::Routes& routes) {
+  if (!has_service(console::kRegistryConfig)) return {};
   const auto host = [this](ConsoleHost::Threads threads) {
     return std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_, threads);
   };
   console::RegistryPort& registry =
       routes.open_registry(host(kRegistryReaders), host(kRegistryWriter));
-  for (const std::string& address : addresses) {
-    auto options = http_options(address, "odradek.schema.registry.tls.listener");
-    if (!options.ok()) return options.error();
-    options->setting = console::kRegistryConfig.data();
-    if (std::ranges::count(addresses, os::host_and_port("::1", options->port)) > 0)
-      options->has_ipv6_loopback = false;
-    http::ServerOptions& limits = options->limits;
-    limits.connections_setting = "odradek.schema.registry.max.connections";
-    limits.connections_max = static_cast<size_t>(config_.get_int(limits.connections_setting));
-    limits.body_bytes_max = kRegistryBodyBytesMax;
-    // Containers call it by the name of the service that it replaces, so any private name will do.
-    const auto serve = [&registry, names = console::OwnNames(names_of(*options))](
-                           const http::ServerRequest& request,
-                           wire::Reply<http::ServerResponse> reply) {
-      std::string refusal = names.refusal(request);
-      if (refusal.empty()) return registry.serve(request, std::move(reply));
-      reply(registry::response_to(request, {registry::Code::kForbidden, std::move(refusal)}));
-    };
-    registry_ports_.push_back(std::make_unique<HttpServer>(shard_, *std::move(options), serve));
-    if (auto opened = registry_ports_.back()->open(); !opened.ok()) return opened;
-  }
-  registry.set_tcp_port(registry_ports_.front()->port());
-  return {};
+  auto opened = open_service(
+      {console::kRegistryConfig, "odradek.schema.registry.tls.listener",
+       "odradek.schema.registry.max.connections",
+       [](http::ServerOptions& limits) { limits.body_bytes_max = kRegistryBodyBytesMax; },
+       [&registry](const http::ServerRequest& request, const console::OwnNames& names,
+                   wire::Reply<http::ServerResponse> reply) {
+         std::string refusal = names.service_refusal(request);
+         if (refusal.empty()) return registry.serve(request, std::move(reply));
+         reply(registry::response_to(request, {registry::Code::kForbidden, std::move(refusal)}));
+       }},
+      registry_ports_);
+  if (opened.ok()) registry.set_tcp_port(registry_ports_.front()->port());
+  return opened;
+}
+
+wire::Status SocketNetwork::open_rest_ports(console::Routes& routes) {
+  if (!has_service(console::kRestProxyConfig)) return {};
+  const auto proxy = routes.open_rest_proxy(
+      std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_, kRestThreads));
+  if (!proxy.ok()) return proxy.error();
+  return open_service(
+      {console::kRestProxyConfig, console::kRestProxyTlsConfig,
+       "odradek.rest.proxy.max.connections",
+       [this](http::ServerOptions& limits) {
+         limits.body_bytes_max =
+             static_cast<size_t>(config_.get_int("odradek.rest.proxy.max.body.bytes"));
+         limits.too_large = console::RestPort::body_too_large(limits.body_bytes_max);
+         limits.has_all_methods = true;
+       },
+       [port = *proxy](http::ServerRequest request, const console::OwnNames& names,
+                       wire::Reply<http::ServerResponse> reply) {
+         port->serve(std::move(request), names, std::move(reply));
+       }},
+      rest_ports_);
+}
+
+wire::Status SocketNetwork::open_admin_ports(console::Routes& routes) {
+  if (!has_service(console::kRedpandaAdminConfig)) return {};
+  console::RedpandaAdmin& admin = routes.open_redpanda_admin(
+      std::make_unique<ConsoleHost>(shard_, config_, listeners_, security_, kAdminThreads));
+  return open_service({console::kRedpandaAdminConfig, nullptr, "odradek.http.max.connections",
+                       [](http::ServerOptions& /*limits*/) {},
+                       [&admin](const http::ServerRequest& request, const console::OwnNames& names,
+                                wire::Reply<http::ServerResponse> reply) {
+                         admin.serve(request, names, std::move(reply));
+                       }},
+                      admin_ports_);
 }
 
 }  // namespace server

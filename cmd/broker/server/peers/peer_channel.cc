@@ -437,8 +437,14 @@ std::string PeerChannel::name() const {
 }
 
 void PeerChannel::note_failure(PeerStage stage, const std::string& why) {
-  if (const auto warning = status_.note_failure(stage, why, ports_.shard.clock().monotonic_ms()))
-    wire::log::warn("{}: {}", name(), *warning);
+  const auto warning = status_.note_failure(stage, why, ports_.shard.clock().monotonic_ms());
+  if (!warning) return;
+  if (peer_.role == cluster::PeerRole::kController || !ports_.options.guesses_broker_addresses)
+    return wire::log::warn("{}: {}", name(), *warning);
+  wire::log::info(
+      "this controller has no connection to {}, so it notices that broker's end only after "
+      "broker.session.timeout.ms. inter.broker.listener.name chooses the listener that it tries",
+      name());
 }
 
 void PeerChannel::note_progress(PeerStage stage) {

@@ -44,6 +44,8 @@ struct PeerChannelOptions {
   // Connections that were not used for so long are closed.  Less than connections.max.idle.ms, so that
   // the other side does not close one while a request is on its way.
   wire::DurationMs idle_ms_max = 300'000;
+  // A controller that names no inter-broker listener tries PLAINTEXT, which may be meant for other clients.
+  bool guesses_broker_addresses = false;
   size_t waiting_requests_max = 1'000;          // for a connection of each kind
   size_t waiting_bytes_max = 32 * 1024 * 1024;  // of the forwarded requests among them
 };

@@ -51,6 +51,9 @@ PeerTimeouts peer_timeouts(const cluster::config::BrokerConfig& config) {
 PeerChannelOptions peer_channel_options(const cluster::config::BrokerConfig& config) {
   PeerChannelOptions options;
   options.connection.client_id = fmt::format("odradek-{}", config.node_id());
+  options.guesses_broker_addresses = !config.is_broker() &&
+                                     !config.given().contains("inter.broker.listener.name") &&
+                                     !config.given().contains("security.inter.broker.protocol");
   const wire::DurationMs idle_ms_max = config.get_long("connections.max.idle.ms");
   if (idle_ms_max > 0) options.idle_ms_max = std::min(options.idle_ms_max, idle_ms_max / 2);
   // Kafka's defaults of these would slow down failover and replication, so only a value that is set counts.

@@ -53,6 +53,8 @@ bool meets_fixture_option(const std::string& option, const std::string& value,
   if (option == "up") return value == std::to_string(brokers);
   if (option == "--schema-registry")
     return !config.find("odradek.schema.registry.listener").value_or("").empty();
+  if (option == "--rest-proxy")
+    return !config.find("odradek.rest.proxy.listener").value_or("").empty();
   if (option == "--as-version") {
     const auto release = cluster::config::find_release(value);
     return release.ok() && *release == config.release();

@@ -23,6 +23,7 @@
 #include "cmd/broker/api/topics/topic_creator.h"
 #include "cmd/broker/console/json.h"
 #include "cmd/broker/console/registry_port.h"
+#include "cmd/broker/console/rest_port.h"
 #include "cmd/broker/console/routes.h"
 #include "cmd/broker/testing/control/fixture_check.h"
 #include "cmd/broker/testing/control/reset_request.h"
@@ -78,6 +79,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     wire::log::info("reset: everything is as at the start");
     begin(std::move(reply));
     if (services_.clients.faults != nullptr) services_.clients.faults->clear();
+    if (services_.clients.rest_proxy != nullptr) services_.clients.rest_proxy->abandon_consumers();
     services_.test_clock->forget_skips();
     reset_offset_ = offset.value_or(INT64_MAX);
     has_schemas_ = false;

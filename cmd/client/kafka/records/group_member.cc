@@ -204,6 +204,7 @@ wire::Status GroupMembership::commit(const CommittedOffsets& offsets) {
     auto& committed = request.topics.back().partitions.emplace_back();
     committed.partition_index = partition.partition;
     committed.committed_offset = position.offset;
+    committed.committed_metadata = position.metadata;
     committed.committed_leader_epoch = position.leader_epoch.value_or(wire::kNoEpoch);
   }
   constexpr int16_t kLastWithNames = 9;

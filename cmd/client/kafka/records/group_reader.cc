@@ -111,7 +111,16 @@ bool GroupReader::is_new(const TopicPartition& partition) const {
 }
 
 wire::Status GroupReader::commit() {
-  if (!options_.commits) return {};
+  return options_.commits ? commit_positions() : wire::Status();
+}
+
+wire::Status GroupReader::commit(const CommittedOffsets& offsets) {
+  if (auto done = member_.commit(offsets); !done.ok()) return done;
+  for (const auto& [partition, position] : offsets) committed_[partition] = position.offset;
+  return {};
+}
+
+wire::Status GroupReader::commit_positions() {
   CommittedOffsets changed;
   for (const auto& [partition, offset] : reader_.positions()) {
     const auto known = committed_.find(partition);
@@ -128,9 +137,7 @@ wire::Status GroupReader::commit() {
     return wire::Error{wire::ErrorCode::kRebalanceInProgress,
                        describe(wire::ErrorCode::kRebalanceInProgress)};
   }
-  if (auto done = member_.commit(changed); !done.ok()) return done;
-  for (const auto& [partition, position] : changed) committed_[partition] = position.offset;
-  return {};
+  return commit(changed);
 }
 
 wire::Status GroupReader::prepare() {

@@ -46,6 +46,13 @@ class GroupReader final : public RecordSource {
   }
   wire::Status close() override;
 
+  RecordReader& reader() { return reader_; }
+  // These two commit also without the option `commits`.
+  wire::Status commit_positions();
+  wire::Status commit(const CommittedOffsets& offsets);
+  // Without a commit.
+  wire::Status leave() { return member_.leave(); }
+
   // How long joining the group has taken, each time together.
   wire::DurationMs joining_ms() const { return joining_ms_; }
 

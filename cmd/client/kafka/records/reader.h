@@ -95,6 +95,7 @@ class RecordReader final : public RecordSource {
 
   // Replaces what was assigned. A partition at kNoOffset begins at `start` when it has a leader.
   void assign(const Positions& positions, const StartPosition& start = {});
+  void set_max_wait(int32_t max_wait_ms) { options_.max_wait_ms = max_wait_ms; }
   // Asks each leader once and shows what has come; waits at most max_wait_ms if there is nothing.
   wire::Status poll(absl::FunctionRef<bool(const FetchedRecord&)> visit) override;
   Positions positions() const override;
@@ -139,7 +140,7 @@ class RecordReader final : public RecordSource {
   wire::Status part_from(const std::vector<TopicPartition>& names, const wire::Error& why);
 
   Client& client_;
-  const ReaderOptions options_;
+  ReaderOptions options_;
   std::map<TopicPartition, Partition> partitions_;
   StartPosition late_start_;
   TopicLayouts layouts_;

@@ -147,7 +147,9 @@ wire::Result<std::string> RecordEncoder::typed_row(std::string_view row) const {
 wire::Result<std::string> RecordEncoder::encode_data(std::string_view json,
                                                      const Warn& warn) const {
   if (schema_->type() != schema::Type::kAvro) return schema_->encode(json, message_);
-  auto encoded = schema::avro::encode_json(*schema_, json);
+  using schema::avro::DecimalText;
+  auto encoded = schema::avro::encode_json(
+      *schema_, json, has_decimals_as_bytes_ ? DecimalText::kBytes : DecimalText::kNumber);
   if (!encoded) return encoded.error();
   if (encoded->has_doubtful_decimal) {
     warn(

@@ -69,6 +69,9 @@ class RecordEncoder {
   // Gives the cells of a row of CSV, which is an object of strings, the types of their fields.
   wire::Result<std::string> typed_row(std::string_view row) const;
 
+  // As in Avro's own JSON, a string has the bytes of a decimal, and not its digits.
+  void read_decimals_as_bytes() { has_decimals_as_bytes_ = true; }
+
   wire::Result<std::string> encode(std::string_view json) const;
   // Also tells of input that could be meant in another way.
   using Warn = std::function<void(const std::string&)>;
@@ -83,6 +86,7 @@ class RecordEncoder {
   std::string prefix_;
   schema::SchemaPtr schema_;
   std::string message_;
+  bool has_decimals_as_bytes_ = false;
 };
 
 // Whether serializers change or check the data by these rules, for example to encrypt a field.

@@ -37,5 +37,30 @@ TEST(OwnNames, RefusesPagesOfOtherOrigins) {
   EXPECT_FALSE(answers("localhost:9644", "null"));
 }
 
+bool service_answers(const std::string& host, const std::string& user_agent) {
+  http::ServerRequest request;
+  request.host = host;
+  request.user_agent = user_agent;
+  return OwnNames({"localhost", "kafka.example.com"}).service_refusal(request).empty();
+}
+
+TEST(OwnNames, OnlyProgramsMayCallAServiceByANameThatTheBrokerDoesNotKnow) {
+  for (const char* const host : {"schema-registry:8081", "registry.kafka.svc"}) {
+    EXPECT_TRUE(service_answers(host, "curl/8.0")) << host;
+    EXPECT_FALSE(service_answers(host, "Mozilla/5.0")) << host;
+  }
+  for (const char* const host : {"localhost:8081", "10.0.0.1", "[::1]:8081", "kafka.example.com"})
+    EXPECT_TRUE(service_answers(host, "Mozilla/5.0")) << host;
+  for (const char* const host : {"example.org", "printer.local", "a.test"})
+    EXPECT_FALSE(service_answers(host, "curl/8.0")) << host;
+}
+
+TEST(OwnNames, AServiceRefusesARequestThatAForeignPageSendsWithoutOrigin) {
+  http::ServerRequest request;
+  request.host = "127.0.0.1:8081";
+  request.fetch_site = "cross-site";
+  EXPECT_NE(OwnNames({}).service_refusal(request), "");
+}
+
 }  // namespace
 }  // namespace console

@@ -1,47 +1,28 @@
-#include "cmd/shims/rpk/redpanda_start.h"
+#include "cmd/cli/redpanda/redpanda_start.h"
 
 #include <algorithm>
 #include <cctype>
-#include <cstdio>
-#include <fstream>
-#include <map>
 #include <optional>
 
 #include <fmt/core.h>
-#include <unistd.h>
 #include <yaml-cpp/yaml.h>
 
-#include "cluster/config/sources/config_sources.h"
-#include "cmd/broker/server/runtime/signals.h"
-#include "cmd/cli/broker/broker_options.h"
-#include "cmd/cli/broker/run_broker.h"
-#include "cmd/cli/broker/storage.h"
-#include "cmd/cli/commands.h"
-#include "cmd/cli/container/this_container.h"
-#include "cmd/cli/properties_text.h"
-#include "cmd/cli/terminal/output.h"
+#include "cmd/cli/redpanda/redpanda_properties.h"
+#include "cmd/cli/redpanda/redpanda_security.h"
 #include "cmd/platform/os/ip_address.h"
-#include "cmd/platform/os/text_file.h"
-#include "cmd/shims/rpk/redpanda_properties.h"
-#include "cmd/shims/rpk/redpanda_security.h"
-#include "cmd/shims/stand_in_ports.h"
-#include "wire/base/log.h"
 #include "wire/base/number.h"
 #include "wire/base/text.h"
 
-namespace cli::shims {
+namespace cli {
 namespace {
 
 using cluster::config::Environment;
 using cluster::config::ReadFile;
 using wire::Result;
 
-constexpr uint16_t kKafkaPort = 9092;
-constexpr uint16_t kAdminPort = 9644;
-constexpr uint16_t kSchemaRegistryPort = 8081;
-constexpr uint16_t kHttpProxyPort = 8082;
+constexpr uint16_t kRedpandaKafkaPort = 9092;
 
-wire::Error refusal(std::string why) {
+wire::Error start_refusal(std::string why) {
   return {wire::ErrorCode::kInvalidConfig, "redpanda start: " + std::move(why)};
 }
 
@@ -49,7 +30,7 @@ wire::Error refusal(std::string why) {
 struct Listener {
   std::string name;
   std::string host;
-  uint16_t port = kKafkaPort;
+  uint16_t port = kRedpandaKafkaPort;
 };
 
 // An IPv6 address may stand in brackets.
@@ -84,7 +65,7 @@ Result<std::vector<Listener>> parse_addresses(const std::string& text) {
                           (address.front() == '[' || address.find(':') == colon);
     if (has_port) {
       const auto port = wire::parse_number<uint16_t>(std::string_view(address).substr(colon + 1));
-      if (!port) return refusal(fmt::format("\"{}\" has no port that is a number", one));
+      if (!port) return start_refusal(fmt::format("\"{}\" has no port that is a number", one));
       listener.port = *port;
       address.resize(colon);
     }
@@ -118,12 +99,12 @@ Result<std::vector<Listener>> listeners_of(const YAML::Node& list, const char* k
                                            RedpandaSecurity& security) {
   std::vector<Listener> listeners;
   for (const YAML::Node& element : elements(list)) {
-    if (!element.IsMap()) return refusal(fmt::format("{} of redpanda.yaml is no list", key));
+    if (!element.IsMap()) return start_refusal(fmt::format("{} of redpanda.yaml is no list", key));
     const std::string name = listener_name(text_of(element["name"]));
     if (auto set = security.set_method(name, text_of(element["authentication_method"])); !set.ok())
       return set.error();
     const auto port = wire::parse_number<uint16_t>(text_of(element["port"]));
-    if (!port) return refusal(fmt::format("a listener of {} has no port", key));
+    if (!port) return start_refusal(fmt::format("a listener of {} has no port", key));
     listeners.push_back({name, bare_host(text_of(element["address"])), *port});
   }
   return listeners;
@@ -135,10 +116,7 @@ struct Told {
   RedpandaSecurity security;
   std::vector<Listener> bound;
   std::vector<Listener> advertised;
-  std::map<std::string, uint16_t> http = {{"admin", kAdminPort},
-                                          {"schema registry", kSchemaRegistryPort},
-                                          {"HTTP proxy", kHttpProxyPort}};
-  std::vector<std::string> registry;  // HOST:PORT, if the schema registry was asked for
+  RedpandaServices services;
   std::vector<std::string> notes;
   std::string seeds;
   std::string own_rpc_address;
@@ -161,30 +139,21 @@ void read_cluster_properties(Told& told, const YAML::Node& map) {
   for (const auto& entry : map) set_property(told, entry.first.Scalar(), entry.second);
 }
 
-void read_http_port(Told& told, const std::string& which, const YAML::Node& list) {
-  for (const YAML::Node& element : elements(list)) {
-    if (!element.IsMap()) continue;
-    if (const auto port = wire::parse_number<uint16_t>(text_of(element["port"])))
-      told.http[which] = *port;
-  }
-}
-
-void read_registry(Told& told, const YAML::Node& registry) {
-  read_http_port(told, "schema registry", registry["schema_registry_api"]);
-  bool is_guarded = !elements(registry["schema_registry_api_tls"]).empty();
-  for (const YAML::Node& element : elements(registry["schema_registry_api"])) {
+// `api` is the name of the list of listeners in `section`.
+void read_service(const YAML::Node& section, const std::string& api, RedpandaService& service) {
+  // As in Redpanda, a file without the section turns the service off.
+  service.is_on = section.IsDefined();
+  if (!service.is_on || !section.IsMap()) return;
+  service.has_own_guard = std::ranges::any_of(
+      elements(section[api + "_tls"]),
+      [](const YAML::Node& tls) { return !tls.IsMap() || text_of(tls["enabled"]) != "false"; });
+  for (const YAML::Node& element : elements(section[api])) {
     const auto port =
         element.IsMap() ? wire::parse_number<uint16_t>(text_of(element["port"])) : std::nullopt;
     if (!port) continue;
-    told.registry.push_back(os::host_and_port(bare_host(text_of(element["address"])), *port));
-    is_guarded |=
-        text_of(element["authentication_method"]) == "http_basic" && !told.security.is_on();
+    service.addresses.push_back({bare_host(text_of(element["address"])), *port});
+    service.wants_login |= text_of(element["authentication_method"]) == "http_basic";
   }
-  if (!is_guarded) return;
-  told.registry.clear();
-  told.notes.emplace_back(
-      "the schema registry stays off: it has TLS and logins only with those of a Kafka listener. "
-      "See odradek.schema.registry.listener");
 }
 
 // "host:port" of {address, port}, which a seed server may have below `host`.
@@ -221,15 +190,15 @@ wire::Status read_node_file(Told& told, const std::string& text) {
     if (!advertised.ok()) return advertised.error();
     told.bound = *std::move(bound);
     told.advertised = *std::move(advertised);
-    read_http_port(told, "admin", node["admin"]);
+    read_service(node, "admin", told.services.admin);
+    told.services.admin.is_on = true;  // Redpanda has no way to turn it off
+    told.services.admin.has_own_guard = !elements(node["admin_api_tls"]).empty();
     told.data_directory = text_of(node["data_directory"]);
     told.seeds = seeds_of(node["seed_servers"]);
     told.own_rpc_address = rpc_address_of(node["advertised_rpc_api"]);
   }
-  if (const YAML::Node registry = root["schema_registry"]; registry.IsDefined() && registry.IsMap())
-    read_registry(told, registry);
-  if (const YAML::Node proxy = root["pandaproxy"]; proxy.IsDefined() && proxy.IsMap())
-    read_http_port(told, "HTTP proxy", proxy["pandaproxy_api"]);
+  read_service(root["schema_registry"], "schema_registry_api", told.services.registry);
+  read_service(root["pandaproxy"], "pandaproxy_api", told.services.proxy);
   return {};
 }
 
@@ -238,7 +207,7 @@ wire::Status read_files(Told& told, const RedpandaFiles& files) {
     read_cluster_properties(told, YAML::Load(files.bootstrap));
     return read_node_file(told, files.node);
   } catch (const YAML::Exception& error) {
-    return refusal(fmt::format("redpanda.yaml: {}", error.what()));
+    return start_refusal(fmt::format("redpanda.yaml: {}", error.what()));
   }
 }
 
@@ -263,20 +232,15 @@ wire::Status set_bound(Told& told, const std::string& text) {
   }
   return set_addresses(told.bound, wire::join(addresses, ","));
 }
-wire::Status set_http_port(Told& told, const std::string& which, const std::string& text) {
-  const auto parsed = parse_addresses(text);
-  if (!parsed.ok()) return parsed.error();
-  if (!parsed->empty()) told.http[which] = parsed->back().port;
-  return {};
-}
 
-wire::Status set_registry(Told& told, const std::string& text) {
+wire::Status set_service(RedpandaService& service, const std::string& text) {
   const auto parsed = parse_addresses(text);
   if (!parsed.ok()) return parsed.error();
-  told.registry.clear();
+  service.is_on = true;
+  service.addresses.clear();
   for (const Listener& each : *parsed)
-    told.registry.push_back(
-        os::host_and_port(each.host, each.port == kKafkaPort ? kSchemaRegistryPort : each.port));
+    service.addresses.push_back(
+        {each.host, each.port == kRedpandaKafkaPort ? service.usual_port : each.port});
   return {};
 }
 
@@ -285,16 +249,16 @@ wire::Status set_by_flag(Told& told, const std::string& assignment) {
   const size_t equals = assignment.find('=');
   std::string_view name = std::string_view(assignment).substr(0, equals);
   if (name.starts_with("redpanda.")) name.remove_prefix(std::string_view("redpanda.").size());
-  if (equals == std::string::npos) return refusal("--set takes name=value");
+  if (equals == std::string::npos) return start_refusal("--set takes name=value");
   // To pass over these could open a listener that was to be closed.
   if (name.starts_with("kafka_api"))
-    return refusal(fmt::format("--set {}: set it in redpanda.yaml", name));
+    return start_refusal(fmt::format("--set {}: set it in redpanda.yaml", name));
   if (name == "data_directory") {
     told.data_directory = assignment.substr(equals + 1);
     return {};
   }
   if (name.starts_with("seed_servers") && assignment.substr(equals + 1) != "[]")
-    return refusal(fmt::format("--set {}: set it in redpanda.yaml, or use --seeds", name));
+    return start_refusal(fmt::format("--set {}: set it in redpanda.yaml, or use --seeds", name));
   if (find_redpanda_property(name) == nullptr && !RedpandaSecurity::is_property(name)) {
     told.notes.push_back(fmt::format("--set {} is not for this broker", assignment));
     return {};
@@ -302,7 +266,7 @@ wire::Status set_by_flag(Told& told, const std::string& assignment) {
   try {
     set_property(told, name, YAML::Load(assignment.substr(equals + 1)));
   } catch (const YAML::Exception& error) {
-    return refusal(fmt::format("--set {}: {}", assignment, error.what()));
+    return start_refusal(fmt::format("--set {}: {}", assignment, error.what()));
   }
   return {};
 }
@@ -345,9 +309,9 @@ constexpr std::string_view kOfRedpanda[] = {"abort-on-seastar-bad-alloc",
 wire::Status check_seeds(const std::string& seeds, const std::string& own) {
   for (const std::string& seed : wire::split(seeds, ',')) {
     if (seed.empty() || seed == own) continue;
-    return refusal(
-        fmt::format("--seeds {}: this command starts a node alone; for a cluster give each "
-                    "broker a server.properties with controller.quorum.bootstrap.servers",
+    return start_refusal(
+        fmt::format("--seeds {}: this command starts a node alone. A cluster needs Kafka's "
+                    "variables, as in `odradek compose print --brokers 3`",
                     seeds));
   }
   return {};
@@ -357,8 +321,8 @@ wire::Status apply_flag(Told& told, const Environment& environment, const std::s
                         const std::string& value) {
   if (flag == "--kafka-addr") return set_bound(told, value);
   if (flag == "--advertise-kafka-addr") return set_addresses(told.advertised, value);
-  if (flag == "--schema-registry-addr") return set_registry(told, value);
-  if (flag == "--pandaproxy-addr") return set_http_port(told, "HTTP proxy", value);
+  if (flag == "--schema-registry-addr") return set_service(told.services.registry, value);
+  if (flag == "--pandaproxy-addr") return set_service(told.services.proxy, value);
   if (flag == "--set") return set_by_flag(told, value);
   if (flag == "--seeds" || flag == "-s") {
     told.seeds = value;
@@ -385,8 +349,8 @@ wire::Status apply_flag(Told& told, const Environment& environment, const std::s
   return {};
 }
 
-Words split_words(const Words& words) {
-  Words result;
+std::vector<std::string> split_words(const std::vector<std::string>& words) {
+  std::vector<std::string> result;
   for (const std::string& word : words) {
     for (std::string& part : wire::split(word, ' ')) {
       if (!part.empty()) result.push_back(std::move(part));
@@ -396,7 +360,7 @@ Words split_words(const Words& words) {
 }
 
 // What a flag says, whether it is written --flag=value or --flag value; takes its words.
-std::pair<std::string, std::string> take_flag(const Words& words, size_t& at) {
+std::pair<std::string, std::string> take_flag(const std::vector<std::string>& words, size_t& at) {
   const std::string& word = words[at++];
   if (const size_t equals = word.find('='); equals != std::string::npos)
     return {word.substr(0, equals), word.substr(equals + 1)};
@@ -425,12 +389,8 @@ Result<RedpandaStart> plan_of(Told told, const ReadFile& read_file) {
   start.properties = std::move(told.properties);
   start.notes = std::move(told.notes);
   start.data_directory = std::move(told.data_directory);
-  if (!told.registry.empty()) {
-    start.properties.insert_or_assign("odradek.schema.registry.listener",
-                                      wire::join(told.registry, ","));
-    told.http.erase("schema registry");
-  }
-  for (const auto& [which, port] : told.http) start.http_ports.push_back(port);
+  start.services = std::move(told.services);
+  start.services.has_logins = told.security.is_on();
   if (told.bound.empty()) {
     // Who says only where clients are sent listens on the same ports of all addresses.
     told.bound = told.advertised;
@@ -438,7 +398,7 @@ Result<RedpandaStart> plan_of(Told told, const ReadFile& read_file) {
   }
   // Where it listens anyway.
   if (told.bound.empty() && told.security.is_on())
-    told.bound.push_back({listener_name(""), "0.0.0.0", kKafkaPort});
+    told.bound.push_back({listener_name(""), "0.0.0.0", kRedpandaKafkaPort});
   std::vector<std::string> names;
   std::string protocols;
   for (const Listener& listener : told.bound) {
@@ -458,45 +418,11 @@ Result<RedpandaStart> plan_of(Told told, const ReadFile& read_file) {
   return start;
 }
 
-// A file's text; empty if there is none.
-Result<std::string> text_if_there(const std::string& path) {
-  return os::read_bytes(path).ok() ? os::read_text(path) : Result<std::string>(std::string());
-}
+}  // namespace
 
-// What fixtures write into their files (Testcontainers).
-constexpr std::string_view kInjected = "# Injected by testcontainers";
-constexpr int kInjectionWaits = 100;
-constexpr useconds_t kInjectionWait_us = 100'000;
-
-// The files of a node.  Testcontainers for Node copies its start-up script, by which this is started, before it
-// copies redpanda.yaml, and counts on Redpanda being slower: its other file tells that one will come.
-Result<RedpandaFiles> read_redpanda_files(const std::string& path) {
-  RedpandaFiles files;
-  files.read = os::read_bytes;
-  auto bootstrap = text_if_there(path.substr(0, path.rfind('/') + 1) + ".bootstrap.yaml");
-  if (!bootstrap.ok()) return bootstrap.error();
-  files.bootstrap = *std::move(bootstrap);
-  const bool comes = files.bootstrap.find(kInjected) != std::string::npos;
-  for (int waits = 0; waits < kInjectionWaits; ++waits) {
-    auto node = text_if_there(path);
-    if (!node.ok()) return node.error();
-    files.node = *std::move(node);
-    if (!comes || files.node.find(kInjected) != std::string::npos) break;
-    ::usleep(kInjectionWait_us);
-  }
-  return files;
-}
-
-// The words that are ours, and Redpanda's.
-struct OwnFlags {
-  std::string yaml = "/etc/redpanda/redpanda.yaml";
-  std::string properties;
-  std::string container;
-};
-
-OwnFlags take_own_flags(const Words& words) {
-  OwnFlags flags;
-  const Words all = split_words(words);
+RedpandaOwnFlags take_own_flags(const std::vector<std::string>& words) {
+  RedpandaOwnFlags flags;
+  const std::vector<std::string> all = split_words(words);
   for (size_t at = 0; at < all.size();) {
     const auto [flag, value] = take_flag(all, at);
     if (flag == "--config") flags.yaml = value;
@@ -506,43 +432,13 @@ OwnFlags take_own_flags(const Words& words) {
   return flags;
 }
 
-Result<cluster::config::ConfigSources> gather_in_container(const RedpandaStart& start,
-                                                           const std::string& file) {
-  const container::Container facts = container::this_container();
-  const auto plan = container::plan_start(facts, {.file = file,
-                                                  .findings = {},
-                                                  .settings = start.properties,
-                                                  .data_directory = start.data_directory,
-                                                  .may_replace_zookeeper = false});
-  if (!plan.ok()) return plan.error();
-  container::log_plan(*plan);
-  const auto written = container::write_config(*plan, file);
-  if (!written.ok()) return written.error();
-  if (auto formatted = format_in_container(*written); !formatted.ok()) return formatted.error();
-  return gather({.files = {*written}, .settings = {}, .environment = false});
-}
-
-Result<cluster::config::ConfigSources> gather_over_file(const RedpandaStart& start,
-                                                        const std::string& path) {
-  BrokerOptions told;
-  if (!path.empty()) told.files.push_back(path);
-  for (const auto& [key, value] : start.properties) told.settings.push_back(key + "=" + value);
-  auto sources = gather(told);
-  if (!sources.ok() || path.empty()) return sources;
-  std::ofstream file(path);
-  file << format_properties(sources->properties());
-  if (!file.flush()) return refusal("cannot write " + path);
-  return sources;
-}
-
-}  // namespace
-
-Result<RedpandaStart> plan_redpanda_start(const Words& words, const RedpandaFiles& files,
+Result<RedpandaStart> plan_redpanda_start(const std::vector<std::string>& words,
+                                          const RedpandaFiles& files,
                                           const Environment& environment) {
   Told told;
   if (auto read = read_files(told, files); !read.ok()) return read.error();
   if (auto applied = apply_environment(told, environment); !applied.ok()) return applied.error();
-  const Words all = split_words(words);
+  const std::vector<std::string> all = split_words(words);
   for (size_t at = 0; at < all.size();) {
     const auto [flag, value] = take_flag(all, at);
     if (auto applied = apply_flag(told, environment, flag, value); !applied.ok())
@@ -552,30 +448,4 @@ Result<RedpandaStart> plan_redpanda_start(const Words& words, const RedpandaFile
   return plan_of(std::move(told), files.read);
 }
 
-int redpanda_start(const Words& words) {
-  server::ignore_closed_pipes();
-  const OwnFlags own = take_own_flags(words);
-  const auto files = read_redpanda_files(own.yaml);
-  if (!files.ok()) return fail(files.error().detail);
-  const auto plan = plan_redpanda_start(words, *files, os::process_environment());
-  if (!plan.ok()) return fail(plan.error().detail);
-  for (const std::string& note : plan->notes) wire::log::warn("redpanda start: {}", note);
-
-  const auto sources = own.container.empty() ? gather_over_file(*plan, own.properties)
-                                             : gather_in_container(*plan, own.container);
-  if (!sources.ok()) return fail(sources.error().detail);
-  for (const std::string& note : sources->notes()) wire::log::info("{}", note);
-  const auto listeners = plan->properties.find("listeners");
-  const std::string address =
-      listeners == plan->properties.end() ? "0.0.0.0:9092" : listeners->second;
-  RedpandaHttpPorts http;
-  return run_broker(sources->properties(), [&] {
-    http.open(plan->http_ports);
-    // Fixtures wait for Redpanda's own lines.
-    std::printf("Started Kafka API server listening at %s\nSuccessfully started Redpanda!\n",
-                address.c_str());
-    std::fflush(stdout);
-  });
-}
-
-}  // namespace cli::shims
+}  // namespace cli

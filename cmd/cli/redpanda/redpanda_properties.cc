@@ -1,6 +1,6 @@
-#include "cmd/shims/rpk/redpanda_properties.h"
+#include "cmd/cli/redpanda/redpanda_properties.h"
 
-namespace cli::shims {
+namespace cli {
 namespace {
 
 constexpr RedpandaProperty kRedpandaClusterProperties[] = {
@@ -63,4 +63,4 @@ const RedpandaProperty* find_redpanda_property(std::string_view name) {
   return find_redpanda_cluster_property(name);
 }
 
-}  // namespace cli::shims
+}  // namespace cli

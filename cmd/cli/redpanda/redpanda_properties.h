@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace cli::shims {
+namespace cli {
 
 struct RedpandaProperty {
   std::string_view redpanda;
@@ -25,4 +25,4 @@ const RedpandaProperty* find_redpanda_cluster_property(std::string_view name);
 // Of a cluster or of a node.
 const RedpandaProperty* find_redpanda_property(std::string_view name);
 
-}  // namespace cli::shims
+}  // namespace cli

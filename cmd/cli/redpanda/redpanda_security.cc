@@ -1,4 +1,4 @@
-#include "cmd/shims/rpk/redpanda_security.h"
+#include "cmd/cli/redpanda/redpanda_security.h"
 
 #include <algorithm>
 #include <array>
@@ -13,7 +13,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "wire/base/text.h"
 
-namespace cli::shims {
+namespace cli {
 namespace {
 
 constexpr std::array<std::string_view, 5> kProperties = {
@@ -204,4 +204,4 @@ wire::Status RedpandaSecurity::add_to(cluster::config::Properties& properties,
   return {};
 }
 
-}  // namespace cli::shims
+}  // namespace cli

@@ -1,17 +1,14 @@
-#include "cmd/shims/rpk/redpanda_start.h"
+#include "cmd/cli/redpanda/redpanda_start.h"
 
 #include <gmock/gmock.h>
 
-#include "cmd/shims/stand_in_ports.h"
-
-namespace cli::shims {
+namespace cli {
 namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::StartsWith;
-using testing::UnorderedElementsAre;
 
 // As Testcontainers' modules write it.
 constexpr const char* kNodeFile = R"(# Injected by testcontainers
@@ -48,14 +45,15 @@ pandaproxy:
 auto_create_topics_enabled: false
 )";
 
-cluster::config::Properties properties_of(const Words& words, const RedpandaFiles& files = {},
+cluster::config::Properties properties_of(const std::vector<std::string>& words,
+                                          const RedpandaFiles& files = {},
                                           const cluster::config::Environment& environment = {}) {
   auto plan = plan_redpanda_start(words, files, environment);
   EXPECT_TRUE(plan.ok()) << plan.error().detail;
   return plan.ok() ? plan->properties : cluster::config::Properties();
 }
 
-std::string refusal_of(const Words& words, const RedpandaFiles& files = {},
+std::string refusal_of(const std::vector<std::string>& words, const RedpandaFiles& files = {},
                        const cluster::config::Environment& environment = {}) {
   const auto plan = plan_redpanda_start(words, files, environment);
   return plan.ok() ? "" : plan.error().detail;
@@ -79,7 +77,6 @@ TEST(RedpandaStart, WithoutAWordChangesNothing) {
   ASSERT_TRUE(plan.ok());
   EXPECT_THAT(plan->properties, IsEmpty());
   EXPECT_THAT(plan->notes, IsEmpty());
-  EXPECT_THAT(plan->http_ports, UnorderedElementsAre(9644, 8081, 8082));
 }
 
 TEST(RedpandaStart, TakesAddressesFromFlagsInEitherForm) {
@@ -123,8 +120,12 @@ TEST(RedpandaStart, ReadsTheFileOfFixtures) {
             "EXTERNAL://localhost:40001,MY_OTHER_HOST://[::1]:9093");
   // The cluster's property; at the top of the node's file Redpanda knows none.
   EXPECT_EQ(plan->properties.at("auto.create.topics.enable"), "true");
-  EXPECT_THAT(plan->http_ports, UnorderedElementsAre(9645, 8084));
-  EXPECT_EQ(plan->properties.at("odradek.schema.registry.listener"), "0.0.0.0:8083");
+  cluster::config::Properties properties = plan->properties;
+  add_redpanda_services(
+      plan->services, [](const auto& /*address*/) { return true; }, properties);
+  EXPECT_EQ(properties.at("odradek.schema.registry.listener"), "0.0.0.0:8083");
+  EXPECT_EQ(properties.at("odradek.rest.proxy.listener"), "0.0.0.0:8084");
+  EXPECT_EQ(properties.at("odradek.redpanda.admin.listener"), "0.0.0.0:9645");
 }
 
 TEST(RedpandaStart, TakesFlagsOverVariablesOverTheFile) {
@@ -154,18 +155,5 @@ TEST(RedpandaStart, SaysWhatIsWrongWithAFileOrAnAddress) {
   EXPECT_THAT(refusal_of({"--kafka-addr", "0.0.0.0:port"}), HasSubstr("no port that is a number"));
 }
 
-TEST(StandInPorts, KnowOnePathOfRedpandaAlone) {
-  const auto status_of = [](const char* method, const char* path) {
-    http::ServerRequest request;
-    request.method = method;
-    request.path = path;
-    return redpanda_http_answer(request).status;
-  };
-  EXPECT_EQ(status_of("GET", "/"), 404);
-  EXPECT_EQ(status_of("POST", "/v1/security/users"), 404);
-  EXPECT_EQ(status_of("POST", "/v1/status/ready"), 404);
-  EXPECT_EQ(status_of("GET", "/v1/status/ready"), 200);
-}
-
 }  // namespace
-}  // namespace cli::shims
+}  // namespace cli

@@ -12,10 +12,10 @@
 
 #include "cluster/config/sources/environment.h"
 #include "cluster/config/sources/properties.h"
-#include "cmd/shims/shims.h"
+#include "cmd/cli/redpanda/redpanda_services.h"
 #include "wire/base/result.h"
 
-namespace cli::shims {
+namespace cli {
 
 struct RedpandaFiles {
   std::string node;       // redpanda.yaml; empty if there is none
@@ -31,20 +31,24 @@ struct RedpandaStart {
   cluster::config::Properties properties;
   // What was asked for and is not for this broker, a line each.
   std::vector<std::string> notes;
-  // Where Redpanda has its admin API, schema registry and HTTP proxy.
-  std::vector<uint16_t> http_ports;
+  RedpandaServices services;
   // data_directory of redpanda.yaml; empty if it is not set.
   std::string data_directory;
 };
 
 // The words behind `start`; compose files give several as one.  INVALID_CONFIG in a sentence.
-wire::Result<RedpandaStart> plan_redpanda_start(const Words& words, const RedpandaFiles& files,
+wire::Result<RedpandaStart> plan_redpanda_start(const std::vector<std::string>& words,
+                                                const RedpandaFiles& files,
                                                 const cluster::config::Environment& environment);
 
-// Starts the broker, with these words of ours beside Redpanda's own:
-//   --config FILE        redpanda.yaml, if not /etc/redpanda/redpanda.yaml
-//   --properties FILE    Kafka's properties, below all of Redpanda's; rewritten with what became of them
-//   --container FILE     the image's plan (cli/container/plan.h) in their place, written to FILE
-int redpanda_start(const Words& words);
+// Our own words beside Redpanda's.
+struct RedpandaOwnFlags {
+  std::string yaml = "/etc/redpanda/redpanda.yaml";  // --config
+  // --properties: Kafka's properties, below all of Redpanda's; rewritten with what became of them.
+  std::string properties;
+  // --container: the image's plan (cli/container/plan.h) in their place, written to this file.
+  std::string container;
+};
+RedpandaOwnFlags take_own_flags(const std::vector<std::string>& words);
 
-}  // namespace cli::shims
+}  // namespace cli

@@ -1,9 +1,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cmd/shims/rpk/redpanda_start.h"
+#include "cmd/cli/redpanda/redpanda_start.h"
 
-namespace cli::shims {
+namespace cli {
 namespace {
 
 using testing::Contains;
@@ -36,14 +36,16 @@ RedpandaFiles files_of(const std::string& node, const std::string& bootstrap = {
   return {node, bootstrap, [](const std::string& path) { return "in " + path; }};
 }
 
-Properties security_properties_of(const Words& words, const RedpandaFiles& files = {},
+Properties security_properties_of(const std::vector<std::string>& words,
+                                  const RedpandaFiles& files = {},
                                   const Environment& environment = {}) {
   auto plan = plan_redpanda_start(words, files, environment);
   EXPECT_TRUE(plan.ok()) << plan.error().detail;
   return plan.ok() ? plan->properties : Properties();
 }
 
-std::string security_refusal_of(const Words& words, const RedpandaFiles& files = {},
+std::string security_refusal_of(const std::vector<std::string>& words,
+                                const RedpandaFiles& files = {},
                                 const Environment& environment = {}) {
   const auto plan = plan_redpanda_start(words, files, environment);
   return plan.ok() ? "" : plan.error().detail;
@@ -133,4 +135,4 @@ TEST(RedpandaSecurity, NeverRepeatsAPassword) {
 }
 
 }  // namespace
-}  // namespace cli::shims
+}  // namespace cli

@@ -20,7 +20,7 @@
 #include "cluster/config/sources/properties.h"
 #include "wire/base/result.h"
 
-namespace cli::shims {
+namespace cli {
 
 class RedpandaSecurity {
  public:
@@ -73,4 +73,4 @@ class RedpandaSecurity {
   std::string mechanism_ = "SCRAM-SHA-256";
 };
 
-}  // namespace cli::shims
+}  // namespace cli

@@ -1,0 +1,96 @@
+// A request on its way through a route of the REST proxy, and what the route may use.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cmd/client/kafka/admin/topics.h"
+#include "cmd/client/kafka/client.h"
+#include "cmd/client/kafka/records/topic_writer.h"
+#include "cmd/client/registry/reading/registry_client.h"
+#include "cmd/client/rest/outcome.h"
+#include "cmd/client/schema/json/json.h"
+#include "cmd/platform/http/server.h"
+
+namespace rest {
+
+class Instances;
+
+// The cluster, with the rights of the user who has sent the request.
+struct Access {
+  std::string cluster_id;
+  std::string user;  // empty if the broker has no logins
+  client::Client& client;
+  client::TopicWriters& writers;                     // of that client
+  std::optional<registry::RegistryClient> registry;  // nothing if there is none
+  bool creates_topics = true;                        // auto.create.topics.enable
+};
+
+struct Call {
+  const http::ServerRequest& request;
+  std::vector<std::string> arguments;  // the parts of the path that the route's pattern leaves open
+  Access& access;
+  Instances& instances;
+
+  // REQUIRES: the pattern has # there.
+  int32_t number(size_t argument) const;
+};
+
+template <typename Handler>
+struct Route {
+  std::string_view method;
+  // * stands for any part of a path, and # for a number.
+  std::string_view pattern;
+  Handler handler;
+};
+
+// The decoded parts between the slashes.
+std::vector<std::string> split_path(std::string_view path);
+// The parts for * and #; nothing if the path does not match.
+std::optional<std::vector<std::string>> match_path(std::string_view pattern,
+                                                   std::span<const std::string> path);
+Problem no_route(const http::ServerRequest& request, bool has_path);
+
+template <typename Handler>
+Outcome<Handler> find_route(std::span<const Route<Handler>> routes,
+                            const http::ServerRequest& request, std::span<const std::string> path,
+                            std::vector<std::string>& arguments) {
+  bool has_path = false;
+  for (const Route<Handler>& route : routes) {
+    auto matched = match_path(route.pattern, path);
+    has_path = has_path || matched;
+    if (!matched || route.method != request.method) continue;
+    arguments = *std::move(matched);
+    return route.handler;
+  }
+  return no_route(request, has_path);
+}
+
+// "http://HOST:PORT", as the client has called the proxy.
+std::string base_url(const http::ServerRequest& request);
+
+// No body is an empty object.
+Outcome<schema::Json> parse_object(const http::ServerRequest& request);
+// Also of a string.  Nothing if it is no whole number from `min` to `max`.
+std::optional<int64_t> integer_in(const schema::Json& json, int64_t min, int64_t max);
+
+// With `missing` as the code for a topic that does not exist.
+Outcome<client::TopicDescription> find_topic(client::Client& client, const std::string& name,
+                                             Code missing);
+Outcome<client::PartitionState> find_partition(client::Client& client, const std::string& topic,
+                                               wire::PartitionIndex index, Code missing_topic);
+
+struct OffsetRange {
+  wire::Offset start = 0;
+  wire::Offset end = 0;
+};
+Outcome<OffsetRange> find_offsets(client::Client& client, const client::TopicPartition& partition);
+
+// The writer of a topic, ready for records.  The topic may be created.
+Outcome<client::TopicWriter*> open_writer(Access& access, const std::string& topic);
+
+}  // namespace rest
