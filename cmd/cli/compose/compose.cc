@@ -110,7 +110,8 @@ Examples:
 Several brokers stay one cluster; if they have a ZooKeeper, its container becomes their controller.
 A ZooKeeper that other services use stays as it is, and several brokers get a new service instead.
 What was changed is told on the standard error, and what the broker would warn of. If it would not
-start with its variables and mounted files, the file is printed all the same and the exit code is 1.
+start with its command, variables and mounted files, the file is printed all the same and the exit
+code is 1. Published ports and settings of other services that stop working get a warning.
 Variables like ${VERSION:-7.4.0} stay; their values are looked up in the shell and in .env beside
 the file. One in the tag of a broker's image goes on to choose the release that clients see.
 Comments are not kept, anchors are written out.

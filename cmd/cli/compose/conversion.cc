@@ -17,6 +17,7 @@
 #include "cmd/cli/compose/debezium.h"
 #include "cmd/cli/compose/image_source.h"
 #include "cmd/cli/compose/kafka_service.h"
+#include "cmd/cli/compose/lost_ports.h"
 #include "cmd/cli/compose/node_edits.h"
 #include "cmd/cli/compose/schema_registry.h"
 #include "cmd/cli/compose/start_preview.h"
@@ -26,6 +27,8 @@
 
 namespace cli::compose {
 namespace {
+
+constexpr const char* kRestProxyVariable = "KAFKA_ODRADEK_REST_PROXY_LISTENER";
 
 wire::Error compose_error(std::string why) {
   return {wire::ErrorCode::kInvalidConfig, std::move(why)};
@@ -55,8 +58,10 @@ class Conversion {
       service.environment = environment_of(service.node, around_.variables, around_.read);
       if (service.role != Role::kBroker) continue;
       keep_release(name, service);
+      keep_image_defaults(name, service);
       examine(name, service);
     }
+    warn_of_lost_ports();
     if (around_.replaces_schema_registries) drop_schema_registries(names);
     const ZookeeperPlan plan = plan_zookeepers(known_, around_);
     for (const ZookeeperCluster& cluster : plan.clusters) replace_zookeepers(cluster);
@@ -138,12 +143,40 @@ class Conversion {
                                              kVariable, written->second, release->name));
   }
 
+  // What these images start without being told.
+  void keep_image_defaults(const std::string& name, Service& broker) {
+    if (broker.image.find("redpanda") != std::string::npos && command_of(broker.node).empty()) {
+      broker.node["command"] = "redpanda start";
+      converted_.changes.push_back(name + ": the command is `redpanda start`, as in its image");
+    }
+    const bool names_proxy = std::ranges::any_of(broker.environment, [](const auto& entry) {
+      return entry.first.starts_with("KAFKA_REST_") || entry.first == kRestProxyVariable;
+    });
+    if (broker.image.find("confluent-local") == std::string::npos || names_proxy) return;
+    set_variable(broker.node, kRestProxyVariable,
+                 broker.environment[kRestProxyVariable] = "0.0.0.0:8082");
+    converted_.changes.push_back(
+        fmt::format("{}: {} starts the REST proxy, as its image did", name, kRestProxyVariable));
+  }
+
+  void warn_of_lost_ports() {
+    for (const auto& [name, served] : served_) {
+      if (served.ports.empty()) continue;
+      for (std::string& line : find_lost_ports(name, served, known_, around_))
+        converted_.warnings.push_back(std::move(line));
+    }
+    for (std::string& line : find_jmx_settings(known_))
+      converted_.warnings.push_back(std::move(line));
+  }
+
   void examine(const std::string& name, const Service& broker) {
-    const Examination examined = examine_broker(name, broker.node, broker.environment, around_);
+    const Examination examined =
+        examine_broker(name, broker.node, broker.image, broker.environment, around_);
     for (const std::string& warning : examined.warnings)
       converted_.warnings.push_back(fmt::format("{}: {}", name, warning));
     if (!examined.refusal.empty())
       converted_.refusals.push_back(fmt::format("{}: {}", name, examined.refusal));
+    served_[name] = examined.served;
     replacements_[name] = {name, examined.port, examined.protocol, {}};
     if (broker.image.find("redpanda") != std::string::npos) warn_of_data(name, "Redpanda");
   }
@@ -351,6 +384,7 @@ class Conversion {
   Converted converted_;
   Services known_;
   std::map<std::string, Replacement> replacements_;     // of each broker
+  std::map<std::string, ServedPorts> served_;           // the same
   std::set<std::string> controllers_;                   // that were ZooKeepers
   std::map<std::string, std::string> variable_images_;  // by service
   std::set<std::string> missing_;

@@ -67,6 +67,10 @@ Role role_of(const YAML::Node& service, const std::string& image) {
   if (has_any(command, {"zookeeper-server-start"}) && !has_any(command, {"kafka-server-start"}))
     return Role::kZookeeper;
   if (!is_kafka_image(image)) return Role::kNone;
+  // Kafka Connect needs the JVM of its image.
+  if (has_any(command, {"connect-distributed", "connect-standalone", "connect-mirror-maker"}) &&
+      !has_any(command, {"server-start", "docker/run", "start-kafka"}))
+    return Role::kNone;
   return starts_broker(service) ? Role::kBroker : Role::kTools;
 }
 

@@ -14,8 +14,11 @@
 #include "cluster/config/sources/java_options.h"
 #include "cmd/broker/server/listeners/security_reader.h"
 #include "cmd/cli/compose/kafka_service.h"
+#include "cmd/cli/compose/start_command.h"
 #include "cmd/cli/container/formatting.h"
 #include "cmd/cli/container/plan.h"
+#include "cmd/cli/redpanda/redpanda_start.h"
+#include "wire/base/number.h"
 #include "wire/base/text.h"
 #include "wire/text_encoding.h"
 
@@ -38,12 +41,15 @@ const Endpoint* endpoint_inside(const std::set<std::string>& names, const Broker
 
 class StartPreview {
  public:
-  StartPreview(const std::string& name, const YAML::Node& service, const Surroundings& around)
+  StartPreview(const std::string& name, const YAML::Node& service, const std::string& image,
+               const Surroundings& around)
       : around_(around),
+        command_(read_start_command(interpolate(command_of(service), around.variables),
+                                    image.find("redpanda") != std::string::npos)),
         names_(addresses_of(name, service)),
         mounts_(mounts_of(service)),
         has_secrets_(is_set(service, "secrets")),
-        has_unseen_settings_(!command_of(service).empty() || is_set(service, "configs") ||
+        has_unseen_settings_(!command_.is_plain || is_set(service, "configs") ||
                              is_set(service, "volumes_from")) {
     for (Mount& mount : mounts_) {
       mount.source = interpolate(mount.source, around.variables);
@@ -67,6 +73,9 @@ class StartPreview {
 
   Examination run(const Variables& environment) {
     take_variables(environment);
+    for (const std::string& program : command_.missing_programs)
+      warn(fmt::format("its command calls {}, which {} does not have", program, around_.image));
+    if (!plan_redpanda()) return std::move(examination_);
     auto config = load_config();
     while (!config.ok() && stand_in_for_file(config.error())) config = load_config();
     if (!config.ok()) {
@@ -74,6 +83,7 @@ class StartPreview {
       note(config.error(), stand_ins_.empty() || !absl::StrContains(config.error().detail, "${"));
       return std::move(examination_);
     }
+    note_ports(*config);
     if (const Endpoint* const inside = endpoint_inside(names_, *config)) {
       examination_.port = inside->port;
       examination_.protocol = cluster::config::security_protocol_name(inside->protocol);
@@ -105,8 +115,50 @@ class StartPreview {
     }
   }
 
+  // False if its flags or files are refused.
+  bool plan_redpanda() {
+    if (!command_.redpanda_words) return true;
+    const std::string path = take_own_flags(*command_.redpanda_words).yaml;
+    const auto text_at = [this](const std::string& file) {
+      const auto text = read(file);
+      return text.ok() ? *text : std::string();
+    };
+    const RedpandaFiles files{text_at(path),
+                              text_at(path.substr(0, path.rfind('/') + 1) + ".bootstrap.yaml"),
+                              [this](const std::string& file) { return read(file); }};
+    auto start = plan_redpanda_start(*command_.redpanda_words, files, container_.environment);
+    if (!start.ok()) {
+      // No script around it makes a node of a cluster start alone.
+      note(start.error(),
+           !has_unseen_settings_ || absl::StrContains(start.error().detail, "--seeds"));
+      return false;
+    }
+    for (const std::string& line : start->notes) warn("redpanda start: " + line);
+    redpanda_ = *std::move(start);
+    return true;
+  }
+
+  void note_ports(const BrokerConfig& config) {
+    ServedPorts& served = examination_.served;
+    served.is_certain = !has_unseen_settings_;
+    for (const Endpoint& endpoint : config.listeners()) served.ports.insert(endpoint.port);
+    std::vector<std::string> addresses = {config.get_string("odradek.http.listener")};
+    for (const char* name : {"odradek.schema.registry.listener", "odradek.rest.proxy.listener",
+                             "odradek.redpanda.admin.listener"}) {
+      for (const std::string& address : config.get_list(name)) addresses.push_back(address);
+    }
+    for (const std::string& address : addresses) {
+      if (const auto where = cluster::config::parse_host_and_port(address))
+        served.ports.insert(where->port);
+    }
+    for (const char* name : {"JMX_PORT", "KAFKA_JMX_PORT"})
+      served.jmx = wire::parse_number<int>(container_.variable(name)).value_or(served.jmx);
+  }
+
   wire::Result<BrokerConfig> load_config() {
     container::Request request;
+    request.settings = redpanda_ ? redpanda_->properties : command_.overrides;
+    if (redpanda_) request.data_directory = redpanda_->data_directory;
     request.may_replace_zookeeper = false;  // zookeeper_plan.h decides that for the whole file
     auto plan = container::plan_start(container_, request);
     if (!plan.ok()) return plan.error();
@@ -119,7 +171,14 @@ class StartPreview {
         plan->config.replace_variables({container_.environment, container_.read_file, kind_of});
     if (!replaced.ok()) return replaced.error();
     if (!plan->config.value("config.providers").empty()) has_unseen_settings_ = true;
-    return BrokerConfig::load(plan->config.properties(), examination_.warnings);
+    cluster::config::Properties properties = plan->config.properties();
+    if (redpanda_) {
+      const auto is_free = [](const cluster::config::HostAndPort& /*address*/) { return true; };
+      for (std::string& line :
+           add_redpanda_services(redpanda_->services, is_free, properties).warnings)
+        warn(std::move(line));
+    }
+    return BrokerConfig::load(properties, examination_.warnings);
   }
 
   // A file of the container.  One that a mount lacks today may be made before the start.
@@ -178,12 +237,14 @@ class StartPreview {
   static constexpr const char* kUnseen = " outside the container";
 
   const Surroundings& around_;
+  const StartCommand command_;
   const std::set<std::string> names_;
   std::vector<Mount> mounts_;
   const bool has_secrets_;
   bool has_unseen_settings_;
   std::map<std::string, std::string> failed_reads_;  // by path
   std::set<std::string> stand_ins_;
+  std::optional<RedpandaStart> redpanda_;
   container::Container container_;
   Examination examination_;
 };
@@ -191,8 +252,9 @@ class StartPreview {
 }  // namespace
 
 Examination examine_broker(const std::string& name, const YAML::Node& service,
-                           const Variables& environment, const Surroundings& around) {
-  return StartPreview(name, service, around).run(environment);
+                           const std::string& image, const Variables& environment,
+                           const Surroundings& around) {
+  return StartPreview(name, service, image, around).run(environment);
 }
 
 }  // namespace cli::compose

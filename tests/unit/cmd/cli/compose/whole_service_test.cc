@@ -1,0 +1,81 @@
+// The conversion judges a broker's command and ports, and the settings of its neighbours.
+#include <gmock/gmock.h>
+
+#include "cmd/cli/compose/conversion.h"
+
+namespace cli::compose {
+namespace {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+Converted with_services(const std::string& services) {
+  return convert("services:\n" + services, {}).value();
+}
+
+TEST(WholeService, RefusesANodeOfARedpandaCluster) {
+  const Converted result = with_services(R"(
+  one: {image: redpandadata/redpanda, command: redpanda start}
+  two: {image: redpandadata/redpanda, command: [redpanda, start, --seeds one:33145]}
+)");
+  EXPECT_THAT(result.refusals, ElementsAre(HasSubstr("two: redpanda start: --seeds one:33145")));
+}
+
+TEST(WholeService, RefusesAFlagWithWhichTheBrokerDoesNotStart) {
+  const Converted result = with_services(R"(
+  kafka:
+    image: redpandadata/redpanda
+    command: redpanda start --kafka-addr 0.0.0.0:port
+)");
+  EXPECT_THAT(result.refusals, ElementsAre(HasSubstr("no port that is a number")));
+}
+
+TEST(WholeService, KnowsThePortsOfRedpandasCommand) {
+  const Converted result = with_services(R"(
+  panda:
+    image: redpandadata/redpanda
+    command: redpanda start --kafka-addr 0.0.0.0:19092 --pandaproxy-addr 0.0.0.0:18082
+    ports: ["19092:19092", "8081:8081", "18082:18082", "9644:9644", "33145:33145"]
+)");
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("publishes port")).Times(1));
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("publishes port 33145")));
+}
+
+TEST(WholeService, WarnsOfJmxAtTheBrokerAndAtItsNeighbours) {
+  const Converted result = with_services(R"(
+  kafka:
+    image: apache/kafka
+    ports: ["9092:9092", "9997:9997"]
+    environment: {KAFKA_JMX_PORT: 9997}
+  ui:
+    image: provectuslabs/kafka-ui
+    environment: {KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS: "kafka:9092", KAFKA_CLUSTERS_0_METRICS_PORT: 9997}
+  exporter: {image: jmx-exporter, command: "kafka:9997"}
+)");
+  EXPECT_THAT(result.refusals, IsEmpty());
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("publishes port 9997, but there is no JMX")));
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("ui: KAFKA_CLUSTERS_0_METRICS_PORT")));
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("exporter: its command names kafka:9997")));
+  EXPECT_THAT(result.warnings, Not(Contains(HasSubstr("9092"))));
+}
+
+TEST(WholeService, KeepsWhatAnImageStartsWithoutBeingTold) {
+  EXPECT_THAT(with_services("  a: {image: confluentinc/confluent-local}").text,
+              HasSubstr("KAFKA_ODRADEK_REST_PROXY_LISTENER"));
+  EXPECT_THAT(with_services("  a: {image: redpandadata/redpanda}").text,
+              HasSubstr("command: redpanda start"));
+}
+
+TEST(WholeService, LeavesKafkaConnectItsJvm) {
+  const Converted result = with_services(R"(
+  kafka: {image: apache/kafka}
+  connect: {image: "apache/kafka:4.0.0", command: /opt/kafka/bin/connect-distributed.sh worker.properties}
+)");
+  EXPECT_THAT(result.text, HasSubstr("apache/kafka:4.0.0"));
+}
+
+}  // namespace
+}  // namespace cli::compose
