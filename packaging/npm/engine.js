@@ -11,7 +11,7 @@ const ENGINE_SECONDS = 60
 // An IDE on macOS does not have the PATH of a shell.
 const FOLDERS = ['/usr/local/bin', '/opt/homebrew/bin', '/opt/podman/bin']
 const FIRST_PORT = 1025 // within the container
-const LISTENERS = /^(listeners|odradek\.http\.listener|odradek\.schema\.registry\.listener)=/
+const LISTENERS = /^(listeners|odradek\.http\.listener|odradek\.schema\.registry\.listener|odradek\.rest\.proxy\.listener)=/
 
 // Undefined if the package runs from its sources.
 const packageVersion = version === '0.0.0' ? undefined : /^[\d.]+/.exec(version)[0]
@@ -20,7 +20,7 @@ const BUILT_IMAGES = packageVersion ? [`odradek:${packageVersion}`, 'odradek'] :
 
 // Those that the arguments name, and a 0 for each that the engine chooses.  Each broker also has an HTTP port.
 function portsOf (words) {
-  const values = words.filter((word, index) => ['--port', '--ports', '--schema-registry'].includes(words[index - 1]) || LISTENERS.test(word))
+  const values = words.filter((word, index) => ['--port', '--ports', '--schema-registry', '--rest-proxy'].includes(words[index - 1]) || LISTENERS.test(word))
   const ports = values.flatMap(value => [...value.matchAll(/(?:^|[:,])(\d+)\s*(?=,|$)/g)].map(([, port]) => Number(port)))
   const brokers = words[0] === 'up' && /^[1-9]$/.test(words[1]) ? Number(words[1]) : 1 // the program refuses other numbers
   return [...new Set(ports.filter(Boolean)), ...Array(brokers * (1 + ports.filter(port => port === 0).length)).fill(0)]

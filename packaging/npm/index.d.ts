@@ -18,6 +18,8 @@ export interface Options {
   asVersion?: string
   /** With a schema registry, at `schemaRegistryUrl`. */
   schemaRegistry?: boolean
+  /** With a REST proxy, at `restProxyUrl`. */
+  restProxy?: boolean
 }
 export interface BrokerOptions extends Options {
   /** No data on the disk, and none after a restart. */
@@ -135,6 +137,8 @@ interface Started extends Controls {
   readonly login?: { user: string, password: string, authority: string }
   /** If it has a schema registry. Of a cluster: one for each broker, separated by commas. */
   readonly schemaRegistryUrl?: string
+  /** If it has a REST proxy. Of a cluster: that of the first broker. */
+  readonly restProxyUrl?: string
   log (): string
   /** Ends it, and removes its data. */
   close (): Promise<void>

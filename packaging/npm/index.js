@@ -42,6 +42,7 @@ const LISTENER = /^Listener (\S+) on (\S+):(\d+), advertised/gm
 const BOOTSTRAP = /^Clients: bootstrap\.servers=(\S+)$/m
 const HTTP = /^(?:HTTP:|Health and metrics on) (\S+)$/m
 const REGISTRY = /^Schema registry on (\S+)$/m
+const REST_PROXY = /^REST proxy on (\S+)$/m
 const STARTED = /(Kafka Server|Cluster) started in .*\n/
 const LOGIN = /^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n/m
 const ROUTINE = /^(node \d+: )?\[[^\]]*\] (trace|debug|info) /
@@ -101,16 +102,18 @@ function kafkajsConfig (bootstrap, login) {
 // `odradek` with some arguments, ended with this process.
 class Program {
   constructor (name, options, ownOption) {
-    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', 'schemaRegistry', 'seed', ownOption]
-    const { topics, settings = {}, secure, strict, logLevel = 'info', asVersion, schemaRegistry, seed } = optionsOf(name, options, known)
+    const known = ['topics', 'settings', 'secure', 'strict', 'logLevel', 'asVersion', 'schemaRegistry', 'restProxy', 'seed', ownOption]
+    const { topics, settings = {}, secure, strict, logLevel = 'info', asVersion, schemaRegistry, restProxy, seed } = optionsOf(name, options, known)
     this.settings = settingsOf(settings, topics)
     this.secure = flagOf('secure', secure)
     this.hasRegistry = flagOf('schemaRegistry', schemaRegistry)
+    this.hasRestProxy = flagOf('restProxy', restProxy)
     this.flags = ['--test', '--log-level', logLevel, ...(this.secure ? ['--secure'] : []), ...(flagOf('strict', strict, true) ? ['--strict'] : [])]
     if (asVersion) this.flags.push('--as-version', asVersion)
     if (!isAbsent(seed)) this.flags.push('--seed', seedOf(seed))
     this.startSeconds = isAbsent(seed) ? START_SECONDS : SEED_SECONDS
     this.schemaRegistryUrl = undefined // of a cluster: one for each broker, separated by commas
+    this.restProxyUrls = '' // the same
     this.isSingle = name === 'startBroker'
     this.mode = chooseMode()
     this.container = undefined // from the first start until close()
@@ -158,6 +161,7 @@ class Program {
     }
     const options = Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`])
     if (this.hasRegistry) options.push('--schema-registry', this.hasServed ? this.schemaRegistryUrl.replace(/https?:[^,]*:/g, '') : '0')
+    if (this.hasRestProxy) options.push('--rest-proxy', this.hasServed ? this.restProxyUrls.replace(/https?:[^,]*:/g, '') : '0')
     return [...fixed, ...this.flags, ...options].map(String)
   }
 
@@ -205,6 +209,7 @@ class Program {
       const [, urls = ''] = HTTP.exec(said) || []
       this.httpUrls = urls.split(',').filter(Boolean).map(url => url.replace(/\/$/, '').replace(/\/\/(0\.0\.0\.0|\[::\]):/, '//127.0.0.1:'))
       this.schemaRegistryUrl = (REGISTRY.exec(said) || [])[1]
+      this.restProxyUrls = (REST_PROXY.exec(said) || [])[1] || ''
       this.down.clear()
       this.hasServed = true
       return said
@@ -276,14 +281,15 @@ class Program {
 
   addresses (bootstrap) {
     const { httpUrls, login, schemaRegistryUrl } = this
-    return { bootstrap, brokers: bootstrap.split(','), httpUrls, login, schemaRegistryUrl, kafkajs: kafkajsConfig(bootstrap, login) }
+    const restProxyUrl = this.restProxyUrls.split(',')[0] || undefined
+    return { bootstrap, brokers: bootstrap.split(','), httpUrls, login, schemaRegistryUrl, restProxyUrl, kafkajs: kafkajsConfig(bootstrap, login) }
   }
 }
 
 // The running broker in place of `wanted`, which is never started.  A reset stands for its start.
 let openStandIn
 function standIn (wanted, fixed) {
-  const found = runningBroker(wanted.secure, wanted.hasRegistry)
+  const found = runningBroker(wanted.secure, wanted.hasRegistry, wanted.hasRestProxy)
   const addresses = new Map(found.httpUrls.map((url, index) => [index + 1, hostOf(url)]))
   const controls = controlsOf(() => addresses, new Set(), () => broker.httpLogin || found.login, wanted.withOptions(fixed, wanted.settings))
   const cannot = verb => async () => {
@@ -324,7 +330,8 @@ function standIn (wanted, fixed) {
 // settings: broker properties over those of `odradek dev`; topics: created at the start; secure: with TLS and a login, which is
 // `login` ({ user, password, authority }; this a file) of what it resolves to; strict: a wrong setting or topic is an error;
 // memory: no data on the disk, and none after a restart; asVersion: the release of Apache Kafka that it acts as, such as '2.8';
-// schemaRegistry: with one, at `schemaRegistryUrl`; seed: a folder with the data that it has at the start and after a reset.
+// schemaRegistry: with one, at `schemaRegistryUrl`; restProxy: with one, at `restProxyUrl`;
+// seed: a folder with the data that it has at the start and after a reset.
 async function newBroker (options = {}) {
   const running = new Program('startBroker', options, 'memory')
   const isInMemory = flagOf('memory', options.memory)

@@ -23,13 +23,16 @@ function chooseMode () {
 }
 
 // What the variables of `odradek run` name.
-function runningBroker (secure, hasRegistry) {
+function runningBroker (secure, hasRegistry, hasRestProxy) {
   const { env } = process
   const urls = env.ODRADEK_HTTP_URLS || env.ODRADEK_HTTP
   if (!env.ODRADEK_BOOTSTRAP || !urls) {
     throw new Error(`${ATTACH} needs variables such as ODRADEK_BOOTSTRAP=localhost:9092 and ODRADEK_HTTP=http://localhost:9644`)
   }
-  for (const [isWanted, option, variable] of [[secure, '--secure', 'ODRADEK_CA'], [hasRegistry, '--schema-registry', 'ODRADEK_SCHEMA_REGISTRY']]) {
+  const needs = [
+    [secure, '--secure', 'ODRADEK_CA'], [hasRegistry, '--schema-registry', 'ODRADEK_SCHEMA_REGISTRY'], [hasRestProxy, '--rest-proxy', 'ODRADEK_REST_PROXY']
+  ]
+  for (const [isWanted, option, variable] of needs) {
     if (isWanted && !env[variable]) throw new Error(`${ATTACH} needs a broker with ${option} for this test, and ${variable} is not set`)
   }
   if (env.ODRADEK_CA && !(env.ODRADEK_USER && env.ODRADEK_PASSWORD)) throw new Error(`${ATTACH} needs ODRADEK_USER and ODRADEK_PASSWORD beside ODRADEK_CA`)
@@ -40,6 +43,7 @@ function runningBroker (secure, hasRegistry) {
     bootstrap: env.ODRADEK_BOOTSTRAP,
     httpUrls: urls.split(','),
     schemaRegistryUrl: env.ODRADEK_SCHEMA_REGISTRY ? env.ODRADEK_SCHEMA_REGISTRY.replace(/\/\/[^/@]*@/g, '//') : undefined,
+    restProxyUrl: env.ODRADEK_REST_PROXY,
     login: env.ODRADEK_CA ? { user: env.ODRADEK_USER, password: env.ODRADEK_PASSWORD, authority: env.ODRADEK_CA } : undefined
   }
 }

@@ -19,6 +19,7 @@ class Broker(Program):
     settings: broker properties over those of `odradek dev`; topics: created at the start, as in 'tweets:3:1,counts:1:1:compact' or {'tweets': 3};
     secure: with TLS and a login; strict: a wrong setting or topic is an error; memory: no data on the disk, and none after a restart;
     as_version: the release of Apache Kafka that it acts as, such as '2.8'; schema_registry: with one, at schema_registry_url;
+    rest_proxy: with one, at rest_proxy_url;
     seed: a folder with the data that it has at the start and after a reset.
     """
 
@@ -26,8 +27,8 @@ class Broker(Program):
 
     def __init__(self, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *, strict: bool = True,
                  log_level: str = 'info', memory: bool = False, as_version: Optional[str] = None, schema_registry: bool = False,
-                 seed: Optional[Folder] = None) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed)
+                 seed: Optional[Folder] = None, rest_proxy: bool = False) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed, rest_proxy)
         self.memory = flag_of('memory', memory)
         self._listener_ports: Dict[str, str] = {}
 
@@ -82,8 +83,8 @@ class Cluster(Program):
 
     def __init__(self, brokers: int = 3, settings: Optional[Mapping[str, object]] = None, topics: Topics = '', secure: bool = False, *,
                  strict: bool = True, log_level: str = 'info', as_version: Optional[str] = None, schema_registry: bool = False,
-                 seed: Optional[Folder] = None) -> None:
-        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed)
+                 seed: Optional[Folder] = None, rest_proxy: bool = False) -> None:
+        super().__init__(settings, topics, secure, strict, log_level, as_version, schema_registry, seed, rest_proxy)
         if brokers < 2:
             raise ValueError('a cluster has 2 brokers or more, not %d: for one there is Broker' % brokers)
         self.brokers = brokers

@@ -14,7 +14,7 @@ ENGINE_SECONDS = 60
 # An IDE on macOS does not have the PATH of a shell.
 FOLDERS = ['/usr/local/bin', '/opt/homebrew/bin', '/opt/podman/bin', '~/.docker/bin']
 FIRST_PORT = 1025  # within the container
-LISTENERS = ('listeners=', 'odradek.http.listener=', 'odradek.schema.registry.listener=')
+LISTENERS = ('listeners=', 'odradek.http.listener=', 'odradek.schema.registry.listener=', 'odradek.rest.proxy.listener=')
 
 
 def package_version() -> Optional[str]:
@@ -65,7 +65,7 @@ def ports_of(arguments: List[str]) -> List[int]:
     """Those that they name, and a 0 for each that the engine chooses.  Each broker also has an HTTP port."""
     ports: List[int] = []
     for index, value in enumerate(arguments[1:]):
-        if arguments[index] in ('--port', '--ports', '--schema-registry') or value.startswith(LISTENERS):
+        if arguments[index] in ('--port', '--ports', '--schema-registry', '--rest-proxy') or value.startswith(LISTENERS):
             ports += map(int, re.findall(r'(?:^|[:,])(\d+)\s*(?=,|$)', value))
     brokers = int(arguments[1]) if arguments[0] == 'up' else 1
     return sorted(set(ports) - {0}) + [0] * brokers * (1 + ports.count(0))

@@ -20,12 +20,13 @@ def choose() -> str:
     return mode
 
 
-def running_broker(chosen_by: str, secure: bool, schema_registry: bool) -> Tuple[str, List[str]]:
+def running_broker(chosen_by: str, secure: bool, schema_registry: bool, rest_proxy: bool = False) -> Tuple[str, List[str]]:
     """The bootstrap servers and the HTTP URLs that the variables of `odradek run` name."""
     bootstrap, urls = os.environ.get('ODRADEK_BOOTSTRAP'), os.environ.get('ODRADEK_HTTP_URLS') or os.environ.get('ODRADEK_HTTP')
     if not bootstrap or not urls:
         raise BrokerError('%s needs variables such as ODRADEK_BOOTSTRAP=localhost:9092 and ODRADEK_HTTP=http://localhost:9644' % chosen_by)
-    for is_wanted, option, variable in (secure, '--secure', 'ODRADEK_CA'), (schema_registry, '--schema-registry', 'ODRADEK_SCHEMA_REGISTRY'):
+    for is_wanted, option, variable in ((secure, '--secure', 'ODRADEK_CA'), (schema_registry, '--schema-registry', 'ODRADEK_SCHEMA_REGISTRY'),
+                                        (rest_proxy, '--rest-proxy', 'ODRADEK_REST_PROXY')):
         if is_wanted and not os.environ.get(variable):
             raise BrokerError('%s needs a broker with %s for this test, and %s is not set' % (chosen_by, option, variable))
     if os.environ.get('ODRADEK_CA') and not {'ODRADEK_USER', 'ODRADEK_PASSWORD'} <= set(os.environ):

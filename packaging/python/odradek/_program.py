@@ -25,6 +25,7 @@ LOG_LINES = 100
 ATTACH = _mode.VARIABLE + '=attach'
 HTTP = re.compile(r'^(?:HTTP:|Health and metrics on) (\S+)$', re.MULTILINE)
 REGISTRY = re.compile(r'^Schema registry on (\S+)$', re.MULTILINE)
+REST_PROXY = re.compile(r'^REST proxy on (\S+)$', re.MULTILINE)
 STARTED = re.compile(r'(Kafka Server|Cluster) started in .*\n')
 LOGIN = re.compile(r"^ *export ODRADEK_USER=(\S+) ODRADEK_PASSWORD=(\S+) ODRADEK_CA='(.+)'\n", re.MULTILINE)
 ROUTINE = re.compile(r'(node \d+: )?\[[^]]*\] (trace|debug|info) ')
@@ -57,7 +58,7 @@ class Program:
     _attached: 'weakref.WeakSet[Program]' = weakref.WeakSet()  # but for the fixtures of pytest, which share a running broker
 
     def __init__(self, settings: Optional[Mapping[str, object]], topics: Topics, secure: bool, strict: bool, log_level: str,
-                 as_version: Optional[str], schema_registry: bool = False, seed: Optional[Folder] = None) -> None:
+                 as_version: Optional[str], schema_registry: bool = False, seed: Optional[Folder] = None, rest_proxy: bool = False) -> None:
         if not isinstance(as_version, (str, type(None))):
             raise TypeError("as_version takes one release as a str, such as '2.8', not %r" % (as_version,))
         self.settings = settings_of(settings, topics)
@@ -66,9 +67,12 @@ class Program:
         self.log_level = log_level
         self.as_version = as_version
         self.schema_registry = flag_of('schema_registry', schema_registry)
+        self.rest_proxy = flag_of('rest_proxy', rest_proxy)
         self.seed = seed_of(seed)
         self.bootstrap_servers: Optional[str] = None
         self.schema_registry_url: Optional[str] = None  # of a cluster: one for each broker, separated by commas
+        self.rest_proxy_url: Optional[str] = None  # of a cluster: that of the first broker
+        self._rest_proxy_urls = ''
         self.http_urls: List[str] = []  # of the console and the JSON API, one for each broker
         self.login: Optional[Login] = None  # if it is secure
         self.http_login: Optional[Tuple[str, str]] = None  # user and password for the controls, where `settings` ask for a login
@@ -190,9 +194,11 @@ class Program:
             command += ['--as-version', self.as_version]
         if self.seed is not None:
             command += ['--seed', self.seed]
-        if self.schema_registry:
-            ports = re.findall(r':(\d+)(?:,|$)', self.schema_registry_url or '') if self._has_served else []
-            command += ['--schema-registry', ','.join(ports) or '0']
+        for option, is_wanted, urls in (('--schema-registry', self.schema_registry, self.schema_registry_url),
+                                        ('--rest-proxy', self.rest_proxy, self._rest_proxy_urls)):
+            if is_wanted:
+                ports = re.findall(r':(\d+)(?:,|$)', urls or '') if self._has_served else []
+                command += [option, ','.join(ports) or '0']
         if self._has_served and '--memory' not in arguments and 'odradek.create.topics' in settings:
             settings.setdefault('odradek.test.reset.topics', settings.pop('odradek.create.topics'))  # the test may have deleted one
         for name, value in settings.items():
@@ -210,9 +216,10 @@ class Program:
         _mode.refuse_workers(ATTACH)
         if Program._attached:
             raise BrokerError('%s has one broker, and a second start would reset it: close the first, or run this test with program or container' % ATTACH)
-        self.bootstrap_servers, urls = _mode.running_broker(ATTACH, self.secure, self.schema_registry)
+        self.bootstrap_servers, urls = _mode.running_broker(ATTACH, self.secure, self.schema_registry, self.rest_proxy)
         self.http_urls = [http_url_of(url) for url in urls]
         self.schema_registry_url = re.sub(r'//[^/@]*@', '//', os.environ.get('ODRADEK_SCHEMA_REGISTRY', '')) or None
+        self.rest_proxy_url = os.environ.get('ODRADEK_REST_PROXY')
         self._take_login_of_environment()
         self._attached_as = self._with_options(arguments, dict(self.settings))
         try:
@@ -267,6 +274,8 @@ class Program:
         self.login = Login(*login.groups()) if login else None
         self.http_urls = [re.sub(r'//(0\.0\.0\.0|\[::\]):', '//127.0.0.1:', url.rstrip('/')) for urls in HTTP.findall(said)[-1:] for url in urls.split(',')]
         self.schema_registry_url = next(iter(REGISTRY.findall(said)[-1:]), None)
+        self._rest_proxy_urls = ''.join(REST_PROXY.findall(said)[-1:])
+        self.rest_proxy_url = self._rest_proxy_urls.split(',')[0] or None
         self._down.clear()
         self._has_served = True
         return said

@@ -20,12 +20,14 @@ final class Attachment {
     final List<String> httpUrls =
             List.of(Mode.variable("ODRADEK_HTTP_URLS").or(() -> Mode.variable("ODRADEK_HTTP")).orElseThrow(Attachment::noAddress).split("/?(,\\s*|$)"));
     final String registryUrl = Mode.variable("ODRADEK_SCHEMA_REGISTRY").map(urls -> urls.replaceAll("//[^/@]*@", "//")).orElse(null);
+    final String restProxyUrl = Mode.variable("ODRADEK_REST_PROXY").orElse(null);
     final Login login = Mode.variable("ODRADEK_CA").map(file -> new Login(required("ODRADEK_USER"), required("ODRADEK_PASSWORD"), Path.of(file))).orElse(null);
     private FileChannel lockFile;
 
     Attachment(List<String> arguments) {
         if (arguments.contains("--secure")) required("ODRADEK_CA");
         if (arguments.contains("--schema-registry")) required("ODRADEK_SCHEMA_REGISTRY");
+        if (arguments.contains("--rest-proxy")) required("ODRADEK_REST_PROXY");
         if (HOLDER.get() == Thread.currentThread()) {
             throw new OdradekException("ODRADEK_FIXTURES=attach has one broker, and another fixture still uses it. "
                     + "Close that first, or run this test with program or container");

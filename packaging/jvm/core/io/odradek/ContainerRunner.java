@@ -30,8 +30,9 @@ final class ContainerRunner implements Runner {
     private static final int ENGINE_FAILURE = 125;
     private static final int CHUNK_BYTES = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Set<String> PORT_OPTIONS = Set.of("--port", "--ports", "--schema-registry");
-    private static final Set<String> LISTENER_SETTINGS = Set.of("listeners", "odradek.http.listener", "odradek.schema.registry.listener");
+    private static final Set<String> PORT_OPTIONS = Set.of("--port", "--ports", "--schema-registry", "--rest-proxy");
+    private static final Set<String> LISTENER_SETTINGS =
+            Set.of("listeners", "odradek.http.listener", "odradek.schema.registry.listener", "odradek.rest.proxy.listener");
     private static final Pattern LISTENER_PORT = Pattern.compile(":(\\d+)\\s*(?:,|$)");
     private static final Pattern HOST_PORT = Pattern.compile(":([1-9]\\d*)$", Pattern.MULTILINE); // in the output of `docker port`
 

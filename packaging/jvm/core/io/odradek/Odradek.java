@@ -25,6 +25,7 @@ public class Odradek implements AutoCloseable {
     private volatile String bootstrapServers;
     private volatile Login login;
     private volatile String registryUrl;
+    private volatile String restProxyUrl;
     private volatile Attachment attachment; // with ODRADEK_FIXTURES=attach, until close()
     private volatile boolean isClosed;
 
@@ -48,7 +49,7 @@ public class Odradek implements AutoCloseable {
     }
 
     void onStart(String bootstrapServers, Program program) {
-        open(bootstrapServers, program.httpUrls(), program.login(), program.registryUrl());
+        open(bootstrapServers, program.httpUrls(), program.login(), program.registryUrl(), program.restProxyUrls());
     }
 
     /** Takes and resets the running brokers, in place of a start with these arguments. */
@@ -56,7 +57,7 @@ public class Odradek implements AutoCloseable {
         if (attachment != null) return;
         attachment = new Attachment(arguments);
         try {
-            open(attachment.bootstrapServers, attachment.httpUrls, attachment.login, attachment.registryUrl);
+            open(attachment.bootstrapServers, attachment.httpUrls, attachment.login, attachment.registryUrl, attachment.restProxyUrl);
             resetMembers.put("fixture", arguments); // the broker compares itself with them before it deletes anything
             reset();
         } catch (RuntimeException failure) {
@@ -65,10 +66,11 @@ public class Odradek implements AutoCloseable {
         }
     }
 
-    private void open(String bootstrapServers, List<String> httpUrls, Login login, String registryUrl) {
+    private void open(String bootstrapServers, List<String> httpUrls, Login login, String registryUrl, String restProxyUrls) {
         this.bootstrapServers = bootstrapServers;
         this.login = login;
         this.registryUrl = registryUrl;
+        this.restProxyUrl = restProxyUrls == null ? null : restProxyUrls.split(",")[0];
         isClosed = false;
         ports.open(httpUrls);
         if (login != null) ports.logIn(login.user(), login.password());
@@ -98,6 +100,12 @@ public class Odradek implements AutoCloseable {
     public String schemaRegistryUrl() {
         if (registryUrl == null) throw new OdradekException("there is no schema registry: start it with schemaRegistry()");
         return registryUrl;
+    }
+
+    /** Of a cluster: that of the first broker. */
+    public String restProxyUrl() {
+        if (restProxyUrl == null) throw new OdradekException("there is no REST proxy: start it with restProxy()");
+        return restProxyUrl;
     }
 
     public Optional<Login> login() {

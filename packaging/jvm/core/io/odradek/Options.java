@@ -18,6 +18,7 @@ public abstract class Options<B extends Options<B>> {
     final Map<String, String> settings = new LinkedHashMap<>();
     boolean isSecure;
     boolean hasRegistry;
+    boolean hasRestProxy;
     Path seed;
     private boolean isStrict = true;
     private String logLevel = "info";
@@ -70,6 +71,12 @@ public abstract class Options<B extends Options<B>> {
     /** With a schema registry, at {@link Odradek#schemaRegistryUrl}. */
     public B schemaRegistry() {
         hasRegistry = true;
+        return self();
+    }
+
+    /** With a REST proxy, at {@link Odradek#restProxyUrl}. */
+    public B restProxy() {
+        hasRestProxy = true;
         return self();
     }
 

@@ -21,6 +21,7 @@ final class Program {
     private static final Pattern STARTED = Pattern.compile("(Kafka Server|Cluster) started in .*\n");
     private static final Pattern HTTP = Pattern.compile("^(?:HTTP:|Health and metrics on) (\\S+)$", Pattern.MULTILINE);
     private static final Pattern REGISTRY = Pattern.compile("^Schema registry on (\\S+)$", Pattern.MULTILINE);
+    private static final Pattern REST_PROXY = Pattern.compile("^REST proxy on (\\S+)$", Pattern.MULTILINE);
     private static final Pattern LOGIN = Pattern.compile("export ODRADEK_USER=(\\S+) ODRADEK_PASSWORD=(\\S+) ODRADEK_CA='(.+)'\n");
     private static final Pattern ROUTINE = Pattern.compile("(node \\d+: )?\\[[^]]*] (trace|debug|info) .*");
 
@@ -29,6 +30,7 @@ final class Program {
     private final Map<String, String> settings;
     private final boolean isSecure;
     private final boolean hasRegistry;
+    private final boolean hasRestProxy;
     private final int brokers;
     private final boolean hasOwnData;
     private final Duration startTimeout;
@@ -49,6 +51,7 @@ final class Program {
         this.settings = new LinkedHashMap<>(options.settings);
         this.isSecure = options.isSecure;
         this.hasRegistry = options.hasRegistry;
+        this.hasRestProxy = options.hasRestProxy;
         this.brokers = brokers;
         this.startTimeout = options.seed == null ? START_TIMEOUT : SEED_TIMEOUT;
         if (!isSecure && settings.values().stream().anyMatch(value -> value.toUpperCase(Locale.ROOT).contains("SASL_"))) {
@@ -82,6 +85,7 @@ final class Program {
         List<String> command = new ArrayList<>(arguments);
         command.addAll(flags);
         if (hasRegistry) command.addAll(List.of("--schema-registry", hasServed() ? registryUrl().replaceAll("https?:[^,]*:", "") : "0"));
+        if (hasRestProxy) command.addAll(List.of("--rest-proxy", hasServed() ? restProxyUrls().replaceAll("https?:[^,]*:", "") : "0"));
         // The test may have deleted one.
         if (hasServed() && !arguments.contains("--memory") && settings.containsKey(Options.TOPICS)) {
             settings.putIfAbsent("odradek.test.reset.topics", settings.remove(Options.TOPICS));
@@ -142,6 +146,12 @@ final class Program {
     /** Null if there is none. */
     String registryUrl() {
         Matcher url = REGISTRY.matcher(hasServed() ? greeting : "");
+        return url.find() ? url.group(1) : null;
+    }
+
+    /** Null if there is none. */
+    String restProxyUrls() {
+        Matcher url = REST_PROXY.matcher(hasServed() ? greeting : "");
         return url.find() ? url.group(1) : null;
     }
 

@@ -76,6 +76,7 @@ final class AnnotationExtension implements BeforeAllCallback, BeforeEachCallback
         if (!options.seed().isEmpty()) builder.seed(options.seed());
         if (options.secure()) builder.secure();
         if (options.schemaRegistry()) builder.schemaRegistry();
+        if (options.restProxy()) builder.restProxy();
         if (!options.asVersion().isEmpty()) builder.asVersion(options.asVersion());
         return builder;
     }

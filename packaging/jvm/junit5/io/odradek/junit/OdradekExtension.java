@@ -88,6 +88,11 @@ public final class OdradekExtension<T extends Odradek> implements BeforeAllCallb
         return get().schemaRegistryUrl();
     }
 
+    /** Short for {@code get().restProxyUrl()}. */
+    public String restProxyUrl() {
+        return get().restProxyUrl();
+    }
+
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
         classes.add(context.getUniqueId());

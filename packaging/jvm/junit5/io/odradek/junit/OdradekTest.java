@@ -52,6 +52,9 @@ public @interface OdradekTest {
     /** With a schema registry, at {@code schemaRegistryUrl()}. */
     boolean schemaRegistry() default false;
 
+    /** With a REST proxy, at {@code restProxyUrl()}. */
+    boolean restProxy() default false;
+
     /** The release of Apache Kafka that it acts as, such as "2.8". */
     String asVersion() default "";
 

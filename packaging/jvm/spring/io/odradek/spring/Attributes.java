@@ -28,6 +28,7 @@ record Attributes(EmbeddedOdradek given) {
         if (!given.asVersion().isEmpty()) broker.asVersion(placeholders.apply(given.asVersion()));
         if (given.secure()) broker.secure();
         if (given.schemaRegistry()) broker.schemaRegistry();
+        if (given.restProxy()) broker.restProxy();
         if (!given.controlledShutdown()) broker.brokerProperty("controlled.shutdown.enable", false);
         if (!given.brokerPropertiesLocation().isBlank()) {
             Properties file = load(placeholders.apply(given.brokerPropertiesLocation()));

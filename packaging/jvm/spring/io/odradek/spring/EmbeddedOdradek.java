@@ -74,6 +74,9 @@ public @interface EmbeddedOdradek {
     /** Starts a schema registry. The context gets its URL as {@code spring.kafka.properties.schema.registry.url} and {@code odradek.schema.registry.url}. */
     boolean schemaRegistry() default false;
 
+    /** Starts a REST proxy, at {@code odradek().restProxyUrl()} of the broker. */
+    boolean restProxy() default false;
+
     /** The release of Apache Kafka that the broker acts as, such as "2.8". */
     String asVersion() default "";
 

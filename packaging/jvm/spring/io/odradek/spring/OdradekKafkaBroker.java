@@ -81,6 +81,12 @@ public class OdradekKafkaBroker implements EmbeddedKafkaBroker {
         return addOption("secure", Options::secure);
     }
 
+    /** Adds a REST proxy, at {@code odradek().restProxyUrl()}. */
+    public OdradekKafkaBroker restProxy() {
+        addOption("restProxy", Options::restProxy);
+        return this;
+    }
+
     /** Adds a schema registry, at {@code odradek().schemaRegistryUrl()}. */
     public OdradekKafkaBroker schemaRegistry() {
         addOption("schemaRegistry", Options::schemaRegistry);
