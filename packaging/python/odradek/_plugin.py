@@ -101,6 +101,12 @@ def odradek_schema_registry() -> bool:
 
 
 @pytest.fixture(scope='session')
+def odradek_rest_proxy() -> bool:
+    """Whether the brokers of the other fixtures have one."""
+    return False
+
+
+@pytest.fixture(scope='session')
 def odradek_seed(pytestconfig: Any) -> Optional[Folder]:
     """The folder with the data that the brokers of the other fixtures start with."""
     return pytestconfig.getini('odradek_seed') or None
@@ -117,17 +123,19 @@ def odradek_release(_odradek_matrix: Optional[str]) -> Optional[str]:
     return _odradek_matrix
 
 
-def _arguments_for(request: Any, settings: Dict[str, object], schema_registry: bool, seed: Optional[Folder], release: Optional[str]) -> Dict[str, Any]:
+def _arguments_for(request: Any, settings: Dict[str, object], schema_registry: bool, rest_proxy: bool, seed: Optional[Folder],
+                   release: Optional[str]) -> Dict[str, Any]:
     """Not a fixture of the session: it would give all brokers the values of the first test, though each folder may have its own conftest.py."""
     tested = [request.getfixturevalue(MATRIX)] if MATRIX in request.fixturenames else _releases.matrix
     if _releases.matrix and tested != [release]:
         raise BrokerError('this run tests %s, but your own fixture odradek_release returns %s: remove it' % (','.join(_releases.matrix), release))
-    return {'settings': settings, 'schema_registry': schema_registry, 'seed': seed and os.path.join(request.config.rootpath, seed), 'as_version': release}
+    return {'settings': settings, 'schema_registry': schema_registry, 'rest_proxy': rest_proxy,
+            'seed': seed and os.path.join(request.config.rootpath, seed), 'as_version': release}
 
 
 def _attached(arguments: Dict[str, Any]) -> Program:
     """To the broker that the variables of `odradek run` name."""
-    bootstrap, urls = _mode.running_broker('--odradek-attach', arguments.get('secure', False), arguments['schema_registry'])
+    bootstrap, urls = _mode.running_broker('--odradek-attach', arguments.get('secure', False), arguments['schema_registry'], arguments['rest_proxy'])
     if arguments['as_version'] not in (None, os.environ.get(_releases.VARIABLE)):
         raise BrokerError('--odradek-attach cannot make a running broker act as %s: choose the release where the broker starts' % arguments['as_version'])
     for name in 'settings', 'seed':
@@ -136,6 +144,7 @@ def _attached(arguments: Dict[str, Any]) -> Program:
     broker = attach(bootstrap, *urls)
     broker.as_version = arguments['as_version']
     broker.schema_registry_url = os.environ.get('ODRADEK_SCHEMA_REGISTRY')
+    broker.rest_proxy_url = os.environ.get('ODRADEK_REST_PROXY')
     broker._take_login_of_environment()
     return broker
 
@@ -155,28 +164,32 @@ def _started(request: Any, arguments: Dict[str, Any]) -> Program:
 
 
 @pytest.fixture(scope='session')
-def odradek_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> Program:
+def odradek_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_rest_proxy: Any, odradek_seed: Any,
+                   odradek_release: Any) -> Program:
     """A broker for the session."""
-    return _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release))
+    return _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_rest_proxy, odradek_seed, odradek_release))
 
 
 @pytest.fixture(scope='session')
-def odradek_secure_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> Program:
+def odradek_secure_broker(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_rest_proxy: Any, odradek_seed: Any,
+                          odradek_release: Any) -> Program:
     """A broker for the session, with TLS and a login."""
-    return _started(request, {**_arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release), 'secure': True})
+    arguments = _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_rest_proxy, odradek_seed, odradek_release)
+    return _started(request, {**arguments, 'secure': True})
 
 
 @pytest.fixture(scope='session')
-def _odradek_fresh(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_seed: Any, odradek_release: Any) -> FreshBroker:
+def _odradek_fresh(request: Any, odradek_settings: Any, odradek_schema_registry: Any, odradek_rest_proxy: Any, odradek_seed: Any,
+                   odradek_release: Any) -> FreshBroker:
     if request.config.getoption('odradek_attach', None):
         _mode.refuse_workers('--odradek-attach')
-    arguments = _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_seed, odradek_release)
+    arguments = _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_rest_proxy, odradek_seed, odradek_release)
     return FreshBroker(_broker_for(request, 'odradek_fresh_broker', arguments), request.config.getini('odradek_isolate_consumers'))
 
 
 @pytest.fixture
 def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, odradek_settings: Any, odradek_schema_registry: Any,
-                         odradek_release: Any) -> Iterator[Program]:
+                         odradek_rest_proxy: Any, odradek_release: Any) -> Iterator[Program]:
     """A broker that is as at its start.  Tests share it, and it is reset before each.  A test with the marker odradek_seed gets its own."""
     marker = request.node.get_closest_marker('odradek_seed')
     if marker is None:
@@ -188,7 +201,7 @@ def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, odradek_sett
         raise TypeError("the marker takes one folder, or None: @pytest.mark.odradek_seed('tests/seed')")
     if request.config.getoption('odradek_attach', None):
         raise BrokerError('--odradek-attach cannot give a running broker the seed of a marker: leave these tests out with -m "not odradek_seed"')
-    yield _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, marker.args[0], odradek_release))
+    yield _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_rest_proxy, marker.args[0], odradek_release))
 
 
 def _log_sections(fixtures: List[str]) -> Iterator[Tuple[str, str]]:

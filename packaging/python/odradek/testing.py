@@ -18,7 +18,8 @@
 
 With pytest the fixtures `odradek_broker` and `odradek_secure_broker` are one each for the session, and `odradek_fresh_broker` is one that is
 reset before each test.  Their settings are what the fixture `odradek_settings` returns, which a conftest.py may define anew; so it may
-`odradek_schema_registry`, to return True, and `odradek_seed`, to return a folder.  A test that fails shows the logs of its brokers.
+`odradek_schema_registry` and `odradek_rest_proxy`, to return True, and `odradek_seed`, to return a folder.  A test that fails shows the logs
+of its brokers.
 `pytest --odradek-as-version 2.8,4.4` runs these tests once for each release, which the fixture `odradek_release` names.
 
 Where the program cannot run, each broker gets a container.  ODRADEK_FIXTURES chooses: auto, program, container or attach.
@@ -45,7 +46,8 @@ __all__ = ['PROGRAM', 'Attached', 'Broker', 'BrokerError', 'Clock', 'Cluster', '
 pytest_plugins = ['odradek._plugin']
 
 if importlib.util.find_spec('pytest'):
-    __all__ += ['odradek_broker', 'odradek_fresh_broker', 'odradek_schema_registry', 'odradek_secure_broker', 'odradek_settings']  # noqa: F822
+    __all__ += ['odradek_broker', 'odradek_fresh_broker', 'odradek_secure_broker']  # noqa: F822
+    __all__ += ['odradek_rest_proxy', 'odradek_schema_registry', 'odradek_settings']  # noqa: F822
 
 
 def __getattr__(name: str) -> Any:
