@@ -90,6 +90,28 @@ class BrokerTest {
         }
     }
 
+    @Test
+    void theRestProxyOfAClusterKeepsItsPort() throws Exception {
+        try (Cluster cluster = Cluster.builder(2).restProxy().start()) {
+            String url = cluster.restProxyUrl();
+            assertEquals(url, cluster.restart().restProxyUrl());
+            try (InputStream topics = URI.create(url + "/topics").toURL().openStream()) {
+                assertEquals("[]", new String(topics.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+    }
+
+    @Nested
+    @OdradekTest(topics = "orders", restProxy = true)
+    class WithRestProxy {
+        @Test
+        void theAnnotationStartsIt(Broker broker) throws Exception {
+            try (InputStream topics = URI.create(broker.restProxyUrl() + "/topics").toURL().openStream()) {
+                assertEquals("[\"orders\"]", new String(topics.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+    }
+
     @Nested
     @OdradekTest(seed = "tests/system/fixtures/seed")
     class WithSeed {

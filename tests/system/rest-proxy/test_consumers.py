@@ -1,0 +1,223 @@
+"""v2: consumer instances, their groups, positions and commits."""
+import socket
+
+import pytest
+from confluent_kafka import Consumer, Producer
+from odradek.testing import Broker
+from proxy_steps import SECONDS, Http, Instance, committed, offsets, partitions
+from waiting import poll
+
+AUTOMATIC: dict[str, object] = {'auto.commit.enable': 'true'}
+
+
+def test_a_name_is_taken_until_its_instance_is_deleted(proxy: Http) -> None:
+    created = proxy.post('/consumers/billing', {'name': 'other', 'id': 'a b'})
+    assert created == {'instance_id': 'a b', 'base_uri': proxy.url + '/consumers/billing/instances/a%20b'}
+    assert proxy.call('POST', '/consumers/billing', {'name': 'a b'}).error == 40902
+    assert proxy.call('POST', '/consumers/shipping', {'name': 'a b'}).status == 200
+    instance = proxy.at(created['base_uri'])
+    assert instance.call('DELETE', '').status == 204
+    assert [instance.call('DELETE', '').error, instance.call('GET', '/records').error] == [40403, 40403]
+    assert proxy.call('POST', '/consumers/billing', {'name': 'a b'}).status == 200
+
+
+def test_base_uri_has_the_host_of_the_request(proxy: Http) -> None:
+    created = proxy.call('POST', '/consumers/billing', headers={'Host': 'localhost:18082'}).json
+    assert created['instance_id'].startswith('rest-consumer-')
+    assert created['base_uri'] == 'http://localhost:18082/consumers/billing/instances/' + created['instance_id']
+
+
+def test_wrong_options_are_refused(proxy: Http) -> None:
+    for options in {'format': 'xml'}, {'auto.offset.reset': 'first'}, {'auto.commit.enable': 'often'}:
+        assert proxy.call('POST', '/consumers/billing', options).error == 42204, options
+    assert proxy.call('POST', '/consumers/billing', {'fetch.min.bytes': -2}).error == 40001
+
+
+def test_by_default_an_instance_reads_new_records_as_binary(broker: Broker, proxy: Http) -> None:
+    broker.send('orders', 'old')
+    instance = proxy.at(proxy.post('/consumers/billing')['base_uri'])
+    instance.post('/assignments', partitions('orders', 0))
+    assert instance.get('/records?timeout=200') == []
+    broker.send('orders', 'new')
+    assert [record['value'] for record in poll(lambda: instance.get('/records'), SECONDS)] == ['bmV3']
+
+
+def test_a_subscription_replaces_the_one_before(proxy: Http) -> None:
+    proxy.fill('orders', ['order'])
+    proxy.fill('parcels', ['parcel'])
+    instance = Instance(proxy)
+    assert instance.http.get('/subscription') == {'topics': []}
+    assert instance.subscribe('orders').values(1) == ['order']
+    assert instance.subscribe('parcels').http.get('/subscription') == {'topics': ['parcels']}
+    assert instance.values(1) == ['parcel']
+    assert instance.http.call('DELETE', '/subscription').status == 204
+    assert (instance.http.get('/subscription'), instance.assignment()) == ({'topics': []}, [])
+
+
+def test_a_pattern_matches_whole_names_and_later_topics(proxy: Http) -> None:
+    proxy.v3().post('/topics', {'topic_name': 'old-orders'})
+    for topic in 'orders', 'old-orders', 'parcels':
+        proxy.fill(topic, [topic])
+    instance = Instance(proxy)
+    instance.http.post('/subscription', {'topic_pattern': 'orders.*'})
+    assert instance.values(1) == ['orders']
+    instance.http.post('/offsets')
+    proxy.v3().post('/topics', {'topic_name': 'orders-eu'})
+    proxy.fill('orders-eu', ['orders-eu'])
+    assert instance.values(1) == ['orders-eu']
+    assert sorted(instance.http.get('/subscription')['topics']) == ['orders', 'orders-eu']
+
+
+def test_illegal_states_are_refused(proxy: Http) -> None:
+    subscribed, assigned = Instance(proxy).subscribe('orders'), Instance(proxy).assign('parcels', 0)
+    assert subscribed.http.call('POST', '/assignments', partitions('orders', 0)).error == 40903
+    assert subscribed.http.call('POST', '/subscription', {'topics': ['orders'], 'topic_pattern': '.*'}).error == 40903
+    assert assigned.http.call('POST', '/subscription', {'topics': ['orders']}).error == 40903
+    assert assigned.http.call('POST', '/positions', offsets('orders', 0)).error == 40903
+    assert Instance(proxy).read().error == 40903
+
+
+def test_an_assignment_reads_only_its_partitions(proxy: Http) -> None:
+    for index in range(3):
+        proxy.fill('parcels', [index], index)
+    instance = Instance(proxy).assign('parcels', 0, 2)
+    assert instance.http.get('/assignments') == partitions('parcels', 0, 2)
+    assert sorted(instance.values(2)) == [0, 2]
+    assert instance.read().json == []
+
+
+@pytest.mark.parametrize('subscribes', [False, True], ids=['assigned', 'subscribed'])
+def test_seeks_to_an_offset_a_time_and_both_ends(broker: Broker, proxy: Http, subscribes: bool) -> None:
+    producer = Producer(broker.librdkafka)
+    for number in range(4):
+        producer.produce('orders', str(number), timestamp=1_700_000_000_000 + number * 1000)  # from 2023-11-14T22:13:20Z on
+    assert producer.flush(SECONDS) == 0
+    instance = Instance(proxy).subscribe('orders') if subscribes else Instance(proxy).assign('orders', 0)
+    instance.http.post('/positions', offsets('orders', 3))
+    assert instance.values(1) == [3]
+    instance.http.post('/positions', {'timestamps': [{'topic': 'orders', 'partition': 0, 'timestamp': '2023-11-14T22:13:22Z'}]})
+    assert instance.values(2) == [2, 3]
+    instance.http.post('/positions/beginning', partitions('orders', 0))
+    assert instance.values(1, 'max_bytes=1') == [0]
+    instance.http.post('/positions/end', partitions('orders', 0))
+    proxy.fill('orders', [4])
+    assert instance.values(1) == [4]
+
+
+def test_an_explicit_commit_stores_the_next_offset(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', range(4))
+    instance = Instance(proxy).assign('orders', 0)
+    assert instance.http.get('/offsets', partitions('orders', 0)) == {'offsets': []}
+    assert instance.http.post('/offsets', offsets('orders', 1, metadata='note')) == []
+    assert instance.http.get('/offsets', partitions('orders', 0)) == offsets('orders', 2, metadata='note')
+    assert committed(broker, 'orders') == 2
+    assert Instance(proxy).subscribe('orders').values(2) == [2, 3]
+
+
+def test_without_automatic_commits_a_deletion_commits_nothing(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', [1])
+    instance = Instance(proxy).subscribe('orders')
+    instance.records(1)
+    instance.close()
+    assert committed(broker, 'orders') is None
+
+
+def test_max_bytes_splits_the_records_without_a_gap(proxy: Http) -> None:
+    proxy.fill('orders', range(100, 110))
+    instance = Instance(proxy).assign('orders', 0)
+    assert [instance.values(1, 'max_bytes=13') for _ in range(3)] == [[100, 101, 102, 103], [104, 105, 106, 107], [108, 109]]
+
+
+@pytest.mark.parametrize('subscribes', [False, True], ids=['assigned', 'subscribed'])
+@pytest.mark.parametrize('by_request', [False, True], ids=['at-deletion', 'by-request'])
+def test_a_commit_covers_only_the_records_that_were_returned(broker: Broker, proxy: Http, subscribes: bool, by_request: bool) -> None:
+    proxy.fill('orders', range(100, 200))
+    instance = Instance(proxy, options={'auto.commit.enable': not by_request})
+    instance = instance.subscribe('orders') if subscribes else instance.assign('orders', 0)
+    assert instance.values(1, 'max_bytes=10') == [100, 101, 102]
+    if by_request:
+        instance.http.post('/offsets')
+    instance.close()
+    assert committed(broker, 'orders') == 3
+
+
+def test_the_periodic_commit_covers_only_the_records_that_were_returned(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', range(100, 200))
+    for instance in Instance(proxy, options=AUTOMATIC).subscribe('orders'), Instance(proxy, options=AUTOMATIC, group='shipping').assign('orders', 0):
+        assert instance.values(1, 'max_bytes=10') == [100, 101, 102]
+    assert poll(lambda: [committed(broker, 'orders', group) for group in ('billing', 'shipping')], SECONDS, fits=all) == [3, 3]
+
+
+def test_a_commit_covers_no_partition_that_did_not_fit_in_the_response(proxy: Http) -> None:
+    for index in range(3):
+        proxy.fill('parcels', range(100 + 10 * index, 110 + 10 * index), index)
+    first = Instance(proxy, options=AUTOMATIC).subscribe('parcels')
+    returned = first.values(1, 'max_bytes=40')
+    first.close()
+    assert sorted(returned + Instance(proxy).subscribe('parcels').values(30 - len(returned))) == list(range(100, 130))
+
+
+def test_a_commit_does_not_cover_a_record_that_failed_to_decode(broker: Broker, proxy: Http) -> None:
+    for value in '1', 'plain text', '3':
+        broker.send('orders', value)
+    instance = Instance(proxy, options=AUTOMATIC).subscribe('orders')
+    assert instance.values(1) == [1]
+    assert instance.read('timeout=1000').error == 40801
+    instance.close()
+    assert committed(broker, 'orders') == 1
+
+
+def test_a_commit_does_not_cover_the_response_to_a_client_that_has_left(broker: Broker, proxy: Http) -> None:
+    instance = Instance(proxy, options={'consumer.request.timeout.ms': SECONDS * 1000}).assign('orders', 0)
+    with broker.tap(api='fetch') as tap:
+        connection = instance.http.send('GET', '/records', headers=instance.accept)
+        assert poll(lambda: tap.requests, SECONDS)
+    connection.sock.shutdown(socket.SHUT_RDWR)
+    connection.close()
+    proxy.fill('orders', [1, 2])
+    instance.http.post('/offsets')
+    assert committed(broker, 'orders') in (None, 0)
+    assert instance.values(2) == [1, 2]
+
+
+def test_two_instances_share_the_partitions_and_one_takes_over(proxy: Http) -> None:
+    first, second = (Instance(proxy, options=AUTOMATIC).subscribe('parcels') for _ in range(2))
+
+    def have_shared() -> bool:
+        assert first.read().json == second.read().json == []
+        return sorted(map(len, (first.assignment(), second.assignment()))) == [1, 2]
+    assert poll(have_shared, SECONDS)
+    for index in range(3):
+        proxy.fill('parcels', [index], index)
+    assert sorted(first.assignment() + second.assignment()) == [0, 1, 2]
+    for instance in first, second:
+        assert sorted(instance.values(len(instance.assignment()))) == instance.assignment()
+    second.close()
+    for index in range(3):
+        proxy.fill('parcels', [10 + index], index)
+    assert sorted(first.values(3)) == [10, 11, 12]
+
+
+def test_an_instance_shares_a_group_with_a_kafka_client(broker: Broker, proxy: Http) -> None:
+    instance = Instance(proxy).subscribe('parcels')
+    client = Consumer({**broker.librdkafka, 'group.id': 'billing', 'heartbeat.interval.ms': 100})
+    client.subscribe(['parcels'])
+
+    def assignments() -> list[list[int]]:
+        client.poll(0.05)
+        assert instance.read().json == []
+        return [instance.assignment(), [each.partition for each in client.assignment()]]
+    try:
+        own, other = poll(assignments, SECONDS, 0, lambda found: sorted(map(len, found)) == [1, 2])
+    finally:
+        client.close()
+    assert own and other and sorted(own + other) == [0, 1, 2]
+
+
+def test_a_reset_ends_the_instances(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', [1])
+    instance = Instance(proxy, options=AUTOMATIC).subscribe('orders')
+    instance.records(1)
+    broker.reset()
+    assert instance.read().error == 40403
+    assert committed(broker, 'orders') is None
