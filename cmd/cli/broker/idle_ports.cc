@@ -20,8 +20,11 @@ void IdlePorts::open(uint16_t port, const std::string& why) {
     return wire::log::warn("{}, and port {} is not open: {}", why, port, std::strerror(errno));
   auto server = http::Server::start(
       socket, {.timeout_ms = 1'000, .keeps_alive = false},
-      [why](const http::ServerRequest& /*request*/, wire::Reply<http::ServerResponse> reply) {
-        reply(http::plain_response(404, why));
+      [why](const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
+        // Redpanda's health checks ask for this, also where its admin API stays off.
+        const bool is_probe = request.method == "GET" && request.path == "/v1/status/ready";
+        reply(is_probe ? http::plain_response(200, R"({"status": "ready"})")
+                       : http::plain_response(404, why));
       });
   if (!server.ok())
     return wire::log::warn("{}, and port {} is not open: {}", why, port, server.error().detail);

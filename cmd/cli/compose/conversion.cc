@@ -15,6 +15,7 @@
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/controller_service.h"
 #include "cmd/cli/compose/debezium.h"
+#include "cmd/cli/compose/image_defaults.h"
 #include "cmd/cli/compose/image_source.h"
 #include "cmd/cli/compose/kafka_service.h"
 #include "cmd/cli/compose/lost_ports.h"
@@ -27,8 +28,6 @@
 
 namespace cli::compose {
 namespace {
-
-constexpr const char* kRestProxyVariable = "KAFKA_ODRADEK_REST_PROXY_LISTENER";
 
 wire::Error compose_error(std::string why) {
   return {wire::ErrorCode::kInvalidConfig, std::move(why)};
@@ -56,9 +55,9 @@ class Conversion {
       if (is_debezium_image(service.image))
         translate_debezium(name, service.node, service.role, around_, converted_);
       service.environment = environment_of(service.node, around_.variables, around_.read);
+      keep_image_defaults(name, service, converted_);
       if (service.role != Role::kBroker) continue;
       keep_release(name, service);
-      keep_image_defaults(name, service);
       examine(name, service);
     }
     warn_of_lost_ports();
@@ -141,22 +140,6 @@ class Conversion {
     broker.environment[kVariable] = broker.image;
     converted_.changes.push_back(fmt::format("{}: {}={} chooses the release, at present {}", name,
                                              kVariable, written->second, release->name));
-  }
-
-  // What these images start without being told.
-  void keep_image_defaults(const std::string& name, Service& broker) {
-    if (broker.image.find("redpanda") != std::string::npos && command_of(broker.node).empty()) {
-      broker.node["command"] = "redpanda start";
-      converted_.changes.push_back(name + ": the command is `redpanda start`, as in its image");
-    }
-    const bool names_proxy = std::ranges::any_of(broker.environment, [](const auto& entry) {
-      return entry.first.starts_with("KAFKA_REST_") || entry.first == kRestProxyVariable;
-    });
-    if (broker.image.find("confluent-local") == std::string::npos || names_proxy) return;
-    set_variable(broker.node, kRestProxyVariable,
-                 broker.environment[kRestProxyVariable] = "0.0.0.0:8082");
-    converted_.changes.push_back(
-        fmt::format("{}: {} starts the REST proxy, as its image did", name, kRestProxyVariable));
   }
 
   void warn_of_lost_ports() {

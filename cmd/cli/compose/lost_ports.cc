@@ -11,6 +11,10 @@
 namespace cli::compose {
 namespace {
 
+constexpr const char* kPublicMetrics =
+    "names Redpanda's /public_metrics, which the broker lacks. KAFKA_ODRADEK_HTTP_LISTENER opens a "
+    "port with /metrics";
+
 // The container's side of "8080:80", "127.0.0.1:8080:80/tcp" or {target: 80}.  Of a range, the first.
 std::set<int> published_ports(const YAML::Node& service, const Variables& variables) {
   std::set<int> ports;
@@ -61,6 +65,9 @@ std::vector<std::string> find_lost_ports(const std::string& broker, const Served
       lines.push_back(
           fmt::format("{}: it publishes port {}, but {}", broker, port, why_lost(port, served)));
   }
+  if (is_set(node, "healthcheck") &&
+      YAML::Dump(node["healthcheck"]).find("/public_metrics") != std::string::npos)
+    lines.push_back(fmt::format("{}: its health check {}", broker, kPublicMetrics));
   std::vector<std::string> hosts;
   for (const std::string& host : addresses_of(broker, node))
     hosts.push_back(re2::RE2::QuoteMeta(host));
@@ -68,6 +75,9 @@ std::vector<std::string> find_lost_ports(const std::string& broker, const Served
   for (const auto& [name, service] : services) {
     if (service.role == Role::kBroker || service.role == Role::kZookeeper) continue;
     for (const auto& [setting, text] : settings_of(service, around)) {
+      if (text.find("/public_metrics") != std::string::npos &&
+          re2::RE2::PartialMatch(text, address))
+        lines.push_back(fmt::format("{}: {} {}", name, setting, kPublicMetrics));
       std::set<int> lost;
       re2::StringPiece rest(text);
       for (int port = 0; re2::RE2::FindAndConsume(&rest, address, &port);) {

@@ -10,7 +10,7 @@ namespace cli::container {
 // proxy of another container: a second broker would leave its fixture waiting.
 wire::Status check_is_no_companion(const Container& container);
 
-// As in confluent-local, KAFKA_REST_* starts the proxy beside the broker.
+// As in confluent-local, the variables of Confluent's REST proxy start one beside the broker.
 void plan_rest_proxy(const Container& container, Plan& plan);
 
 }  // namespace cli::container

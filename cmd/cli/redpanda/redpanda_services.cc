@@ -5,8 +5,7 @@
 
 #include <fmt/core.h>
 
-#include "cluster/config/config_def.h"
-#include "cluster/config/config_text.h"
+#include "cmd/cli/container/service_addresses.h"
 #include "cmd/platform/os/ip_address.h"
 #include "wire/base/text.h"
 
@@ -15,27 +14,8 @@ namespace {
 
 using cluster::config::HostAndPort;
 using cluster::config::Properties;
-
-// Of a list such as "A://host:1,B://:2" or "host:1".
-std::vector<HostAndPort> addresses_in(const Properties& properties, const std::string& name) {
-  std::vector<HostAndPort> addresses;
-  const auto found = properties.find(name);
-  if (found == properties.end()) return addresses;
-  for (const std::string& entry : cluster::config::split_list(found->second)) {
-    if (auto address = cluster::config::parse_host_and_port(wire::split(entry, "://").back()))
-      addresses.push_back(*std::move(address));
-  }
-  return addresses;
-}
-
-// A proxy on all addresses would open a broker that listens on loopback alone.
-std::string default_service_host(const Properties& properties) {
-  const std::vector<HostAndPort> listeners = addresses_in(properties, "listeners");
-  const bool is_local = !listeners.empty() && std::ranges::all_of(listeners, [](const auto& each) {
-    return !each.host.empty() && os::is_loopback_host(each.host);
-  });
-  return is_local ? "127.0.0.1" : "0.0.0.0";
-}
+using container::addresses_in;
+using container::default_service_host;
 
 }  // namespace
 
@@ -60,7 +40,11 @@ ServicePlan add_redpanda_services(const RedpandaServices& services,
         service->has_own_guard || (service->wants_login && !services.has_logins);
     if (!service->is_on || ((is_default || is_guarded) && properties.contains(service->property)))
       continue;
-    if (is_default && taken.contains(service->usual_port)) continue;
+    if (is_default && taken.contains(service->usual_port)) {
+      plan.warnings.push_back(fmt::format("there is no {}: another listener has port {}. Set {}",
+                                          service->name, service->usual_port, service->property));
+      continue;
+    }
     const std::vector<HostAndPort> usual = {
         {default_service_host(properties), service->usual_port}};
     const std::string why_off = fmt::format(
@@ -81,6 +65,17 @@ ServicePlan add_redpanda_services(const RedpandaServices& services,
       }
     }
     if (!served.empty()) properties.insert_or_assign(service->property, wire::join(served, ","));
+  }
+  const auto is_served = [&](const RedpandaService& service) {
+    return !addresses_in(properties, service.property).empty();
+  };
+  if (services.has_logins && !properties.contains("odradek.http.remote.logins") &&
+      (is_served(services.registry) || is_served(services.proxy))) {
+    plan.warnings.emplace_back(
+        "the schema registry and the REST proxy require the login of a Kafka client, and without "
+        "TLS "
+        "take it only inside this container. KAFKA_ODRADEK_HTTP_REMOTE_LOGINS=true takes it from "
+        "anywhere");
   }
   return plan;
 }

@@ -123,8 +123,12 @@ struct Told {
   std::string data_directory;
 };
 
+constexpr std::string_view kAdminLogin = "admin_api_require_auth";
+
 void set_property(Told& told, std::string_view name, const YAML::Node& value) {
-  if (RedpandaSecurity::is_property(name)) {
+  if (name == kAdminLogin) {
+    told.services.admin.has_own_guard |= text_of(value) != "false";
+  } else if (RedpandaSecurity::is_property(name)) {
     std::vector<std::string> values;
     for (const YAML::Node& element : elements(value)) values.push_back(text_of(element));
     told.security.set_property(name, std::move(values));
@@ -141,11 +145,12 @@ void read_cluster_properties(Told& told, const YAML::Node& map) {
 
 // `api` is the name of the list of listeners in `section`.
 void read_service(const YAML::Node& section, const std::string& api, RedpandaService& service) {
+  const std::string tls_list = api == "admin" ? "admin_api_tls" : api + "_tls";
   // As in Redpanda, a file without the section turns the service off.
   service.is_on = section.IsDefined();
   if (!service.is_on || !section.IsMap()) return;
-  service.has_own_guard = std::ranges::any_of(
-      elements(section[api + "_tls"]),
+  service.has_own_guard |= std::ranges::any_of(
+      elements(section[tls_list]),
       [](const YAML::Node& tls) { return !tls.IsMap() || text_of(tls["enabled"]) != "false"; });
   for (const YAML::Node& element : elements(section[api])) {
     const auto port =
@@ -192,7 +197,6 @@ wire::Status read_node_file(Told& told, const std::string& text) {
     told.advertised = *std::move(advertised);
     read_service(node, "admin", told.services.admin);
     told.services.admin.is_on = true;  // Redpanda has no way to turn it off
-    told.services.admin.has_own_guard = !elements(node["admin_api_tls"]).empty();
     told.data_directory = text_of(node["data_directory"]);
     told.seeds = seeds_of(node["seed_servers"]);
     told.own_rpc_address = rpc_address_of(node["advertised_rpc_api"]);
@@ -244,6 +248,15 @@ wire::Status set_service(RedpandaService& service, const std::string& text) {
   return {};
 }
 
+// The service whose listeners --set changes; null if there is none.
+RedpandaService* service_of_setting(RedpandaServices& services, std::string_view name) {
+  if (name == "pandaproxy" || name.starts_with("pandaproxy.pandaproxy_api")) return &services.proxy;
+  if (name == "schema_registry" || name.starts_with("schema_registry.schema_registry_api"))
+    return &services.registry;
+  const bool is_of_admin = name.substr(0, name.find_first_of(".[")) == "admin";
+  return is_of_admin || name.starts_with("admin_api_tls") ? &services.admin : nullptr;
+}
+
 // --set redpanda.name=value
 wire::Status set_by_flag(Told& told, const std::string& assignment) {
   const size_t equals = assignment.find('=');
@@ -259,8 +272,21 @@ wire::Status set_by_flag(Told& told, const std::string& assignment) {
   }
   if (name.starts_with("seed_servers") && assignment.substr(equals + 1) != "[]")
     return start_refusal(fmt::format("--set {}: set it in redpanda.yaml, or use --seeds", name));
-  if (find_redpanda_property(name) == nullptr && !RedpandaSecurity::is_property(name)) {
-    told.notes.push_back(fmt::format("--set {} is not for this broker", assignment));
+  if (RedpandaService* const service = service_of_setting(told.services, name)) {
+    const std::string value = assignment.substr(equals + 1);
+    const bool is_method = name.ends_with(".authentication_method");
+    const bool changes_nothing = value == "{}" || value == "none" || value == "0.0.0.0" ||
+                                 value == std::to_string(service->usual_port);
+    (is_method ? service->wants_login : service->has_own_guard) |= !changes_nothing;
+    if (!is_method && !changes_nothing)
+      told.notes.push_back(fmt::format("--set {} has no effect: set it in redpanda.yaml", name));
+    return {};
+  }
+  if (find_redpanda_property(name) == nullptr && !RedpandaSecurity::is_property(name) &&
+      name != kAdminLogin) {
+    // Without the value, which may be a password.
+    told.notes.push_back(
+        fmt::format("--set {} is not for this broker", assignment.substr(0, equals)));
     return {};
   }
   try {

@@ -62,11 +62,49 @@ TEST(WholeService, WarnsOfJmxAtTheBrokerAndAtItsNeighbours) {
   EXPECT_THAT(result.warnings, Not(Contains(HasSubstr("9092"))));
 }
 
+TEST(WholeService, WarnsOfRedpandasMetrics) {
+  const Converted result = with_services(R"(
+  panda: {image: redpandadata/redpanda, healthcheck: {test: "curl localhost:9644/public_metrics"}}
+  scraper: {image: scraper, environment: {URL: "http://panda:9644/public_metrics"}}
+)");
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("/public_metrics")).Times(2));
+}
+
 TEST(WholeService, KeepsWhatAnImageStartsWithoutBeingTold) {
   EXPECT_THAT(with_services("  a: {image: confluentinc/confluent-local}").text,
-              HasSubstr("KAFKA_ODRADEK_REST_PROXY_LISTENER"));
+              HasSubstr("KAFKA_REST_HOST_NAME"));
   EXPECT_THAT(with_services("  a: {image: redpandadata/redpanda}").text,
               HasSubstr("command: redpanda start"));
+}
+
+TEST(WholeService, AddsTheVariablesThatConfluentLocalHasByDefault) {
+  const Converted result = with_services(R"(
+  kafka:
+    image: confluentinc/confluent-local
+    environment: {KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:19092"}
+)");
+  EXPECT_THAT(result.refusals, IsEmpty());
+  EXPECT_THAT(result.text, HasSubstr("localhost:19092"));
+  EXPECT_THAT(result.text, HasSubstr("4L6g3nShT-eMCtK--X86sw"));
+}
+
+TEST(WholeService, PassesTheCommandOfRedpandasImageToRpk) {
+  const Converted result = with_services(R"(
+  panda: {image: redpandadata/redpanda, command: redpanda start}
+  init: {image: redpandadata/redpanda, command: [topic, create, orders, -X brokers=panda:9092]}
+)");
+  EXPECT_THAT(result.changes, Contains(HasSubstr("/entrypoint.sh")).Times(1));
+  EXPECT_THAT(result.changes, Contains(HasSubstr("init: /entrypoint.sh")));
+}
+
+TEST(WholeService, RepeatsNoPasswordOfRedpandasFlags) {
+  const Converted result = with_services(R"(
+  panda:
+    image: redpandadata/redpanda
+    command: redpanda start --set schema_registry_client.scram_password=hunter2
+)");
+  EXPECT_THAT(result.warnings, Contains(HasSubstr("scram_password")));
+  EXPECT_THAT(result.warnings, Not(Contains(HasSubstr("hunter2"))));
 }
 
 TEST(WholeService, LeavesKafkaConnectItsJvm) {

@@ -37,16 +37,29 @@ TEST(CompanionVariables, ThoseOfConfluentLocalStartTheProxy) {
   EXPECT_EQ(container.planned(kProxyProperty), "0.0.0.0:18082");
 }
 
-TEST(CompanionVariables, TheLinkToAServiceOfKubernetesStartsNoProxy) {
+TEST(CompanionVariables, ThoseOfApplicationsAndOfKubernetesStartNoProxy) {
   FakeContainer container;
-  container.environment = {{"KAFKA_REST_PORT", "tcp://10.96.0.7:8082"},
+  container.environment = {{"KAFKA_REST_URL", "http://proxy:8082"},
+                           {"KAFKA_REST_PORT", "tcp://10.96.0.7:8082"},
                            {"KAFKA_REST_SERVICE_HOST", "10.96.0.7"}};
+  EXPECT_EQ(container.planned(kProxyProperty), "");
+}
+
+TEST(CompanionVariables, TheUsualAddressOfTheProxyFollowsTheBroker) {
+  FakeContainer container;
+  container.environment = {{"KAFKA_REST_HOST_NAME", "a"},
+                           {"KAFKA_REST_PRODUCER_ACKS", "1"},
+                           {"KAFKA_LISTENERS", "PLAINTEXT://127.0.0.1:9092"}};
+  EXPECT_EQ(container.planned(kProxyProperty), "127.0.0.1:8082");
+  EXPECT_THAT(container.warnings(), Contains(HasSubstr("does not read KAFKA_REST_PRODUCER_ACKS")));
+  container.environment["KAFKA_ODRADEK_SCHEMA_REGISTRY_LISTENER"] = "0.0.0.0:8082";
   EXPECT_EQ(container.planned(kProxyProperty), "");
 }
 
 TEST(CompanionVariables, TheProxyStaysOffIfItWouldLackItsLogin) {
   FakeContainer container;
-  container.environment = {{"KAFKA_REST_AUTHENTICATION_METHOD", "BASIC"}};
+  container.environment = {{"KAFKA_REST_HOST_NAME", "a"},
+                           {"KAFKA_REST_AUTHENTICATION_METHOD", "BASIC"}};
   EXPECT_EQ(container.planned(kProxyProperty), "");
   EXPECT_THAT(container.warnings(), Contains(HasSubstr("the REST proxy stays off")));
 }

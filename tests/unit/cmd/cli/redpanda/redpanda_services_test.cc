@@ -58,7 +58,8 @@ TEST_F(RedpandaServicesTest, AFileWithoutTheirSectionsLeavesOnlyTheAdminApi) {
 
 TEST_F(RedpandaServicesTest, ADefaultYieldsToAPropertyAndToAKafkaListener) {
   properties_[kRegistryListener] = "";
-  start({"--kafka-addr", "0.0.0.0:8082"});
+  EXPECT_THAT(start({"--kafka-addr", "0.0.0.0:8082"}).warnings,
+              ElementsAre(HasSubstr("there is no REST proxy")));
   EXPECT_EQ(properties_.at(kRegistryListener), "");
   EXPECT_THAT(properties_, Not(Contains(Key(kProxyListener))));
 }
@@ -78,6 +79,24 @@ schema_registry: {schema_registry_api_tls: [{enabled: true}]}
   EXPECT_THAT(properties_, Not(Contains(Key(kProxyListener))));
   EXPECT_THAT(plan.idle_ports, ElementsAre(Key(8081), Key(8082)));
   EXPECT_THAT(plan.warnings, ElementsAre(HasSubstr("stays off"), HasSubstr("stays off")));
+}
+
+TEST_F(RedpandaServicesTest, StayOffIfAFlagGuardsThem) {
+  start({"--set", "pandaproxy.pandaproxy_api[0].authentication_method=http_basic", "--set",
+         "schema_registry.schema_registry_api[0].address=127.0.0.1", "--set",
+         "redpanda.admin_api_require_auth=true"});
+  EXPECT_THAT(properties_, IsEmpty());
+}
+
+TEST_F(RedpandaServicesTest, WarnThatOtherContainersCannotLogIn) {
+  EXPECT_THAT(start({"--set", "redpanda.enable_sasl=true"}).warnings,
+              ElementsAre(HasSubstr("KAFKA_ODRADEK_HTTP_REMOTE_LOGINS")));
+}
+
+TEST_F(RedpandaServicesTest, TlsThatIsNotEnabledIsNoGuard) {
+  start({},
+        "redpanda: {admin: [{address: 0.0.0.0, port: 9644}], admin_api_tls: [{enabled: false}]}");
+  EXPECT_EQ(properties_.at(kAdminListener), "0.0.0.0:9644");
 }
 
 }  // namespace

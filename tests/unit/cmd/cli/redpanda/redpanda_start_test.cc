@@ -146,7 +146,7 @@ TEST(RedpandaStart, TranslatesClusterProperties) {
   ASSERT_TRUE(plan.ok());
   EXPECT_EQ(plan->properties.at("num.partitions"), "3");
   EXPECT_EQ(plan->properties.at("node.id"), "7");
-  EXPECT_THAT(plan->notes, ElementsAre(HasSubstr("cloud_storage_enabled=true is not for")));
+  EXPECT_THAT(plan->notes, ElementsAre(HasSubstr("cloud_storage_enabled is not for")));
 }
 
 TEST(RedpandaStart, SaysWhatIsWrongWithAFileOrAnAddress) {
