@@ -14,10 +14,12 @@
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/broker/own_broker.h"
 #include "cmd/cli/commands.h"
+#include "cmd/cli/container/this_container.h"
 #include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/text_file.h"
 #include "cmd/platform/version/version.h"
 #include "cmd/shims/rpk/rpk_connection.h"
@@ -119,6 +121,11 @@ std::optional<OwnBroker> own_broker_for(const RpkVerb& verb, const RpkConnection
   const char* const path = std::getenv("ODRADEK_SERVER_PROPERTIES");
   const bool is_of_admin = verb.noun == "user" || (verb.noun == "cluster" && verb.name != "info");
   if (path == nullptr || !is_of_admin || !connection.brokers.empty() || !connection.configs.empty())
+    return std::nullopt;
+  // Every container of the image has that file, also one that asks for another's health.
+  const auto named = client::parse_broker_addresses(connection.implied_brokers);
+  if (named.ok() && !os::is_loopback_host(named->front().host) &&
+      !container::this_container().resolve(named->front().host).has_own)
     return std::nullopt;
   const auto properties = read_property_file(path);
   if (!properties.ok()) return std::nullopt;

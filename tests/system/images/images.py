@@ -209,6 +209,9 @@ def check(project):
         run('podman', 'healthcheck', 'run', HEALTH_CHECKED[project.name])
     if project.name == 'redpanda-sasl':  # whoever is in the container needs no login for this
         run('podman', 'exec', 'redpanda-0', 'rpk', 'security', 'user', 'create', 'ben', '-p', 'ben-secret')
+    if project.name == 'redpanda':
+        host = address_inside.partition(':')[0]
+        run('podman', 'run', '--rm', '--network', project.network, IMAGE, 'rpk', 'cluster', 'health', '--api-urls', host + ':9644')
     lines = [LINES[project.name]] if project.name in LINES else []
     lines += ['its login by %s failed' % login[1] for login in logins if len(login) > 1]  # the wrong password
     for line in lines:
