@@ -1,6 +1,8 @@
 #include "cmd/client/kafka/connection.h"
 
+#include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstring>
 #include <optional>
 #include <utility>
@@ -22,6 +24,15 @@
 
 namespace client {
 namespace {
+
+std::span<iovec> without_first_bytes(std::span<iovec> pieces, size_t bytes) {
+  for (; !pieces.empty() && pieces.front().iov_len <= bytes; pieces = pieces.subspan(1))
+    bytes -= pieces.front().iov_len;
+  if (pieces.empty()) return pieces;
+  pieces.front() = {static_cast<uint8_t*>(pieces.front().iov_base) + bytes,
+                    pieces.front().iov_len - bytes};
+  return pieces;
+}
 
 constexpr int32_t kAnswerBytesMax = 256 * 1024 * 1024;
 // What a request gets beyond the time for which the broker may hold it.
@@ -214,11 +225,11 @@ wire::Status BrokerConnection::renew_session(wire::ApiKey key) {
   return renewed;
 }
 
-ssize_t BrokerConnection::write_some(const uint8_t* bytes, size_t size) {
+ssize_t BrokerConnection::write_some(std::span<const iovec> pieces) {
   const WaitSlice slice(caller_);
-  if (tls_ == nullptr) return ::send(socket_, bytes, size, MSG_NOSIGNAL);
-  const iovec piece{const_cast<uint8_t*>(bytes), size};
-  return tls_->send({&piece, 1});
+  pieces = pieces.first(std::min<size_t>(pieces.size(), IOV_MAX));
+  return tls_ != nullptr ? tls_->send(pieces)
+                         : os::send_pieces(socket_, pieces, os::Follows::kNothing);
 }
 
 ssize_t BrokerConnection::read_some(uint8_t* into, size_t size) {
@@ -305,20 +316,23 @@ bool BrokerConnection::is_lost() const {
 }
 
 wire::Status BrokerConnection::send_all(const std::vector<wire::Bytes>& chunks, wire::ApiKey key) {
+  // In one call: each one wakes the broker.
+  std::vector<iovec> pieces;
   for (const wire::Bytes& chunk : chunks) {
-    for (size_t sent = 0; sent < chunk.size();) {
-      SocketWait wait(*this, key, 0);
-      ssize_t written = 0;
-      while ((written = write_some(chunk.data() + sent, chunk.size() - sent)) <= 0) {
-        auto waited = written < 0 && is_end_of_slice()
-                          ? wait.go_on()
-                          : wire::Status(failure(fmt::format("{} is gone: {}", peer_, reason())));
-        if (waited.ok()) continue;
-        has_failed_ = true;
-        return waited;
-      }
-      sent += static_cast<size_t>(written);
+    if (!chunk.empty()) pieces.push_back({const_cast<uint8_t*>(chunk.data()), chunk.size()});
+  }
+  for (std::span<iovec> unsent = pieces; !unsent.empty();) {
+    SocketWait wait(*this, key, 0);
+    ssize_t written = 0;
+    while ((written = write_some(unsent)) <= 0) {
+      auto waited = written < 0 && is_end_of_slice()
+                        ? wait.go_on()
+                        : wire::Status(failure(fmt::format("{} is gone: {}", peer_, reason())));
+      if (waited.ok()) continue;
+      has_failed_ = true;
+      return waited;
     }
+    unsent = without_first_bytes(unsent, static_cast<size_t>(written));
   }
   return {};
 }

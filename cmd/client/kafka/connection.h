@@ -7,10 +7,12 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
 #include <sys/types.h>
+#include <sys/uio.h>
 
 #include "cmd/client/kafka/address.h"
 #include "cmd/client/kafka/caller.h"
@@ -164,7 +166,7 @@ class BrokerConnection {
   wire::Status send_all(const std::vector<wire::Bytes>& chunks, wire::ApiKey key);
   wire::Status receive_all(uint8_t* into, size_t size, wire::ApiKey key, wire::DurationMs held_ms);
 
-  ssize_t write_some(const uint8_t* bytes, size_t size);
+  ssize_t write_some(std::span<const iovec> pieces);
   ssize_t read_some(uint8_t* into, size_t size);
   std::string reason() const;  // of what just failed
   wire::Error closed() const;
