@@ -31,15 +31,19 @@ bool is_address_or_word(std::string_view host) {
 
 // The name servers of container engines and of Kubernetes give these out.
 bool is_name_of_service(std::string_view host) {
-  return host.find('.') == std::string_view::npos || host.ends_with(".svc") ||
-         host.ends_with(".svc.cluster.local") || host.ends_with(".internal") ||
-         host.ends_with(".localhost");
+  // Any machine nearby can claim NAME.local by multicast DNS, which is not for longer names.
+  const auto dots = std::ranges::count(host, '.');
+  return dots == 0 || (dots > 1 && host.ends_with(".local")) || host.ends_with(".svc") ||
+         host.ends_with(".internal") || host.ends_with(".localhost");
 }
 
-// Over plain HTTP, a page reads from its own origin without Origin and Sec-Fetch-Site.
-bool is_of_browser(const http::ServerRequest& request) {
-  return !request.origin.empty() || !request.fetch_site.empty() ||
-         request.user_agent.starts_with("Mozilla/");
+// A page whose name was rebound has plain HTTP, so it reads without Origin and Sec-Fetch-Site.
+// With "same-origin", a proxy has passed on the request of its own page under the service's name.
+bool may_be_rebound(const http::ServerRequest& request) {
+  const std::string_view agent = request.user_agent;
+  const bool is_browser =
+      agent.starts_with("Mozilla/") && agent.find("PowerShell/") == std::string_view::npos;
+  return request.fetch_site != "same-origin" && (is_browser || !request.origin.empty());
 }
 
 bool has_foreign_origin(const http::ServerRequest& request) {
@@ -79,7 +83,7 @@ std::string OwnNames::host_refusal(const http::ServerRequest& request) const {
   const std::string_view name = without_port(host);
   const bool is_known = name.empty() || names_.contains(name) || names_.contains("*") ||
                         os::IpAddress::parse(std::string(wire::trim(name, "[]")));
-  if (is_known || (is_name_of_service(name) && !is_of_browser(request))) return {};
+  if (is_known || (is_name_of_service(name) && !may_be_rebound(request))) return {};
   return fmt::format(
       "{} is none of this broker's names. Use localhost or an IP address, or add the name to "
       "odradek.http.hosts",

@@ -134,8 +134,9 @@ void RedpandaAdmin::serve(const http::ServerRequest& request, const OwnNames& na
     });
   }
   if (path != "/v1/security/users")
-    return reply(
-        admin_refusal(404, "this is Odradek, which has only a part of Redpanda's admin API"));
+    return reply(admin_refusal(404,
+                               "this is Odradek, which has only a part of Redpanda's admin API. "
+                               "odradek.http.listener opens a port with /metrics"));
   auto admitted = admit(request, *host_, services_, "");
   if (!admitted.ok()) return reply(admin_refusal(admitted.error()));
   host_->run([this, admission = *std::move(admitted), reply = std::move(reply)]() mutable {

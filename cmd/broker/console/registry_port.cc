@@ -189,7 +189,7 @@ void RegistryPort::serve(const http::ServerRequest& request,
       return refuse(Code::kForbidden,
                     "this port has no TLS, so it takes passwords only from the broker's own "
                     "machine. Set odradek.schema.registry.tls.listener, or behind a proxy with TLS "
-                    "odradek.http.remote.logins=true");
+                    "or for a container on your machine odradek.http.remote.logins=true");
     }
     const auto given = parse_basic(request.authorization);
     if (!given) {

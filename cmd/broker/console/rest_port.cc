@@ -40,7 +40,7 @@ HttpReply with_origin(const std::string& origin, HttpReply reply) {
 http::ServerResponse preflight_response() {
   return {.status = 204,
           .headers = {{"Access-Control-Allow-Methods", "GET, POST, PUT, PATCH, DELETE"},
-                      {"Access-Control-Allow-Headers", "Accept, Authorization, Content-Type"},
+                      {"Access-Control-Allow-Headers", "Accept, Authorization, Content-Type, *"},
                       {"Access-Control-Max-Age", "600"}}};
 }
 
@@ -80,7 +80,8 @@ RestPort::RestPort(api::Services& services, std::unique_ptr<Host> host)
       creates_topics_(services.config->get_bool("auto.create.topics.enable")),
       has_own_registry_(services.clients.schema_registry != nullptr),
       clients_(*is_stopping_, kForProxy),
-      proxy_(std::make_unique<rest::Proxy>(instance_limits(*services.config), *is_stopping_)) {}
+      proxy_(std::make_unique<rest::Proxy>(kThreads, instance_limits(*services.config),
+                                           *is_stopping_)) {}
 
 wire::Result<std::unique_ptr<RestPort>> RestPort::open(api::Services& services,
                                                        std::unique_ptr<Host> host) {
@@ -135,18 +136,21 @@ void RestPort::serve(http::ServerRequest request, const OwnNames& names, HttpRep
   auto admitted = admit(request, *host_, services_, kRestProxyTlsConfig);
   if (!admitted.ok()) return reply(rest::response_to(request, admitted.error()));
   host_->run([this, request = std::move(request), admission = *std::move(admitted),
-              reply = std::move(reply)]() mutable { run(request, admission, std::move(reply)); });
+              metadata_offset = services_.image->provenance().last_offset,
+              reply = std::move(reply)]() mutable {
+    run(request, admission, metadata_offset, std::move(reply));
+  });
 }
 
 void RestPort::run(const http::ServerRequest& request, const Admission& admission,
-                   HttpReply reply) {
+                   wire::Offset metadata_offset, HttpReply reply) {
   if (*is_stopping_) return;
   auto lease = clients_.take(services_.node_id, admission.listener, admission.person);
   if (!lease.ok()) return reply(rest::response_to(request, lease.error()));
   if (auto checked = check_no_acl_has_host(admission.acls.get(), admission.person); !checked.ok())
     return reply(rest::response_to(request, checked.error()));
-  rest::Access access{services_.cluster_id, admission.person.user, *lease->client,
-                      lease->writers,       other_registry_,       creates_topics_};
+  rest::Access access{services_.cluster_id, admission.person.user, *lease->client, lease->writers,
+                      other_registry_,      creates_topics_,       metadata_offset};
   if (!access.registry && has_own_registry_) access.registry = own_registry(request);
   if (proxy_->serve(request, access, std::move(reply))) clients_.give_back(*std::move(lease));
 }

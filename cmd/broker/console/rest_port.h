@@ -44,7 +44,7 @@ class RestPort {
 
   bool allows_origin(const std::string& origin) const;
   void run(const http::ServerRequest& request, const Admission& admission,
-           wire::Reply<http::ServerResponse> reply);
+           wire::Offset metadata_offset, wire::Reply<http::ServerResponse> reply);
   // The broker's own registry, with the login of this request.
   registry::RegistryClient own_registry(const http::ServerRequest& request);
 

@@ -6,11 +6,14 @@
 #include "wire/base/number.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
+#include "wire/base/utf8.h"
 
 namespace rest {
 namespace {
 
 // A writer is a few hundred bytes, and 40 for each partition.
+// It becomes a tree, of several times this size.
+constexpr size_t kObjectBytesMax = size_t{1} << 20;
 constexpr size_t kWritersMax = 1'000;
 
 Problem no_topic(const std::string& name, Code code) {
@@ -61,11 +64,41 @@ std::string base_url(const http::ServerRequest& request) {
 
 Outcome<schema::Json> parse_object(const http::ServerRequest& request) {
   if (wire::trim(request.body).empty()) return schema::Json::object();
+  if (request.body.size() > kObjectBytesMax) {
+    return Problem{Code::kTooLarge,
+                   fmt::format("a body without records has at most {} bytes", kObjectBytesMax)};
+  }
   auto json = schema::Json::parse(request.body);
   if (!json.ok()) return Problem{Code::kBadRequest, "the body is no JSON: " + json.error().detail};
   if (json->is_null()) return schema::Json::object();
   if (!json->is_object()) return Problem{Code::kBadRequest, "the body must be a JSON object"};
   return *std::move(json);
+}
+
+Outcome<> check_members(const schema::Json& body, std::initializer_list<std::string_view> names) {
+  for (const schema::Json& member : body.items()) {
+    if (std::ranges::count(names, member.name()) > 0) continue;
+    return Problem{
+        Code::kUnprocessable,
+        fmt::format("the body has the member \"{}\", but takes only {}",
+                    wire::decode_utf8(member.name(), 100),
+                    wire::join(std::vector<std::string>(names.begin(), names.end()), ", "))};
+  }
+  return {};
+}
+
+Outcome<client::Apply> read_validate_only(const schema::Json& body) {
+  const schema::Json& flag = body["validate_only"];
+  if (flag.is_null() || flag.text() == "false") return client::Apply::kYes;
+  if (flag.text() == "true") return client::Apply::kNo;
+  return Problem{Code::kBadRequest, "validate_only must be true or false"};
+}
+
+Outcome<std::optional<int64_t>> limit_of(const http::ServerRequest& request, const char* name) {
+  const std::string* const text = request.parameter(name);
+  const auto number = text == nullptr ? -1 : wire::parse_number<int64_t>(*text);
+  if (!number) return Problem{Code::kBadRequest, fmt::format("{} must be a whole number", name)};
+  return number > 0 ? number : std::nullopt;
 }
 
 std::optional<int64_t> integer_in(const schema::Json& json, int64_t min, int64_t max) {
@@ -112,15 +145,22 @@ Outcome<OffsetRange> find_offsets(client::Client& client, const client::TopicPar
 
 Outcome<client::TopicWriter*> open_writer(Access& access, const std::string& topic) {
   using Create = client::Client::Create;
+  const Create create = access.creates_topics ? Create::kYes : Create::kNo;
   if (access.writers.size() >= kWritersMax) access.writers.clear();
-  client::TopicWriter& writer = access.writers.try_emplace(topic, topic).first->second;
-  const auto opened =
-      writer.open(access.client, access.creates_topics ? Create::kYes : Create::kNo);
+  client::TopicWriter& writer = access.writers.try_emplace(topic, topic, create).first->second;
+  const auto opened = writer.open(access.client, access.metadata_offset);
   if (opened.ok()) return &writer;
   access.writers.erase(topic);
   if (opened.error().code == wire::ErrorCode::kUnknownTopicOrPartition)
     return no_topic(topic, Code::kNoSuchTopic);
   return opened.error();
+}
+
+std::vector<client::WrittenRecord> write_records(Call& call, client::TopicWriter& writer,
+                                                 std::span<const client::OutgoingRecord> records) {
+  WaitPermit permit(call.wait_slots);
+  return writer.write(call.access.client, records,
+                      [&permit](wire::DurationMs waited_ms) { return permit.allows(waited_ms); });
 }
 
 }  // namespace rest

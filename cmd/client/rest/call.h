@@ -13,6 +13,7 @@
 #include "cmd/client/kafka/records/topic_writer.h"
 #include "cmd/client/registry/reading/registry_client.h"
 #include "cmd/client/rest/outcome.h"
+#include "cmd/client/rest/wait_slots.h"
 #include "cmd/client/schema/json/json.h"
 #include "cmd/platform/http/server.h"
 
@@ -28,6 +29,7 @@ struct Access {
   client::TopicWriters& writers;                     // of that client
   std::optional<registry::RegistryClient> registry;  // nothing if there is none
   bool creates_topics = true;                        // auto.create.topics.enable
+  wire::Offset metadata_offset = -1;                 // of the broker, when the request came
 };
 
 struct Call {
@@ -35,6 +37,7 @@ struct Call {
   std::vector<std::string> arguments;  // the parts of the path that the route's pattern leaves open
   Access& access;
   Instances& instances;
+  WaitSlots& wait_slots;
 
   // REQUIRES: the pattern has # there.
   int32_t number(size_t argument) const;
@@ -75,6 +78,10 @@ std::string base_url(const http::ServerRequest& request);
 
 // No body is an empty object.
 Outcome<schema::Json> parse_object(const http::ServerRequest& request);
+Outcome<> check_members(const schema::Json& body, std::initializer_list<std::string_view> names);
+Outcome<client::Apply> read_validate_only(const schema::Json& body);
+// A parameter of the query.  Nothing if it is missing, or not above 0.
+Outcome<std::optional<int64_t>> limit_of(const http::ServerRequest& request, const char* name);
 // Also of a string.  Nothing if it is no whole number from `min` to `max`.
 std::optional<int64_t> integer_in(const schema::Json& json, int64_t min, int64_t max);
 
@@ -92,5 +99,7 @@ Outcome<OffsetRange> find_offsets(client::Client& client, const client::TopicPar
 
 // The writer of a topic, ready for records.  The topic may be created.
 Outcome<client::TopicWriter*> open_writer(Access& access, const std::string& topic);
+std::vector<client::WrittenRecord> write_records(Call& call, client::TopicWriter& writer,
+                                                 std::span<const client::OutgoingRecord> records);
 
 }  // namespace rest

@@ -13,8 +13,13 @@
 namespace rest {
 
 Outcome<std::string_view> take_json(std::string_view& text) {
+  std::vector<std::string_view> items;
+  return take_json(text, items);
+}
+
+Outcome<std::string_view> take_json(std::string_view& text, std::vector<std::string_view>& items) {
   text = wire::trim_start(text);
-  const dataset::JsonScan scan = dataset::scan_json(text);
+  const dataset::JsonScan scan = dataset::scan_json(text, items);
   if (scan.state == dataset::JsonScan::State::kIncomplete)
     return Problem{Code::kBadRequest, "the JSON of the body ends too early"};
   if (scan.state == dataset::JsonScan::State::kInvalid) {
@@ -28,10 +33,11 @@ Outcome<std::string_view> take_json(std::string_view& text) {
 }
 
 Outcome<> read_members(std::string_view object, std::string_view what,
-                       std::initializer_list<WantedMember> wanted) {
+                       std::initializer_list<WantedMember> wanted,
+                       std::span<const std::string_view> found) {
   if (!object.starts_with('{'))
     return Problem{Code::kBadRequest, fmt::format("{} must be a JSON object", what)};
-  dataset::JsonItems items(object);
+  dataset::JsonItems items = found.empty() ? dataset::JsonItems(object) : dataset::JsonItems(found);
   std::optional<std::string> buffer;
   for (std::string_view quoted = items.next(); !quoted.empty(); quoted = items.next()) {
     const std::string_view name = dataset::json_member_name(quoted, buffer);

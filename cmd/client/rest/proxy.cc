@@ -28,6 +28,7 @@ constexpr Route<Handler> kV2Routes[] = {
     {"GET", "topics/*/partitions", v2::list_partitions},
     {"GET", "topics/*/partitions/#", v2::get_partition},
     {"GET", "topics/*/partitions/#/offsets", v2::get_offsets},
+    {"GET", "topics/*/partitions/#/records", v2::get_records},
     {"POST", "consumers/*", create_consumer},
 };
 
@@ -111,7 +112,7 @@ http::ServerResponse response_to(const http::ServerRequest& request, Outcome<Bod
 
 Outcome<Body> Proxy::run_route(const http::ServerRequest& request,
                                std::span<const std::string> path, Access& access) {
-  Call call{request, {}, access, instances_};
+  Call call{request, {}, access, instances_, wait_slots_};
   const auto handler =
       is_v3(path) ? find_route<Handler>(kV3Routes, request, path.subspan(1), call.arguments)
                   : find_route<Handler>(kV2Routes, request, path, call.arguments);

@@ -15,10 +15,10 @@ namespace rest {
 
 class Proxy {
  public:
-  // Once `is_stopping` is true, no consumer waits any more.
+  // So many `threads` call serve().  Once `is_stopping` is true, no consumer waits any more.
   // REQUIRES: it outlives this, and is true when this is destroyed.
-  Proxy(Instances::Limits limits, const std::atomic<bool>& is_stopping)
-      : instances_(limits, is_stopping) {}
+  Proxy(int threads, Instances::Limits limits, const std::atomic<bool>& is_stopping)
+      : wait_slots_(threads * 3 / 4), instances_(limits, is_stopping) {}
 
   // Has no further use for `access` when it returns, although a consumer instance may reply later.
   // Returns false if the client of `access` should not be used again.
@@ -30,6 +30,7 @@ class Proxy {
   Outcome<Body> run_route(const http::ServerRequest& request, std::span<const std::string> path,
                           Access& access);
 
+  WaitSlots wait_slots_;
   Instances instances_;
 };
 

@@ -65,6 +65,7 @@ using Completion = std::function<void(beast::error_code, size_t)>;
 constexpr std::chrono::seconds kDescriptorsWait(1);
 // A new connection counts as idle if its first request has not begun after this time.
 constexpr std::chrono::seconds kFirstRequestWait(1);
+constexpr size_t kReadBytesMax = size_t{64} << 10;
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
 // What users have written into records must never run as a script, and no other site may embed a response.
@@ -77,6 +78,10 @@ constexpr std::pair<const char*, const char*> kBrowserRules[] = {
     {"Referrer-Policy", "same-origin"},
     {"Cache-Control", "no-store"},
 };
+
+int64_t steady_ms() {
+  return std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+}
 
 std::string text_of(beast::string_view text) {
   return {text.data(), text.size()};
@@ -132,7 +137,7 @@ std::optional<status> refusal_of(const RequestParser& parser, const ServerOption
   return std::nullopt;
 }
 
-ServerRequest request_of(const RequestParser& parser, int socket) {
+ServerRequest request_of(const RequestParser& parser) {
   const auto& header = parser.get();
   const std::string target = text_of(header.target());
   const size_t mark = target.find('?');
@@ -147,8 +152,6 @@ ServerRequest request_of(const RequestParser& parser, int socket) {
   request.accept = text_of(header[field::accept]);
   request.authorization = text_of(header[field::authorization]);
   request.user_agent = text_of(header[field::user_agent]);
-  request.peer_ip = os::peer_address(socket).ip.text();
-  request.local_ip = os::local_address(socket).ip.text();
   return request;
 }
 
@@ -216,6 +219,7 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
   std::map<uint64_t, std::shared_ptr<Connection>> connections_;
   uint64_t last_id_ = 0;
   wire::log::LineLimit wrong_port_limit_{"Kafka clients on an HTTP port"};
+  wire::log::LineLimit slow_body_limit_{"HTTP requests whose body does not end"};
   std::thread thread_;
 };
 
@@ -278,8 +282,20 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     timeout_.expires_after(std::chrono::milliseconds(loop_.options_.timeout_ms));
     timeout_.async_wait([self = shared_from_this()](beast::error_code error) {
       // A timer that has expired cannot be cancelled any more, only set again.
-      if (!error && self->timeout_.expiry() <= std::chrono::steady_clock::now()) self->close();
+      if (!error && self->timeout_.expiry() <= std::chrono::steady_clock::now()) self->time_out();
     });
+  }
+
+  void time_out() {
+    const bool awaits_body = !serializer_ && parser_->is_header_done() && !parser_->is_done();
+    if (awaits_body && loop_.slow_body_limit_.admits(peer_ip_, steady_ms())) {
+      wire::log::warn(
+          "{} {} from {} has had no effect: its body has not ended within {} ms "
+          "(odradek.http.timeout.ms)",
+          request_.method, wire::log::printable(request_.path), peer_ip_,
+          loop_.options_.timeout_ms);
+    }
+    close();
   }
 
   // Not Beast's own loop: its limit does not count the lines that an earlier read has brought.
@@ -331,10 +347,17 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
                                                beast::error_code failure) { written(failure, 0); });
   }
 
+  // Only a connection that is in the middle of a large body gets a large buffer.
+  size_t bytes_to_read() const {
+    const uint64_t left =
+        parser_->is_header_done() ? parser_->content_length_remaining().value_or(0) : 0;
+    return std::clamp<uint64_t>(left, kHeaderBytesMax, kReadBytesMax);
+  }
+
   void read_more(void (Connection::*step)()) {
     if (tls_) return decrypt_more(step);
     socket_.async_read_some(
-        received_.prepare(kHeaderBytesMax),
+        received_.prepare(bytes_to_read()),
         Completion([self = shared_from_this(), step](beast::error_code failure, size_t size) {
           if (!self->socket_.is_open()) return;
           if (failure) return self->close();
@@ -347,14 +370,11 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   void warn_of_kafka_client(std::string_view first_bytes) {
     const char* const who = kafka_client_in(first_bytes);
     if (who == nullptr) return;
-    const std::string host = os::peer_address(socket_.native_handle()).ip.text();
-    const auto now_ms =
-        std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
-    if (!loop_.wrong_port_limit_.admits(host + who, now_ms)) return;
+    if (!loop_.wrong_port_limit_.admits(peer_ip_ + who, steady_ms())) return;
     wire::log::warn(
         "{} on {} has connected to port {}, which speaks HTTP. bootstrap.servers needs the port "
         "of a Kafka listener, by default 9092",
-        who, host, os::local_address(socket_.native_handle()).port);
+        who, peer_ip_, os::local_address(socket_.native_handle()).port);
   }
 
   void on_parsed(beast::error_code error) {
@@ -379,7 +399,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
       }
     }
     // Before the body: Beast adds the trailer of chunks to the header, and that must have no effect.
-    request_ = request_of(*parser_, socket_.native_handle());
+    request_ = request_of(*parser_);
+    request_.peer_ip = peer_ip_;
+    request_.local_ip = local_ip_;
     request_.has_tls = tls_.has_value();
     read_body();
   }
@@ -451,9 +473,11 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   Loop& loop_;
   const uint64_t id_;
   Socket socket_;
+  const std::string peer_ip_ = os::peer_address(socket_.native_handle()).ip.text();
+  const std::string local_ip_ = os::local_address(socket_.native_handle()).ip.text();
   std::optional<tls::TlsStream> tls_;
   asio::steady_timer timeout_;
-  beast::flat_buffer received_{2 * kHeaderBytesMax};
+  beast::flat_buffer received_{kHeaderBytesMax + kReadBytesMax};
   std::optional<RequestParser> parser_;
   size_t parsed_bytes_ = 0;  // of this request
   ServerRequest request_;

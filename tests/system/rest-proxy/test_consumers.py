@@ -4,7 +4,7 @@ import socket
 import pytest
 from confluent_kafka import Consumer, Producer
 from odradek.testing import Broker
-from proxy_steps import SECONDS, Http, Instance, committed, offsets, partitions
+from proxy_steps import SECONDS, Http, Instance, Response, committed, media_type, offsets, partitions
 from waiting import poll
 
 AUTOMATIC: dict[str, object] = {'auto.commit.enable': 'true'}
@@ -221,3 +221,57 @@ def test_a_reset_ends_the_instances(broker: Broker, proxy: Http) -> None:
     broker.reset()
     assert instance.read().error == 40403
     assert committed(broker, 'orders') is None
+
+
+def test_subscribing_again_keeps_the_positions(broker: Broker, proxy: Http) -> None:
+    instance = Instance(proxy, options={'auto.offset.reset': 'latest'}).subscribe('orders')
+    assert poll(lambda: instance.read().json == [] and instance.assignment(), SECONDS)
+    proxy.fill('orders', ['first'])
+    assert instance.subscribe('orders').values(1) == ['first']
+    proxy.fill('orders', ['second'])
+    proxy.fill('parcels', ['before its subscription'])
+    assert instance.subscribe('orders', 'parcels').values(1) == ['second']
+    proxy.fill('orders', ['third'])
+    instance.http.post('/subscription', {'topic_pattern': 'ord.*'})
+    assert instance.values(1) == ['third']
+    instance.http.post('/offsets')
+    assert committed(broker, 'orders') == 3
+
+
+def test_a_partition_with_a_backlog_does_not_starve_the_others(proxy: Http) -> None:
+    for index in range(3):
+        proxy.fill('parcels', ['x' * 100] * 50, partition=index)
+    instance = Instance(proxy).assign('parcels', 0, 1, 2)
+    assert {record['partition'] for record in instance.records(6, 'max_bytes=250')} == {0, 1, 2}
+
+
+def test_a_commit_of_all_positions_follows_an_explicit_one(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', [1, 2, 3])
+    instance = Instance(proxy).assign('orders', 0)
+    instance.values(3)
+    for body, stored in (None, 3), (offsets('orders', 0), 1), (None, 3):
+        instance.http.post('/offsets', body)
+        assert committed(broker, 'orders') == stored
+
+
+def test_a_commit_for_a_missing_partition_is_refused(proxy: Http) -> None:
+    instance = Instance(proxy)
+    assert instance.http.call('POST', '/offsets', offsets('missing', 0)).error == 40403
+    assert instance.http.call('POST', '/offsets', offsets('orders', 0, partition=1)).error == 40402
+
+
+def test_redpandas_commit_stores_the_offset_as_it_is(broker: Broker, proxy: Http) -> None:
+    proxy.fill('orders', [1, 2, 3])
+    response = Instance(proxy).http.call('POST', '/offsets', {'partitions': offsets('orders', 2)['offsets']})
+    assert (response.status, committed(broker, 'orders')) == (204, 2)
+
+
+def test_redpandas_read_needs_no_instance(proxy: Http) -> None:
+    proxy.fill('orders', ['a', 'b', 'c'])
+
+    def read(query: str, partition: int = 0) -> Response:
+        return proxy.call('GET', f'/topics/orders/partitions/{partition}/records?{query}', headers={'Accept': media_type('json')})
+    assert [(record['offset'], record['value']) for record in read('offset=1&timeout=1000&max_bytes=1000').json] == [(1, 'b'), (2, 'c')]
+    assert len(read('offset=0&max_bytes=1').json) == 1
+    assert read('offset=3&timeout=50').json == []
+    assert [read('offset=9').error, read('').error, read('offset=0', 1).error] == [40002, 400, 40402]

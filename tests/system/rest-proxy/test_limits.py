@@ -1,4 +1,6 @@
 """The limits of bodies, instances and their responses."""
+import json
+import select
 import socket
 
 from odradek.testing import Broker
@@ -67,3 +69,16 @@ def test_a_connection_beyond_the_limit_is_refused() -> None:
         assert refusal.startswith(b'HTTP/1.1 503') and b'odradek.rest.proxy.max.connections' in refusal
         busy.send(b'{}')
         assert busy.getresponse().read() == b'{}'
+
+
+def test_requests_for_a_topic_that_takes_no_records_leave_threads_for_the_others(broker: Broker, proxy: Http) -> None:
+    fault = broker.faults.fail('produce', error='NOT_ENOUGH_REPLICAS', topic='orders')
+    waiting = [proxy.send('POST', '/topics/orders', {'records': [{'value': 1}]}, JSON) for _ in range(40)]
+
+    def responded() -> int:
+        return len(select.select([connection.sock for connection in waiting], [], [], 0)[0])
+    assert poll(lambda: responded() == 16, SECONDS)
+    proxy.fill('parcels', [1])
+    fault.clear()
+    codes = [json.load(connection.getresponse())['offsets'][0]['error_code'] for connection in waiting]
+    assert (codes.count(None), codes.count(50003)) == (24, 16)

@@ -163,3 +163,18 @@ def test_a_schema_is_chosen_by_text_id_version_or_as_the_latest(proxy: Http, clu
                      {'value': {'data': 5.5}})
     assert [(each['value']['subject'], each['value']['schema_version']) for each in results] == [('orders-value', version) for version in (1, 2, 1, 1, 2)]
     assert Instance(proxy, 'avro').assign('orders', 0).values(5) == [1, 2.5, 3, 4, 5.5]
+
+
+def test_no_member_of_a_new_topic_is_ignored(proxy: Http) -> None:
+    cluster = proxy.v3()
+    assert cluster.call('POST', '/topics', {'topic_name': 'new', 'validate_only': 'true'}).status == 200
+    assert cluster.call('POST', '/topics', {'topic_name': 'new', 'partitions': 6}).error == 422
+    assert 'new' not in proxy.get('/topics')
+
+
+def test_keys_follow_a_new_count_of_partitions_at_once(proxy: Http) -> None:
+    def partitions_of_keys() -> set[int]:
+        return {each['partition'] for each in proxy.produce('orders', [{'key': key} for key in range(50)]).json['offsets']}
+    assert partitions_of_keys() == {0}
+    assert proxy.v3().call('PATCH', '/topics/orders', {'partitions_count': 3}).status == 200
+    assert partitions_of_keys() == {0, 1, 2}

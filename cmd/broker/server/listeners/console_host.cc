@@ -57,7 +57,7 @@ ConsoleHost::ConsoleHost(Shard& shard, const cluster::config::BrokerConfig& conf
       threads_(shard, threads.name, threads.count, threads.priority) {}
 
 void ConsoleHost::run(wire::Callback<void()> work) {
-  threads_.run(std::move(work), [] {});
+  threads_.run(std::move(work), nullptr);
 }
 
 void ConsoleHost::post(wire::Callback<void()> task) {

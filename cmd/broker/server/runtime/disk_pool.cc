@@ -36,7 +36,7 @@ void DiskPool::run(wire::Callback<void()> work, wire::Callback<void()> done) {
   if (stopping_) {
     lock.unlock();
     work();
-    return shard_.post(std::move(done));
+    return finish(std::move(done));
   }
   jobs_.push_back({std::move(work), std::move(done)});
   const bool needs_thread = static_cast<int>(jobs_.size()) > waiting_;
@@ -47,7 +47,11 @@ void DiskPool::run(wire::Callback<void()> work, wire::Callback<void()> done) {
   Job job = std::move(jobs_.front());
   jobs_.pop_front();
   job.work();
-  shard_.post(std::move(job.done));
+  finish(std::move(job.done));
+}
+
+void DiskPool::finish(wire::Callback<void()> done) {
+  if (done) shard_.post(std::move(done));
 }
 
 bool DiskPool::add_thread() {
@@ -76,7 +80,7 @@ void DiskPool::serve() {
     lock.unlock();
     job.work();
     job.work = nullptr;  // what it held is released here, not on the shard's time
-    shard_.post(std::move(job.done));
+    finish(std::move(job.done));
     lock.lock();
   }
 }

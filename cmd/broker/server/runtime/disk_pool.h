@@ -27,6 +27,7 @@ class DiskPool final : public ThreadPool {
   void stop() override;
   void finish_jobs() override;
 
+  // `done` may be null, which spares the shard a wake-up.
   void run(wire::Callback<void()> work, wire::Callback<void()> done) override;
 
  private:
@@ -34,6 +35,7 @@ class DiskPool final : public ThreadPool {
     wire::Callback<void()> work;
     wire::Callback<void()> done;
   };
+  void finish(wire::Callback<void()> done);
   bool add_thread();
   void serve();
 

@@ -25,6 +25,15 @@ GroupReader::GroupReader(Client& client, std::string group, const std::vector<st
   reader_.watch(topics);
 }
 
+wire::Status GroupReader::change_topics(const std::vector<std::string>& topics) {
+  const TopicLayouts before = reader_.layouts();
+  wire::Status committed = commit();
+  reader_.watch_only(topics);
+  // Partitions that exist before their topic is subscribed to are not new.
+  if (reader_.layouts() != before) first_layouts_.reset();
+  return committed;
+}
+
 wire::Status GroupReader::join() {
   const auto begin = std::chrono::steady_clock::now();
   std::vector<std::string> topics;

@@ -34,6 +34,8 @@ class GroupReader final : public RecordSource {
               GroupReaderOptions options);
 
   void watch_matching(TopicFinder finder) { reader_.watch_matching(std::move(finder)); }
+  // Keeps the positions in the topics that stay.  It returns how the commit before the change has ended.
+  wire::Status change_topics(const std::vector<std::string>& topics);
 
   wire::Status prepare() override;
   // REQUIRES: prepare() has succeeded since the last poll.

@@ -1,6 +1,7 @@
 #include "cmd/client/kafka/records/reader.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/core.h>
 
@@ -59,6 +60,13 @@ void RecordReader::assign(const Positions& positions, const StartPosition& start
 
 void RecordReader::watch(const std::vector<std::string>& topics) {
   for (const std::string& topic : topics) layouts_.try_emplace(topic);
+}
+
+void RecordReader::watch_only(const std::vector<std::string>& topics) {
+  const std::set<std::string> kept(topics.begin(), topics.end());
+  std::erase_if(layouts_, [&](const auto& entry) { return !kept.contains(entry.first); });
+  std::erase_if(partitions_, [&](const auto& entry) { return !kept.contains(entry.first.topic); });
+  watch(topics);
 }
 
 Positions RecordReader::positions() const {
@@ -168,6 +176,20 @@ std::map<wire::NodeId, std::vector<TopicPartition>> RecordReader::partitions_by_
   return by_leader;
 }
 
+std::vector<std::pair<wire::NodeId, std::vector<TopicPartition>>> RecordReader::in_turn(
+    std::map<wire::NodeId, std::vector<TopicPartition>> by_leader) const {
+  std::vector<std::pair<wire::NodeId, std::vector<TopicPartition>>> turns(
+      std::make_move_iterator(by_leader.begin()), std::make_move_iterator(by_leader.end()));
+  for (auto& [leader, names] : turns) {
+    if (const auto first = first_partitions_.find(leader); first != first_partitions_.end())
+      std::rotate(names.begin(), std::upper_bound(names.begin(), names.end(), first->second),
+                  names.end());
+  }
+  const auto is_later = [this](const auto& turn) { return turn.first > first_leader_; };
+  std::rotate(turns.begin(), std::ranges::find_if(turns, is_later), turns.end());
+  return turns;
+}
+
 wire::Status RecordReader::poll(absl::FunctionRef<bool(const FetchedRecord&)> visit) {
   const bool lacks_leader =
       std::any_of(partitions_.begin(), partitions_.end(),
@@ -177,11 +199,20 @@ wire::Status RecordReader::poll(absl::FunctionRef<bool(const FetchedRecord&)> vi
   }
   if (auto found = find_late_starts(); !found.ok()) return found;
   stall_.reset();
-  const auto by_leader = partitions_by_leader();
+  const auto by_leader = in_turn(partitions_by_leader());
+  wire::NodeId showing = wire::kNoNode;
+  const auto note_turn = [&](const FetchedRecord& record) {
+    if (showing == wire::kNoNode) first_leader_ = record.broker;
+    if (std::exchange(showing, record.broker) != record.broker)
+      first_partitions_.insert_or_assign(record.broker, record.partition);
+    return visit(record);
+  };
+  const auto show_record = options_.takes_turns ? decltype(visit)(note_turn) : visit;
   bool go_on = true;
   for (const auto& [leader, names] : by_leader) {
     const auto share = options_.max_wait_ms / static_cast<int32_t>(by_leader.size());
-    if (auto fetched = fetch(leader, names, share, visit, go_on); !fetched.ok()) return fetched;
+    if (auto fetched = fetch(leader, names, share, show_record, go_on); !fetched.ok())
+      return fetched;
     if (!go_on) return {};
   }
   if (!stall_) {

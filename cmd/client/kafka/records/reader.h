@@ -73,6 +73,9 @@ struct ReaderOptions {
   bool is_bounded = false;
   // The assignment follows the partitions that its topics have. Not in a group.
   bool reads_whole_topics = false;
+  // For a caller that stops early, again and again: each poll begins behind the partition with
+  // which the last one began.
+  bool takes_turns = false;
 };
 
 // The error of a reader that may not reset.
@@ -107,6 +110,8 @@ class RecordReader final : public RecordSource {
 
   // Keeps the layouts of these topics too, beside those that are assigned.
   void watch(const std::vector<std::string>& topics);
+  // Forgets all other topics, with their positions.
+  void watch_only(const std::vector<std::string>& topics);
   // Also watches the topics that `finder` finds later, and forgets those that are deleted.
   void watch_matching(TopicFinder finder) { finder_ = std::move(finder); }
   // poll() does this every few seconds, and when a partition has no leader.
@@ -126,6 +131,9 @@ class RecordReader final : public RecordSource {
   wire::Status find_late_starts();
   // The assigned partitions by their leaders. Sets stall_ if one has none.
   std::map<wire::NodeId, std::vector<TopicPartition>> partitions_by_leader();
+  // Rotates them.
+  std::vector<std::pair<wire::NodeId, std::vector<TopicPartition>>> in_turn(
+      std::map<wire::NodeId, std::vector<TopicPartition>> by_leader) const;
   wire::FetchRequest fetch_request(const std::vector<TopicPartition>& names,
                                    int32_t max_wait_ms) const;
   wire::Status fetch(wire::NodeId leader, const std::vector<TopicPartition>& partitions,
@@ -148,6 +156,9 @@ class RecordReader final : public RecordSource {
   std::chrono::steady_clock::time_point metadata_due_;
   std::optional<wire::Error> stall_;  // why this poll could not read a partition
   std::optional<Wait> stall_wait_;
+  // For takes_turns: of the last poll with records the first leader, and of each leader the first partition.
+  wire::NodeId first_leader_ = wire::kNoNode;
+  std::map<wire::NodeId, TopicPartition> first_partitions_;
 };
 
 }  // namespace client

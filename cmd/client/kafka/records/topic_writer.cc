@@ -5,12 +5,12 @@
 
 #include <fmt/core.h>
 
+#include "cmd/platform/os/system_random.h"
 #include "wire/records/record_batch_builder.h"
 
 namespace client {
 namespace {
 
-constexpr wire::DurationMs kPlacesAgeMs = 2'000;
 // Half of the default max.message.bytes.
 constexpr size_t kWriterBatchBytes = size_t{512} << 10;
 constexpr size_t kRecordOverheadBytes = 16;
@@ -33,18 +33,23 @@ bool may_be_of_one_record(wire::ErrorCode code) {
 
 }  // namespace
 
-wire::Status TopicWriter::look_up(Client& client, Client::Create create) {
-  auto places = client.partitions(topic_, create, Client::Leaders::kOptional);
+TopicWriter::TopicWriter(std::string topic, Client::Create create)
+    : topic_(std::move(topic)), create_(create), sticky_(os::SystemRandom().next()) {}
+
+wire::Status TopicWriter::look_up(Client& client) {
+  auto places = client.partitions(topic_, create_, Client::Leaders::kOptional);
   if (!places.ok()) return places.error();
   if (places->empty())
     return wire::Error{wire::ErrorCode::kLeaderNotAvailable, topic_ + " has no partitions yet"};
   places_ = *std::move(places);
-  look_up_at_ms_ = client.caller().awake_ms() + kPlacesAgeMs;
   return {};
 }
 
-wire::Status TopicWriter::open(Client& client, Client::Create create) {
-  return client.caller().awake_ms() < look_up_at_ms_ ? wire::Status() : look_up(client, create);
+wire::Status TopicWriter::open(Client& client, int64_t metadata_version) {
+  if (places_version_ == metadata_version) return {};
+  if (auto found = look_up(client); !found.ok()) return found;
+  places_version_ = metadata_version;
+  return {};
 }
 
 wire::PartitionIndex TopicWriter::partition_for(const OutgoingRecord& record) {
@@ -62,7 +67,7 @@ void TopicWriter::plan(Client& client, Job& job) {
   const bool names_new_partition = std::ranges::any_of(
       job.records, [&](const auto& record) { return record.partition >= std::ssize(places_); });
   // If this fails, such records are refused below.
-  if (names_new_partition && !look_up(client, Client::Create::kNo).ok()) look_up_at_ms_ = 0;
+  if (names_new_partition && !look_up(client).ok()) places_version_.reset();
   ++sticky_;
   for (const OutgoingRecord& record : job.records) {
     WrittenRecord& result = job.results.emplace_back();
@@ -85,7 +90,8 @@ void TopicWriter::plan(Client& client, Job& job) {
 }
 
 std::vector<WrittenRecord> TopicWriter::write(Client& client,
-                                              std::span<const OutgoingRecord> records) {
+                                              std::span<const OutgoingRecord> records,
+                                              absl::FunctionRef<bool(wire::DurationMs)> may_wait) {
   Job job{.records = records, .results = {}, .backlogs = {}};
   job.results.reserve(records.size());
   plan(client, job);
@@ -99,8 +105,9 @@ std::vector<WrittenRecord> TopicWriter::write(Client& client,
     }
     for (const auto& [leader, indexes] : by_leader) send(client, leader, indexes, job);
     if (!std::exchange(job.must_wait, false)) continue;
-    const bool has_time = wait.again(topic_ + " takes no records now");
-    const wire::Status found = has_time ? look_up(client, Client::Create::kNo) : wire::Status();
+    const bool has_time =
+        may_wait(wait.waited_ms()) && wait.again(topic_ + " takes no records now");
+    const wire::Status found = has_time ? look_up(client) : wire::Status();
     const bool is_gone =
         !found.ok() && found.error().code == wire::ErrorCode::kUnknownTopicOrPartition;
     if (has_time && !is_gone) continue;
@@ -112,7 +119,7 @@ std::vector<WrittenRecord> TopicWriter::write(Client& client,
     }
     // The broker could take the next batch for a duplicate of one that it has not acknowledged.
     idempotence_.reset();
-    look_up_at_ms_ = 0;
+    places_version_.reset();
   }
   return std::move(job.results);
 }

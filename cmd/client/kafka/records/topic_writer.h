@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include <absl/functional/function_ref.h>
+
 #include "cmd/client/kafka/client.h"
 #include "cmd/client/kafka/records/idempotence.h"
 #include "cmd/client/kafka/records/producer.h"
@@ -28,14 +30,17 @@ struct WrittenRecord {
 
 class TopicWriter {
  public:
-  explicit TopicWriter(std::string topic) : topic_(std::move(topic)) {}
+  TopicWriter(std::string topic, Client::Create create);
 
-  // Looks the partitions up, unless that was done a moment ago.
-  wire::Status open(Client& client, Client::Create create);
+  // Looks the partitions up, unless that was done with the same `metadata_version`: any number that
+  // changes whenever the cluster's metadata do.
+  wire::Status open(Client& client, int64_t metadata_version);
   const std::vector<PartitionPlace>& places() const { return places_; }
-  // In the order of `records`.  It tries for as long as the client's patience lasts.
+  // In the order of `records`.  It tries again for as long as the client's patience lasts, and
+  // `may_wait` agrees, which is told how long it has waited.
   // REQUIRES: open() has succeeded, with the same client.
-  std::vector<WrittenRecord> write(Client& client, std::span<const OutgoingRecord> records);
+  std::vector<WrittenRecord> write(Client& client, std::span<const OutgoingRecord> records,
+                                   absl::FunctionRef<bool(wire::DurationMs)> may_wait);
 
  private:
   // Positions in the list of records.
@@ -52,7 +57,7 @@ class TopicWriter {
     bool must_wait = false;
   };
 
-  wire::Status look_up(Client& client, Client::Create create);
+  wire::Status look_up(Client& client);
   wire::PartitionIndex partition_for(const OutgoingRecord& record);
   void plan(Client& client, Job& job);
   void send(Client& client, wire::NodeId leader, const std::vector<wire::PartitionIndex>& indexes,
@@ -61,10 +66,11 @@ class TopicWriter {
   void on_refused(wire::PartitionIndex index, const wire::Error& error, Job& job);
 
   const std::string topic_;
+  const Client::Create create_;
   std::vector<PartitionPlace> places_;
-  wire::DurationMs look_up_at_ms_ = 0;  // by Caller::awake_ms()
+  std::optional<int64_t> places_version_;
   // Where the next list has its records without a key.
-  size_t sticky_ = 0;
+  size_t sticky_;
   Idempotence idempotence_{true};
 };
 

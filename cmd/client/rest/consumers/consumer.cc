@@ -30,12 +30,18 @@ client::ReaderOptions Consumer::reader_options() const {
           .fetch_bytes = 4 << 20,
           .partition_fetch_bytes = 1 << 20,
           .reset = options_.reset.value_or(client::StartPosition()),
-          .may_reset = options_.reset.has_value()};
+          .may_reset = options_.reset.has_value(),
+          .takes_turns = true};
 }
 
 Outcome<> Consumer::begin_subscription(const std::vector<std::string>& topics) {
   if (assigned_ != nullptr) return mixed_subscription();
-  unsubscribe();
+  if (member_ != nullptr) {
+    member_->watch_matching(nullptr);
+    if (const auto committed = member_->change_topics(topics); !committed.ok())
+      client_.caller().warn("an automatic commit has failed: " + committed.error().detail);
+    return {};
+  }
   member_ = std::make_unique<client::GroupReader>(
       client_, options_.group, topics,
       client::GroupReaderOptions{.reader = reader_options(),
@@ -56,8 +62,7 @@ Outcome<> Consumer::subscribe_matching(const std::string& pattern) {
   const auto matcher = std::make_shared<re2::RE2>(pattern, re2::RE2::Quiet);
   if (!matcher->ok())
     return Problem{Code::kUnprocessable, "topic_pattern is no pattern of RE2: " + matcher->error()};
-  if (auto begun = begin_subscription({}); !begun) return begun;
-  member_->watch_matching([this, matcher]() -> wire::Result<std::vector<std::string>> {
+  client::TopicFinder finder = [this, matcher]() -> wire::Result<std::vector<std::string>> {
     const auto topics = client::list_topics(client_);
     if (!topics.ok()) return topics.error();
     std::vector<std::string> names;
@@ -65,7 +70,11 @@ Outcome<> Consumer::subscribe_matching(const std::string& pattern) {
       if (!topic.internal && re2::RE2::FullMatch(topic.name, *matcher)) names.push_back(topic.name);
     }
     return names;
-  });
+  };
+  const auto matching = finder();
+  if (!matching.ok()) return matching.error();
+  if (auto begun = begin_subscription(*matching); !begun) return begun;
+  member_->watch_matching(std::move(finder));
   return {};
 }
 
@@ -185,7 +194,10 @@ Outcome<> Consumer::seek(const client::Positions& positions) {
 wire::Status Consumer::commit(const client::CommittedOffsets& offsets) {
   if (member_ != nullptr) return member_->commit(offsets);
   // It has not joined, so this is the commit of a consumer outside of the group.
-  return client::GroupMembership(client_, options_.group, {}).commit(offsets);
+  if (auto done = client::GroupMembership(client_, options_.group, {}).commit(offsets); !done.ok())
+    return done;
+  for (const auto& [partition, position] : offsets) committed_[partition] = position.offset;
+  return {};
 }
 
 wire::Status Consumer::commit_positions() {
@@ -196,9 +208,7 @@ wire::Status Consumer::commit_positions() {
     if (offset != wire::kNoOffset && (known == committed_.end() || known->second != offset))
       changed[partition].offset = offset;
   }
-  if (auto done = commit(changed); !done.ok()) return done;
-  for (const auto& [partition, position] : changed) committed_[partition] = position.offset;
-  return {};
+  return commit(changed);
 }
 
 }  // namespace rest

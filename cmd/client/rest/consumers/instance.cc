@@ -125,6 +125,7 @@ void Instance::run() {
   consumer_.reset();
   decoder_.reset();
   client_.reset();
+  has_ended_ = true;
 }
 
 void Instance::serve(Task& task) {

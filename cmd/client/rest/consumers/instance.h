@@ -57,6 +57,8 @@ class Instance {
   // Any thread may call these.  A closed instance responds that it does not exist.
   void post(Task task);
   bool is_closed() const { return is_closed_; }
+  // Its thread has nothing left to do.
+  bool has_ended() const { return has_ended_; }
   // Closes it without a commit.
   void abandon();
 
@@ -83,6 +85,7 @@ class Instance {
   const Surroundings around_;
   std::optional<pthread_t> thread_;
   std::atomic<bool> is_closed_ = false;
+  std::atomic<bool> has_ended_ = false;
   std::atomic<bool> is_abandoned_ = false;
   std::atomic<bool> has_closing_task_ = false;
 

@@ -9,7 +9,6 @@
 #include "cmd/client/rest/consumers/routes.h"
 #include "cmd/client/rest/serializer.h"
 #include "cmd/platform/os/system_random.h"
-#include "wire/base/number.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/uuid.h"
 
@@ -43,14 +42,6 @@ constexpr Route<Action> kInstanceRoutes[] = {
     {"POST", "positions/end", by(consumers::seek_to_end)},
 };
 
-// Nothing if it is missing, or not above 0.
-Outcome<std::optional<int64_t>> limit_of(const http::ServerRequest& request, const char* name) {
-  const std::string* const text = request.parameter(name);
-  const auto number = text == nullptr ? -1 : wire::parse_number<int64_t>(*text);
-  if (!number) return Problem{Code::kBadRequest, fmt::format("{} must be a whole number", name)};
-  return number > 0 ? number : std::nullopt;
-}
-
 Outcome<> plan_read(const http::ServerRequest& request, const InstanceOptions& options,
                     Instance::Task& task) {
   if (!accepts_records(request.accept, options.format)) {
@@ -73,13 +64,13 @@ Outcome<> plan_read(const http::ServerRequest& request, const InstanceOptions& o
 }  // namespace
 
 Outcome<> Instances::reserve(const Key& key) {
-  std::vector<std::unique_ptr<Instance>> closed;  // their threads are joined without the lock
   const std::lock_guard lock(mutex_);
   for (auto each = instances_.begin(); each != instances_.end();) {
     const bool is_closed = each->second != nullptr && each->second->is_closed();
-    if (is_closed) closed.push_back(std::move(each->second));
+    if (is_closed) closing_.push_back(std::move(each->second));
     each = is_closed ? instances_.erase(each) : std::next(each);
   }
+  std::erase_if(closing_, [](const auto& instance) { return instance->has_ended(); });
   if (instances_.contains(key)) {
     return Problem{Code::kConsumerExists,
                    "this group has a consumer of that name: DELETE it, or choose another name"};

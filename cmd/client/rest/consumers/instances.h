@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "cmd/client/rest/call.h"
 #include "cmd/client/rest/consumers/instance.h"
@@ -44,6 +45,8 @@ class Instances {
   const std::atomic<bool>& is_stopping_;
   std::mutex mutex_;
   std::map<Key, std::unique_ptr<Instance>> instances_;  // guarded by mutex_
+  // The same.  Their last commit may take as long as a rebalance, and no request waits for that.
+  std::vector<std::unique_ptr<Instance>> closing_;
 };
 
 }  // namespace rest

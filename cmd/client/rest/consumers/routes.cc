@@ -87,6 +87,17 @@ Outcome<Body> seek_all(Consumer& consumer, const schema::Json& body,
   return no_content(consumer.seek(*offsets));
 }
 
+// The client passes over a partition that is gone, which is right only for its own positions.
+Outcome<> check_partitions_exist(client::Client& client, const client::CommittedOffsets& offsets) {
+  std::map<std::string, wire::PartitionIndex> highest;
+  for (const auto& [partition, offset] : offsets) highest[partition.topic] = partition.partition;
+  for (const auto& [topic, index] : highest) {
+    const auto found = find_partition(client, topic, index, Code::kUnknownTopicOrPartition);
+    if (!found) return found.problem();
+  }
+  return {};
+}
+
 }  // namespace
 
 Outcome<Body> subscribe(Consumer& consumer, const schema::Json& body) {
@@ -129,25 +140,31 @@ Outcome<Body> get_assignment(Consumer& consumer, const schema::Json& /*body*/) {
 
 Outcome<Body> commit(Consumer& consumer, const schema::Json& body) {
   constexpr size_t kMetadataBytesMax = INT16_MAX;
-  const auto entries = read_entries(body, "offsets");
+  // Redpanda's proxy has another name for the list, and stores its offsets as they are.
+  const bool is_of_redpanda = body["offsets"].is_null() && body["partitions"].is_array();
+  const char* const list = is_of_redpanda ? "partitions" : "offsets";
+  const auto entries = read_entries(body, list);
   if (!entries) return entries.problem();
   // Otherwise a misspelt list would commit all positions.
-  if (body.find("offsets") == nullptr && !body.items().empty())
-    return Problem{Code::kUnprocessable, "the body has offsets, or is empty for all positions"};
+  if (body.find(list) == nullptr && !body.items().empty())
+    return Problem{Code::kUnprocessable,
+                   "the body needs offsets. Send none to commit all positions"};
   client::CommittedOffsets offsets;
   for (const auto& [partition, entry] : *entries) {
     const auto offset = read_offset(*entry);
     if (!offset) return offset.problem();
-    // The request names the last record that was read.
-    offsets[partition].offset = *offset + 1;
+    // Confluent's request names the last record that was read.
+    offsets[partition].offset = is_of_redpanda ? *offset : *offset + 1;
     offsets[partition].metadata = (*entry)["metadata"].text();
     if (offsets[partition].metadata.size() > kMetadataBytesMax)
       return Problem{Code::kUnprocessable, "metadata is too long"};
   }
+  if (auto found = check_partitions_exist(consumer.client(), offsets); !found)
+    return found.problem();
   const wire::Status committed =
-      body["offsets"].is_null() ? consumer.commit_positions() : consumer.commit(offsets);
+      body[list].is_null() ? consumer.commit_positions() : consumer.commit(offsets);
   if (!committed.ok()) return committed.error();
-  return Body{"[]"};
+  return is_of_redpanda ? Body() : Body{"[]"};
 }
 
 Outcome<Body> get_committed(Consumer& consumer, const schema::Json& body) {

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include "cmd/client/dataset/files/json_scan.h"
 #include "cmd/client/rest/json_members.h"
@@ -103,15 +103,23 @@ Outcome<std::optional<int32_t>> serialize(const Call& call, Format format, const
   return serializer->schema() ? std::optional(serializer->schema()->id) : std::nullopt;
 }
 
+std::string_view text_of(const fmt::format_int& number) {
+  return {number.data(), number.size()};
+}
+
 // Returns the status of the response.
 int write_offsets(const std::vector<client::WrittenRecord>& results, wire::JsonWriter& json) {
   int status = 200;
+  std::string entry = R"({"partition":)";
   json.array("offsets");
   for (const client::WrittenRecord& result : results) {
-    json.object();
     if (!result.error) {
-      json.field("partition", result.partition).field("offset", result.offset);
-      json.key("error_code").null().key("error").null().end();
+      // Member by member, the response would cost as much as the reading of the request.
+      entry.resize(entry.find(':') + 1);
+      entry += text_of(fmt::format_int(result.partition));
+      entry += R"(,"offset":)";
+      entry += text_of(fmt::format_int(result.offset));
+      json.raw(entry += R"(,"error_code":null,"error":null})");
       continue;
     }
     const Problem problem = problem_of(*result.error);
@@ -120,7 +128,7 @@ int write_offsets(const std::vector<client::WrittenRecord>& results, wire::JsonW
                       : wire::is_retriable(result.error->code) ? Code::kRetriableKafkaError
                                                                : Code::kKafkaError;
     if (is_of_rights) status = problem.status();
-    json.key("partition").null().key("offset").null();
+    json.object().key("partition").null().key("offset").null();
     json.field("error_code", static_cast<int>(code)).field("error", problem.message).end();
   }
   json.end();
@@ -130,7 +138,8 @@ int write_offsets(const std::vector<client::WrittenRecord>& results, wire::JsonW
 }  // namespace
 
 Outcome<ProduceBody> parse_produce_body(std::string_view text) {
-  const auto object = text.empty() ? Outcome<std::string_view>("{}") : take_json(text);
+  std::vector<std::string_view> items;
+  const auto object = text.empty() ? Outcome<std::string_view>("{}") : take_json(text, items);
   if (!object) return object.problem();
   if (!text.empty()) return Problem{Code::kBadRequest, "the body has more than one JSON value"};
   std::string_view list;
@@ -143,7 +152,8 @@ Outcome<ProduceBody> parse_produce_body(std::string_view text) {
                                   {"key_schema", &key_text},
                                   {"key_schema_id", &key_id},
                                   {"value_schema", &value_text},
-                                  {"value_schema_id", &value_id}});
+                                  {"value_schema_id", &value_id}},
+                                 items);
   if (!read) return read.problem();
   auto records = parse_records(list);
   if (!records) return records.problem();
@@ -177,7 +187,7 @@ Outcome<Body> produce(Call& call) {
   const auto value_id = serialize(call, format, *body, kValue, records);
   if (!value_id) return value_id.problem();
   wire::JsonWriter json;
-  const int status = write_offsets((*writer)->write(call.access.client, records), json.object());
+  const int status = write_offsets(write_records(call, **writer, records), json.object());
   json.field("key_schema_id", *key_id).field("value_schema_id", *value_id);
   return Body{json.take(), status};
 }

@@ -21,6 +21,8 @@ Outcome<Body> get_topic(Call& call);
 Outcome<Body> list_partitions(Call& call);
 Outcome<Body> get_partition(Call& call);
 Outcome<Body> get_offsets(Call& call);
+// Only Redpanda's proxy has this route.
+Outcome<Body> get_records(Call& call);
 Outcome<Body> produce(Call& call);
 
 // The body of a produce request.  The JSON of keys and values lies in its text, and is empty for null.

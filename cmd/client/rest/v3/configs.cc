@@ -108,6 +108,8 @@ Outcome<Body> alter_configs(Call& call) {
                           "the body needs data, a list of objects with a name, and a value or the "
                           "operation DELETE"};
   if (!(*body)["data"].is_array()) return malformed;
+  if (auto checked = check_members(*body, {"data", "validate_only"}); !checked)
+    return checked.problem();
   std::vector<ConfigChange> changes;
   for (const schema::Json& each : (*body)["data"].items()) {
     const std::string operation = each["operation"].is_null() ? "SET" : each["operation"].text();
@@ -117,9 +119,10 @@ Outcome<Body> alter_configs(Call& call) {
     if (!change) return change.problem();
     changes.push_back(std::move(*change));
   }
-  const auto apply = (*body)["validate_only"].is_true() ? client::Apply::kNo : client::Apply::kYes;
+  const auto apply = read_validate_only(*body);
+  if (!apply) return apply.problem();
   return no_content_or_error(
-      client::alter_configs(call.access.client, owner->type, owner->name, changes, apply));
+      client::alter_configs(call.access.client, owner->type, owner->name, changes, *apply));
 }
 
 }  // namespace rest::v3

@@ -227,7 +227,7 @@ Outcome<Body> produce(Call& call) {
   added.reserve(objects.size());
   for (const std::string_view object : objects)
     added.push_back(add_record(object, serializers, records));
-  const auto written = (*writer)->write(call.access.client, records);
+  const auto written = write_records(call, **writer, records);
   Body body;
   auto next = written.begin();
   for (const Outcome<Described>& each : added) {

@@ -62,6 +62,9 @@ client::TopicDescription changed_topic(const Call& call, const client::NewTopic&
 
 Outcome<client::NewTopic> read_new_topic(const schema::Json& body) {
   const auto refusal = [](const char* rule) { return Problem{Code::kBadRequest, rule}; };
+  const auto checked = check_members(body, {"topic_name", "partitions_count", "replication_factor",
+                                            "replicas_assignments", "configs", "validate_only"});
+  if (!checked) return checked.problem();
   if (!body["topic_name"].is_string()) return refusal("the body needs topic_name, a string");
   client::NewTopic topic{.name = body["topic_name"].text()};
   const auto count = [&](const char* name, int64_t max) {
@@ -120,17 +123,19 @@ Outcome<Body> create_topic(Call& call) {
   if (!body) return body.problem();
   const auto topic = read_new_topic(*body);
   if (!topic) return topic.problem();
-  const auto apply = (*body)["validate_only"].is_true() ? client::Apply::kNo : client::Apply::kYes;
+  const auto apply = read_validate_only(*body);
+  if (!apply) return apply.problem();
   const wire::Status created =
-      only_outcome(client::create_topics(call.access.client, {*topic}, apply));
+      only_outcome(client::create_topics(call.access.client, {*topic}, *apply));
   if (!created.ok()) return created.error();
-  return topic_body(call, changed_topic(call, *topic, apply),
-                    apply == client::Apply::kYes ? 201 : 200);
+  return topic_body(call, changed_topic(call, *topic, *apply),
+                    *apply == client::Apply::kYes ? 201 : 200);
 }
 
 Outcome<Body> add_partitions(Call& call) {
   const auto body = parse_object(call.request);
   if (!body) return body.problem();
+  if (auto checked = check_members(*body, {"partitions_count"}); !checked) return checked.problem();
   const auto count = integer_in((*body)["partitions_count"], 1, INT32_MAX);
   if (!count) return Problem{Code::kBadRequest, "the body needs partitions_count, 1 or more"};
   const client::NewTopic topic{call.arguments[1], static_cast<int32_t>(*count)};

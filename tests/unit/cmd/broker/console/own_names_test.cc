@@ -45,7 +45,8 @@ bool service_answers(const std::string& host, const std::string& user_agent) {
 }
 
 TEST(OwnNames, OnlyProgramsMayCallAServiceByANameThatTheBrokerDoesNotKnow) {
-  for (const char* const host : {"schema-registry:8081", "registry.kafka.svc"}) {
+  for (const char* const host :
+       {"schema-registry:8081", "registry.kafka.svc", "kafka.shop.orb.local"}) {
     EXPECT_TRUE(service_answers(host, "curl/8.0")) << host;
     EXPECT_FALSE(service_answers(host, "Mozilla/5.0")) << host;
   }
@@ -53,6 +54,16 @@ TEST(OwnNames, OnlyProgramsMayCallAServiceByANameThatTheBrokerDoesNotKnow) {
     EXPECT_TRUE(service_answers(host, "Mozilla/5.0")) << host;
   for (const char* const host : {"example.org", "printer.local", "a.test"})
     EXPECT_FALSE(service_answers(host, "curl/8.0")) << host;
+}
+
+TEST(OwnNames, AServiceAnswersAUserInterfaceThatPassesOnItsBrowsersRequests) {
+  http::ServerRequest request;
+  request.host = "schema-registry:8081";
+  request.user_agent = "Mozilla/5.0";
+  request.origin = "http://localhost:8000";
+  EXPECT_NE(OwnNames({}).service_refusal(request), "");
+  request.fetch_site = "same-origin";
+  EXPECT_EQ(OwnNames({}).service_refusal(request), "");
 }
 
 TEST(OwnNames, AServiceRefusesARequestThatAForeignPageSendsWithoutOrigin) {
