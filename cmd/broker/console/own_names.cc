@@ -31,7 +31,7 @@ bool is_address_or_word(std::string_view host) {
 
 // The name servers of container engines and of Kubernetes give these out.
 bool is_name_of_service(std::string_view host) {
-  // Any machine nearby can claim NAME.local by multicast DNS, which is not for longer names.
+  // NAME.local is a machine nearby, and no service.
   const auto dots = std::ranges::count(host, '.');
   return dots == 0 || (dots > 1 && host.ends_with(".local")) || host.ends_with(".svc") ||
          host.ends_with(".internal") || host.ends_with(".localhost");

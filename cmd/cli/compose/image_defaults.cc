@@ -33,13 +33,22 @@ constexpr std::pair<const char*, const char*> kOfConfluentLocal[] = {
 };
 
 void keep_confluent_local(const std::string& name, Service& broker, Converted& converted) {
+  const std::string written =
+      is_set(broker.node, "environment") ? YAML::Dump(broker.node["environment"]) : "";
   std::vector<std::string> added;
   for (const auto& [variable, value] : kOfConfluentLocal) {
     if (!broker.environment.try_emplace(variable, value).second) continue;
-    set_variable(broker.node, variable, value);
+    // It is named without a value, so it comes from the shell if that has it.
+    const bool is_passed_on = re2::RE2::PartialMatch(written, fmt::format(R"(\b{}\b)", variable));
+    set_variable(broker.node, variable,
+                 is_passed_on ? fmt::format("${{{}:-{}}}", variable, value) : value);
     added.emplace_back(variable);
   }
   if (added.empty()) return;
+  if (is_set(broker.node, "env_file")) {
+    converted.warnings.push_back(
+        name + ": the added defaults override its env_file. Remove those that the file will set");
+  }
   converted.changes.push_back(
       fmt::format("{}: with its image's defaults for {}", name, wire::join(added, ", ")));
 }

@@ -127,7 +127,7 @@ constexpr std::string_view kAdminLogin = "admin_api_require_auth";
 
 void set_property(Told& told, std::string_view name, const YAML::Node& value) {
   if (name == kAdminLogin) {
-    told.services.admin.has_own_guard |= text_of(value) != "false";
+    told.services.admin.has_own_guard |= !wire::equals_ignore_case(text_of(value), "false");
   } else if (RedpandaSecurity::is_property(name)) {
     std::vector<std::string> values;
     for (const YAML::Node& element : elements(value)) values.push_back(text_of(element));
@@ -257,6 +257,23 @@ RedpandaService* service_of_setting(RedpandaServices& services, std::string_view
   return is_of_admin || name.starts_with("admin_api_tls") ? &services.admin : nullptr;
 }
 
+void guard_by_flag(RedpandaService& service, std::string_view name, const std::string& value,
+                   std::vector<std::string>& notes) {
+  if (name.ends_with(".authentication_method")) {
+    service.wants_login |= value != "none";
+    return;
+  }
+  const bool turns_tls_off = name.find("_tls") != std::string_view::npos &&
+                             (value == "[]" || (name.ends_with(".enabled") && value == "false"));
+  if (turns_tls_off || value == "{}" || value == "0.0.0.0" || name.ends_with(".name")) return;
+  // Another port keeps nobody out.
+  const bool is_port = name.ends_with(".port");
+  service.has_own_guard |= !is_port;
+  notes.push_back(
+      fmt::format("--set {} {}: set it in redpanda.yaml", name,
+                  is_port ? "has no effect" : "cannot be applied, and keeps its service off"));
+}
+
 // --set redpanda.name=value
 wire::Status set_by_flag(Told& told, const std::string& assignment) {
   const size_t equals = assignment.find('=');
@@ -273,13 +290,7 @@ wire::Status set_by_flag(Told& told, const std::string& assignment) {
   if (name.starts_with("seed_servers") && assignment.substr(equals + 1) != "[]")
     return start_refusal(fmt::format("--set {}: set it in redpanda.yaml, or use --seeds", name));
   if (RedpandaService* const service = service_of_setting(told.services, name)) {
-    const std::string value = assignment.substr(equals + 1);
-    const bool is_method = name.ends_with(".authentication_method");
-    const bool changes_nothing = value == "{}" || value == "none" || value == "0.0.0.0" ||
-                                 value == std::to_string(service->usual_port);
-    (is_method ? service->wants_login : service->has_own_guard) |= !changes_nothing;
-    if (!is_method && !changes_nothing)
-      told.notes.push_back(fmt::format("--set {} has no effect: set it in redpanda.yaml", name));
+    guard_by_flag(*service, name, wire::to_lower(assignment.substr(equals + 1)), told.notes);
     return {};
   }
   if (find_redpanda_property(name) == nullptr && !RedpandaSecurity::is_property(name) &&

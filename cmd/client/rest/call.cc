@@ -158,7 +158,8 @@ Outcome<client::TopicWriter*> open_writer(Access& access, const std::string& top
 
 std::vector<client::WrittenRecord> write_records(Call& call, client::TopicWriter& writer,
                                                  std::span<const client::OutgoingRecord> records) {
-  WaitPermit permit(call.wait_slots);
+  constexpr wire::DurationMs kUsualElectionMs = 2'000;
+  WaitPermit permit(call.wait_slots.of_writes, kUsualElectionMs);
   return writer.write(call.access.client, records,
                       [&permit](wire::DurationMs waited_ms) { return permit.allows(waited_ms); });
 }

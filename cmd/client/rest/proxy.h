@@ -18,7 +18,7 @@ class Proxy {
   // So many `threads` call serve().  Once `is_stopping` is true, no consumer waits any more.
   // REQUIRES: it outlives this, and is true when this is destroyed.
   Proxy(int threads, Instances::Limits limits, const std::atomic<bool>& is_stopping)
-      : wait_slots_(threads * 3 / 4), instances_(limits, is_stopping) {}
+      : wait_slots_(threads), instances_(limits, is_stopping) {}
 
   // Has no further use for `access` when it returns, although a consumer instance may reply later.
   // Returns false if the client of `access` should not be used again.

@@ -8,15 +8,18 @@
 
 namespace rest {
 
-using WaitSlots = std::counting_semaphore<>;
+struct WaitSlots {
+  explicit WaitSlots(int threads) : of_writes(threads * 5 / 8), of_reads(threads / 4) {}
 
-// Of one request.  It takes a slot when the request has waited for a while, and keeps it.
+  std::counting_semaphore<> of_writes;
+  std::counting_semaphore<> of_reads;
+};
+
+// Of one request.  It takes a slot when the request has waited for `free_ms`, and keeps it.
 class WaitPermit {
  public:
-  // Without a slot, a request may wait for so long.  That covers most elections of a leader.
-  static constexpr wire::DurationMs kFreeMs = 2'000;
-
-  explicit WaitPermit(WaitSlots& slots) : slots_(slots) {}
+  WaitPermit(std::counting_semaphore<>& slots, wire::DurationMs free_ms)
+      : slots_(slots), free_ms_(free_ms) {}
   ~WaitPermit() {
     if (has_slot_) slots_.release();
   }
@@ -24,12 +27,13 @@ class WaitPermit {
   WaitPermit& operator=(const WaitPermit&) = delete;
 
   bool allows(wire::DurationMs waited_ms) {
-    if (waited_ms >= kFreeMs && !has_slot_) has_slot_ = slots_.try_acquire();
-    return waited_ms < kFreeMs || has_slot_;
+    if (waited_ms >= free_ms_ && !has_slot_) has_slot_ = slots_.try_acquire();
+    return waited_ms < free_ms_ || has_slot_;
   }
 
  private:
-  WaitSlots& slots_;
+  std::counting_semaphore<>& slots_;
+  const wire::DurationMs free_ms_;
   bool has_slot_ = false;
 };
 

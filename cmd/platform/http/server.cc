@@ -466,6 +466,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (!keeps_alive_) return close();
     serializer_.reset();
     std::string().swap(message_.body());  // a page of metrics may have megabytes
+    if (received_.capacity() > 2 * kHeaderBytesMax) received_.shrink_to_fit();
     idle_since_ = std::chrono::steady_clock::now();
     read();
   }

@@ -77,6 +77,11 @@ Result<cluster::config::ConfigSources> gather_over_file(const RedpandaStart& sta
   if (!path.empty()) told.files.push_back(path);
   for (const auto& [key, value] : start.properties) told.settings.push_back(key + "=" + value);
   auto sources = gather(told);
+  if (sources.ok() && !start.data_directory.empty() &&
+      !sources->properties().contains("log.dirs") && !sources->properties().contains("log.dir")) {
+    told.settings.push_back("log.dirs=" + start.data_directory);
+    sources = gather(told);
+  }
   if (!sources.ok() || path.empty()) return sources;
   std::ofstream file(path);
   file << format_properties(sources->properties());

@@ -3,7 +3,7 @@ import socket
 
 import pytest
 from confluent_kafka import Consumer, Producer
-from odradek.testing import Broker
+from odradek.testing import Broker, Cluster
 from proxy_steps import SECONDS, Http, Instance, Response, committed, media_type, offsets, partitions
 from waiting import poll
 
@@ -275,3 +275,28 @@ def test_redpandas_read_needs_no_instance(proxy: Http) -> None:
     assert len(read('offset=0&max_bytes=1').json) == 1
     assert read('offset=3&timeout=50').json == []
     assert [read('offset=9').error, read('').error, read('offset=0', 1).error] == [40002, 400, 40402]
+
+
+def test_subscribing_again_skips_no_record_of_a_new_topic(proxy: Http) -> None:
+    instance = Instance(proxy, options={'auto.offset.reset': 'latest'})
+    instance.http.post('/subscription', {'topic_pattern': 'ord.*'})
+    assert poll(lambda: instance.read().json == [] and instance.assignment(), SECONDS)
+    proxy.v3().post('/topics', {'topic_name': 'ordinary'})
+    proxy.fill('ordinary', [1, 2])
+    instance.http.post('/subscription', {'topic_pattern': 'ord.*'})
+    assert instance.values(2) == [1, 2]
+
+
+def test_partitions_take_turns_across_brokers() -> None:
+    with Cluster(2, rest_proxy=True) as cluster:
+        proxy = Http.of(cluster)
+        places = [{'partition_id': index, 'broker_ids': [broker]} for index, broker in enumerate((1, 2, 2))]
+        proxy.v3().post('/topics', {'topic_name': 'mixed', 'replicas_assignments': places})
+        for index in 1, 2:
+            proxy.fill('mixed', range(20), partition=index)
+        instance = Instance(proxy).assign('mixed', 0, 1, 2)
+        seen = set()
+        for _ in range(4):
+            proxy.fill('mixed', [0], partition=0)
+            seen |= {record['partition'] for record in instance.records(2, 'max_bytes=1')}
+        assert seen == {0, 1, 2}

@@ -77,8 +77,16 @@ def test_requests_for_a_topic_that_takes_no_records_leave_threads_for_the_others
 
     def responded() -> int:
         return len(select.select([connection.sock for connection in waiting], [], [], 0)[0])
-    assert poll(lambda: responded() == 16, SECONDS)
+    assert poll(lambda: responded() == 20, SECONDS)
     proxy.fill('parcels', [1])
     fault.clear()
     codes = [json.load(connection.getresponse())['offsets'][0]['error_code'] for connection in waiting]
-    assert (codes.count(None), codes.count(50003)) == (24, 16)
+    assert (codes.count(None), codes.count(50003)) == (20, 20)
+
+
+def test_only_eight_reads_without_an_instance_wait_for_records(proxy: Http) -> None:
+    accept = {'Accept': media_type('json') + ', */*'}
+    reads = [proxy.send('GET', '/topics/orders/partitions/0/records?offset=0&timeout=30000', headers=accept) for _ in range(40)]
+    assert poll(lambda: len(select.select([connection.sock for connection in reads], [], [], 0)[0]) == 32, SECONDS)
+    proxy.fill('orders', [1])
+    assert [record['value'] for connection in reads for record in json.load(connection.getresponse())] == [1] * 8

@@ -25,13 +25,18 @@ GroupReader::GroupReader(Client& client, std::string group, const std::vector<st
   reader_.watch(topics);
 }
 
-wire::Status GroupReader::change_topics(const std::vector<std::string>& topics) {
-  const TopicLayouts before = reader_.layouts();
-  wire::Status committed = commit();
+void GroupReader::change_topics(const std::vector<std::string>& topics) {
+  // So that a topic which the old pattern matches does not count as added.
+  // It fails for a topic that may not be read, which is a reason to change them.
+  if (const auto refreshed = reader_.refresh_metadata(); !refreshed.ok())
+    client_.caller().warn(refreshed.error().detail);
+  if (const auto committed = commit(); !committed.ok())
+    client_.caller().warn("an automatic commit has failed: " + committed.error().detail);
+  for (const std::string& topic : topics) {
+    if (!reader_.layouts().contains(topic)) added_topics_.insert(topic);
+  }
+  reader_.watch_matching(nullptr);
   reader_.watch_only(topics);
-  // Partitions that exist before their topic is subscribed to are not new.
-  if (reader_.layouts() != before) first_layouts_.reset();
-  return committed;
 }
 
 wire::Status GroupReader::join() {
@@ -50,6 +55,9 @@ wire::Status GroupReader::rejoin() {
   if (auto refreshed = reader_.refresh_metadata(); !refreshed.ok()) return refreshed;
   joined_layouts_ = reader_.layouts();
   if (!first_layouts_) first_layouts_ = joined_layouts_;
+  for (const std::string& topic : std::exchange(added_topics_, {})) {
+    if (joined_layouts_.contains(topic)) (*first_layouts_)[topic] = joined_layouts_.at(topic);
+  }
   // What was read so far is the others' starting point.
   if (auto done = commit(); !done.ok() && !needs_rejoin(done)) return done;
   owns_positions_ = false;

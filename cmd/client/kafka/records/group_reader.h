@@ -34,8 +34,8 @@ class GroupReader final : public RecordSource {
               GroupReaderOptions options);
 
   void watch_matching(TopicFinder finder) { reader_.watch_matching(std::move(finder)); }
-  // Keeps the positions in the topics that stay.  It returns how the commit before the change has ended.
-  wire::Status change_topics(const std::vector<std::string>& topics);
+  // Ends a pattern, and keeps the positions in the topics that stay.
+  void change_topics(const std::vector<std::string>& topics);
 
   wire::Status prepare() override;
   // REQUIRES: prepare() has succeeded since the last poll.
@@ -77,6 +77,7 @@ class GroupReader final : public RecordSource {
   bool owns_positions_ = false;
   wire::DurationMs joining_ms_ = 0;
   std::optional<TopicLayouts> first_layouts_;
+  std::set<std::string> added_topics_;  // their first layouts are those of the next join
   TopicLayouts joined_layouts_;
   std::set<TopicPartition> ever_assigned_;
   Positions committed_;  // as this member last read or wrote them

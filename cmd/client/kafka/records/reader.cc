@@ -202,10 +202,12 @@ wire::Status RecordReader::poll(absl::FunctionRef<bool(const FetchedRecord&)> vi
   const auto by_leader = in_turn(partitions_by_leader());
   wire::NodeId showing = wire::kNoNode;
   const auto note_turn = [&](const FetchedRecord& record) {
+    const bool is_taken = visit(record);
     if (showing == wire::kNoNode) first_leader_ = record.broker;
-    if (std::exchange(showing, record.broker) != record.broker)
+    if ((is_taken || showing == wire::kNoNode) &&
+        std::exchange(showing, record.broker) != record.broker)
       first_partitions_.insert_or_assign(record.broker, record.partition);
-    return visit(record);
+    return is_taken;
   };
   const auto show_record = options_.takes_turns ? decltype(visit)(note_turn) : visit;
   bool go_on = true;

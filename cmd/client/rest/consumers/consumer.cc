@@ -37,9 +37,7 @@ client::ReaderOptions Consumer::reader_options() const {
 Outcome<> Consumer::begin_subscription(const std::vector<std::string>& topics) {
   if (assigned_ != nullptr) return mixed_subscription();
   if (member_ != nullptr) {
-    member_->watch_matching(nullptr);
-    if (const auto committed = member_->change_topics(topics); !committed.ok())
-      client_.caller().warn("an automatic commit has failed: " + committed.error().detail);
+    member_->change_topics(topics);
     return {};
   }
   member_ = std::make_unique<client::GroupReader>(

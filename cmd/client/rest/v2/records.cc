@@ -19,19 +19,20 @@ Outcome<> fill_page(Call& call, const client::Positions& start, wire::DurationMs
       call.access.client,
       {.partition_fetch_bytes = 1 << 20, .may_reset = false, .is_bounded = true});
   reader.assign(start);
-  WaitPermit permit(call.wait_slots);
+  WaitPermit permit(call.wait_slots.of_reads, 0);
   const client::Wait wait(call.access.client.caller(), timeout_ms);
-  while (page.count() == 0 && page.left_out().empty() && !wait.is_over() &&
-         permit.allows(wait.waited_ms())) {
-    reader.set_max_wait(
-        static_cast<int32_t>(std::clamp<int64_t>(timeout_ms - wait.waited_ms(), 0, kPollMs)));
+  for (reader.set_max_wait(0);;) {
     const wire::Status polled =
         reader.poll([&page](const client::FetchedRecord& record) { return page.add(record); });
     if (!polled.ok() && polled.error().code == wire::ErrorCode::kOffsetOutOfRange)
       return Problem{Code::kRefusedByKafka, "the partition has no such offset. GET its offsets"};
     if (!polled.ok()) return polled.error();
+    const wire::DurationMs waited_ms = wait.waited_ms();
+    if (page.count() > 0 || !page.left_out().empty() || waited_ms >= timeout_ms ||
+        !permit.allows(waited_ms))
+      return {};
+    reader.set_max_wait(static_cast<int32_t>(std::min(timeout_ms - waited_ms, kPollMs)));
   }
-  return {};
 }
 
 }  // namespace
@@ -45,7 +46,7 @@ Outcome<Body> get_records(Call& call) {
   const auto bytes_max = limit_of(call.request, "max_bytes");
   if (!bytes_max) return bytes_max.problem();
   const Format format =
-      accepts_records(call.request.accept, Format::kBinary) ? Format::kBinary : Format::kJson;
+      format_of_body(call.request.accept) == Format::kJson ? Format::kJson : Format::kBinary;
   if (!accepts_records(call.request.accept, format))
     return Problem{Code::kWrongFormat, "this route has only the formats binary and json"};
   const client::TopicPartition partition{call.arguments[0], call.number(1)};

@@ -88,6 +88,13 @@ TEST(WholeService, AddsTheVariablesThatConfluentLocalHasByDefault) {
   EXPECT_THAT(result.text, HasSubstr("4L6g3nShT-eMCtK--X86sw"));
 }
 
+TEST(WholeService, ADefaultYieldsToAVariableThatIsPassedOn) {
+  EXPECT_THAT(
+      with_services("  a: {image: confluentinc/confluent-local, environment: [KAFKA_NODE_ID]}")
+          .text,
+      HasSubstr("${KAFKA_NODE_ID:-1}"));
+}
+
 TEST(WholeService, PassesTheCommandOfRedpandasImageToRpk) {
   const Converted result = with_services(R"(
   panda: {image: redpandadata/redpanda, command: redpanda start}

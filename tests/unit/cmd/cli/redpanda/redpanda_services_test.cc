@@ -93,6 +93,15 @@ TEST_F(RedpandaServicesTest, WarnThatOtherContainersCannotLogIn) {
               ElementsAre(HasSubstr("KAFKA_ODRADEK_HTTP_REMOTE_LOGINS")));
 }
 
+TEST_F(RedpandaServicesTest, StayOnIfAFlagKeepsNobodyOut) {
+  EXPECT_THAT(start({"--set", "pandaproxy.pandaproxy_api_tls[0].enabled=false", "--set",
+                     "redpanda.admin_api_tls=[]", "--set", "redpanda.admin_api_require_auth=False",
+                     "--set", "schema_registry.schema_registry_api[0].name=internal"})
+                  .warnings,
+              IsEmpty());
+  EXPECT_EQ(properties_.size(), 3U);
+}
+
 TEST_F(RedpandaServicesTest, TlsThatIsNotEnabledIsNoGuard) {
   start({},
         "redpanda: {admin: [{address: 0.0.0.0, port: 9644}], admin_api_tls: [{enabled: false}]}");
