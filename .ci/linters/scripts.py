@@ -8,7 +8,8 @@ import subprocess
 from pathlib import Path
 
 SHELL = re.compile(rb'#!.*\b(ba)?sh\b')
-UNTYPED = re.compile(r'^tests/|_test\.py$')
+# Tests need no annotations. The shared library and the other system tests have them, and keep them.
+UNTYPED = re.compile(r'^tests/(?!lib/|system/)|^tests/system/(chaos|hostile|platforms|startup|three-nodes)/|^compat/apache/(oracle|releases)/|_test\.py$')
 PACKAGES = ['tests/lib/harness', 'packaging/python/odradek']
 
 

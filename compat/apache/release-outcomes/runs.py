@@ -12,7 +12,7 @@ from observer import Observer
 from tables import Cell, Outcomes
 from task import DELETING, Context, outcome
 
-from tests.releases.real_release import RealCluster
+from compat.apache.releases.real_release import RealCluster
 
 # They register their tasks. The first ones may wait long, so they start first.
 import record_tasks  # noqa: F401
