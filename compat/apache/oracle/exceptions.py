@@ -171,57 +171,66 @@ def repeats_static_join(step, difference):
 
 
 EXCEPTIONS = [
-    Rule('error messages', 'all', 'whether there is a message is compared, its words are not', message_text),
-    Rule('broker clock', 'all', 'timestamps that a broker takes from its own clock', broker_times),
-    Rule('disk sizes', 'DescribeLogDirs', 'the free and total bytes of a disk change while they are measured',
+    Rule('error messages', 'all', 'Both brokers must send a message, but the texts may differ.', message_text),
+    Rule('broker clock', 'all', 'Each broker takes some timestamps from its own clock.', broker_times),
+    Rule('disk sizes', 'DescribeLogDirs', 'The free and total bytes of a disk change between two requests.',
          lambda step, difference: step.api.name == 'DescribeLogDirs' and difference.name() in ('usable_bytes', 'total_bytes') and
          difference.apache > 0 and difference.ours > 0),
-    Rule('features epoch', ('ApiVersions',), 'it is an offset in the metadata log, to which each controller writes its own records',
+    Rule('features epoch', ('ApiVersions',), 'This epoch is an offset in the metadata log, and the two controllers write different records.',
          lambda step, difference: difference.name() == 'finalized_features_epoch' and min(difference.apache, difference.ours) >= 0),
-    Rule('topic auto-creation', ('Metadata',), 'both brokers respond that the topic is unknown, and then create it. Some clients would ask again '
-         'late or never, so Odradek returns the new topic at once to kafka-python and to requests before version 9. '
-         'Requests of version 6 (kafkajs) get LEADER_NOT_AVAILABLE',
+    Rule('topic auto-creation', ('Metadata',),
+         'Apache Kafka reports a new topic as unknown, and then creates it. Some clients retry late or never. So Odradek returns the new topic at once to '
+         'kafka-python and to requests before version 9, except that version 6 (kafkajs) gets LEADER_NOT_AVAILABLE.',
          is_created),
-    Rule('partial batches', ('Fetch',), 'Apache Kafka fills the response up to its limit with the beginning of the next batch, which clients discard; '
-         'the response of Odradek ends with a whole batch',
+    Rule('partial batches', ('Fetch',),
+         'Apache Kafka may end a response with the first part of a batch, which clients discard. Odradek sends only whole batches.',
          lambda step, difference: difference.name() == 'records' and isinstance(difference.apache, list) and difference.ours == [] and
          all(list(item) == ['part'] for item in difference.apache)),
-    Rule('later aborted transactions', ('Fetch',), 'a changed `index.interval.bytes` is in force at once, in Apache Kafka with the next segment; until then its responses '
-         'name aborted transactions that begin after their records',
+    Rule('later aborted transactions', ('Fetch',),
+         'Apache Kafka may also list aborted transactions that begin after the returned records. This happens after a change of `index.interval.bytes`, '
+         'which Odradek applies at once, and Apache Kafka from the next segment on.',
          begins_later),
-    Rule('newest record by LogAppendTime', ('ListOffsets',), 'of batches that were appended in the same millisecond the first one is the newest, and the faster broker '
-         'appends more of them in one',
+    Rule('newest record by LogAppendTime', ('ListOffsets',),
+         'With LogAppendTime, several batches can have the highest timestamp, and both brokers return the first of them. Which batches share a millisecond '
+         'depends on the speed of the broker.',
          is_newest_by_clock),
-    Rule('offsets by time after DeleteRecords', ('ListOffsets',), 'for a timestamp that a deleted record matches, too, Apache Kafka finds no offset until retention has '
-         'deleted the segment; Odradek finds the next record at once, and no deleted one as the newest',
+    Rule('offsets by time after DeleteRecords', ('ListOffsets',),
+         'If a search by timestamp matches a deleted record, Apache Kafka returns no offset until retention removes that segment. Odradek returns the next '
+         'record that is not deleted, and never names a deleted record as the newest.',
          is_hidden),
-    Rule('transaction verification', ('Produce', 'TxnOffsetCommit'), 'Apache Kafka verifies the transactions of several connections with one request to the coordinator, and '
-         'returns INVALID_TXN_STATE or TRANSACTION_ABORTABLE to all of them, by the version of the first; Odradek returns to each the code of its own version',
+    Rule('transaction verification', ('Produce', 'TxnOffsetCommit'),
+         'A write outside its transaction gets INVALID_TXN_STATE or TRANSACTION_ABORTABLE, depending on the version of the request. Apache Kafka checks '
+         'several requests together, and gives all of them the code of the first. Odradek gives each request its own code.',
          is_verified_together),
-    Rule('early EndTxn', ('EndTxn',), 'the Java client may send EndTxn before the records of the transaction; in the 20 ms after the previous transaction, Odradek returns '
-         'CONCURRENT_TRANSACTIONS, so that the client repeats it; Apache Kafka does so while it writes the transaction markers, which takes longer',
+    Rule('early EndTxn', ('EndTxn',),
+         'The Java client may send EndTxn before the records of its transaction. Both brokers return CONCURRENT_TRANSACTIONS shortly after the previous '
+         'transaction, so that the client retries. Odradek does so for 20 ms, and Apache Kafka until it has written the transaction markers.',
          lambda step, difference: difference.name() == 'error_code' and (difference.apache, difference.ours) == (INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS)),
-    Rule('lost assignments', ('StreamsGroupHeartbeat',), 'if a member reports other tasks than it was assigned, as after a lost response, Odradek sends its assignment '
-         'again; Apache Kafka does not', is_sent_again),
-    Rule('repeated static join', ('ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'), 'a static member that has lost the response to its join repeats it with '
-         'the same member id; Odradek takes it, and Apache Kafka ends it with UNRELEASED_INSTANCE_ID', repeats_static_join),
-    Rule('large compressed metrics', ('PushTelemetry',), 'for a push that inflates beyond `telemetry.max.bytes` Odradek returns TELEMETRY_TOO_LARGE; Apache Kafka '
-         'returns INVALID_RECORD, after which a client never pushes again',
+    Rule('lost assignments', ('StreamsGroupHeartbeat',),
+         'After a lost response, a member may report other tasks than it was assigned. Odradek then sends the assignment again, and Apache Kafka does not.', is_sent_again),
+    Rule('repeated static join', ('ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'),
+         'After a lost response, a static member repeats its join with the same member id. Odradek accepts the join, and Apache Kafka returns '
+         'UNRELEASED_INSTANCE_ID.', repeats_static_join),
+    Rule('large compressed metrics', ('PushTelemetry',),
+         'If metrics exceed `telemetry.max.bytes` after decompression, Odradek returns TELEMETRY_TOO_LARGE. Apache Kafka returns INVALID_RECORD, after '
+         'which the client never pushes metrics again.',
          lambda step, difference: difference.name() == 'error_code' and (difference.apache, difference.ours) == (INVALID_RECORD, TELEMETRY_TOO_LARGE)),
-    Rule('share groups without offsets', ('DeleteShareGroupOffsets',), 'for a group that never had a partition Apache Kafka returns no topic; Odradek returns '
-         'UNKNOWN_TOPIC_OR_PARTITION for each, as both do for other groups', has_only_unknown_topics),
-    Rule('configs of 3.9.2', ('DescribeConfigs',), 'version 0 is compared with 3.9.2: configs that were added, removed or changed between 3.9.2 and 4.4.0, and those of groups, '
-         'which 3.9.2 does not return', of_release),
-    Rule('Odradek\'s configs', ('DescribeConfigs',), '`odradek.*`, which Apache Kafka does not know',
+    Rule('share groups without offsets', ('DeleteShareGroupOffsets',),
+         'If the group has never had a partition, Apache Kafka returns an empty list. Odradek returns UNKNOWN_TOPIC_OR_PARTITION for each topic, as both '
+         'brokers do for other groups.', has_only_unknown_topics),
+    Rule('configs of 3.9.2', ('DescribeConfigs',),
+         'Apache Kafka 4 lacks version 0 of this API, so that version is compared with 3.9.2. The comparison leaves out the configs that differ between '
+         '3.9.2 and 4.4.0, and the configs of groups.', of_release),
+    Rule('Odradek\'s configs', ('DescribeConfigs',), 'Only Odradek has the configs `odradek.*`.',
          lambda step, difference: len(difference.path) > 3 and difference.path[2] == 'configs' and str(difference.path[3]).startswith('odradek.')),
-    Rule('config documentation', ('DescribeConfigs',), 'whether there is documentation is compared, its words are not',
+    Rule('config documentation', ('DescribeConfigs',), 'Both brokers must send documentation, but the texts may differ.',
          lambda step, difference: difference.name() == 'documentation' and bool(difference.apache) == bool(difference.ours)),
-    Rule('refusal without users', ('DescribeUserScramCredentials',), 'a client without rights that asks for all users by null: Apache Kafka fails to build its '
-         'response and closes the connection; Odradek returns CLUSTER_AUTHORIZATION_FAILED',
+    Rule('refusal without users', ('DescribeUserScramCredentials',),
+         'If a client without the right asks for all users, Odradek returns CLUSTER_AUTHORIZATION_FAILED. Apache Kafka closes the connection.',
          lambda step, difference: difference.apache == 'no answer' and difference.ours.get('error_code') == CLUSTER_AUTHORIZATION_FAILED),
-    Rule('loggers', 'DescribeConfigs', 'each program has its own loggers (resource type 8)',
+    Rule('loggers', 'DescribeConfigs', 'The two programs have different loggers (resource type 8).',
          of_loggers),
-    Rule('metadata log', 'DescribeQuorum', 'each controller writes its own records, so that offsets in the metadata log differ',
+    Rule('metadata log', 'DescribeQuorum', 'The two controllers write different records, so the offsets in their metadata logs differ.',
          lambda step, difference: step.api.name == 'DescribeQuorum' and difference.name() in ('high_watermark', 'log_end_offset', 'leader_epoch') and
          difference.apache > 0 and difference.ours > 0),
 ]
@@ -229,11 +238,12 @@ EXCEPTIONS = [
 
 # What is made equal before answers are compared: name, where, why.
 TREATED = [
-    ('order', 'all', 'Apache Kafka returns many lists in the order of a hash map: they are sorted, and the entries of a topic grouped, before they are compared'),
-    ('generated values', 'all', 'ids of producers, topics, members, sessions and the cluster, ports and directories: each is replaced by the request that created it'),
-    ('choice of partitions', 'consumer, share and streams groups', 'the assignors uniform, simple and sticky balance as in Apache Kafka, but may choose other partitions: '
-     'where they have a choice, the numbers of partitions are compared'),
-    ('CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS', 'transactions', 'if only one of the brokers returns it, the request is repeated for half a second, as clients do'),
+    ('order', 'all', 'Apache Kafka returns many lists in no fixed order. The comparison sorts them first.'),
+    ('generated values', 'all', 'Each broker chooses its own ids, ports and directories. The comparison checks only that they are used consistently.'),
+    ('choice of partitions', 'consumer, share and streams groups',
+     'The assignors uniform, simple and sticky give a member as many partitions as in Apache Kafka, but may choose other ones.'),
+    ('CONCURRENT_TRANSACTIONS, COORDINATOR_LOAD_IN_PROGRESS', 'transactions',
+     'These errors depend on timing. If only one broker returns one, the comparison retries for half a second, as clients do.'),
 ]
 
 

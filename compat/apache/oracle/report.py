@@ -103,7 +103,7 @@ def page(apache, counts, differing):
         'in which members also time out, are fenced and return.', '']
     lines += api_lines(apache, counts, differing)
     lines += ['', '%s requests compared, %d differ.' % ('{:,}'.format(sum(counts.values())), sum(differing.values())), '', '## Exceptions', '',
-              'Differences that do not count:', '']
+              'The comparison allows these differences:', '']
     lines += exception_lines()
     lines += ['', emulated_releases(), '', '## Test suites', '',
               "These are other projects' tests and tools. The table counts the tests that pass, as `./dev check --doc` has recorded them with",
