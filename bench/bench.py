@@ -26,7 +26,7 @@ import page  # noqa: E402
 import report  # noqa: E402
 import rivals  # noqa: E402
 from rivals import ROOT, harness  # noqa: E402
-from workloads import ON_THREE, WORKLOADS  # noqa: E402
+from workloads import ON_THREE, WORKLOADS, Goal  # noqa: E402
 
 FAILURES = (load.LoadError, harness.BrokerError, subprocess.SubprocessError)
 # After 8 seconds Apache's code is a third as fast as after 25.
@@ -106,7 +106,7 @@ def rows_of(name, options, pair):
     warm_up = 1 if options.quick else 3
     if workload.on_three:
         return [measure.compare(workload, pair.of_clusters(), options.pairs, options.seconds, warm_up)]
-    return [measure.compare(workload, pair.of(workload.durability, bool(workload.ideal) and not options.quick), options.pairs, options.seconds, warm_up)]
+    return [measure.compare(workload, pair.of(workload.durability, workload.needs_ideal and not options.quick), options.pairs, options.seconds, warm_up)]
 
 
 def judge_equal_costs(rows):
@@ -114,8 +114,9 @@ def judge_equal_costs(rows):
     by_name = {row.name: row for row in rows}
     for workload in WORKLOADS:
         if workload.costs_as and workload.name in by_name and workload.costs_as in by_name:
-            bound = by_name[workload.costs_as].ours['cpu/GiB'] * 1.05
-            by_name[workload.name].to_reach = {'cpu/GiB': round(bound, 3)}
+            row = by_name[workload.name]
+            row.references[workload.costs_as] = by_name[workload.costs_as].ours
+            row.goals = [Goal('cpu/GiB', workload.costs_as, 1.05)]
 
 
 def rows_or_again(name, options, pair):
@@ -236,7 +237,7 @@ def main():
         page.write(ROOT, rows, ['Odradek ' + harness.Odradek.version(), 'Apache Kafka ' + harness.Apache.release],
                    'on %s, runs of %g s: %s' % (time.strftime('%Y-%m-%d', time.gmtime()), options.seconds, report.machine_line(described)))
     missed = [row.name for row in rows if row.missed()]
-    print('\n%d rows, %d reached, %d not%s' % (len(rows), len(rows) - len(missed), len(missed), ': ' + ', '.join(missed) if missed else ''))
+    print('\n%d rows, %d reached, %d not%s' % (len(rows), [report.verdict(row) for row in rows].count('reached'), len(missed), ': ' + ', '.join(missed) if missed else ''))
     failed = list(failures) + fallen(rows, options.floor)
     for name in failed:
         print('FAILED %s: %s' % (name, failures.get(name, 'its ratio is below %g of what is to be reached' % options.floor)))

@@ -9,9 +9,10 @@ import load
 import machine
 import rivals
 from measure import Row
-from workloads import KEPT, LEFT_TO_FLUSH, MIB, ON_THREE, RECYCLED
+from workloads import FIXED, KEPT, LEFT_TO_FLUSH, MIB, ON_THREE, RECYCLED, Goal
 
 GIB = 1 << 30
+A_TENTH = 'a tenth of the size'
 # Retention is looked for as often as it is by default: an idle broker is measured, not the workloads' setting.
 SELDOM = {'log.retention.check.interval.ms': 300000}
 
@@ -53,6 +54,10 @@ def per_broker(kinds, measure):
     return found['odradek'], found.get('apache', {})
 
 
+def below_apache(divisors: dict[str, float]) -> list[Goal]:
+    return [Goal(figure, 'apache', 1 / divisor) for figure, divisor in divisors.items()]
+
+
 def start(kinds, quick):
     """From exec to the first acknowledged produce on an empty directory, the topic's creation included."""
     def measure(kind):
@@ -61,7 +66,7 @@ def start(kinds, quick):
             with fresh(kind, 'start-' + kind, started=False) as broker:
                 times.append(rivals.seconds_to_produce(broker, 'first', create=True) * 1000)
         return {'start': statistics.median(times)}
-    yield Row('start', 'start', *per_broker(kinds, measure), to_reach={'start': 60}, note='ms from exec to the first acknowledged produce')
+    yield Row('start', 'start', *per_broker(kinds, measure), goals=below_apache({'start': 45}), note='ms from exec to the first acknowledged produce')
 
 
 def processor_seconds(broker):
@@ -84,7 +89,7 @@ def rest(kinds, name, prepare, settle_seconds, seconds, make=fresh):
 
 def idle(kinds, quick):
     ours, theirs = rest(kinds, 'idle', lambda broker: {}, 2 if quick else 8, 4 if quick else 10)
-    yield Row('idle', 'RSS', ours, theirs, to_reach={'RSS': 25, 'idle CPU': 0.1}, note='empty; CPU in % of a core')
+    yield Row('idle', 'RSS', ours, theirs, goals=below_apache({'RSS': 10, 'idle CPU': 35}), note='empty; CPU in % of a core')
 
 
 def partitions(kinds, quick):
@@ -93,14 +98,14 @@ def partitions(kinds, quick):
         # Kafka takes less than 10,000 in one request.
         return {'create': sum(load.run(broker, 'create --partitions 1000', 'many-%d' % number)['seconds'] for number in range(10))}
     ours, theirs = rest(kinds, 'partitions', create, 40, 10)  # until the first checkpoints are written
-    yield Row('partitions-10000', 'create', ours, theirs, to_reach={'create': 3, 'RSS': 120, 'idle CPU': 0.2}, note='s until all are led')
+    yield Row('partitions-10000', 'create', ours, theirs, goals=below_apache({'create': 8, 'RSS': 5, 'idle CPU': 13}), note='s until all are led')
 
 
 def three_idle(kinds, quick):
     """Three nodes with 1,000 partitions, each of which has a copy on every node, left alone."""
     ours, theirs = rest(kinds, 'three-nodes-idle', lambda cluster: {'create': load.run(cluster, 'create --partitions 1000' + ON_THREE, 'many')['seconds']},
                         20, 10, fresh_three)
-    yield Row('three-nodes-idle', 'RSS', ours, theirs, to_reach={'RSS': 150, 'idle CPU': 0.5}, note='of all nodes; CPU in % of a core')
+    yield Row('three-nodes-idle', 'RSS', ours, theirs, goals=below_apache({'RSS': 6, 'idle CPU': 34}), note='of all nodes; CPU in % of a core')
 
 
 def leader_killed(kinds, quick):
@@ -122,10 +127,10 @@ def leader_killed(kinds, quick):
               note='s until each of 10,000 partitions has its next leader')
 
 
-def killed(name, gib, count, limit_ms, rivals_too):
+def killed(name, gib, count, goal):
     """kill -9 with so much in so many partitions, and again the first produce."""
     def measurement(kinds, quick):
-        def measure(kind):
+        def measure(kind, gib=gib):
             with fresh(kind, name + '-' + kind) as broker:
                 written = load.run(broker, 'produce --batch-bytes 100000 --connections 4 --depth 5 --partitions %d --requests %d --seconds 300 --warm-up 0' % (
                     count, int(gib * GIB / 100000)), 'killed', {'segment.bytes': GIB})
@@ -135,7 +140,8 @@ def killed(name, gib, count, limit_ms, rivals_too):
                 if checked['mib'] < written['mib_per_s'] * written['seconds'] * 0.9999:
                     raise load.LoadError('%s has %g MiB left of %g' % (kind, checked['mib'], written['mib_per_s'] * written['seconds']))
                 return {'restart': seconds * 1000}
-        yield Row(name, 'restart', *per_broker(kinds if rivals_too else ['odradek'], measure), to_reach={'restart': limit_ms},
+        references = {A_TENTH: measure('odradek', gib / 10)} if goal.of == A_TENTH else {}
+        yield Row(name, 'restart', *per_broker(['odradek'] if references else kinds, measure), goals=[goal], references=references,
                   note='ms from exec to the first acknowledged produce, %g GiB in %d partitions' % (gib, count))
     return measurement
 
@@ -161,7 +167,8 @@ def catch_up(kinds, quick):
                 rates.append(load.finish(reader)['mib_per_s'])
                 beside = load.finish(beside)
             return {'MiB/s': statistics.median(rates), 'p99': beside['p99_us'], 'p99 alone': alone['p99_us']}
-    yield Row('catch-up', 'MiB/s', *per_broker(kinds, measure), to_reach={'MiB/s': 2048, 'p99': 5000}, note="cold; p99 is the producer's")
+    yield Row('catch-up', 'MiB/s', *per_broker(kinds, measure), goals=[Goal('MiB/s', 'apache', 1.8), Goal('p99', 'apache', 1 / 1.9)],
+              note="cold; p99 is the producer's")
 
 
 def share_slower(some, others):
@@ -191,15 +198,15 @@ def retention(kinds, quick):
         deleting, keeping = runs.values()
         return {'p99.9': statistics.median(deleting), 'p99.9 without': statistics.median(keeping), 'slower': share_slower(deleting, keeping)}
     # Of five and five equal runs, one time in twenty more than 80 % of the pairs say "slower".
-    yield Row('retention', 'p99.9', *per_broker(kinds, measure), to_reach={'slower': 80},
+    yield Row('retention', 'p99.9', *per_broker(kinds, measure), goals=[Goal('slower', FIXED, 80)],
               note='us; slower: of pairs of a run with retention and one without; half is chance')
 
 
 MEASUREMENTS = {
     'start': start, 'idle': idle, 'partitions-10000': partitions,
-    'kill-9': killed('kill-9', 3.5, 1000, 500, True),
-    'kill-9-10GiB-10': killed('kill-9-10GiB-10', 10, 10, 1000, False),
-    'kill-9-10GiB-1000': killed('kill-9-10GiB-1000', 10, 1000, 1000, False),
+    'kill-9': killed('kill-9', 3.5, 1000, Goal('restart', 'apache', 1 / 26)),
+    'kill-9-10GiB-10': killed('kill-9-10GiB-10', 10, 10, Goal('restart', A_TENTH, 10)),
+    'kill-9-10GiB-1000': killed('kill-9-10GiB-1000', 10, 1000, Goal('restart', A_TENTH, 10)),
     'catch-up': catch_up, 'retention': retention, 'three-nodes-idle': three_idle, 'three-nodes-killed': leader_killed,
 }
 QUICK = ('start', 'idle')

@@ -1,23 +1,22 @@
 """Alternating runs of one workload on both brokers: A B, B A, A B ..., and what they say together."""
+import math
 import statistics
-import time
 
 import load
 import rivals
-from workloads import AT_LEAST, FIGURES
+from workloads import AT_LEAST, FIGURES, FIXED, Goal
 
 
 class Row:
-    """A line of the table.  ours, theirs and ideal: figure -> value, medians of the runs; only ours is always there."""
+    """A line of the table.  ours and theirs: figure -> value, medians of the runs; only ours is always there."""
 
     def __init__(self, name, figure, ours, theirs, ratios=(), **rest):
         self.name, self.figure, self.ours, self.theirs, self.ratios = name, figure, ours, theirs, list(ratios)
-        self.ideal = rest.pop('ideal', {})
-        self.ideal_there = rest.pop('ideal_there', {})  # the same on the machine that the bounds are of
+        self.references = rest.pop('references', {})  # name -> figure -> value: what else goals compare with
         self.durability = rest.pop('durability', 'relaxed')
         self.bound = rest.pop('bound', '')
         self.others = rest.pop('others', 0.0)
-        self.to_reach = rest.pop('to_reach', {})  # figure -> bound
+        self.goals = [Goal(*goal) for goal in rest.pop('goals', ())]
         self.ratio_to_reach = rest.pop('ratio_to_reach', 0.0)
         self.runs = rest.pop('runs', [])
         self.note = rest.pop('note', '')
@@ -31,38 +30,30 @@ class Row:
         ours, theirs = self.ours.get(self.figure), self.theirs.get(self.figure)
         return quotient(self.figure, ours, theirs) if ours and theirs else 0.0
 
-    @property
-    def has_ideal(self):
-        return self.figure in self.ideal and self.figure in self.ideal_there
+    def reached(self, goal: Goal) -> float | None:
+        """Odradek's figure over that of the goal's reference. None if that did not run."""
+        reference = 1 if goal.of == FIXED else {**self.references, 'apache': self.theirs}.get(goal.of, {}).get(goal.figure)
+        if reference is None:
+            return None
+        ours = self.ours.get(goal.figure, math.nan)
+        return ours / reference if reference else math.inf * ours
 
-    def slowness(self, figure):
-        """Of this machine in a figure, or else in the row's own, if the machine of the bounds is 1."""
-        if figure not in self.ideal or figure not in self.ideal_there:
-            figure = self.figure
-        return self.ideal[figure] / self.ideal_there[figure]
-
-    def missed(self, by_the_ideal=False):
-        """figure -> bound, of those that are not reached: as they stand, or as they are on a machine as slow as this one."""
-        found = {}
-        for figure, bound in self.to_reach.items():
-            value = self.ours.get(figure)
-            slowness = self.slowness(figure) if by_the_ideal else 1
-            bound = bound / slowness if figure in AT_LEAST else bound * slowness
-            if value is None or (value < bound if figure in AT_LEAST else value > bound):
-                found[figure] = bound
-        if self.ratio_to_reach and self.ratio < self.ratio_to_reach:
-            found['ratio'] = self.ratio_to_reach
-        return found
+    def missed(self) -> list[str]:
+        """The figures whose goals are not reached."""
+        def is_missed(goal: Goal) -> bool:
+            ratio = self.reached(goal)
+            return ratio is not None and not (ratio >= goal.factor if goal.figure in AT_LEAST else ratio <= goal.factor)
+        return [goal.figure for goal in self.goals if is_missed(goal)] + (['ratio'] if self.ratio < self.ratio_to_reach else [])
 
     def as_json(self):
-        return {'name': self.name, 'figure': self.figure, 'odradek': self.ours, 'apache': self.theirs, 'ideal': self.ideal, 'ideal_there': self.ideal_there, 'ratio': self.ratio,
+        return {'name': self.name, 'figure': self.figure, 'odradek': self.ours, 'apache': self.theirs, 'references': self.references, 'ratio': self.ratio,
                 'ratios': self.ratios, 'durability': self.durability, 'bound': self.bound, 'others': self.others,
-                'to_reach': self.to_reach, 'ratio_to_reach': self.ratio_to_reach, 'missed': self.missed(), 'note': self.note,
+                'goals': self.goals, 'ratio_to_reach': self.ratio_to_reach, 'missed': self.missed(), 'note': self.note,
                 'runs': self.runs}
 
     @classmethod
     def from_json(cls, row):
-        rest = {key: row[key] for key in ('ideal', 'ideal_there', 'durability', 'bound', 'others', 'to_reach', 'ratio_to_reach', 'runs', 'note')}
+        rest = {key: row[key] for key in ('references', 'durability', 'bound', 'others', 'goals', 'ratio_to_reach', 'runs', 'note')}
         return cls(row['name'], row['figure'], row['odradek'], row['apache'], row['ratios'], **rest)
 
 
@@ -106,11 +97,10 @@ def compare(workload, pair, pairs, seconds, warm_up):
                 ratios.append(quotient(workload.figure, ours, theirs))
     for name, broker in pair.items():
         if 'produce' in workload.load:  # fast is not wrong
-            time.sleep(2 * rivals.RETENTION_CHECK_SECONDS)  # what is read now is not deleted meanwhile
             partitions = workload.load.split('--partitions ')[1].split()[0] if '--partitions' in workload.load else '1'
             load.run(broker, 'check --fetch-bytes 1048576 --partitions ' + partitions, workload.name)
     found = {name: medians(runs[name]) for name in pair}
-    return Row(workload.name, workload.figure, found['odradek'], found.get('apache', {}), ratios, ideal=found.get('ideal', {}), ideal_there=workload.ideal,
-               durability=workload.durability, bound=bottleneck(runs['odradek']), to_reach=workload.to_reach,
+    return Row(workload.name, workload.figure, found['odradek'], found.get('apache', {}), ratios, references={'ideal': found.get('ideal', {})},
+               durability=workload.durability, bound=bottleneck(runs['odradek']), goals=workload.goals,
                others=statistics.mean(run['others'] for run in runs['odradek']),
                ratio_to_reach=workload.ratio if 'apache' in pair else 0.0, runs=[{'broker': name, **run} for name in pair for run in runs[name]])

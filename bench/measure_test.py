@@ -1,4 +1,5 @@
 """What a table says of runs: which figures are reached, ratios, whose core was the limit."""
+import json
 import os
 import pathlib
 import sys
@@ -11,7 +12,7 @@ import instructions  # noqa: E402
 import measure  # noqa: E402
 import page  # noqa: E402
 import report  # noqa: E402
-from workloads import FIGURES, WORKLOADS  # noqa: E402
+from workloads import FIGURES, FIXED, WORKLOADS, Goal  # noqa: E402
 
 
 def run(**figures):
@@ -19,40 +20,34 @@ def run(**figures):
 
 
 class RowTest(unittest.TestCase):
-    def test_a_bound_is_a_limit_for_costs_and_a_floor_for_rates(self):
-        row = measure.Row('x', 'cpu/request', {'cpu/request': 3.0, 'rate': 100.0}, {}, to_reach={'cpu/request': 3.5, 'rate': 200})
-        self.assertEqual(row.missed(), {'rate': 200})
+    def test_a_goal_is_a_limit_for_costs_and_a_floor_for_rates(self):
+        row = measure.Row('x', 'cpu/request', {'cpu/request': 3.0, 'rate': 100.0}, {'cpu/request': 7.0, 'rate': 60.0},
+                          goals=[Goal('cpu/request', 'apache', 1 / 2), Goal('rate', 'apache', 2)])
+        self.assertEqual(row.missed(), ['rate'])
+        self.assertEqual(report.bounds(row), 'cpu/request <= apache / 2 (2.33); rate >= 2 x apache (1.67)')
 
     def test_a_figure_that_is_not_there_is_missed(self):
-        self.assertEqual(measure.Row('x', 'p50', {}, {}, to_reach={'p50': 1}).missed(), {'p50': 1})
+        self.assertEqual(measure.Row('x', 'p50', {}, {'p50': 2}, goals=[Goal('p50', 'apache', 1)]).missed(), ['p50'])
 
     def test_the_ratio_is_the_median_of_the_pairs(self):
         row = measure.Row('x', 'p50', {'p50': 1}, {'p50': 2}, [1.0, 9.0, 2.0], ratio_to_reach=2.5)
         self.assertEqual(row.ratio, 2.0)
-        self.assertEqual(row.missed(), {'ratio': 2.5})
+        self.assertEqual(row.missed(), ['ratio'])
 
-    def test_bounds_move_with_the_machine(self):
-        row = measure.Row('x', 'cpu/request', {'cpu/request': 6.0, 'rate': 100.0}, {}, ideal={'cpu/request': 2.0}, ideal_there={'cpu/request': 1.0},
-                          to_reach={'cpu/request': 3.5, 'rate': 210})
-        self.assertEqual(row.missed(by_the_ideal=True), {'rate': 105})
-        self.assertEqual(report.verdict(row), 'missed: cpu/request, rate; by the ideal: missed: rate')
-        row.ours['rate'] = 110.0
-        self.assertEqual(report.verdict(row), 'missed: cpu/request, rate; by the ideal: reached')
+    def test_a_slower_machine_gives_the_same_verdict(self):
+        for slowness in (1, 10):
+            row = measure.Row('x', 'p50', {'p50': 9.0 * slowness, 'p99': 31.0 * slowness}, {}, goals=[Goal('p50', 'ideal', 2.5), Goal('p99', 'ideal', 1)],
+                              references={'ideal': {'p50': 4.0 * slowness, 'p99': 30.0 * slowness}})
+            self.assertEqual(report.verdict(row), 'missed: p99')
 
-    def test_each_figure_moves_by_its_own_ideal(self):
-        row = measure.Row('x', 'p50', {'p50': 9.0, 'p99': 25.0}, {}, ideal={'p50': 4.0, 'p99': 30.0}, ideal_there={'p50': 2.0, 'p99': 10.0},
-                          to_reach={'p50': 5, 'p99': 10})
-        self.assertEqual(row.missed(by_the_ideal=True), {})
-        row.ours['p99'] = 31.0
-        self.assertEqual(row.missed(by_the_ideal=True), {'p99': 30})
-
-    def test_without_an_ideal_bounds_stand(self):
-        row = measure.Row('x', 'p50', {'p50': 3}, {}, to_reach={'p50': 2}, ideal_there={'p50': 1.0})
-        self.assertEqual(report.verdict(row), 'missed: p50')
+    def test_a_goal_whose_reference_did_not_run_has_no_verdict(self):
+        row = measure.Row('x', 'p50', {'p50': 3}, {}, goals=[Goal('p50', 'ideal', 1.2)])
+        self.assertEqual((report.verdict(row), report.bounds(row)), ('', 'p50 <= 1.2 x ideal (not run)'))
 
     def test_survives_a_file(self):
-        row = measure.Row('x', 'p50', {'p50': 1}, {'p50': 2}, [1.0, 3.0], ideal={'p50': 3}, ideal_there={'p50': 2.0}, bound='broker', to_reach={'p50': 2}, ratio_to_reach=1.5, note='so')
-        self.assertEqual(measure.Row.from_json(row.as_json()).as_json(), row.as_json())
+        row = measure.Row('x', 'p50', {'p50': 1}, {'p50': 2}, [1.0, 3.0], references={'ideal': {'p50': 3}}, bound='broker', goals=[Goal('p50', 'ideal', 2)],
+                          ratio_to_reach=1.5, note='so')
+        self.assertEqual(measure.Row.from_json(json.loads(json.dumps(row.as_json()))).as_json(), row.as_json())
 
     def test_of_rates_more_is_better(self):
         self.assertEqual(measure.quotient('rate', 300, 100), 3)
@@ -73,23 +68,26 @@ class ReportTest(unittest.TestCase):
     def test_each_workload_has_a_figure_and_a_unit(self):
         for workload in WORKLOADS:
             self.assertIn(workload.figure, FIGURES, workload.name)
-            for figure in workload.to_reach:
-                self.assertIn(figure, report.UNITS, workload.name)
+            for goal in workload.goals:
+                self.assertIn(goal.figure, report.UNITS, workload.name)
+
+    def test_no_time_has_a_fixed_goal(self):
+        self.assertEqual({goal.figure for workload in WORKLOADS for goal in workload.goals if goal.of == FIXED}, {'RSS/connection'})
 
     def test_names_are_of_one_row(self):
         self.assertEqual(len(bench.names()), len(set(bench.names())))
 
     def test_a_line_shows_the_figure_the_ratio_and_what_is_missed(self):
-        row = measure.Row('x', 'cpu/GiB', {'cpu/GiB': 0.5, 'p50': 70}, {'cpu/GiB': 1.0, 'p50': 90}, [1.9, 2.1], to_reach={'cpu/GiB': 0.4},
-                          bound='broker')
+        row = measure.Row('x', 'cpu/GiB', {'cpu/GiB': 0.5, 'p50': 70}, {'cpu/GiB': 1.0, 'p50': 90}, [1.9, 2.1], goals=[Goal('cpu/GiB', 'ideal', 1.2)],
+                          references={'ideal': {'cpu/GiB': 0.4}}, bound='broker')
         self.assertEqual(report.cells(row), ['x', 'cpu/GiB 0.50 s/GiB; p50 70 us', 'cpu/GiB 1.00 s/GiB; p50 90 us', '2.00 (1.90 - 2.10)',
-                                             '', 'relaxed', 'broker', 'cpu/GiB <= 0.40 s/GiB', 'missed: cpu/GiB'])
+                                             'ideal: 0.40 s/GiB', 'relaxed', 'broker', 'cpu/GiB <= 1.2 x ideal (1.25)', 'missed: cpu/GiB'])
 
     def test_compressed_batches_are_held_to_uncompressed_ones(self):
         plain = measure.Row('produce-100KB', 'cpu/GiB', {'cpu/GiB': 1.0}, {})
         lz4 = measure.Row('produce-lz4', 'cpu/GiB', {'cpu/GiB': 1.06}, {})
         bench.judge_equal_costs([plain, lz4])
-        self.assertEqual(lz4.missed(), {'cpu/GiB': 1.05})
+        self.assertEqual(lz4.missed(), ['cpu/GiB'])
 
     def test_some_rows_do_not_replace_a_whole_run(self):
         self.assertNotEqual(bench.result_file(bench.parse(['--only', 'idle'])), bench.result_file(bench.parse([])))
@@ -106,7 +104,8 @@ class PageTest(unittest.TestCase):
         self.assertLessEqual(set(page.SHOWN), set(bench.names()))
 
     def test_the_page_and_the_readme_get_figures_and_versions_but_no_targets(self):
-        rows = [measure.Row(name, figures[0], dict.fromkeys(figures, 4000), {'rate': 3000}, to_reach={'rate': 7777}) for name, (_, figures) in page.SHOWN.items()]
+        rows = [measure.Row(name, figures[0], dict.fromkeys(figures, 4000), {'rate': 3000}, goals=[Goal('rate', 'apache', 7777)])
+                for name, (_, figures) in page.SHOWN.items()]
         with tempfile.TemporaryDirectory() as root:
             paths = [pathlib.Path(root, path) for path in (page.PATH, 'README.md')]
             for path in paths:
@@ -119,7 +118,7 @@ class PageTest(unittest.TestCase):
         self.assertIn('| 4,000 a second | 3,000 a second |\n', texts[1])
         for text in texts:
             self.assertRegex(text, r'(?s)\Abefore\n.*Odradek 9.1.0.*Apache Kafka 9.2.0.*\nafter\n\Z')
-            self.assertNotRegex(text, 'stale|7,777')
+            self.assertNotRegex(text, 'stale|7,?777')
 
 
 class InstructionsTest(unittest.TestCase):

@@ -309,7 +309,7 @@ def main():
     check_perf()
     harness.end_all_on_signals()
     described = machine.describe(ROOT)
-    chosen = [BY_NAME[name] for name in options.only] if options.only else [workload for workload in WORKLOADS if workload.to_reach]
+    chosen = [BY_NAME[name] for name in options.only] if options.only else [workload for workload in WORKLOADS if workload.goals]
     print('%s\n\n%s' % (report.machine_line(described), table([])), flush=True)
     rows, failures = measure(chosen, options.seconds)
     if options.write and rows:

@@ -1,10 +1,13 @@
 """The table of a run for a terminal, with its targets."""
-from workloads import AT_LEAST, FIGURES
+import math
+
+from measure import Row
+from workloads import AT_LEAST, FIGURES, FIXED, Goal
 
 UNITS = {'start': ('ms', 0), 'restart': ('ms', 0), 'idle CPU': ('%', 2), 'create': ('s', 2), 'new leaders': ('s', 2), 'p99 alone': ('us', 0),
-         'p99.9 without': ('us', 0), 'slower': ('% of pairs', 0), 'client+broker CPU': ('s', 2), 'broker CPU': ('s', 2), 'instructions': ('', 0), 'records/s': ('/s', 0), 'average': ('us', 0)}
+         'p99.9 without': ('us', 0), 'slower': ('% of pairs', 0), 'client+broker CPU': ('s', 2), 'broker CPU': ('s', 2), 'instructions': ('', 0), 'average': ('us', 0)}
 UNITS.update({figure: (unit, digits) for figure, (_, unit, digits) in FIGURES.items()})
-HEADER = ['workload', 'Odradek', 'Apache', 'ratio', 'ideal', 'durability', 'bound by', 'to reach', '']
+HEADER = ['workload', 'Odradek', 'Apache', 'ratio', 'compared with', 'durability', 'bound by', 'to reach', '']
 
 
 def value(figure, amount):
@@ -20,23 +23,29 @@ def shown(figures, main, wanted):
     return '; '.join('%s %s' % (figure, value(figure, figures[figure])) for figure in order if figure in figures)
 
 
+def bound(row: Row, goal: Goal) -> str:
+    """The goal, and in brackets what the run has in the place of its factor."""
+    said, ratio = f'{goal.figure} {">=" if goal.figure in AT_LEAST else "<="}', row.reached(goal)
+    if goal.of == FIXED:
+        return f'{said} {value(goal.figure, goal.factor)}'
+    is_divided = goal.factor < 1
+    wanted = f'{goal.of} / {1 / goal.factor:.3g}' if is_divided else f'{goal.factor:.3g} x {goal.of}'
+    if ratio is None:
+        return f'{said} {wanted} (not run)'
+    return f'{said} {wanted} ({(1 / ratio if ratio else math.inf) if is_divided else ratio:.3g})'
+
+
 def bounds(row):
-    said = ['%s %s %s' % (figure, '>=' if figure in AT_LEAST else '<=', value(figure, bound)) for figure, bound in row.to_reach.items()]
+    said = [bound(row, goal) for goal in row.goals]
     if row.ratio_to_reach:
         said.append('ratio >= %.2g' % row.ratio_to_reach)
     return '; '.join(said)
 
 
 def verdict(row):
-    if not row.to_reach and not row.ratio_to_reach:
-        return ''
-    if not row.missed():
-        return 'reached'
-    said = 'missed: ' + ', '.join(row.missed())
-    if row.has_ideal:
-        still = row.missed(by_the_ideal=True)
-        said += '; by the ideal: ' + ('missed: ' + ', '.join(still) if still else 'reached')
-    return said
+    if row.missed():
+        return 'missed: ' + ', '.join(row.missed())
+    return 'reached' if row.ratio_to_reach or any(row.reached(goal) is not None for goal in row.goals) else ''
 
 
 def cells(row):
@@ -46,10 +55,10 @@ def cells(row):
     said = verdict(row)
     if row.others > 0.15:
         said += ' (others used %.0f %% of a core)' % (row.others * 100)
-    wanted = row.to_reach
-    ideal = '; '.join('%s (%s)' % (value(figure, row.ideal[figure]), value(figure, there))
-                      for figure, there in row.ideal_there.items() if figure in row.ideal)
-    return [row.name, shown(row.ours, row.figure, wanted), shown(row.theirs, row.figure, wanted), ratio, ideal, row.durability, row.bound,
+    wanted = list(dict.fromkeys(goal.figure for goal in row.goals))
+    references = '; '.join(f'{goal.of}: {value(goal.figure, row.references[goal.of][goal.figure])}'
+                           for goal in row.goals if goal.figure in row.references.get(goal.of, {}))
+    return [row.name, shown(row.ours, row.figure, wanted), shown(row.theirs, row.figure, wanted), ratio, references, row.durability, row.bound,
             bounds(row), said.strip()]
 
 

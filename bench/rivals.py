@@ -18,9 +18,8 @@ harness.Node.start_timeout_seconds = 400
 # UNKNOWN_TOPIC_OR_PARTITION, LEADER_NOT_AVAILABLE, NOT_LEADER_OR_FOLLOWER: of a broker that has only just started.
 RETRIABLE = (3, 5, 6)
 HOME = os.path.join(ROOT, 'build', 'bench')
-RETENTION_CHECK_SECONDS = 0.2
 PROPERTIES = {
-    'log.retention.check.interval.ms': int(RETENTION_CHECK_SECONDS * 1000), 'log.initial.task.delay.ms': 0, 'log.cleaner.enable': 'false',
+    'log.retention.check.interval.ms': 200, 'log.initial.task.delay.ms': 0, 'log.cleaner.enable': 'false',
 }
 
 

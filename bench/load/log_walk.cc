@@ -48,31 +48,48 @@ wire::Status walk_log(const Options& options, wire::PartitionIndex partition, wi
   return {};
 }
 
+namespace {
+
+wire::Status check_log(const Options& options, wire::PartitionIndex partition, wire::Offset start,
+                       wire::Offset end, Checked& checked) {
+  wire::Offset expected = start;
+  const auto on_batch = [&](const wire::RecordBatchView& batch) -> wire::Status {
+    // A log may begin inside its first batch: retention and deletions go by offsets.
+    const bool first = expected == start && batch.base_offset() < expected;
+    if (batch.base_offset() != expected && !first)
+      return wire::Error{wire::ErrorCode::kInvalidRecord,
+                         "offset " + std::to_string(batch.base_offset()) + " where " +
+                             std::to_string(expected) + " comes next"};
+    if (!batch.crc_is_valid() || batch.record_count() != batch.last_offset_delta() + 1)
+      return wire::Error{wire::ErrorCode::kCorruptMessage,
+                         "the batch at offset " + std::to_string(expected) + " is spoilt"};
+    expected = batch.next_offset();
+    ++checked.batches;
+    checked.records += batch.record_count();
+    checked.bytes += static_cast<int64_t>(batch.size_bytes());
+    return {};
+  };
+  return walk_log(options, partition, start, end, {on_batch, [](const FetchedPiece&) {}});
+}
+
+}  // namespace
+
 wire::Result<Checked> check_logs(const Options& options) {
   Checked checked;
   for (wire::PartitionIndex partition = 0; partition < options.partitions; ++partition) {
+    const Checked before = checked;
     auto bounds = log_bounds(options, partition);
-    if (!bounds.ok()) return bounds.error();
-    wire::Offset expected = bounds->start;
-    const auto on_batch = [&](const wire::RecordBatchView& batch) -> wire::Status {
-      // A log may begin inside its first batch: retention and deletions go by offsets.
-      const bool first = expected == bounds->start && batch.base_offset() < expected;
-      if (batch.base_offset() != expected && !first)
-        return wire::Error{wire::ErrorCode::kInvalidRecord,
-                           "offset " + std::to_string(batch.base_offset()) + " where " +
-                               std::to_string(expected) + " comes next"};
-      if (!batch.crc_is_valid() || batch.record_count() != batch.last_offset_delta() + 1)
-        return wire::Error{wire::ErrorCode::kCorruptMessage,
-                           "the batch at offset " + std::to_string(expected) + " is spoilt"};
-      expected = batch.next_offset();
-      ++checked.batches;
-      checked.records += batch.record_count();
-      checked.bytes += static_cast<int64_t>(batch.size_bytes());
-      return {};
-    };
-    auto walked = walk_log(options, partition, bounds->start, bounds->end,
-                           {on_batch, [](const FetchedPiece&) {}});
-    if (!walked.ok()) return walked.error();
+    while (true) {
+      if (!bounds.ok()) return bounds.error();
+      const wire::Offset start = bounds->start;
+      const wire::Status status = check_log(options, partition, start, bounds->end, checked);
+      if (status.ok()) break;
+      if (status.error().code != wire::ErrorCode::kOffsetOutOfRange) return status.error();
+      // Retention may have deleted the segment meanwhile.  Then the log start offset has moved.
+      bounds = log_bounds(options, partition);
+      if (bounds.ok() && bounds->start <= start) return status.error();
+      checked = before;
+    }
   }
   return checked;
 }

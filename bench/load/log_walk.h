@@ -28,6 +28,7 @@ wire::Status walk_log(const Options& options, wire::PartitionIndex partition, wi
 wire::Result<wire::Bytes> fetched_records(const wire::Bytes& answer);
 
 // Reads whole partitions and checks each checksum and that no offset is missing or there twice.
+// Reads a partition again if retention overtakes the read.
 struct Checked {
   int64_t batches = 0;
   int64_t records = 0;
