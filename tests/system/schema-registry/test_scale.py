@@ -45,6 +45,8 @@ def look_up(connection: http.client.HTTPConnection, count: int) -> float:
 
 @pytest.mark.skipif(not IS_LONG, reason='measures times: run.sh --long')
 def test_100000_schemas() -> None:
+    with Broker(topics='_schemas:1:1:compact', schema_registry=True) as tenth:
+        seconds_of_tenth = started_with(tenth, 10_000)
     with Broker(topics='_schemas:1:1:compact', schema_registry=True) as few, Broker(topics='_schemas:1:1:compact', schema_registry=True) as many:
         started_with(few, 100)
         seconds = started_with(many, 100_000)
@@ -52,8 +54,8 @@ def test_100000_schemas() -> None:
         small, large = map(statistics.median, zip(*([look_up(*each) for each in connections] for _ in range(2_000)), strict=True))
         assert isinstance(many._process, subprocess.Popen)
         mib = int(re.findall(r'VmHWM:\s*(\d+)', Path(f'/proc/{many._process.pid}/status').read_text())[0]) / 1024
-    print(f'\n100,000 schemas of {len(schema_of(99_999))} bytes: ready after {seconds:.2f} s, at most {mib:.0f} MiB')
+    print(f'\n100,000 schemas of {len(schema_of(99_999))} bytes: ready after {seconds:.2f} s (a tenth: {seconds_of_tenth:.2f} s), at most {mib:.0f} MiB')
     print(f'a look-up takes {large * 5e5:.0f} us, with 100 schemas {small * 5e5:.0f} us')
-    assert seconds < 2
+    assert seconds < 12 * seconds_of_tenth
     assert mib < 150
     assert large < 1.2 * small
