@@ -57,7 +57,8 @@ LogDirectory::~LogDirectory() {
 void LogDirectory::start_queuing() {
   if (!services_.queues_calls) return;
   if (online()) space_ = services_.files.space(path_);
-  files_->start();
+  files_->start(services_.writes_on_shard ? QueuedFiles::Writes::kOnShard
+                                          : QueuedFiles::Writes::kQueued);
 }
 
 void LogDirectory::stop_queuing() {
@@ -70,6 +71,12 @@ wire::Status LogDirectory::rename(std::string from, std::string to) {
   return change([from = std::move(from), to = std::move(to)](FileSystem& files) {
     return files.rename(from, to);
   });
+}
+
+wire::Status LogDirectory::replace(const std::string& path, WriteQueue::Change change) {
+  // While the old file is open, the rename need not free its blocks.
+  const auto old = is_queuing() ? files_->open(path, OpenMode::kRead) : std::shared_ptr<File>();
+  return files_->change(std::move(change));
 }
 
 wire::Status LogDirectory::remove(std::string path) {
@@ -105,8 +112,27 @@ void LogDirectory::write() {
              if (alive.expired()) return;
              is_writing_ = false;
              if (!online()) return;
+             if (services_.writes_on_shard && !is_backlogged()) catch_up();
              write_waiters_.empty() ? write_if_large() : write();
            });
+}
+
+// Under a steady load each job would leave writes for the next one, and the queue would never be empty.
+void LogDirectory::catch_up() {
+  files_->queue().finish_quick();
+  if (auto status = files_->queue().status(); !status) fail(status.error());
+  answer_write_waiters();
+}
+
+void LogDirectory::free_removed() {
+  WriteQueue& frees = files_->frees();
+  if (frees.size() == 0 || std::exchange(is_freeing_, true)) return;
+  threads_.idle.run([files = files_, last = frees.last()] { (void)files->frees().finish(last); },
+                    [this, alive = std::weak_ptr(alive_)] {
+                      if (alive.expired()) return;
+                      is_freeing_ = false;
+                      free_removed();
+                    });
 }
 
 void LogDirectory::answer_write_waiters() {
@@ -138,6 +164,7 @@ void LogDirectory::run(Job kind, DiskExecutor& threads, wire::Callback<void()> w
                 if (alive.expired()) return done();
                 if (kind == Job::kAwaited) end_awaited_job(id);
                 if (auto status = files_->queue().status(); !status) fail(status.error());
+                free_removed();
                 answer_write_waiters();
                 done();
                 if (kind != Job::kRead || alive.expired()) return;

@@ -1,7 +1,7 @@
 // One entry of log.dirs: its queue of work, its free space and its health.
 //
 // All disk work for its logs goes through here.  While it is queuing, the shard makes no call that can
-// wait for its device: see fs/queued_files.h.
+// wait for its device, except for StorageServices::writes_on_shard: see fs/queued_files.h.
 //
 // A failed write or sync takes the whole directory offline, for good: what the disk holds is then
 // unknown, and only a restart, which reads it again, can tell.  Every log in it answers
@@ -63,6 +63,8 @@ class LogDirectory {
   // See QueuedFiles.
   wire::Status change(WriteQueue::Change change) { return files_->change(std::move(change)); }
   wire::Status rename(std::string from, std::string to);
+  // For a change that renames another file over `path`, if there is one.
+  wire::Status replace(const std::string& path, WriteQueue::Change change);
   wire::Status remove(std::string path);
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode);
   wire::Result<std::shared_ptr<File>> create(const std::string& path, QueuedFiles::Opener create);
@@ -79,6 +81,7 @@ class LogDirectory {
     const WriteQueue& queue = files_->queue();
     return queue.size() > kBackloggedChanges || queue.bytes() > kBackloggedBytes;
   }
+  bool has_queued_changes() const { return files_->queue().size() > 0; }
   // Has the queue written, if it holds much.  Otherwise its changes travel with the next job.
   void write_if_large();
   // `done` is called when a kill would keep the changes so far, or the directory has failed; at once if
@@ -183,6 +186,8 @@ class LogDirectory {
   void run(Job kind, DiskExecutor& threads, wire::Callback<void()> work,
            wire::Callback<void()> done);
   void write();
+  void catch_up();
+  void free_removed();
   void answer_write_waiters();
   bool is_due(const ReadWaiter& waiter) const;
   void answer_read_waiters();
@@ -205,6 +210,7 @@ class LogDirectory {
   uint64_t next_read_ = 0;
   std::vector<ReadWaiter> read_waiters_;
   bool is_writing_ = false;
+  bool is_freeing_ = false;
   bool is_checking_ = false;
   bool is_probing_ = false;
 

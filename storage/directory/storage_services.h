@@ -40,6 +40,8 @@ struct StorageServices {
   std::function<DirectoryThreads(const std::string& directory)> threads_of = {};
   // No shard waits for a disk, at the price of a thread's turn for each write.
   bool queues_calls = false;
+  // With queues_calls: the shard still writes to the page cache itself, whenever the queue is empty.
+  bool writes_on_shard = false;
   // The shard checks a read of up to this size itself: handing it to a thread would cost as much.
   int64_t shard_check_bytes_max = 32 << 10;
   // False if only the shard may read a file that it appends to.

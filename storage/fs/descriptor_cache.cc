@@ -175,6 +175,8 @@ class DescriptorCache::CachedFile final : public File {
       return wire::Status();
     });
   }
+  bool is_open() const override { return is_open_; }
+  bool is_removed() const override { return is_removed_; }
 
   // --- For the table.
 

@@ -90,6 +90,10 @@ class File : public ReadableFile, public std::enable_shared_from_this<File> {
   virtual std::unique_ptr<WriteWatch> watch_writes() { return nullptr; }
   // From now on it is not closed to spare a descriptor (descriptor_cache.h).
   virtual wire::Status keep_open() { return {}; }
+  // False if its next use must open it again (descriptor_cache.h).
+  virtual bool is_open() const { return true; }
+  // It has no name any more, so its close may free its blocks.  False if that is not known.
+  virtual bool is_removed() const { return false; }
   // Of a file that queues its calls (queued_files.h): its open has failed, and a read has said so.
   virtual bool needs_reopening() const { return false; }
   // The same file, whose calls wait for the disk.  Blocks.

@@ -23,6 +23,8 @@ struct OpenFile {
     const std::lock_guard lock(mutex);
     return file;
   }
+  // Needs no mutex.  REQUIRES: the queue has made the open.
+  bool is_open() const { return file && (*file)->is_open(); }
 
   std::mutex mutex;  // never held during a call that may wait
   wire::Result<std::shared_ptr<File>> file = std::shared_ptr<File>();
@@ -131,7 +133,11 @@ class QueuedFiles::QueuedFile final : public File {
   // A close may write, or free the blocks of a deleted file.
   ~QueuedFile() override {
     if (!owner_->is_queuing()) return;
-    owner_->queue_.add([open = std::move(open_)](FileSystem&) { return wire::Status(); });
+    owner_->queue_.add([open = std::move(open_), &frees = owner_->frees_](FileSystem&) mutable {
+      if (const auto file = open->get(); file && (*file)->is_removed())
+        frees.add([held = std::move(open)](FileSystem&) { return wire::Status(); });
+      return wire::Status();
+    });
   }
   QueuedFile(const QueuedFile&) = delete;
   QueuedFile& operator=(const QueuedFile&) = delete;
@@ -147,13 +153,20 @@ class QueuedFiles::QueuedFile final : public File {
   wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
     if (!owner_->is_queuing())
       return with_file<wire::Status>([&](File& file) { return file.write(position, chunks); });
+    wire::Callback<bool()> is_quick;
+    if (owner_->writes_ == Writes::kOnShard) {
+      if (owner_->queue_.size() == 0 && open_->is_open())
+        return (*open_->file)->write(position, chunks);
+      is_quick = [open = open_.get()] { return open->is_open(); };
+    }
     QueuedWrite write = own_write(position, chunks);
     const auto bytes = static_cast<size_t>(write.size);
     {
       const std::lock_guard lock(open_->mutex);
       open_->writes.push_back(std::move(write));
     }
-    owner_->queue_.add([open = open_](FileSystem&) { return write_first(*open); }, bytes);
+    owner_->queue_.add([open = open_](FileSystem&) { return write_first(*open); }, bytes,
+                       std::move(is_quick));
     note_change();
     return {};
   }
@@ -177,8 +190,8 @@ class QueuedFiles::QueuedFile final : public File {
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override;
   wire::Bytes sendable(int64_t position, int64_t size) const override;
   std::optional<FileVersion> version() const override {
-    const auto file = open_->get();
-    return file && *file != nullptr ? (*file)->version() : std::nullopt;
+    const File* const file = written_up_to(0);
+    return file != nullptr ? file->version() : std::nullopt;
   }
   bool needs_reopening() const override { return has_reported_failed_open_; }
 
@@ -208,6 +221,18 @@ class QueuedFiles::QueuedFile final : public File {
     lock.lock();
     if (status) open.writes.pop_front();
     return status;
+  }
+
+  // Null while a change of it is queued, or if its open has failed.  Takes no lock.
+  File* settled() const {
+    return owner_->queue_.is_done(last_change_) && open_->file ? open_->file->get() : nullptr;
+  }
+  // Null unless the file has these bytes.
+  const File* written_up_to(int64_t end) const {
+    if (const File* const file = settled()) return file;
+    const std::lock_guard lock(open_->mutex);
+    const bool is_written = open_->writes.empty() || open_->writes.front().position >= end;
+    return open_->file && is_written ? open_->file->get() : nullptr;
   }
 
   // A job has begun behind the changes that it needs, and may have added some of this file.  To wait for
@@ -255,6 +280,7 @@ class QueuedFiles::QueuedFile final : public File {
 
 wire::Result<size_t> QueuedFiles::QueuedFile::read_cached(int64_t position,
                                                           std::span<uint8_t> into) const {
+  if (const File* const file = settled()) return file->read_cached(position, into);
   std::unique_lock lock(open_->mutex);
   if (!open_->file) {
     has_reported_failed_open_ = true;
@@ -350,13 +376,9 @@ void QueuedFiles::QueuedFile::begin_reading(int64_t position, size_t size) const
 }
 
 wire::Bytes QueuedFiles::QueuedFile::sendable(int64_t position, int64_t size) const {
-  std::unique_lock lock(open_->mutex);
-  const bool is_written =
-      open_->writes.empty() || open_->writes.front().position >= position + size;
-  if (!open_->file || *open_->file == nullptr || !is_written) return {};
-  const File& file = **open_->file;
-  lock.unlock();
-  wire::Bytes part = file.sendable(position, size);
+  const File* const file = written_up_to(position + size);
+  if (file == nullptr) return {};
+  wire::Bytes part = file->sendable(position, size);
   if (part.empty()) return {};
   return wire::Bytes::of_file(std::make_shared<QueuedLoan>(shared_from_this(), std::move(part)),
                               static_cast<size_t>(size));
@@ -364,6 +386,7 @@ wire::Bytes QueuedFiles::QueuedFile::sendable(int64_t position, int64_t size) co
 
 wire::Status QueuedFiles::stop() {
   wire::Status status = queue_.finish(queue_.last());
+  (void)frees_.finish(frees_.last());  // a close does not fail
   is_queuing_ = false;
   ranges_.clear();
   range_bytes_ = 0;
@@ -373,6 +396,7 @@ wire::Status QueuedFiles::stop() {
 void QueuedFiles::close() {
   is_queuing_ = false;
   queue_.clear();
+  frees_.clear();
 }
 
 wire::Status QueuedFiles::change(WriteQueue::Change change) {

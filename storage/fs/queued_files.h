@@ -7,6 +7,8 @@
 //                                            being_read(), and a thread reads it: ask again then
 //   File::sync(), prefetch(), direct()       are for jobs, which have finished the changes before them
 //
+// With Writes::kOnShard, a write to an open file is made at once if the queue is empty.
+//
 // Outside that time each call goes to the file system.  All but File's functions are for the shard.
 #pragma once
 
@@ -45,15 +47,23 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
 
   // `reads` finishes the queue before each job.  REQUIRES: all outlive close().
   QueuedFiles(FileSystem& files, DiskExecutor& reads, const wire::Clock& clock)
-      : files_(files), reads_(reads), clock_(clock), queue_(files) {}
+      : files_(files), reads_(reads), clock_(clock), queue_(files), frees_(files) {}
 
-  void start() { is_queuing_ = true; }
+  enum class Writes : uint8_t { kQueued, kOnShard };
+
+  void start(Writes writes) {
+    writes_ = writes;
+    is_queuing_ = true;
+  }
   // Blocks until the queue is finished.
   wire::Status stop();
   // Drops the queue, as a kill does.  Files may outlive this call, but are not to be used.
   void close();
   bool is_queuing() const { return is_queuing_; }
   WriteQueue& queue() { return queue_; }
+  // The closes of removed files.  Each may wait until the disk has freed the blocks, so they are apart
+  // from the changes that producers wait for.
+  WriteQueue& frees() { return frees_; }
 
   wire::Status change(WriteQueue::Change change);
   // If a queued kCreate fails, so does the queue.  The other modes fail the first use of the file.
@@ -77,6 +87,8 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   DiskExecutor& reads_;
   const wire::Clock& clock_;
   WriteQueue queue_;
+  WriteQueue frees_;
+  Writes writes_ = Writes::kQueued;
   std::atomic<bool> is_queuing_ = false;
   // The oldest first.  The descriptor of a file may be closed before its reader asks again.
   std::deque<std::shared_ptr<Range>> ranges_;

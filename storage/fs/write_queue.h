@@ -27,8 +27,8 @@ class WriteQueue {
   // REQUIRES: `files` outlives each call of finish().
   explicit WriteQueue(FileSystem& files) : files_(files) {}
 
-  // `bytes`: the memory that the change holds.
-  void add(Change change, size_t bytes = 0);
+  // `bytes`: the memory that the change holds.  `is_quick`: see finish_quick().
+  void add(Change change, size_t bytes = 0, wire::Callback<bool()> is_quick = nullptr);
   Ticket last() const { return last_; }
   bool is_done(Ticket ticket) const { return done_ >= ticket; }
   // Of the changes that are not done.
@@ -39,6 +39,8 @@ class WriteQueue {
 
   // Blocks until these changes are made, or one has failed.
   wire::Status finish(Ticket ticket);
+  // Makes the first changes for as long as each is quick.  Waits for no other thread.
+  void finish_quick();
   // Drops the changes that no thread has begun.
   void clear();
 
@@ -46,7 +48,12 @@ class WriteQueue {
   struct Entry {
     Change change;
     size_t bytes = 0;
+    wire::Callback<bool()> is_quick;
   };
+
+  // REQUIRES of both: has_worker_ is this thread's.
+  void make_first(std::unique_lock<std::mutex>& lock);
+  void stop_working();
 
   FileSystem& files_;
   std::atomic<Ticket> last_ = 0;

@@ -155,7 +155,11 @@ class Log {
   wire::Status skip_to(wire::Offset offset) { return appender_.skip_to(offset); }
   // Writes what append_as_leader() has only gathered; whoever reads the files does so before, too.  An
   // error takes the directory offline.
-  wire::Status write_gathered() { return segments_.write_gathered(); }
+  wire::Status write_gathered() {
+    wire::Status status = segments_.write_gathered();
+    writes_.note_direct_write();
+    return status;
+  }
   // Records that `epoch` begins at the log end offset: a new leader's first act.
   wire::Status assign_epoch(wire::Epoch epoch);
   // Starts a new segment if the active one holds anything.

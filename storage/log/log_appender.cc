@@ -144,6 +144,7 @@ wire::Status LogAppender::write_planned(const wire::Bytes& batches, std::span<co
   producers_.note_appended(size);
   segments_.end_offset = info.last_offset + 1;
   tail_.append(segments_.active().base_offset(), position, plan.front().base_offset, batches);
+  if (!may_gather) writes_.note_direct_write();
   return segments_.active().gathered_bytes() > kGatheredBytesMax ? segments_.write_gathered()
                                                                  : wire::Status();
 }

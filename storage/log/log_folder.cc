@@ -28,21 +28,21 @@ wire::Status LogFolder::create_marker(const std::string& path) {
 
 void LogFolder::write_manifest(wire::Bytes text, bool names_loss) {
   manifest_ = ManifestState::kWritten;
+  const std::string path = path_of(kManifestFile);
   // Nothing else tells of a lost segment after a power cut.
   if (names_loss && directory_.services().queues_calls) {
-    const auto status =
-        directory_.change([path = path_of(kManifestFile), text = std::move(text)](
-                              FileSystem& files) { return replace_file(files, path, text); });
+    const auto status = directory_.replace(path, [path, text = std::move(text)](FileSystem& files) {
+      return replace_file(files, path, text);
+    });
     if (!status) wire::log::warn("{}. The log goes on without it", status.error().detail);
     return;
   }
   // The older one is still true, and a full disk must not keep the broker from starting.
-  (void)directory_.change(
-      [path = path_of(kManifestFile), text = std::move(text)](FileSystem& files) {
-        if (const auto file = replace_file_unsynced(files, path, text); !file)
-          wire::log::warn("{}. The log goes on without it", file.error().detail);
-        return wire::Status();
-      });
+  (void)directory_.replace(path, [path, text = std::move(text)](FileSystem& files) {
+    if (const auto file = replace_file_unsynced(files, path, text); !file)
+      wire::log::warn("{}. The log goes on without it", file.error().detail);
+    return wire::Status();
+  });
 }
 
 wire::Status LogFolder::clear_manifest() {
@@ -51,7 +51,8 @@ wire::Status LogFolder::clear_manifest() {
   activity_.take();
   // By names alone, which keep their order with the renames that follow.  In one step, because a start
   // takes a missing manifest for damage.
-  return directory_.change([path = path_of(kManifestFile)](FileSystem& files) {
+  const std::string path = path_of(kManifestFile);
+  return directory_.replace(path, [path](FileSystem& files) {
     const std::string empty = path + ".empty.tmp";
     if (const auto file = files.open(empty, OpenMode::kCreate); !file)
       return wire::Status(file.error());

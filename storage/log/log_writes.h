@@ -18,7 +18,7 @@ class LogWrites {
 
   LogWrites(LogFolder& folder, LogSegments& segments) : folder_(folder), segments_(segments) {}
 
-  // While the directory is queuing, it moves only with when_written() and with syncs.
+  // While the directory is queuing, it moves only with when_written(), note_direct_write() and syncs.
   wire::Offset written_offset() const {
     if (folder_.directory().is_queuing()) return written_offset_;
     return segments_.active().gathered_bytes() == 0 ? segments_.end_offset : gathered_offset_;
@@ -43,6 +43,14 @@ class LogWrites {
   void note_gathering() { gathered_offset_ = segments_.end_offset; }
   // By a start, or by a sync.
   void note_written(wire::Offset offset) { written_offset_ = std::max(written_offset_, offset); }
+  // After an append: if the shard has written it itself, nobody need wait for the queue.
+  void note_direct_write() {
+    const LogDirectory& directory = folder_.directory();
+    if (!directory.has_queued_changes() && segments_.active().gathered_bytes() == 0 &&
+        waiters_.empty() && !is_held_ && directory.online()) {
+      note_written(segments_.end_offset);
+    }
+  }
   void note_truncated(wire::Offset offset);
 
  private:

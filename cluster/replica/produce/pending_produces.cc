@@ -22,7 +22,7 @@ void PendingProduces::complete_written(const wire::Status& written, ReplicaLog& 
       if (const auto self = weak.lock()) self->complete(produces, flushed);
     });
   }
-  if (written.ok() && log.log().directory().is_queuing())
+  if (written.ok() && (log.log().writes().is_queued() || !queued_.empty()))
     return await_queue(std::move(produces), log.log());
   complete(produces, written);
   produces.clear();

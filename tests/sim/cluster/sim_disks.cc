@@ -30,8 +30,9 @@ bool needs_descriptor(std::string_view operation) {
 bool is_forbidden_on_shard(SimNode& node, std::string_view operation, const std::string& path) {
   if (is_sync(operation)) return true;
   const cluster::config::BrokerConfig& config = node.node().config();
-  const bool may_wait =
-      config.durability() != cluster::config::Durability::kFsync && config.log_dirs().size() == 1;
+  const bool may_wait = operation == "write" &&
+                        config.durability() != cluster::config::Durability::kFsync &&
+                        config.log_dirs().size() == 1;
   const bool is_last_act = path.ends_with(storage::kBootMarkFile) || path.ends_with(".committed");
   return !may_wait && !is_last_act && !node.files().is_reading_cached();
 }
@@ -64,6 +65,10 @@ void SimDisks::attach(SimNode& node) {
       [this, &node, &machine](std::string_view operation, const std::string& path) {
         return inspections_ > 0 ? wire::Status() : on_call(node, machine, operation, path);
       });
+  node.files().observe_closes_of_removed([this, &node](const std::string& path) {
+    if (inspections_ == 0 && node.is_shard_sync_a_fault())
+      world_.history.fail("the shard of node {} closes the removed file {}", node.id(), path);
+  });
   node.loop().after_disk_work = [this, &machine] {
     const wire::DurationMs until_ms = std::exchange(machine.job_hangs_until_ms, 0);
     return std::max<wire::DurationMs>(0, until_ms - world_.scheduler.now());

@@ -1,5 +1,5 @@
 // The disks of all machines. Each directory below the root is a disk of its own, which can break or
-// hang. Also checks that no shard waits for a sync, nor, where calls are queued, for any other call.
+// hang. Also checks that no shard waits for a disk, except for the writes of `relaxed` with one directory.
 #pragma once
 
 #include <cstdint>

@@ -49,6 +49,9 @@ class ManualMachine final : public Machine, private cluster::Timers {
   // Called after each timer, which includes the end of each disk job.
   std::function<void()> after_step;
 
+  // False for what a real machine runs on its shard.
+  bool is_in_job() const { return is_in_job_; }
+
   // REQUIRES: a node exists on this machine.
   PlainNetwork& network() { return *network_; }
 
@@ -105,7 +108,9 @@ class ManualMachine final : public Machine, private cluster::Timers {
   void run_job() {
     Job job = std::move(jobs_.front());
     jobs_.pop_front();
-    job.work();
+    is_in_job_ = true;
+    std::exchange(job.work, nullptr)();
+    is_in_job_ = false;
     schedule(0, std::move(job.done));
   }
 
@@ -115,6 +120,7 @@ class ManualMachine final : public Machine, private cluster::Timers {
   const OpenStore open_store_;
   TimerQueue queue_;
   std::deque<Job> jobs_;
+  bool is_in_job_ = false;
   PlainNetwork* network_ = nullptr;  // the node owns it
 };
 

@@ -88,6 +88,7 @@ class SingleNode {
     return call<wire::CreateTopicsResponse>(request).value();
   }
 
+  bool is_in_job() const { return machine_.is_in_job(); }
   bool running() const { return running_; }
   bool stopped() const { return stopped_; }
   // Empty unless the process would have ended with an error.

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 
 #include "storage/directory/synced_mark.h"
+#include "storage/fs/descriptor_cache.h"
 #include "storage/manager/log_directories.h"
 #include "tests/unit/storage/faulty/faulty_file_system.h"
 #include "tests/unit/storage/log_fixture.h"
@@ -338,6 +339,112 @@ TEST_F(QueuedCallsTest, ACrashCanBeRememberedOverOneCleanStop) {
   stop();
   start();
   EXPECT_FALSE(directories_->has_crashed());
+}
+
+class WritesOnShardTest : public QueuedCallsTest {
+ protected:
+  WritesOnShardTest() {
+    stop();
+    services_.writes_on_shard = true;
+    start();
+    create();
+    write_all();
+    may_wait_ = true;
+  }
+  int64_t size_of(wire::Offset segment) {
+    const auto info = files_.info(log().folder().path_of(segment, kLogSuffix));
+    return info ? info->size : 0;
+  }
+};
+
+TEST_F(WritesOnShardTest, AnAppendNeedsNoJobWhileTheQueueIsEmpty) {
+  append("a");
+  EXPECT_EQ(log().writes().written_offset(), 1);
+  EXPECT_GT(size_of(0), 0);
+  EXPECT_TRUE(disk_.idle());
+}
+
+TEST_F(WritesOnShardTest, AnAppendOvertakesNoQueuedChange) {
+  ASSERT_TRUE(log().directory().open("/a/marker", OpenMode::kCreate).ok());
+  may_wait_ = false;
+  append("a");
+  EXPECT_EQ(log().writes().written_offset(), 0);
+}
+
+TEST_F(WritesOnShardTest, TheShardWritesWhatCameDuringAJobSoThatTheQueueGetsEmpty) {
+  append("a");
+  ASSERT_TRUE(log().roll().ok());
+  append("b");
+  log().writes().when_written([](const wire::Status&) {});
+  append("c");
+  log().writes().when_written([](const wire::Status&) {});
+  disk_.run_one();
+  EXPECT_EQ(log().writes().written_offset(), 3);
+  EXPECT_FALSE(log().directory().has_queued_changes());
+}
+
+TEST_F(WritesOnShardTest, ButLeavesOtherChangesAndTheWritesAfterThemToAJob) {
+  append("a");
+  ASSERT_TRUE(log().roll().ok());
+  append("b");
+  log().writes().when_written([](const wire::Status&) {});
+  ASSERT_TRUE(log().roll().ok());
+  append("c");
+  log().writes().when_written([](const wire::Status&) {});
+  disk_.run_one();
+  EXPECT_EQ(log().writes().written_offset(), 2);
+  EXPECT_EQ(size_of(2), 0);
+  run_jobs();
+  EXPECT_EQ(log().writes().written_offset(), 3);
+}
+
+TEST_F(WritesOnShardTest, AWriteThatFailsThereTakesTheDirectoryOffline) {
+  append("a");
+  ASSERT_TRUE(log().roll().ok());
+  log().writes().when_written([](const wire::Status&) {});
+  log().directory().after_writes([this](const wire::Status&) { failing_ = "write"; });
+  append("b");
+  std::optional<wire::Status> written;
+  log().writes().when_written([&written](wire::Status status) { written = std::move(status); });
+  disk_.run_one();
+  EXPECT_FALSE(written.value().ok());
+  EXPECT_FALSE(directories_->all().front()->online());
+}
+
+TEST(RemovedFiles, AreFreedByTheIdleThreadAndNotInTheQueueOfChanges) {
+  wire::ManualClock clock;
+  wire::SeededRandom random(1);
+  FaultyFileSystem disk(clock);
+  DescriptorCache files({std::shared_ptr<void>(), &disk}, {});
+  ManualDiskExecutor threads;
+  ManualDiskExecutor idle;
+  StorageServices services{.files = files,
+                           .clock = clock,
+                           .random = random,
+                           .disk = threads,
+                           .threads_of =
+                               [&](const std::string&) {
+                                 return DirectoryThreads{threads, idle};
+                               },
+                           .queues_calls = true};
+  LogDirectory directory(services, "/");
+  auto held = directory.open("/removed", OpenMode::kCreate);
+  ASSERT_TRUE(replace_file(files, "/replaced", {}).ok());
+  std::vector<std::string> freed;
+  disk.observe_closes_of_removed([&freed](const std::string& path) { freed.push_back(path); });
+  directory.start_queuing();
+
+  ASSERT_TRUE(directory.remove("/removed").ok());
+  held->reset();
+  const auto replace = [](FileSystem& all) { return replace_file(all, "/replaced", {}); };
+  ASSERT_TRUE(directory.replace("/replaced", replace).ok());
+  directory.watch();
+  threads.run_all();
+  EXPECT_FALSE(directory.has_queued_changes());
+  EXPECT_THAT(freed, ::testing::IsEmpty());
+
+  idle.run_all();
+  EXPECT_THAT(freed, ElementsAre("/removed", "/replaced"));
 }
 
 }  // namespace

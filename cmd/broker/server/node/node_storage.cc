@@ -38,9 +38,10 @@ NodeStorage::NodeStorage(Ports ports)
   };
   storage_.checks_on_threads = config_.durability() != Durability::kMemory;
   if (config_.durability() == Durability::kMemory) return;
+  storage_.queues_calls = true;
   // With one disk and no sync to wait for, a write on the shard is quicker, and nothing else is to be served.
-  storage_.queues_calls =
-      config_.durability() == Durability::kFsync || config_.log_dirs().size() > 1;
+  storage_.writes_on_shard =
+      config_.durability() == Durability::kRelaxed && config_.log_dirs().size() == 1;
   storage_.lag_time_max_ms = config_.get_long("replica.lag.time.max.ms");
 }
 

@@ -17,6 +17,7 @@ constexpr size_t kSector = 512;
 // A file or a directory, as seen and as on the disk.
 struct FaultyFileSystem::Node {
   bool is_directory = false;
+  bool is_removed = false;
   std::string seen;
   std::string durable;
   // Bytes of `seen` that `durable` may lack.
@@ -55,6 +56,7 @@ struct FaultyFileSystem::Node {
   // `keep` says of each file and each directory how many percent of what was not synced are there.
   template <typename Keep>
   void settle(Keep& keep) {
+    is_removed = false;
     const uint64_t percent = keep();
     if (percent < 100) {
       forget_failed_writes();
@@ -76,6 +78,11 @@ class FaultyFileSystem::Handle final : public File {
  public:
   Handle(FaultyFileSystem& files, NodePtr node, std::string path)
       : files_(files), node_(std::move(node)), path_(std::move(path)) {}
+  ~Handle() override {
+    if (node_->is_removed && *observer_) (*observer_)(path_);
+  }
+  Handle(const Handle&) = delete;
+  Handle& operator=(const Handle&) = delete;
 
   wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
     std::string all;
@@ -174,7 +181,7 @@ class FaultyFileSystem::Handle final : public File {
   FaultyFileSystem& files_;
   const NodePtr node_;
   const std::string path_;
-  const std::shared_ptr<bool> counted_ = files_.handles_;
+  const std::shared_ptr<CloseObserver> observer_ = files_.handles_;
 };
 
 FaultyFileSystem::FaultyFileSystem(const wire::Clock& clock)
@@ -300,14 +307,16 @@ wire::Status FaultyFileSystem::rename(const std::string& from, const std::string
   }
   NodePtr node = from_parent->seen_names[from_name];
   from_parent->seen_names.erase(from_name);
-  to_parent->seen_names[to_name] = std::move(node);
+  if (const NodePtr replaced = std::exchange(to_parent->seen_names[to_name], std::move(node)))
+    replaced->is_removed = true;
   return {};
 }
 
 wire::Status FaultyFileSystem::remove(const std::string& path) {
   if (auto status = count("remove", path); !status) return status;
-  if (const NodePtr node = find(path); node && node->is_directory) {
-    return file_failure("remove", path, "Is a directory");
+  if (const NodePtr node = find(path)) {
+    if (node->is_directory) return file_failure("remove", path, "Is a directory");
+    node->is_removed = true;
   }
   const auto [parent, name] = split(path);
   if (!parent || parent->seen_names.erase(name) == 0) {

@@ -69,6 +69,10 @@ class FaultyFileSystem final : public FileSystem {
       std::function<void(const std::string& path, int64_t position, std::string_view bytes)>;
   void observe_writes(WriteObserver observer) { write_observer_ = std::move(observer); }
 
+  // Sees the close of each file that has been removed or replaced: a real one frees its blocks then.
+  using CloseObserver = std::function<void(const std::string& path)>;
+  void observe_closes_of_removed(CloseObserver observer) { *handles_ = std::move(observer); }
+
   // For the interceptor: the read is of what is in memory, and cannot wait.
   bool is_reading_cached() const { return is_reading_cached_; }
 
@@ -132,7 +136,8 @@ class FaultyFileSystem final : public FileSystem {
   const std::thread::id thread_ = std::this_thread::get_id();
   NodePtr root_;
   std::shared_ptr<std::set<std::string>> locks_;
-  const std::shared_ptr<bool> handles_ = std::make_shared<bool>();  // each has a copy
+  // Each has a copy.
+  const std::shared_ptr<CloseObserver> handles_ = std::make_shared<CloseObserver>();
   Interceptor interceptor_;
   WriteObserver write_observer_;
   std::optional<DiskSpace> space_;
