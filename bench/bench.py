@@ -2,10 +2,11 @@
 """The same load against Odradek and Apache Kafka, in alternating runs: what it costs, how fast it is, who is better by how much.
 
   bench.py [--only NAME]... [--quick] [--pairs N] [--seconds S] [--against HOST:PORT:PID | --alone]
-           [--minutes N] [--floor SHARE] [--resume] [--json FILE] [--plot FILE.png] [--write-doc]
+           [--other PROGRAM] [--minutes N] [--floor SHARE] [--resume] [--json FILE] [--plot FILE.png] [--write-doc]
 
---quick is the small set; --floor 0.5 fails where a ratio is not half of what is to be reached; --against takes a broker that runs already in Apache's place; --alone measures ours only.
-bench/workloads.py, bench/lifecycle.py and bench/clients.py have the names.
+--quick is the small set; --floor 0.5 fails where a ratio is not half of what is to be reached;
+--against takes a broker that runs already in Apache's place; --alone measures ours only.
+bench/workloads.py, bench/sustained.py, bench/lifecycle.py and bench/clients.py have the names.
 """
 import argparse
 import contextlib
@@ -25,6 +26,7 @@ import measure  # noqa: E402
 import page  # noqa: E402
 import report  # noqa: E402
 import rivals  # noqa: E402
+import sustained  # noqa: E402
 from rivals import ROOT, harness  # noqa: E402
 from workloads import ON_THREE, WORKLOADS, Goal  # noqa: E402
 
@@ -34,7 +36,7 @@ JIT_WARM_UP = 'produce --batch-bytes 16000 --connections 4 --seconds 25 --warm-u
 
 
 def names():
-    return [workload.name for workload in WORKLOADS] + list(clients.MEASUREMENTS) + list(lifecycle.MEASUREMENTS)
+    return [*sustained.ROLLING, *(workload.name for workload in WORKLOADS), *clients.MEASUREMENTS, *sustained.KEYED, *lifecycle.MEASUREMENTS]
 
 
 def chosen(options):
@@ -100,6 +102,11 @@ def rows_of(name, options, pair):
     if name in lifecycle.MEASUREMENTS:
         pair.close()  # these have brokers of their own, and nothing beside them
         return list(lifecycle.MEASUREMENTS[name](kinds, options.quick))
+    if name in sustained.KEYED:
+        pair.close()
+        return [sustained.keyed(name, options)]
+    if name in sustained.ROLLING:
+        return [sustained.rolling(name, pair.of(sustained.ROLLING[name].durability), options.pairs)]
     if name in clients.MEASUREMENTS:
         return list(clients.MEASUREMENTS[name](pair.of('relaxed')))
     workload = next(workload for workload in WORKLOADS if workload.name == name)
@@ -205,10 +212,11 @@ def parse(arguments=None):
     parser.add_argument('--only', action='append', metavar='NAME', choices=names(), help='one row, or several')
     parser.add_argument('--quick', action='store_true')
     parser.add_argument('--pairs', type=int, default=2, help='alternating pairs of runs (2: with more, a full run takes longer than --minutes)')
-    parser.add_argument('--seconds', type=float, help='of each run (2.5; quick 1.5)')
-    parser.add_argument('--minutes', type=float, default=35, help='begins no row after so long (35)')
+    parser.add_argument('--seconds', type=float, help='of each run (2.5; quick 1.5); the rows of bench/sustained.py have their own')
+    parser.add_argument('--minutes', type=float, default=60, help='begins no row after so long (60)')
     parser.add_argument('--floor', type=float, default=0, metavar='SHARE', help='of a ratio to be reached: below it is a failure')
     parser.add_argument('--against', metavar='HOST:PORT:PID')
+    parser.add_argument('--other', metavar='PROGRAM', help='an earlier odradek, for light-load-three-nodes')
     parser.add_argument('--alone', action='store_true')
     parser.add_argument('--json', metavar='FILE', help='what was found, kept row by row (build/bench/results.json; of a part some.json)')
     parser.add_argument('--resume', action='store_true', help='leaves out what that file has, if this commit on this machine found it')

@@ -95,7 +95,7 @@ def compare(workload, pair, pairs, seconds, warm_up):
             ours, theirs = (figures_of(runs[name][-1]).get(workload.figure) for name in ('odradek', 'apache'))
             if ours and theirs:
                 ratios.append(quotient(workload.figure, ours, theirs))
-    for name, broker in pair.items():
+    for broker in pair.values():
         if 'produce' in workload.load:  # fast is not wrong
             partitions = workload.load.split('--partitions ')[1].split()[0] if '--partitions' in workload.load else '1'
             load.run(broker, 'check --fetch-bytes 1048576 --partitions ' + partitions, workload.name)
