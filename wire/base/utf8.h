@@ -57,7 +57,7 @@ bool is_utf8(std::string_view bytes);
 // between characters: replacement characters are longer than what they replace.
 std::string decode_utf8(std::string_view bytes, size_t size_max);
 
-// Valid UTF-8, with \uXXXX for what a terminal would obey: control characters, and those that turn
+// Valid UTF-8, with a \u escape for what a terminal would obey: control characters, and those that turn
 // the direction of the text.  JSON on one line stays valid.
 std::string escape_controls(std::string_view text);
 
