@@ -86,6 +86,25 @@ def values_of_format_1_load_whether_or_not_they_fit() -> None:
     odradek(at, 'produce copy data/records/fits.jsonl --json', 2, 'odradek export --no-schemas')
 
 
+def a_seed_that_states_no_format_starts_as_with_format_1() -> None:
+    manifest = {'schemas': [{'subject': 'orders-value', 'version': 1, 'file': 'order.avsc'}]}
+    save({'seed/orders.json': [{'id': 3}, {'note': 'x'}], 'seed/schemas/order.avsc': ORDER, 'seed/odradek.json': manifest})
+    broker = Local(f'dev --memory --test --schema-registry 0 {SEED}')
+    assert 'loaded as they are' in broker.log, broker.log
+    equal(values(broker.bootstrap, 'orders'), [b'{"id":3}', b'{"note":"x"}'])
+    odradek(broker.bootstrap, f'import seed --append --schema-registry {broker.registry}', 2, 'does not fit orders-value')
+    save({'seed/odradek.json': {'format': 2, **manifest}})
+    odradek(broker.bootstrap, 'reset', 2, 'does not fit orders-value')
+
+
+def a_dump_in_a_folder_of_format_1_gets_a_warning() -> None:
+    kcat = {'topic': 'a', 'partition': 0, 'offset': 4, 'tstype': 'create', 'ts': 7, 'broker': 1, 'key': 'k', 'payload': 'v'}
+    save({'seed/kcat.json': kcat, 'seed/odradek.json': {'format': 1}})
+    at = Local().bootstrap
+    odradek(at, 'import seed', says='"content": "values"')
+    equal(keyed(at, 'kcat'), [(b'k', b'v')])
+
+
 def doubts_about_a_file_are_warnings() -> None:
     dump = [{'Value': 'v', 'Offset': offset, 'Partition': 0, 'Timestamp': 7} for offset in (9, 8)]
     save({'seed/sizes.csv': b'shoe,38\nrunner,3\n', 'seed/newest.json': dump})
@@ -97,4 +116,5 @@ def doubts_about_a_file_are_warnings() -> None:
 
 
 STORIES = [files_of_other_tools, values_are_encoded_by_their_subject, an_export_spares_the_files_of_people, a_folder_of_format_1,
-           values_of_format_1_load_whether_or_not_they_fit, doubts_about_a_file_are_warnings]
+           values_of_format_1_load_whether_or_not_they_fit, a_seed_that_states_no_format_starts_as_with_format_1,
+           a_dump_in_a_folder_of_format_1_gets_a_warning, doubts_about_a_file_are_warnings]

@@ -120,6 +120,12 @@ wire::Status Import::add_topic(const std::string& name, const std::string& targe
   }
   auto file = TopicFile::open(folder.files.at(name), entry, warn_);
   if (!file) return file.error();
+  if (stated_format_ == 1 && entry.content == TopicEntry::Content::kUnsaid &&
+      file->has_whole_records() && !file->is_in_records_folder()) {
+    warn_(fmt::format(
+        R"({} is the dump of another tool, so its objects are whole records; "format": 2 in odradek.json confirms that. To load each object as a value, give the topic "content": "values")",
+        file->path()));
+  }
   topics_.back().file = *std::move(file);
   return find_subjects(name, topics_.back());
 }

@@ -72,6 +72,8 @@ class Import {
   // If the folder lacks the subject, `asks_registry` looks for it there.  False if it is not found.
   wire::Result<bool> use_subject(const std::string& subject, Topic& topic, Part part,
                                  bool asks_registry);
+  // Whether a file that does not fit its topic's own subject is loaded without the schema.
+  bool loads_misfits() const;
   // Why a record cannot be encoded; empty if all can.
   wire::Result<std::string> find_misfit(Topic& topic);
   wire::Status connect_registry();

@@ -86,20 +86,21 @@ wire::Status Import::use_own_subject(const std::string& name, Topic& topic, Part
     }
     // A registry with access control also refuses a subject that does not exist.
     const bool is_denied = asks_registry && error.code == wire::ErrorCode::kPolicyViolation;
-    if (!is_denied && stated_format_ != 1) return error;
+    if (!is_denied && !loads_misfits()) return error;
     return warn_of(
         fmt::format("{}. They are loaded as they are. {}{}", error.detail,
                     is_denied ? "To encode them, use a login that may read the subject. " : "",
                     advice_for_no_subject(part)));
   }
   if (!*used) return is_in_folder ? warn_of(kLacksSchemaId) : wire::Status();
-  // Release 0.3.0 has loaded these files as they are, whether or not they fit the schema.
-  if (stated_format_ == 1) {
+  if (loads_misfits()) {
     const auto misfit = find_misfit(topic);
     if (!misfit) return misfit.error();
     if (!misfit->empty()) {
       topic.encoder.drop_subject(part);
-      return warn_of(*misfit + ". In a folder of format 1, they are all loaded as they are");
+      return warn_of(
+          *misfit +
+          R"(. They are all loaded as they are; "format": 2 in odradek.json makes this an error)");
     }
   }
   if (stated_format_ < 2) {
@@ -109,6 +110,12 @@ wire::Status Import::use_own_subject(const std::string& name, Topic& topic, Part
         advice_for_no_subject(part)));
   }
   return {};
+}
+
+// Release 0.3.0 has loaded files as they are, whether or not they fit the schema, and a broker
+// must still start with its seeds.  An import cannot be undone, so it needs the stated format.
+bool Import::loads_misfits() const {
+  return stated_format_ == 1 || (stated_format_ == 0 && options_.purpose == Purpose::kSeed);
 }
 
 wire::Result<std::string> Import::find_misfit(Topic& topic) {
