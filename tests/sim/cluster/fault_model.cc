@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/cluster/health.h"
+#include "sim/cluster/sim_node.h"
 #include "sim/cluster/world.h"
 #include "wire/base/text.h"
 

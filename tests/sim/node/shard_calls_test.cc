@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "storage/fs/descriptor_cache.h"
+#include "storage/manager/log_directories.h"
 #include "tests/sim/node/single_node.h"
 #include "tests/unit/storage/faulty/faulty_file_system.h"
 #include "wire/api/delete_topics.h"
