@@ -5,6 +5,7 @@ No acknowledged record may be lost or doubled, and two nodes must serve all part
 """
 import argparse
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -51,6 +52,9 @@ class Setup:
 def power_cut(setup: Setup, traffic: Traffic) -> None:
     """All lose power, and each node in turn is the last to come back."""
     for last in setup.disks:
+        # The disks lose power one after the other.  Nodes that ran meanwhile would fence the first, and could commit without it.
+        for pid in setup.cluster.pids:
+            os.kill(pid, signal.SIGSTOP)
         for disk in setup.disks.values():
             disk.cut_power()
         for number, disk in setup.disks.items():
