@@ -27,6 +27,7 @@ build_release() {
 if [[ -z ${ODRADEK_RELEASED:-} ]]; then
   git cat-file -e "$release" 2>/dev/null ||
     { echo "this clone lacks the commit $release: run git fetch --unshallow, or set ODRADEK_RELEASED to that release's program" >&2; exit 1; }
+  [[ $version != 0.2.0 ]] || ./dev setup upgrade
   echo "the first run builds the release ${release:0:7}, which takes minutes" >&2
   ODRADEK_RELEASED=$(install_once odradek-released "$release" build_release)/odradek
 fi
