@@ -112,7 +112,7 @@ void BrokerSessions::remove(wire::NodeId id) {
 
 void BrokerSessions::fence(wire::NodeId id) {
   const auto found = brokers_.find(id);
-  if (found != brokers_.end()) found->second.fenced = true;
+  if (found != brokers_.end()) touch(id, /*fenced=*/true, found->second.metadata_offset);
 }
 
 void BrokerSessions::touch(wire::NodeId id, bool fenced, wire::Offset metadata_offset) {

@@ -292,6 +292,18 @@ TEST(BrokerSession, ControlledShutdownWaitsUntilOthersHaveSeenTheNewLeaders) {
   EXPECT_TRUE(cluster.heartbeat(2, true).should_shut_down);
 }
 
+TEST(BrokerSession, ABrokerWhoseSessionEndsInControlledShutdownStaysFenced) {
+  Cluster cluster;
+  cluster.start(2);
+  cluster.create("tweets", 4, 2);
+  ASSERT_FALSE(cluster.heartbeat(2, true).should_shut_down);
+  cluster.controller.on_broker_ended(2);
+  ASSERT_TRUE(cluster.image().broker(2)->fenced);
+  const auto response = cluster.heartbeat(2, true);
+  EXPECT_TRUE(response.is_fenced);
+  EXPECT_TRUE(response.should_shut_down);
+}
+
 TEST(BrokerSession, ABrokerThatLeavesIsFoundByNoNewPartition) {
   Cluster cluster;
   cluster.start(2);
