@@ -104,6 +104,12 @@ wire::Status Compaction::open_source(size_t index, int64_t from) {
   return {};
 }
 
+// Not on the shard, and before the swap: the last close of a removed file waits for the disk.
+void Compaction::close_source() {
+  scanner_.reset();
+  file_.reset();
+}
+
 // No checksum covers a base offset, and a cleaned segment would show no trace of the damage.
 wire::Result<bool> Compaction::next_entry() {
   suspect_offset_ = std::exchange(entry_offset_, next_offset_);
@@ -180,7 +186,7 @@ wire::Status Compaction::map_turn() {
     }
     // Offsets that compaction has taken away count as seen.
     mapped_end_ = plan_.sources[source_].next_base_offset;
-    scanner_.reset();
+    close_source();
     ++source_;
   }
   end_mapping();
@@ -231,7 +237,7 @@ wire::Result<bool> Compaction::map_entry() {
 }
 
 void Compaction::end_mapping() {
-  scanner_.reset();
+  close_source();
   stats_.keys = map_->size();
   transactions_ = std::make_unique<CompactionTransactions>();
   transactions_->add_aborted(plan_.aborted);
@@ -322,7 +328,7 @@ wire::Status Compaction::clean_turn() {
       continue;
     }
     if (auto status = check_source_end(); !status) return status;
-    scanner_.reset();
+    close_source();
     ++source_;
   }
   return flush();

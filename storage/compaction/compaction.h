@@ -122,6 +122,7 @@ class Compaction {
   wire::Status sync_data();
 
   wire::Status open_source(size_t index, int64_t from);
+  void close_source();
   // Moves to the next entry of the source.  False at its end.
   wire::Result<bool> next_entry();
   // Of the entry before the one at hand, whose successor begins at `free_until`.

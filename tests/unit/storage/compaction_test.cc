@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "tests/unit/storage/compaction_fixture.h"
+#include "tests/unit/storage/faulty/faulty_file_system.h"
 
 namespace storage::testing {
 
@@ -28,6 +29,24 @@ TEST_F(CompactionTest, KeepsTheLastRecordOfEachKeyAtItsOffset) {
   append_keyed(*log, {{"e", "1"}});
   seal_and_compact(*log);
   EXPECT_THAT(contents(*log), ElementsAre("b=1@1", "a=2@3", "d=1@4", "c=2@5", "e=1@6"));
+}
+
+// The shard destroys a compaction, and the last close of a removed segment waits for the disk.
+TEST_F(CompactionTest, HoldsNoSegmentOpenAtItsEnd) {
+  FaultyFileSystem files(clock_);
+  StorageServices services{files, clock_, random_, disk_};
+  ASSERT_TRUE(files.make_directory("/data").ok());
+  LogDirectory directory(services, "/data");
+  const auto log = *Log::open(directory, how(false, 0));
+  append_keyed(*log, {{"a", "1"}, {"a", "2"}});
+  seal(*log);
+  auto compaction = std::make_unique<Compaction>(
+      files, *plan_compaction(*log, *find_cleanable(*log)), CompactionLimits(), 7);
+  for (bool goes_on = true; goes_on; goes_on = compaction->advance(*log)) compaction->work();
+  ASSERT_THAT(contents(*log), ElementsAre("a=2@1"));
+  const size_t open_files = files.open_files();
+  compaction.reset();
+  EXPECT_EQ(files.open_files(), open_files);
 }
 
 TEST_F(CompactionTest, NeedsNoIndexOfItsSegments) {
