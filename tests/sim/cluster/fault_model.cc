@@ -93,7 +93,7 @@ void FaultModel::on_loss_warning(std::string_view line) {
 }
 
 bool FaultModel::can_controller_rule_out_loss(const std::string& name) const {
-  if (in_other_directory_.contains(name)) return false;
+  if (has_restored_controller_ || has_been_in_other_directory(name)) return false;
   SimNode* const controller = active_controller(world_);
   if (controller == nullptr) return true;
   const size_t dash = name.rfind('-');

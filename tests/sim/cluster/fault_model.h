@@ -72,6 +72,11 @@ class FaultModel {
   void on_loss_warning(std::string_view line);
   // A replica of this partition moves or begins anew.  The metadata does not tell which of the two.
   void note_other_directory(std::string_view partition) { in_other_directory_.emplace(partition); }
+  bool has_been_in_other_directory(const std::string& partition) const {
+    return in_other_directory_.contains(partition);
+  }
+  // The controller has lost metadata, so it cannot know who is in sync.
+  void note_restored_controller() { has_restored_controller_ = true; }
   void note_error_line(std::string_view line) { error_lines_.emplace_back(line); }
   bool has_error_line(const CommittedLog& log, std::string_view text) const;
 
@@ -89,6 +94,7 @@ class FaultModel {
   wire::NodeId cut_node_ = wire::kNoNode;
   bool has_had_damage_ = false;
   bool has_stopped_ = false;
+  bool has_restored_controller_ = false;
   uint64_t& later_damages_;
   uint64_t& early_ends_;
 };

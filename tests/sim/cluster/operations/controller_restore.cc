@@ -18,6 +18,7 @@ class ControllerRestore final : public Operation {
   bool begin_finale() override {
     if (backup_.empty()) return false;
     ++restores_;
+    world_.model.note_restored_controller();
     SimNode& controller = *world_.members.front();
     world_.trace("node {} is restored from a backup", controller.id());
     supervisor_.stop(controller, SimNode::Stop::kKill);

@@ -21,7 +21,10 @@ class PowerOutage final : public Operation {
     const auto image = metadata();
     if (image == nullptr) return "no broker serves after the outage";
     for (const auto& [id, topic] : image->topics().by_id()) {
-      for (const auto& partition : topic->partitions) {
+      for (size_t index = 0; index < topic->partitions.size(); ++index) {
+        const auto& partition = topic->partitions[index];
+        if (!partition->has_leader() && may_wait(fmt::format("{}-{}", topic->name, index)))
+          continue;
         if (!partition->has_leader() || partition->leader == absent_->id())
           return fmt::format("{} has no leader after the outage", topic->name);
       }
@@ -35,6 +38,11 @@ class PowerOutage final : public Operation {
   }
 
  private:
+  // A formerly eligible replica in another directory might be on a new disk, so it does not count.
+  bool may_wait(const std::string& partition) const {
+    return has_lost_epochs_ && world_.model.has_been_in_other_directory(partition);
+  }
+
   // Two of three replicas are enough.
   std::string why_not_serving() const {
     if (world_.settings.replication_factor() < 3) return {};
@@ -68,11 +76,10 @@ class PowerOutage final : public Operation {
     ++outages_;
     absent_ = broker;
     supervisor_.hold(*broker);
-    const bool loses_epochs = world_.settings.is_protected() &&
-                              world_.settings.min_insync_replicas == 2 &&
-                              has_three_replicas_everywhere() && random_.chance(50);
+    has_lost_epochs_ = world_.settings.is_protected() && world_.settings.min_insync_replicas == 2 &&
+                       has_three_replicas_everywhere() && random_.chance(50);
     for (SimNode* node : world_.members) supervisor_.stop(*node, SimNode::Stop::kPowerCut);
-    if (loses_epochs) {
+    if (has_lost_epochs_) {
       ++epochs_;
       for (SimNode* node : world_.members) disks_.remove_epoch(*node);
     }
@@ -80,6 +87,7 @@ class PowerOutage final : public Operation {
   }
 
   bool has_looked_ = false;
+  bool has_lost_epochs_ = false;
   SimNode* absent_ = nullptr;
   uint64_t& epochs_ = counter("lose the epochs of all brokers while one stays away");
   uint64_t& outages_ = counter("cut the power of all nodes, and of one for good");
