@@ -29,6 +29,7 @@ void UnprovenLogs::note_response(const Partition& partition, wire::NodeId source
   const metadata::PartitionImage* const image = image_of(partition, services_);
   if (found == logs_.end() || image == nullptr) return;
   found->second.responded.push_back(source);
+  found->second.last_response_ms = services_.clock.monotonic_ms();
   found->second.has_heard_eligible |= is_whole && image->is_eligible(source);
 }
 
@@ -50,6 +51,9 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
     return has_responded(id) && (!protects || std::ranges::count(image.formerly_eligible, id) > 0 ||
                                  !services_.image->features().elr_enabled());
   });
+  // The rest matter only if both logs are damaged.  One whose disk hangs is not fenced, and never responds.
+  const wire::DurationMs silence_ms = services_.clock.monotonic_ms() - log.last_response_ms;
+  if (has_second && silence_ms > services_.replica_lag_time_max_ms) return {};
   std::erase_if(others, has_responded);
   const bool is_unclean = image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering;
   // By itself, the controller elects no other replica uncleanly than the last leader.

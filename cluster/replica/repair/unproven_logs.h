@@ -33,6 +33,7 @@ class UnprovenLogs {
  private:
   struct Unproven {
     std::vector<wire::NodeId> responded = {};  // since its election
+    wire::DurationMs last_response_ms = 0;
     bool has_heard_eligible = false;
     bool may_have_led_last = true;
   };

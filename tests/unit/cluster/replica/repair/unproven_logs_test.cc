@@ -83,6 +83,19 @@ TEST_F(UnprovenLogsTest, AReplicaThatHasLostItsEligibilityInTheSameCrashEndsTheW
   EXPECT_TRUE(heals());
 }
 
+TEST_F(UnprovenLogsTest, AThirdReplicaThatRunsButIsSilentIsAwaitedOnlyForTheLagLimit) {
+  lose_tail_in_power_cut();
+  torn_ = {2};
+  cut_ = {3};
+  start({3, 2});
+  run(1'000);
+  EXPECT_EQ(report(1).awaited, Brokers{3});
+  run(35'000);
+  EXPECT_TRUE(partition(1).is_leader());
+  cut_.clear();
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(UnprovenLogsTest, TheLastLeaderAlsoWaitsIfNoReplicaIsEligible) {
   stop({3});
   produce_tail();
