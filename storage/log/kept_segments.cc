@@ -20,7 +20,9 @@ wire::Status keep_segment(LogFolder& folder, const Segment& segment) {
         const auto named = [&](std::string_view suffix) {
           return fmt::format("{}{}{}", stem, number, suffix);
         };
-        while (files.exists(named(kKeptSuffix)) || files.exists(named(kDamagedSuffix))) ++number;
+        const auto is_taken = [&](std::string_view suffix) { return files.exists(named(suffix)); };
+        while (is_taken(kKeptSuffix) || is_taken(kDamagedSuffix) || is_taken(kDeletedSuffix))
+          ++number;
         return files.rename(path, named(kKeptSuffix));
       });
 }

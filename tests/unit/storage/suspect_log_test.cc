@@ -168,6 +168,14 @@ TEST_F(SuspectLogTest, NoCopyReplacesTheFilesOfAnEarlierOne) {
   EXPECT_EQ(contents_of(kDamagedSuffix), std::vector(4, whole_[3]));
 }
 
+TEST_F(SuspectLogTest, ACopyTakesNoNameOfAFileThatAwaitsItsRemoval) {
+  ASSERT_TRUE(create_empty_file(files_, path(12, "-1.deleted")).ok());
+  log_->mark_suspect(Cause::kDamagedBatch, 14);
+  ASSERT_TRUE(log_->begin_copy(0).ok());
+  copy_up_to(16);
+  EXPECT_TRUE(files_.exists(path(12, "-2.kept")));
+}
+
 TEST_F(SuspectLogTest, AFindingDuringTheCopyGoesBackOnlyAsFarAsItMust) {
   lose({0});
   ASSERT_TRUE(log_->begin_copy(0).ok());
