@@ -86,12 +86,17 @@ void ReplicaSet::take_over(const std::shared_ptr<Partition>& partition,
   const auto sources = predecessors(*partition, wanted);
   if (sources.empty()) return lead_partition(partition, wanted);
   partition->prepare_to_lead(wanted);
+  const bool is_last_resort = partition->log()->suspect_mark().has_value();
   fetchers_->copy_tail(partition, sources, TailReason::kHandOver,
-                       [this, partition](wire::NodeId, bool) {
-                         // Who is in sync may have changed since.
+                       [this, partition, is_last_resort](wire::NodeId, bool) {
+                         // Who is in sync may have changed since, and damage may have been found.
                          const auto* const newest = image_of(*partition, services_);
-                         if (newest != nullptr && newest->leader == services_.node_id)
-                           lead_partition(partition, *newest);
+                         if (newest == nullptr || newest->leader != services_.node_id) return;
+                         const storage::Log* const log = partition->log();
+                         if (is_last_resort || log == nullptr || !log->suspect_mark())
+                           return lead_partition(partition, *newest);
+                         partition->wait_as_suspect(*newest);
+                         apply_again(*partition);
                        });
 }
 

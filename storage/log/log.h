@@ -208,6 +208,8 @@ class Log {
   // but only together with all that followed it.
 
   const std::optional<SuspectMark>& suspect_mark() const { return markers_.suspect(); }
+  // Since the log was opened, also those that a new finding has broken off.
+  int ended_copies() const { return markers_.ended_copies(); }
   // Adds a finding to the mark.  `end_offset` is the log end offset by default.  An error fails the directory.
   void mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
                     wire::Offset end_offset = wire::kNoOffset);

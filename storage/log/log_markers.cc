@@ -94,6 +94,7 @@ wire::Status LogMarkers::mark_suspect(SuspectMark::Cause cause, wire::Offset fir
 wire::Status LogMarkers::set_suspect(const std::optional<SuspectMark>& mark) {
   const auto old = std::exchange(suspect_, mark);
   if (old == mark) return {};
+  if (old && old->is_copying && !(mark && mark->is_copying)) ++ended_copies_;
   folder_.unsynced().names = folder_.unsynced().suspect_mark = true;
   folder_.activity().take();
   if (!old) return folder_.create_marker(folder_.path_of(mark->file_name()));

@@ -55,6 +55,7 @@ class LogMarkers {
 
   const std::optional<SuspectMark>& suspect() const { return suspect_; }
   void note_found_suspect(const SuspectMark& mark) { suspect_ = mark; }
+  int ended_copies() const { return ended_copies_; }
   // Adds a finding to the mark.
   wire::Status mark_suspect(SuspectMark::Cause cause, wire::Offset first_offset,
                             wire::Offset end_offset);
@@ -74,6 +75,7 @@ class LogMarkers {
   LogFolder& folder_;
   std::vector<wire::Offset> rolls_;
   std::optional<SuspectMark> suspect_;
+  int ended_copies_ = 0;
   std::shared_ptr<Truncation> truncation_;  // another object after each truncation
 };
 

@@ -9,6 +9,7 @@
 #include "cluster/metadata/offline_directory.h"
 #include "cluster/replica/follower/follower.h"
 #include "cluster/replica/leader/leader.h"
+#include "cluster/retry_backoff.h"
 #include "wire/base/log.h"
 
 namespace cluster::replica {
@@ -17,6 +18,8 @@ namespace {
 constexpr wire::DurationMs kCheckSuspectsEveryMs = 100;
 // One bad disk can mark thousands of logs, and their checks must leave the shard to the others.
 constexpr int64_t kSuspectsCheckedPerMs = 10;
+constexpr wire::DurationMs kFirstPauseMs = 1'000;
+constexpr wire::DurationMs kPauseMaxMs = 10'000;
 
 std::string_view advice_for(storage::SuspectMark::Cause cause) {
   return cause == storage::SuspectMark::Cause::kLateStart
@@ -61,6 +64,7 @@ SuspectReplicas::Role SuspectReplicas::apply(const std::shared_ptr<Partition>& p
         describe(log.suspect_mark()->cause), advice_for(log.suspect_mark()->cause));
     check_later();
   }
+  if (!log.suspect_mark()->is_copying) pause_after_copy(*suspect, *partition);
   suspect->was_reported |= is_reported(services_, image);
   suspect->role = role_of(*suspect, image);
   if (suspect->role == Role::kLastResort && image.leader == services_.node_id)
@@ -68,11 +72,26 @@ SuspectReplicas::Role SuspectReplicas::apply(const std::shared_ptr<Partition>& p
   return suspect->role;
 }
 
+// A disk that fails all reads would otherwise have its logs copied ten times a second.  The pause also ends
+// the broken copy's fetch: a fetch session would not respond for an idle partition, so nothing would follow.
+void SuspectReplicas::pause_after_copy(Suspect& suspect, const Partition& partition) {
+  const storage::Log& log = *partition.log();
+  if (std::exchange(suspect.ended_copies, log.ended_copies()) == log.ended_copies()) return;
+  const wire::DurationMs pause_ms =
+      exponential_backoff(suspect.ended_copies, kFirstPauseMs, kPauseMaxMs);
+  suspect.pause_end_ms = services_.clock.monotonic_ms() + pause_ms;
+  // The segments of the last copy stay, too.
+  suspect.has_room = false;
+  log_error(partition, fmt::format("needs another copy, and waits {} s for it. {}",
+                                   pause_ms / 1'000, advice_for(log.suspect_mark()->cause)));
+}
+
 // A last resort is reported first, too: its election then counts as unclean, so the others keep their files.
 SuspectReplicas::Role SuspectReplicas::role_of(const Suspect& suspect,
                                                const metadata::PartitionImage& image) const {
   if (suspect.was_reported && is_last_resort(*suspect.partition.lock(), image))
     return Role::kLastResort;
+  if (services_.clock.monotonic_ms() < suspect.pause_end_ms) return Role::kWaiting;
   const bool may_fetch =
       image.has_leader() && is_reported(services_, image) && !image.is_in_sync(services_.node_id);
   // A leader of Apache Kafka, and any leader before KIP-858, takes the replica into the ISR as soon as it

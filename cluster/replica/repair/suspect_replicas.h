@@ -3,7 +3,7 @@
 //   assigns itself to          is out of the ISR, and        has copied up to the         assigns itself to
 //   kSuspectDirectory  ---->   the disk has room      ---->  leader's end, and synced --> its log directory
 //
-// Without room the replica follows its leader's retention.
+// Without room the replica follows its leader's retention.  Each further copy begins after a pause.
 // Without a leader the replica stays as it is, until an operator accepts its loss.  On the partitions' shard.
 #pragma once
 
@@ -55,8 +55,11 @@ class SuspectReplicas {
     bool has_room = false;
     bool awaits_disk = false;
     int64_t lacking_bytes = 0;
+    int ended_copies = 0;                // when its last pause began
+    wire::TimestampMs pause_end_ms = 0;  // monotonic
   };
 
+  void pause_after_copy(Suspect& suspect, const Partition& partition);
   Role role_of(const Suspect& suspect, const metadata::PartitionImage& image) const;
   bool is_last_resort(const Partition& partition, const metadata::PartitionImage& image) const;
   void check_later();

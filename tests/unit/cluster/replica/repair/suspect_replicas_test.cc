@@ -177,6 +177,61 @@ TEST_F(SuspectReplicaTest, NewDamageBeginsTheCopyAgain) {
   EXPECT_EQ(counts(2).overwritten_batches, 0U);
 }
 
+// A fetch session has no response for an idle partition, so nothing else would make the follower ask again.
+TEST_F(SuspectReplicaTest, NewDamageInACopyThatHasCaughtUpNeedsNoNewRecord) {
+  mark(2, Cause::kDamagedBatch, 4);
+  ASSERT_TRUE(run_until([this] { return log(2).log_end_offset() < kEnd; }));
+  ASSERT_TRUE(run_until([this] { return log(2).log_end_offset() == kEnd; }));
+  ASSERT_TRUE(log(2).suspect_mark().has_value());
+  mark(2, Cause::kDamagedBatch, 1);
+  run(40);
+  EXPECT_FALSE(partition(2).is_following());
+  EXPECT_TRUE(heals());
+}
+
+TEST_F(SuspectReplicaTest, ADiskThatDamagesEachCopyGetsLongerAndLongerPauses) {
+  const auto copy_ms = [this] {
+    const wire::TimestampMs begin_ms = cluster_.clock.monotonic_ms();
+    mark(2, Cause::kDamagedBatch, 4);
+    EXPECT_TRUE(run_until([this] { return !log(2).suspect_mark(); }));
+    return cluster_.clock.monotonic_ms() - begin_ms;
+  };
+  for (const wire::DurationMs pause_ms : {0, 1'000, 2'000, 4'000, 8'000, 10'000, 10'000}) {
+    EXPECT_THAT(copy_ms(),
+                ::testing::AllOf(::testing::Ge(pause_ms), ::testing::Lt(pause_ms + 900)));
+    EXPECT_EQ(produce(), ErrorCode::kNone);
+  }
+  EXPECT_THAT(logged(), HasSubstr("tweets-0 needs another copy, and waits 1 s for it"));
+  EXPECT_TRUE(heals());
+}
+
+TEST_F(SuspectReplicaTest, EachFurtherCopyNeedsRoomOfItsOwn) {
+  interrupt_copy();
+  fill_disk(2);
+  mark(2, Cause::kDamagedBatch, 1);
+  cut_.clear();
+  run(5'000);
+  EXPECT_GT(report(2).lacking_bytes, 0);
+  disk(2).set_space({.total_bytes = 1 << 30, .free_bytes = 1 << 29});
+  EXPECT_TRUE(heals());
+}
+
+TEST_F(SuspectReplicaTest, DamageThatIsFoundDuringAHandOverKeepsItFromLeading) {
+  stop({1});
+  start({1});
+  ASSERT_TRUE(heals());
+  wire::ElectLeadersRequest preferred;
+  preferred.topic_partitions.emplace().push_back({"tweets", {0}});
+  cluster_.call(&controller::Controller::elect_leaders, preferred);
+  ASSERT_TRUE(run_until([this] { return partition(1).state() == ReplicaState::kTakingOver; }));
+  // The hand-over ends before the turn in which the broker would act on the mark.
+  log(1).mark_suspect(Cause::kDamagedBatch, 4);
+  ASSERT_TRUE(run_until([this] { return partition(1).state() != ReplicaState::kTakingOver; }));
+  ASSERT_FALSE(partition(1).is_leader());
+  EXPECT_TRUE(heals());
+  EXPECT_NE(image().leader, 1);
+}
+
 TEST_F(SuspectReplicaTest, APowerCutAtAnyStepOfTheCopyLosesNothing) {
   for (wire::DurationMs after_ms = 20; after_ms < 600; after_ms += 20) {
     mark(2, Cause::kDamagedBatch, 4);
