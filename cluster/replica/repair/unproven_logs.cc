@@ -28,9 +28,11 @@ void UnprovenLogs::note_response(const Partition& partition, wire::NodeId source
   const auto found = logs_.find(&partition);
   const metadata::PartitionImage* const image = image_of(partition, services_);
   if (found == logs_.end() || image == nullptr) return;
-  found->second.responded.push_back(source);
-  found->second.last_response_ms = services_.clock.monotonic_ms();
-  found->second.has_heard_eligible |= is_whole && image->is_eligible(source);
+  Unproven& log = found->second;
+  log.responded.push_back(source);
+  log.last_response_ms = services_.clock.monotonic_ms();
+  if (is_whole && image->is_eligible(source) && std::ranges::count(log.eligible, source) == 0)
+    log.eligible.push_back(source);
 }
 
 std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
@@ -40,25 +42,31 @@ std::vector<wire::NodeId> UnprovenLogs::awaited(const Partition& partition,
   const bool protects = is_protected(partition, services_, image);
   if (!protects && !needs_its_end_back(partition)) return {};
   const Unproven& log = found->second;
-  if (log.has_heard_eligible) return {};
+  // Fewer than min.insync.replicas replicas may be damaged, so one of that many logs is complete.
+  const int32_t needed = protects ? partition.options().min_insync_replicas - 1 : 1;
+  if (std::ssize(log.eligible) >= needed) return {};
   std::vector<wire::NodeId> others = other_whole_replicas(services_, image);
   const auto has_responded = [&](wire::NodeId id) {
     return std::ranges::count(log.responded, id) > 0;
   };
   // A torn journal ends the eligibility of a broker, too.  Such a replica has all committed records, or
   // else it is the damaged one.  Without KIP-966 the controller keeps no list, so any whole one has to do.
-  const bool has_second = std::ranges::any_of(others, [&](wire::NodeId id) {
-    return has_responded(id) && (!protects || std::ranges::count(image.formerly_eligible, id) > 0 ||
-                                 !services_.image->features().elr_enabled());
-  });
-  // The rest matter only if both logs are damaged.  One whose disk hangs is not fenced, and never responds.
+  const bool may_trust_stale = protects && !services_.image->features().elr_enabled();
+  const auto vouches = [&](wire::NodeId id) {
+    return has_responded(id) &&
+           (!protects || may_trust_stale || std::ranges::count(image.formerly_eligible, id) > 0 ||
+            std::ranges::count(log.eligible, id) > 0);
+  };
+  const bool has_enough = std::ranges::count_if(others, vouches) >= needed;
+  // The rest matter only if all these logs are damaged or stale.  One whose disk hangs is not fenced, and
+  // never responds.
   const wire::DurationMs silence_ms = services_.clock.monotonic_ms() - log.last_response_ms;
-  if (has_second && silence_ms > services_.replica_lag_time_max_ms) return {};
+  if (has_enough && !may_trust_stale && silence_ms > services_.replica_lag_time_max_ms) return {};
   std::erase_if(others, has_responded);
   const bool is_unclean = image.leader_recovery_state == metadata::LeaderRecoveryState::kRecovering;
   // By itself, the controller elects no other replica uncleanly than the last leader.
   const bool is_chosen_by_operator = is_unclean && !log.may_have_led_last;
-  if (has_second || is_chosen_by_operator) others = without_fenced(others, *services_.image);
+  if (has_enough || is_chosen_by_operator) others = without_fenced(others, *services_.image);
   // Such a partition does not wait for a certain replica while another one runs.
   if (is_unclean && !protects) return others;
   // The last records of the rest may be uncommitted, and would be in the way.

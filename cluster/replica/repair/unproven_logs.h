@@ -1,7 +1,7 @@
 // The logs that have neither been in sync nor led since this broker's crash, or since they became the last resort.
 //
 // Damage to the last synced bytes of a log looks like a torn write, so a start cannot mark it.  Before such
-// a log leads, it copies what a second replica has after its end: see TailFetcher.
+// a log leads, it copies what other replicas have after its end: see TailFetcher.
 #pragma once
 
 #include <vector>
@@ -33,8 +33,8 @@ class UnprovenLogs {
  private:
   struct Unproven {
     std::vector<wire::NodeId> responded = {};  // since its election
+    std::vector<wire::NodeId> eligible = {};   // of these: whole and eligible when they responded
     wire::DurationMs last_response_ms = 0;
-    bool has_heard_eligible = false;
     bool may_have_led_last = true;
   };
 

@@ -96,6 +96,41 @@ TEST_F(UnprovenLogsTest, AThirdReplicaThatRunsButIsSilentIsAwaitedOnlyForTheLagL
   EXPECT_TRUE(heals());
 }
 
+TEST_F(UnprovenLogsTest, WithAMinimumOfThreeTwoDamagedReplicasWaitForTheThird) {
+  set_min_insync_replicas(3);
+  for (const std::set<wire::NodeId>& torn : {std::set<wire::NodeId>{}, {2}}) {
+    lose_tail_in_power_cut();
+    cut_segment(2, committed_.rbegin()->first - 2);
+    torn_ = torn;
+    start({2});
+    ASSERT_TRUE(stays_stopped());
+    cut_ = {3};
+    start({3});
+    ASSERT_TRUE(stays_stopped());
+    cut_.clear();
+    ASSERT_TRUE(heals());
+  }
+}
+
+TEST_F(UnprovenLogsTest, WithoutEligibleLeaderReplicasNoTimeoutTrustsAStaleReplica) {
+  wire::UpdateFeaturesRequest request;
+  auto& downgrade = request.feature_updates.emplace_back();
+  downgrade.feature = "eligible.leader.replicas.version";
+  downgrade.upgrade_type = 2;
+  cluster_.call(&controller::Controller::update_features, request);
+  ASSERT_FALSE(cluster_.image().features().elr_enabled());
+  stop({3});
+  produce_tail();
+  kill({2, 1});
+  cut_ = {2};
+  start({2, 3});
+  reload_metadata_from_snapshot();
+  start_first_without_tail();
+  EXPECT_TRUE(stays_stopped());
+  cut_.clear();
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(UnprovenLogsTest, TheLastLeaderAlsoWaitsIfNoReplicaIsEligible) {
   stop({3});
   produce_tail();
