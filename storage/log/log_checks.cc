@@ -338,9 +338,9 @@ wire::Result<LogChecks::Repair> LogChecks::repair(Offset offset, const wire::Byt
   if (auto status = folder_.check_appendable(); !status) return status.error();
   // The log may have changed since the listener was called.
   const Offset from = std::max(offset, segments_.start_offset);
-  if (from >= segments_.end_offset) return Repair::kDone;
+  if (from >= segments_.end_offset) return Repair::kNoDamage;
   const auto walked = walk(from, 1);
-  if (walked && (walked->valid || !walked->damage)) return Repair::kDone;
+  if (walked && (walked->valid || !walked->damage)) return Repair::kNoDamage;
   auto repaired = walked ? overwrite(walked->segment, *walked->damage, records) : walked.error();
   // What cannot be read cannot be compared.
   if (!repaired && !is_being_read(repaired.error()) && folder_.directory().online())

@@ -34,7 +34,8 @@ class LogChecks {
     wire::Offset end_offset = 0;
   };
   enum class Repair : uint8_t {
-    kDone,        // also if there is no damage
+    kDone,
+    kNoDamage,    // a deletion or a truncation has taken the batch, or a read error has passed
     kBadCopies,   // none, or damaged
     kImpossible,  // the other replica has valid batches, but they do not mend this log
   };

@@ -174,9 +174,8 @@ void BatchRepairs::receive(const Handle& handle, Source source,
     return ask_next(handle);
   }
   storage::Log& log = *partition->log();
-  // A deletion or a truncation may have taken the batch meanwhile, or a read error has passed.
-  const auto damage = log.checks().locate_damage(repair.offset);
-  const bool is_gone = damage && *damage != repair.offset;
+  // No read may come before this one.  It would take the error of a failed open, and this one would wait
+  // for the next open, each time again.
   const auto outcome = log.checks().repair(repair.offset, *data.records);
   if (!outcome) {
     if (!storage::is_being_read(outcome.error())) return end_attempt(handle);
@@ -184,9 +183,10 @@ void BatchRepairs::receive(const Handle& handle, Source source,
       if (!handle.expired()) receive(handle, source, data);
     });
   }
-  if (*outcome == storage::LogChecks::Repair::kImpossible) repair.useless.insert(source.broker);
-  if (*outcome != storage::LogChecks::Repair::kDone) return ask_next(handle);
-  if (!is_gone) ++services_.repair_counts.overwritten_batches;
+  using Outcome = storage::LogChecks::Repair;
+  if (*outcome == Outcome::kImpossible) repair.useless.insert(source.broker);
+  if (*outcome != Outcome::kDone && *outcome != Outcome::kNoDamage) return ask_next(handle);
+  if (*outcome == Outcome::kDone) ++services_.repair_counts.overwritten_batches;
   repair.unmended.erase(repair.offset);
   // Until then reads still find the damage.  A write that fails takes the directory offline.
   log.directory().after_writes([this, handle](const wire::Status&) {

@@ -142,6 +142,20 @@ TEST_F(BatchRepairsTest, ALeaderNeedsNoRightToReadTheTopic) {
   EXPECT_THAT(logged(), ::testing::HasSubstr("Add an ACL"));
 }
 
+// A queued file reports its failed open once, and is then opened again.
+TEST_F(BatchRepairsTest, ASegmentThatIsDeletedUnderARunningLeaderIsCopied) {
+  queues_calls_ = true;
+  stop({3, 2, 1});
+  start({1, 2, 3});
+  for (int sweep = 0; sweep < 2; ++sweep) log(1).segments()[1].release_unused(/*is_active=*/false);
+  remove(1, segment(3));
+  ASSERT_TRUE(run_until([this] {
+    fetch(1, 4);
+    return counts(1).copied_replicas == 1;
+  }));
+  EXPECT_TRUE(heals());
+}
+
 TEST_F(BatchRepairsTest, ALeaderWithAnUnreadableSegmentStepsDownAndCopiesIt) {
   disk(1).intercept(
       [is_replaced = false](std::string_view operation, const std::string& file) mutable {

@@ -24,10 +24,15 @@ struct BrokerProcess final : Transport {
 
   // REQUIRES: the references outlive this.
   BrokerProcess(wire::NodeId node_id, wire::ManualClock& clock, wire::Random& random,
-                storage::FileSystem& files, const PartitionOptions& options, bool syncs)
+                storage::FileSystem& files, const PartitionOptions& options, bool syncs,
+                bool queues_calls)
       : id(node_id),
         timers(clock),
-        services{.files = files, .clock = clock, .random = random, .disk = disk},
+        services{.files = files,
+                 .clock = clock,
+                 .random = random,
+                 .disk = disk,
+                 .queues_calls = queues_calls},
         directories(load(options.log)),
         sessions(100, clock, random),
         assignments(ports<DirectoryAssignments::Ports>()),

@@ -107,7 +107,7 @@ bool RepairTest::run_until(const std::function<bool()>& condition) {
 
 void RepairTest::launch(wire::NodeId id) {
   auto process = std::make_unique<BrokerProcess>(id, cluster_.clock, cluster_.random, disk(id),
-                                                 options_, syncs_);
+                                                 options_, syncs_, queues_calls_);
   auto request = cluster_.registration(id, ++serial_);
   request.log_dirs = {process->directories->all().front()->id()};
   if (!torn_.contains(id))

@@ -105,6 +105,7 @@ class RepairTest : public ::testing::Test, private metadata::ImageListener {
   PartitionOptions options_;
   Brokers assignment_ = {1, 2, 3};
   bool syncs_ = true;
+  bool queues_calls_ = false;
   wire::NodeId older_broker_ = wire::kNoNode;  // registers as 0.2.0 does
   std::set<wire::NodeId> cut_;                 // off from the other brokers
   std::set<wire::NodeId> torn_;  // register without their last epoch, as after a torn journal
