@@ -327,9 +327,9 @@ void ReplicaSet::on_placed(const Partition& partition, const wire::Status& statu
   }
   const wire::Uuid assigned = wanted->directory(services_.node_id);
   const storage::Log* const log = directories_.find(partition.name());
-  // A follower may have copied its records, and must not find others in their place.
+  // None of its records was written, but a follower may have copied them, and must not find others there.
   if (status || assigned != wire::kUnassignedDirectory || log == nullptr ||
-      log->log_end_offset() > 0)
+      (log->log_end_offset() > 0 && wanted->replicas.size() > 1))
     return moves_.on_assignment(partition, assigned);
   TopicReplicas& replicas = *by_id_.at(partition.topic_id());
   remove_partition(replicas, index, ErrorCode::kNotLeaderOrFollower);

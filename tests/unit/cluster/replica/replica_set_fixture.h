@@ -62,6 +62,12 @@ class ReplicaSetTest : public ::testing::Test {
                      const std::vector<wire::NodeId>& unfenced = {}) {
     image_ = std::make_shared<const metadata::MetadataImage>();
     metadata::MetadataDelta delta(image_);
+    if (metadata_version_ > 0) {
+      wire::FeatureLevelRecord version;
+      version.name = "metadata.version";
+      version.feature_level = metadata_version_;
+      ASSERT_TRUE(delta.replay({version, 0}, 0).ok());
+    }
     for (const wire::NodeId id : unfenced) {
       wire::RegisterBrokerRecord broker;
       broker.broker_id = id;
@@ -123,6 +129,7 @@ class ReplicaSetTest : public ::testing::Test {
   std::unique_ptr<storage::LogDirectories> directories_;
   std::unique_ptr<ReplicaSet> replicas_;
   metadata::ImagePtr image_;
+  int16_t metadata_version_ = 0;
 };
 
 // Keeps the directories of AssignReplicasToDirs, and never responds.

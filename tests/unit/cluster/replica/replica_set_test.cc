@@ -171,6 +171,31 @@ TEST_F(ReplicaSetTest, NorIsOneWhoseDirectoryIsNotKnown) {
   EXPECT_FALSE(files_.exists("/other/tweets-0"));
 }
 
+TEST_F(ReplicaSetTest, AnOnlyReplicaBeginsOnAnotherDiskAlsoIfAProducerCameBeforeTheFailure) {
+  storage_.queues_calls = true;
+  metadata_version_ = 25;
+  start({"/data", "/other"});
+  disk_.run_all();
+  files_.intercept([](std::string_view operation, const std::string& path) {
+    if (!path.starts_with("/data")) return wire::Status();
+    return wire::Status(storage::file_failure(operation, path, "Input/output error"));
+  });
+  publish_topic("tweets", wire::kUnassignedDirectory);
+  wire::RecordBatchBuilder builder;
+  builder.append(clock_.wall_ms(), "key", "value");
+  std::optional<ErrorCode> error;
+  replicas_->find("tweets", 0)
+      ->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+               [&error](const AppendOutcome& outcome) { error = outcome.error; });
+  for (int turn = 0; turn < 3; ++turn) {
+    disk_.run_all();
+    timers_.advance(1);
+  }
+  EXPECT_EQ(error, ErrorCode::kKafkaStorageError);
+  EXPECT_TRUE(files_.exists("/other/tweets-0"));
+  EXPECT_TRUE(replicas_->find("tweets", 0)->is_leader());
+}
+
 TEST_F(ReplicaSetTest, NorIsOneWhoseDirectoryWasNotReportedBeforeTheStop) {
   start({"/data", "/other"});
   publish_topic("tweets", wire::kUnassignedDirectory);
