@@ -43,9 +43,11 @@ class PowerOutage final : public Operation {
     return has_lost_epochs_ && world_.model.has_been_in_other_directory(partition);
   }
 
-  // Two of three replicas are enough.
+  // Two of three replicas are enough, unless the fault model allows both to be damaged.
   std::string why_not_serving() const {
-    if (world_.settings.replication_factor() < 3) return {};
+    if (world_.settings.replication_factor() < 3 ||
+        (world_.settings.is_protected() && world_.settings.min_insync_replicas > 2))
+      return {};
     for (SimNode* node : world_.members) {
       if (!node->is_running()) continue;
       for (const auto& replica : node->services().records.replicas->all()) {
