@@ -145,7 +145,7 @@ class Contestant:
             'p50_ms': run['p50_us'] / 1000, 'p99_ms': run['p99_us'] / 1000, 'late_p99_ms': run['late_p99_us'] / 1000,
             'records_per_s': run['records_per_s'], 'requests_per_s': run['requests_per_s'],
             'broker_cores': run['broker_cpu_share'], 'machine_cores': run['machine_cpu_share'] - run['client_cpu_share'],
-            'client_cores': run['client_cpu_share'], **({'syncs_in_run': syncs} if self.name in SYNCING else {}),
+            'client_cores': run['client_cpu_share'], **({'syncs_in_run': syncs} if self.name in SYNCING and syncs else {}),
         }
 
     def _command(self, *arguments: object) -> list[str]:
