@@ -7,7 +7,7 @@ import shutil
 import struct
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 import load
 import rivals
@@ -32,26 +32,29 @@ PROPERTIES = {
 
 
 class Contestant:
-    """One node or three of Apache Kafka, or of an Odradek program. It serves all partition counts and both disks."""
+    """One node or three of Apache Kafka, or of an Odradek program. It serves all partition counts and both disks.
 
-    def __init__(self, name: str, nodes: int, program: str, disk: SlowDisk) -> None:
+    With `properties` of its own it has the plain disk, and its syncs are not counted.
+    """
+
+    def __init__(self, name: str, nodes: int, program: str, disk: SlowDisk, properties: Mapping[str, object] | None = None) -> None:
         self.name, self.nodes, self.disk = name, nodes, disk
         is_apache = name == 'apache'
         self.program = f'Apache Kafka {harness.Apache.release}' if is_apache else f'Odradek {harness.Odradek.version(program)}'
         durability = None if is_apache else 'fsync' if name in SYNCING else 'relaxed'
         self.cluster = harness.Cluster(rivals.Apache if is_apache else harness.Odradek, os.path.join(HOME, name),
-                                       {**PROPERTIES, 'min.insync.replicas': min(nodes, 2), 'odradek.durability': durability},
+                                       {**PROPERTIES, 'min.insync.replicas': min(nodes, 2), 'odradek.durability': durability, **(properties or {})},
                                        dict.fromkeys(range(1, nodes + 1), harness.BOTH))
         self.topics: set[str] = set()
         for node in self.cluster.nodes.values():
             if isinstance(node, harness.Odradek):
                 node.program = program
-            if name in SYNCING:
+            if name in SYNCING and properties is None:
                 node.environment.update(disk.environment)
 
     @property
     def pids(self) -> list[int]:
-        return self.cluster.pids
+        return [pid for node in self.cluster.nodes.values() if node.is_running for pid in node.pids]
 
     def discard(self) -> None:
         for node in self.cluster.nodes.values():
@@ -93,7 +96,7 @@ class Contestant:
             self.disk.wait_until_calm()
         alone = self._produce(case, RATE, seconds)
         # A real consumer has processors of its own, so this one yields to the brokers.
-        command = ['nice', '-n', '19', *self._command(*fetch, '--seconds', PATIENCE_SECONDS, '--wait', '--evict', *glob.glob(logs))]
+        command = ['nice', '-n', '19', *self.command(*fetch, '--seconds', PATIENCE_SECONDS, '--wait', '--evict', *glob.glob(logs))]
         with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as consumer, contextlib.ExitStack() as stack:
             stack.callback(consumer.kill)
             assert consumer.stdin and consumer.stdout
@@ -148,11 +151,11 @@ class Contestant:
             'client_cores': run['client_cpu_share'], **({'syncs_in_run': syncs} if self.name in SYNCING and syncs else {}),
         }
 
-    def _command(self, *arguments: object) -> list[str]:
+    def command(self, *arguments: object) -> list[str]:
         return [load.PROGRAM, *map(str, arguments), '--port', str(self.cluster.port)]
 
     def _load(self, *arguments: object) -> Figures:
-        done = subprocess.run(self._command(*arguments), capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+        done = subprocess.run(self.command(*arguments), capture_output=True, text=True, timeout=PATIENCE_SECONDS)
         if done.returncode != 0:
             self.cluster.check_alive()
             raise load.LoadError(f'{self.name}: {done.stderr.strip()}; see {self.cluster.home}')

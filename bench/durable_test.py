@@ -8,6 +8,7 @@ import time
 import unittest
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+import bulk
 import durable_page as page
 import durable_results as saved
 from durable_results import Case, Key, Result
@@ -55,6 +56,18 @@ class PageTest(unittest.TestCase):
     def test_the_page_leaves_out_what_its_other_table_has(self):
         results = {**results_of(PLAIN, 'latency', fsync=LATENCY), **results_of(page.SHOWN_ELSEWHERE, 'speed', fsync={'records_per_s': 3000})}
         self.assertEqual(page.for_doc(results), {})
+
+
+class BulkTest(unittest.TestCase):
+    def test_runs_alternate_and_the_other_program_leaves_early(self):
+        self.assertEqual(bulk.turns(['odradek', 'apache', 'other'], 3, 2), ['odradek', 'apache', 'other', 'other', 'apache', 'odradek', 'odradek', 'apache'])
+
+    def test_the_page_has_medians_and_their_ratio_and_refuses_short_runs(self):
+        def results(seconds):
+            return {Key(bulk.LOADS['100'].case, '100', name): Result([{'records_per_s': rate, 'cpu_s_per_gib': 1} for rate in rates], name, '', '', seconds)
+                    for name, rates in {'odradek': (9000, 3000, 10), 'apache': (2000, 1, 2500)}.items()}
+        self.assertIn('| 100 partitions | records a second | 3,000 | 2,000 | 1.50 |', bulk.doc_table(results(20)))
+        self.assertRaises(SystemExit, bulk.doc_table, results(3))
 
 
 # Prints the count of syncs after each call.

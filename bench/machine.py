@@ -47,16 +47,31 @@ def process_seconds(pid):
     return (int(fields[11]) + int(fields[12])) / TICK
 
 
-def thread_seconds(pid):
+def seconds_by_thread(pid: int) -> dict[int, float]:
     """To the nanosecond; without threads that have ended."""
-    total = 0
+    seconds = {}
     for thread in os.listdir('/proc/%d/task' % pid):
         try:
             with open('/proc/%d/task/%s/schedstat' % (pid, thread)) as file:
-                total += int(file.read().split()[0])
+                seconds[int(thread)] = int(file.read().split()[0]) / 1e9
         except OSError:
             pass  # it has just ended
-    return total / 1e9
+    return seconds
+
+
+def thread_seconds(pid):
+    return sum(seconds_by_thread(pid).values())
+
+
+def seconds_by_kernel_thread() -> dict[int, float]:
+    """The kernel's threads write back, commit the file system's journal and complete writes. They are the children of process 2."""
+    if first_line('/proc/2/comm') != 'kthreadd':
+        raise SystemExit("the kernel's threads are not visible here: measure outside a container")
+    seconds = {}
+    for pid in filter(str.isdigit, os.listdir('/proc')):
+        if first_line(f'/proc/{pid}/stat', ') ? 0').rsplit(')', 1)[-1].split()[1:2] == ['2']:
+            seconds[int(pid)] = int(first_line(f'/proc/{pid}/schedstat', '0').split()[0]) / 1e9
+    return {pid: used for pid, used in seconds.items() if used}
 
 
 def resident_mib(pid):

@@ -247,6 +247,7 @@ wire::Result<KeyedRun> KeyedProducer::run() {
 
   // The records that are still unacknowledged may be the slowest.
   if (auto drained = drain(); !drained.ok()) return drained.error();
+  result.records_in_all = measured_.records;
   result.latency = measured_.latency;
   return result;
 }

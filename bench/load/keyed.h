@@ -12,8 +12,9 @@ namespace load {
 
 struct KeyedRun {
   double seconds = 0;
-  int64_t records = 0;   // acknowledged within these seconds
-  int64_t requests = 0;  // the same
+  int64_t records = 0;         // acknowledged within these seconds
+  int64_t requests = 0;        // the same
+  int64_t records_in_all = 0;  // with those that were acknowledged afterwards
   double broker_cpu_seconds = 0;
   double client_cpu_seconds = 0;
   double machine_cpu_seconds = 0;

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "bench/load/clock.h"
+#include "bench/load/consumer.h"
 #include "bench/load/end_to_end.h"
 #include "bench/load/groups.h"
 #include "bench/load/keyed.h"
@@ -30,7 +31,8 @@ const std::map<std::string, Mode> kModes = {
     {"metadata", Mode::kMetadata}, {"end-to-end", Mode::kEndToEnd},
     {"verify", Mode::kVerify},     {"check", Mode::kCheck},
     {"create", Mode::kCreate},     {"heartbeat", Mode::kHeartbeat},
-    {"share", Mode::kShare},       {"keyed", Mode::kKeyed}};
+    {"share", Mode::kShare},       {"keyed", Mode::kKeyed},
+    {"consume", Mode::kConsume}};
 
 const std::map<std::string, load::Client> kClients = {{"librdkafka", load::Client::kLibrdkafka},
                                                       {"java", load::Client::kJava}};
@@ -119,6 +121,7 @@ wire::Result<Json> keyed(const load::Options& options) {
   Json json = costs(run->seconds, run->requests, run->records * options.record_bytes,
                     run->broker_cpu_seconds, run->client_cpu_seconds);
   json["records_per_s"] = share(static_cast<double>(run->records), run->seconds);
+  json["records_in_all"] = run->records_in_all;
   json["machine_cpu_share"] = share(run->machine_cpu_seconds, run->seconds);
   json["latency"] = latencies(run->latency);
   json["lateness"] = latencies(run->lateness);
@@ -138,6 +141,13 @@ wire::Result<Json> run(const load::Options& options) {
       return end_to_end(options);
     case Mode::kKeyed:
       return keyed(options);
+    case Mode::kConsume: {
+      const auto consumed = load::run_consumer(options);
+      if (!consumed.ok()) return consumed.error();
+      return Json{
+          {"records_per_s", share(static_cast<double>(consumed->requests), consumed->seconds)},
+          {"mib_per_s", share(mib(consumed->bytes), consumed->seconds)}};
+    }
     case Mode::kCreate:
       return create(options);
     case Mode::kShare: {
@@ -193,6 +203,8 @@ void add_options(CLI::App& app, load::Options& options, std::string& authority) 
   app.add_option("--compression", options.compression)->transform(CLI::CheckedTransformer(kCodecs));
   app.add_option("--fetch-bytes", options.fetch_bytes, "of one answer");
   app.add_option("--fill-bytes", options.fill_bytes, "that a topic to be fetched holds at least");
+  app.add_option("--lag", options.lag_records,
+                 "records behind the end of each partition (consume)");
   app.add_option("--passes", options.passes, "ends after the log was read so often (fetch)");
   app.add_option("--rate", options.rate,
                  "requests (keyed: records) per second; 0: as answers come");

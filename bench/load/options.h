@@ -24,6 +24,7 @@ enum class Mode {
   kCheck,        // reads back what is there
   kCreate,       // creates the topic: how long until each partition takes a record?
   kKeyed,        // keyed records to all partitions, as a stock producer sends them
+  kConsume,      // all partitions, while they are written
 };
 
 enum class Client { kLibrdkafka, kJava };
@@ -52,6 +53,7 @@ struct Options {
   wire::CompressionType compression = wire::CompressionType::kNone;
   int64_t fetch_bytes = 65'536;    // of one fetch answer
   int64_t fill_bytes = 256 << 20;  // what a topic to be fetched holds at least
+  int64_t lag_records = 0;         // consume: how far it stays behind in each partition
   int passes = 0;                  // fetch: how often the log is read; 0: as long as there is time
   double rate = 0;                 // requests per second in all; 0: closed loop
   double warm_up_seconds = 0.5;
