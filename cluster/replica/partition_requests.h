@@ -18,6 +18,7 @@ namespace cluster::replica {
 struct AppendRequest {
   int16_t produce_version = 13;     // below 3: message sets, to be converted
   int16_t required_acks = -1;       // -1: all in-sync replicas; 0, 1: this leader
+  bool is_prechecked = false;       // see wire::precheck_batch()
   wire::DurationMs timeout_ms = 0;  // of the wait for acks=all
   // Of the transaction that the batch begins, if it had to be verified.
   storage::VerificationGuard guard = storage::kNoGuard;

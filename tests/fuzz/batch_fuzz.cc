@@ -53,7 +53,14 @@ void validate(std::span<const uint8_t> input) {
   if (view.ok()) {
     wire::store_big_endian(batch.exclusive_data() + wire::kBatchCrcAt, view->computed_crc());
   }
+  int inflations_left = 1;
+  wire::ValidationOptions prechecked = options;
+  prechecked.is_prechecked = wire::precheck_batch(batch, inflations_left);
+  const wire::ProducePlan quick =
+      wire::validate_produced_batch(wire::Bytes::copy(batch.span()), prechecked);
   const wire::ProducePlan plan = wire::validate_produced_batch(batch, options);
+  CHECK(quick.refused.code == plan.refused.code);
+  CHECK(!quick.accepted || (plan.accepted && quick.accepted->batch == plan.accepted->batch));
   if (!plan.ok()) return;
   const auto accepted = wire::RecordBatchView::parse(plan.accepted->batch);
   CHECK(accepted.ok());

@@ -19,6 +19,8 @@ namespace {
 constexpr size_t kSmallestRecordSize = 7;
 // A compressed batch up to here is read for about what its request costs anyway.
 constexpr size_t kInflatedAtSightMax = 1024;
+// A precheck comes before the client is authorized, so it decompresses no more than this of a batch.
+constexpr size_t kPrecheckInflateLimit = 16 << 10;
 // A client that dates records when it sends them is no further off, with its clock and its retries.
 constexpr DurationMs kLiveSpanMs = 60'000;
 
@@ -39,7 +41,7 @@ Status check_entry(const RecordBatchView& batch, const ValidationOptions& option
                               "the maximum configured value of {}.",
                               place(options), batch.size_bytes(), options.max_message_bytes));
   }
-  if (!batch.crc_is_valid()) {
+  if (!options.is_prechecked && !batch.crc_is_valid()) {
     return refuse(ErrorCode::kCorruptMessage,
                   fmt::format("Record is corrupt (stored crc = {}) in topic partition {}.",
                               batch.crc(), place(options)));
@@ -109,15 +111,36 @@ bool is_believed(const RecordBatchView& batch, TimestampMs now) {
          batch.max_timestamp() <= newest;
 }
 
+// Whether precheck_batch() reads the records, and not only their checksum.
+bool is_read_by_precheck(const RecordBatchView& batch) {
+  return !batch.is_compressed() || batch.size_bytes() <= kInflatedAtSightMax;
+}
+
+// Nothing if RecordInspection might refuse or rebuild the batch for more than its newest timestamp.
+std::optional<TimestampMs> newest_of_inflated(const RecordBatchView& batch) {
+  TimestampMs newest = kNoTimestamp;
+  int32_t index = 0;
+  bool is_regular = true;
+  const Status walked =
+      for_each_record_view(batch, kPrecheckInflateLimit, [&](const RecordView& record) {
+        newest = std::max(newest, record.timestamp);
+        is_regular = record.offset_delta == index++ && record.timestamp >= 0;
+        return is_regular;
+      });
+  return walked.ok() && is_regular ? std::optional(newest) : std::nullopt;
+}
+
 // The newest timestamp, if it is known without a look into each record, and allowed.
 std::optional<TimestampMs> newest_at_sight(const RecordBatchView& batch,
                                            const ValidationOptions& options) {
   // All get the same time.
   if (options.timestamp_type == TimestampType::kLogAppendTime) return options.now;
   std::optional<TimestampMs> newest;
-  if (!batch.is_compressed()) {
+  const bool is_confirmed = options.is_prechecked && is_read_by_precheck(batch) &&
+                            options.inflate_limit >= kPrecheckInflateLimit;
+  if (!is_confirmed && !batch.is_compressed()) {
     newest = newest_timestamp(batch);
-  } else if (is_believed(batch, options.now)) {
+  } else if (is_confirmed || is_believed(batch, options.now)) {
     newest = batch.max_timestamp();
   }
   const bool allowed =
@@ -250,6 +273,16 @@ bool validation_inflates(const Bytes& batch, const ValidationOptions& options) {
   const RecordBatchView view = RecordBatchView::trusted(batch);
   return needs_every_record(view, options) ||
          (options.timestamp_type == TimestampType::kCreateTime && !is_believed(view, options.now));
+}
+
+bool precheck_batch(const Bytes& records, int& inflations_left) {
+  if (!is_batch(records.span())) return false;
+  const RecordBatchView batch =
+      RecordBatchView::trusted(records.slice(0, batch_size(records.span())));
+  if (!batch.has_known_codec() || batch.record_count() <= 0 || !batch.crc_is_valid()) return false;
+  if (!is_read_by_precheck(batch)) return true;
+  if (!batch.is_compressed()) return newest_timestamp(batch) == batch.max_timestamp();
+  return inflations_left-- > 0 && newest_of_inflated(batch) == batch.max_timestamp();
 }
 
 ProducePlan validate_produced_batch(Bytes records, const ValidationOptions& options) {

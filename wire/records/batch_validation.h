@@ -54,6 +54,7 @@ struct ValidationOptions {
   PartitionIndex partition = 0;
   int16_t produce_version = 13;
   Inspect inspect = Inspect::kWhenNeeded;
+  bool is_prechecked = false;  // The batch has passed precheck_batch().
 
   int32_t max_message_bytes = 1048588;
   int32_t max_inflated_record_bytes = kAnyRecordSize;  // without its length
@@ -103,5 +104,11 @@ struct ProducePlan {
 ProducePlan validate_produced_batch(Bytes records, const ValidationOptions& options);
 // Whether that decompresses the records.  REQUIRES: is_batch(), and it is compressed.
 bool validation_inflates(const Bytes& batch, const ValidationOptions& options);
+
+// The part of the validation that reads every byte and needs no config of the topic, so that any
+// thread can do it beforehand.  True if the checksum is right and the header has the newest timestamp
+// of the records.  False is no refusal: validate_produced_batch() then does all the work itself.
+// A small compressed batch is decompressed, and takes one of `inflations_left`.
+bool precheck_batch(const Bytes& records, int& inflations_left);
 
 }  // namespace wire

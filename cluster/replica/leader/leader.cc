@@ -109,6 +109,7 @@ wire::ValidationOptions Leader::validation_options(const AppendRequest& request)
   options.topic = partition_.name().topic;
   options.partition = partition_.name().partition;
   options.produce_version = request.produce_version;
+  options.is_prechecked = request.is_prechecked;
   options.max_message_bytes = static_cast<int32_t>(topic.log.max_message_bytes);
   options.max_inflated_record_bytes = topic.max_inflated_record_bytes;
   options.compacted = topic.log.compact;

@@ -43,6 +43,10 @@ class ResponseSlot {
   void suppress_response() { suppressed_ = true; }
   bool suppressed() const { return suppressed_; }
 
+  // Whether the connection's shard has found all batches of the request sound (produce_precheck.h).
+  bool is_prechecked() const { return is_prechecked_; }
+  void set_prechecked(bool is_prechecked) { is_prechecked_ = is_prechecked; }
+
   // What the request costs its client; null: no client has a quota.
   const std::shared_ptr<RequestCharge>& charge() const { return charge_; }
   void set_charge(std::shared_ptr<RequestCharge> charge) { charge_ = std::move(charge); }
@@ -63,6 +67,7 @@ class ResponseSlot {
   bool suppressed_ = false;
   bool sends_empty_ = false;
   LoginStep login_step_ = LoginStep::kNone;
+  bool is_prechecked_ = false;
   int32_t throttle_ms_ = 0;
   std::shared_ptr<RequestCharge> charge_;
   MemoryReservation reservation_;

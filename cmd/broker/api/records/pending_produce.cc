@@ -69,7 +69,7 @@ AppendOutcome refused_with(ErrorCode error) {
 
 }  // namespace
 
-void PendingProduce::begin(RequestContext& context, ProduceReply reply, size_t topics) {
+void PendingProduce::begin(RequestContext& context, ProduceReply&& reply, size_t topics) {
   services_ = &context.services;
   view_ = context.connection.view;
   version_ = context.api_version;
@@ -77,9 +77,7 @@ void PendingProduce::begin(RequestContext& context, ProduceReply reply, size_t t
   response_.responses.resize(topics);
   response_.node_endpoints.clear();
   response_.throttle_time_ms = 0;
-  appends_.clear();
   incomplete_ = 1;  // the handler itself, until it has started every append
-  has_responded_ = false;
 }
 
 void PendingProduce::add_partitions(size_t topic, size_t count) {
@@ -145,8 +143,7 @@ void PendingProduce::refuse(size_t topic, size_t partition, ErrorCode error) {
   fill_in(topic, partition, refused_with(error));
 }
 
-void PendingProduce::complete(size_t append, AppendOutcome&& outcome) {
-  const PendingAppend& what = appends_[append];
+void PendingProduce::complete(const PendingAppend& what, AppendOutcome&& outcome) {
   if (what.duplicate_entry_error != ErrorCode::kNone)
     outcome = refused_with(what.duplicate_entry_error);
   if (outcome.error != ErrorCode::kNone) {
@@ -157,11 +154,11 @@ void PendingProduce::complete(size_t append, AppendOutcome&& outcome) {
   complete_one();
 }
 
-void PendingProduce::refuse_unverified(size_t append, ErrorCode error, TransactionSupport support) {
-  const PendingAppend& what = appends_[append];
-  if (what.duplicate_entry_error != ErrorCode::kNone) return complete(append, {});
+void PendingProduce::refuse_unverified(const PendingAppend& what, ErrorCode error,
+                                       TransactionSupport support) {
+  if (what.duplicate_entry_error != ErrorCode::kNone) return complete(what, {});
   // With the leader, for the client to go to.
-  if (error == ErrorCode::kNotLeaderOrFollower) return complete(append, refused_with(error));
+  if (error == ErrorCode::kNotLeaderOrFollower) return complete(what, refused_with(error));
   log_refused_append(*services_, response_.responses[what.topic], what.index, refused_with(error));
   auto& entry = response_.responses[what.topic].partition_responses[what.index];
   const bool is_concurrent = error == ErrorCode::kConcurrentTransactions;
@@ -203,15 +200,11 @@ void PendingProduce::refuse_all(ErrorCode error, const std::string& message) {
 }
 
 void PendingProduce::respond() {
-  has_responded_ = true;
   reply_(&response_);
+  memory_.recycle(*this);
 }
 
-ProduceMemory::~ProduceMemory() {
-  for (PendingProduce* produce : free_) delete produce;
-}
-
-void ProduceMemory::keep(wire::ProduceRequest request) {
+void ProduceMemory::keep(wire::ProduceRequest&& request) {
   if (!is_small(
           request.topic_data, [](const auto& topic) -> auto& { return topic.partition_data; })) {
     return;
@@ -226,25 +219,23 @@ void ProduceMemory::keep(wire::ProduceRequest request) {
   request_ = std::move(request);
 }
 
-PendingProduceRef ProduceMemory::take_pending() {
-  if (free_.empty()) return PendingProduceRef(*new PendingProduce(*this));
-  PendingProduce* const produce = free_.back();
+std::shared_ptr<PendingProduce> ProduceMemory::take_pending() {
+  // The callback that has completed a request may still be running.
+  if (free_.empty() || free_.back().use_count() > 1) return std::make_shared<PendingProduce>(*this);
+  std::shared_ptr<PendingProduce> produce = std::move(free_.back());
   free_.pop_back();
-  return PendingProduceRef(*produce);
+  return produce;
 }
 
-void ProduceMemory::recycle(PendingProduce* produce) {
+void ProduceMemory::recycle(PendingProduce& produce) {
   const bool is_kept = free_.size() < kPendingKeptMax &&
-                       produce->appends_.capacity() <= kPartitionsKeptMax &&
+                       produce.appends_.capacity() <= kPartitionsKeptMax &&
                        is_small(
-                           produce->response_.responses,
+                           produce.response_.responses,
                            [](const auto& topic) -> auto& { return topic.partition_responses; });
-  if (!is_kept) {
-    delete produce;
-    return;
-  }
-  produce->appends_.clear();
-  free_.push_back(produce);
+  if (!is_kept) return;
+  produce.appends_.clear();
+  free_.push_back(produce.shared_from_this());
 }
 
 }  // namespace api

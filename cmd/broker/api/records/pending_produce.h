@@ -31,7 +31,8 @@ using ProduceReply = wire::Reply<wire::ProduceResponse*>;
 
 // The records of one partition of the request, until they are appended.
 struct PendingAppend {
-  uint32_t topic = 0;  // its place in the response
+  PendingProduce* produce = nullptr;  // which owns this
+  uint32_t topic = 0;                 // its place in the response
   uint32_t index = 0;
   std::shared_ptr<cluster::replica::Partition> partition;
   wire::Bytes records;
@@ -42,26 +43,8 @@ struct PendingAppend {
   wire::ErrorCode duplicate_entry_error = wire::ErrorCode::kNone;
 };
 
-// A reference as std::shared_ptr, but on one shard.  Small enough for a callback to hold without an
-// allocation.
-class PendingProduceRef {
- public:
-  explicit PendingProduceRef(PendingProduce& produce);
-  ~PendingProduceRef();
-  PendingProduceRef(const PendingProduceRef& other) : PendingProduceRef(*other.produce_) {}
-  PendingProduceRef(PendingProduceRef&& other) noexcept
-      : produce_(std::exchange(other.produce_, nullptr)) {}
-  PendingProduceRef& operator=(const PendingProduceRef&) = delete;
-  PendingProduceRef& operator=(PendingProduceRef&&) = delete;
-
-  PendingProduce* operator->() const { return produce_; }
-  PendingProduce& operator*() const { return *produce_; }
-
- private:
-  PendingProduce* produce_;
-};
-
-class PendingProduce {
+// Owned by the handler and by the callbacks that wait for a partition or a transaction.
+class PendingProduce : public std::enable_shared_from_this<PendingProduce> {
  public:
   explicit PendingProduce(ProduceMemory& memory) : memory_(memory) {}
   PendingProduce(const PendingProduce&) = delete;
@@ -69,7 +52,7 @@ class PendingProduce {
 
   // A new request begins.  `topics` is how many entries response() shall have, none of them filled
   // in.
-  void begin(RequestContext& context, ProduceReply reply, size_t topics);
+  void begin(RequestContext& context, ProduceReply&& reply, size_t topics);
 
   wire::ProduceResponse& response() { return response_; }
   // Makes an entry for each of `count` partitions of a topic, none of them filled in.
@@ -79,7 +62,9 @@ class PendingProduce {
   std::vector<PendingAppend>& appends() { return appends_; }
   PendingAppend& add_append() {
     ++incomplete_;
-    return appends_.emplace_back();
+    PendingAppend& added = appends_.emplace_back();
+    added.produce = this;
+    return added;
   }
 
   void refuse(size_t topic, size_t partition, wire::ErrorCode error);
@@ -90,16 +75,15 @@ class PendingProduce {
   void note_refused(size_t topic, size_t partition, const RefusedBatches::Batch& batch,
                     wire::ErrorCode error);
   // The transaction's coordinator has refused the append.
-  void refuse_unverified(size_t append, wire::ErrorCode error,
+  void refuse_unverified(const PendingAppend& what, wire::ErrorCode error,
                          cluster::replica::TransactionSupport support);
-  void complete(size_t append, cluster::replica::AppendOutcome&& outcome);
+  void complete(const PendingAppend& what, cluster::replica::AppendOutcome&& outcome);
   // The handler has started every append.
   void all_started() { complete_one(); }
   // Nothing has been appended, and nothing will be.
   void refuse_all(wire::ErrorCode error, const std::string& message);
 
  private:
-  friend class PendingProduceRef;
   friend class ProduceMemory;
 
   RefusedBatches::Target target_of(size_t topic, size_t partition) const;
@@ -110,7 +94,6 @@ class PendingProduce {
   void respond();
 
   ProduceMemory& memory_;
-  size_t references_ = 0;
   Services* services_ = nullptr;
   AdvertisedViewPtr view_;
   int16_t version_ = 0;
@@ -118,41 +101,27 @@ class PendingProduce {
   wire::ProduceResponse response_;
   std::vector<PendingAppend> appends_;
   size_t incomplete_ = 0;  // appends
-  bool has_responded_ = false;
 };
 
 class ProduceMemory {
  public:
-  ~ProduceMemory();
-
   // An empty request to decode into.
   wire::ProduceRequest take_request() { return std::exchange(request_, {}); }
   // Takes the request back when it has been served, and releases its records.
-  void keep(wire::ProduceRequest request);
+  void keep(wire::ProduceRequest&& request);
 
-  PendingProduceRef take_pending();
+  std::shared_ptr<PendingProduce> take_pending();
+  // Takes a request back that has responded.
+  void recycle(PendingProduce& produce);
+
   AppendOrder& order() { return order_; }
   RefusedBatches& refused() { return refused_; }
 
  private:
-  friend class PendingProduceRef;
-
-  void recycle(PendingProduce* produce);
-
   wire::ProduceRequest request_;
-  std::vector<PendingProduce*> free_;
+  std::vector<std::shared_ptr<PendingProduce>> free_;
   AppendOrder order_;
   RefusedBatches refused_;
 };
-
-inline PendingProduceRef::PendingProduceRef(PendingProduce& produce) : produce_(&produce) {
-  ++produce.references_;
-}
-
-inline PendingProduceRef::~PendingProduceRef() {
-  if (produce_ == nullptr || --produce_->references_ > 0) return;
-  // Without a response it was dropped: the broker stops, and the ProduceMemory may be gone.
-  produce_->has_responded_ ? produce_->memory_.recycle(produce_) : delete produce_;
-}
 
 }  // namespace api

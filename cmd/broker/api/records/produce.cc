@@ -2,6 +2,9 @@
 // transactions.  v7: zstd.  v8: errors by record.  v9: flexible.  v10: the new leader's address.
 // v11: TRANSACTION_ABORTABLE.  v12: a batch adds its partition to the transaction (KIP-890).
 // v13: topic ids.
+//
+// The functions stand in the order in which a request passes them.  A partition reports the outcome
+// of its append later, and PendingProduce responds when it has all outcomes.
 #include "cmd/broker/api/records/produce.h"
 
 #include <memory>
@@ -16,7 +19,6 @@
 #include "cmd/broker/api/access/access.h"
 #include "cmd/broker/api/api_dispatch.h"
 #include "cmd/broker/api/emulated_release.h"
-#include "cmd/broker/api/internal_topics.h"
 #include "cmd/broker/api/records/produce_rules.h"
 #include "cmd/broker/api/records/release_refusals.h"
 #include "wire/records/record_batch.h"
@@ -26,47 +28,85 @@ namespace api {
 namespace {
 
 using cluster::replica::AppendOutcome;
+using cluster::replica::AppendRequest;
 using cluster::replica::TransactionSupport;
 using cluster::replica::Verified;
 using wire::ErrorCode;
+using ProducePtr = std::shared_ptr<PendingProduce>;
 
-// The one client that may write to internal topics: Kafka's own tools, by this very client id.
-constexpr std::string_view kAdminClientId = "__admin_client";
+// What the appends of a request have in common.
+struct AppendPlan {
+  Services& services;
+  uint64_t connection;
+  AppendRequest request;
+  std::optional<std::string> transactional_id;  // null: no batch is transactional
+};
 
-// The append refuses a batch without a producer id, whatever its transaction.
-bool is_verifiable(const wire::Bytes& records) {
-  const auto batch = wire::RecordBatchView::parse(records);
-  return batch.ok() && batch->is_transactional() && batch->has_producer_id();
+void plan_topic_appends(const RequestContext& context, int16_t acks, size_t t,
+                        wire::ProduceRequest::TopicProduceData& topic, PendingProduce& produce);
+void start_appends(const AppendPlan& plan, const ProducePtr& produce);
+void verify_and_append(const AppendPlan& plan, const ProducePtr& produce,
+                       std::vector<PendingAppend*> waiting);
+void append(const ProducePtr& produce, PendingAppend& what, const AppendRequest& request);
+
+ProduceMemory& memory_of(Services& services) {
+  if (!services.records.produce_memory)
+    services.records.produce_memory = std::make_shared<ProduceMemory>();
+  return *services.records.produce_memory;
 }
 
-// Kafka refuses a request with the transactions of several producers.
-bool have_several_producers(const std::vector<PendingAppend>& appends) {
-  std::optional<std::pair<wire::ProducerId, wire::ProducerEpoch>> first;
-  for (const PendingAppend& each : appends) {
-    if (!is_verifiable(each.records)) continue;
-    const auto batch = wire::RecordBatchView::parse(each.records);
-    const std::pair producer(batch->producer_id(), batch->producer_epoch());
-    if (!first) first = producer;
-    if (*first != producer) return true;
+}  // namespace
+
+void serve_produce(RequestContext& context, wire::Reader& reader) {
+  ProduceMemory& memory = memory_of(context.services);
+  wire::ProduceRequest request = memory.take_request();
+  request.decode(reader, context.api_version);
+  if (!reader.ok()) return context.slot.fail("its body does not parse");
+  const ResponseDelivery delivery = delivery_to(context);
+  handle_produce(context, request,
+                 ProduceReply([delivery](std::optional<wire::ProduceResponse*> response) {
+                   response ? delivery.deliver(**response) : delivery.fail();
+                 }));
+  memory.keep(std::move(request));
+}
+
+void handle_produce(RequestContext& context, wire::ProduceRequest& request, ProduceReply reply) {
+  if (request.acks == 0) context.expect_no_response();
+  const TransactionalBatches transactional = scan_transactional_batches(request);
+  merge_topics(request.topic_data);
+  if (transactional.any || transactional.corrupt) {
+    if (auto refused = refuse_at_sight(context, request, transactional)) return reply(&*refused);
   }
-  return false;
-}
 
-// Of a partition that is named more than once.
-ErrorCode error_of_repeated(const RepeatedErrors* errors, wire::PartitionIndex index) {
-  if (errors == nullptr) return ErrorCode::kNone;
-  const auto found = errors->find(index);
-  return found == errors->end() ? ErrorCode::kNone : found->second;
-}
-
-ErrorCode refusal_of(const RequestContext& context, std::string_view topic, int16_t acks,
-                     bool is_here) {
-  if (acks < -1 || acks > 1) return ErrorCode::kInvalidRequiredAcks;
-  if (is_internal_topic(topic) && context.client_id_or_empty() != kAdminClientId) {
-    return ErrorCode::kInvalidTopicException;
+  const ProducePtr produce = memory_of(context.services).take_pending();
+  // Every entry stands before the first append: an append may complete at once.
+  produce->begin(context, std::move(reply), request.topic_data.size());
+  for (size_t t = 0; t < request.topic_data.size(); ++t) {
+    plan_topic_appends(context, request.acks, t, request.topic_data[t], *produce);
   }
-  return is_here ? ErrorCode::kNone : ErrorCode::kNotLeaderOrFollower;
+  if (fails_unexpectedly(produce->response())) {
+    return produce->refuse_all(
+        ErrorCode::kUnknownServerError,
+        "The server experienced an unexpected error when processing the request.");
+  }
+  if (transactional.any && have_several_producers(produce->appends())) {
+    return produce->refuse_all(ErrorCode::kInvalidProducerIdMapping,
+                               "Transactional records contained more than one producer ID");
+  }
+  AppendPlan plan{.services = context.services,
+                  .connection = context.connection.id,
+                  .request = {.produce_version = context.api_version,
+                              .required_acks = request.acks,
+                              .is_prechecked = context.slot.is_prechecked(),
+                              .timeout_ms = request.timeout_ms},
+                  .transactional_id = std::nullopt};
+  if (transactional.any) plan.transactional_id = std::move(request.transactional_id);
+  AppendOrder& order = memory_of(context.services).order();
+  if (!order.must_wait(plan.connection)) return start_appends(plan, produce);
+  order.wait(plan.connection, [plan = std::move(plan), produce] { start_appends(plan, produce); });
 }
+
+namespace {
 
 // Fills in the response's entries of a topic's partitions, refused ones with their error, and adds
 // the appends of the others.
@@ -108,16 +148,60 @@ void plan_topic_appends(const RequestContext& context, int16_t acks, size_t t,
     what.index = static_cast<uint32_t>(p);
     what.partition = std::move(partition);
     if (data.records) what.records = *std::move(data.records);
-    what.refusal = refusal_of(context, response.name, acks, is_here);
+    what.refusal = refusal_of_append(context, response.name, acks, is_here);
     if (release != nullptr && what.refusal == ErrorCode::kNone)
       what.refusal = refusal_of_release(*release, context, acks, *what.partition, what.records);
     what.duplicate_entry_error = repeated;
   }
 }
 
-void append(const PendingProduceRef& produce, size_t number,
-            const cluster::replica::AppendRequest& request) {
-  PendingAppend& what = produce->appends()[number];
+void start_appends(const AppendPlan& plan, const ProducePtr& produce) {
+  std::vector<PendingAppend*> waiting;
+  for (PendingAppend& what : produce->appends()) {
+    if (plan.transactional_id && what.partition && is_verifiable(what.records)) {
+      waiting.push_back(&what);
+    } else {
+      append(produce, what, plan.request);
+    }
+  }
+  if (!waiting.empty()) verify_and_append(plan, produce, std::move(waiting));
+  produce->all_started();
+}
+
+// Asks the transaction's coordinator first.  REQUIRES: `waiting` are batches of one producer's
+// transaction.
+void verify_and_append(const AppendPlan& plan, const ProducePtr& produce,
+                       std::vector<PendingAppend*> waiting) {
+  const TransactionSupport support = transaction_support_of_produce(plan.request.produce_version);
+  cluster::replica::TransactionalProducer producer;
+  std::vector<cluster::replica::VerificationTarget> targets;
+  for (const PendingAppend* each : waiting) {
+    const auto batch = wire::RecordBatchView::parse(each->records);
+    producer.id = batch->producer_id();
+    producer.epoch = batch->producer_epoch();
+    targets.push_back({each->partition, batch->base_sequence()});
+  }
+  producer.transactional_id = *plan.transactional_id;
+  producer.support = support;
+  memory_of(plan.services).order().hold(plan.connection);
+  plan.services.records.transaction_verifier->verify(
+      std::move(producer), std::move(targets),
+      [produce, request = plan.request, support, waiting = std::move(waiting),
+       &services = plan.services,
+       connection = plan.connection](std::vector<Verified> verified) mutable {
+        for (size_t i = 0; i < waiting.size(); ++i) {
+          if (verified[i].error != ErrorCode::kNone) {
+            produce->refuse_unverified(*waiting[i], verified[i].error, support);
+            continue;
+          }
+          request.guard = verified[i].guard;
+          append(produce, *waiting[i], request);
+        }
+        memory_of(services).order().release(connection);
+      });
+}
+
+void append(const ProducePtr& produce, PendingAppend& what, const AppendRequest& request) {
   // The partition will hold the callback, and with it this request, which must not hold the
   // partition.
   const auto partition = std::move(what.partition);
@@ -127,140 +211,16 @@ void append(const PendingProduceRef& produce, size_t number,
   if (refusal != ErrorCode::kNone) {
     AppendOutcome refused;
     refused.error = refusal;
-    return produce->complete(number, std::move(refused));
+    return produce->complete(what, std::move(refused));
   }
-  // Small enough for a callback to hold without an allocation.
-  partition->append(
-      std::move(what.records), request,
-      [produce = produce, number = static_cast<uint32_t>(number)](AppendOutcome&& outcome) {
-        produce->complete(number, std::move(outcome));
-      });
-}
-
-TransactionSupport transaction_support_of_produce(int16_t version) {
-  return version >= 12   ? TransactionSupport::kAddsPartitions
-         : version == 11 ? TransactionSupport::kAbortableError
-                         : TransactionSupport::kOldErrors;
-}
-
-ProduceMemory& memory_of(Services& services) {
-  if (!services.records.produce_memory)
-    services.records.produce_memory = std::make_shared<ProduceMemory>();
-  return *services.records.produce_memory;
-}
-
-// What the appends of a request have in common.
-struct AppendPlan {
-  Services& services;
-  uint64_t connection;
-  cluster::replica::AppendRequest request;
-  std::optional<std::string> transactional_id;  // null: no batch is transactional
-};
-
-// REQUIRES: `waiting`, numbers of appends, are batches of one producer's transaction.
-void verify_and_append(const AppendPlan& plan, const PendingProduceRef& produce,
-                       std::vector<size_t> waiting) {
-  const TransactionSupport support = transaction_support_of_produce(plan.request.produce_version);
-  cluster::replica::TransactionalProducer producer;
-  std::vector<cluster::replica::VerificationTarget> targets;
-  for (const size_t number : waiting) {
-    const PendingAppend& each = produce->appends()[number];
-    const auto batch = wire::RecordBatchView::parse(each.records);
-    producer.id = batch->producer_id();
-    producer.epoch = batch->producer_epoch();
-    targets.push_back({each.partition, batch->base_sequence()});
-  }
-  producer.transactional_id = *plan.transactional_id;
-  producer.support = support;
-  memory_of(plan.services).order().hold(plan.connection);
-  plan.services.records.transaction_verifier->verify(
-      std::move(producer), std::move(targets),
-      [produce = produce, request = plan.request, support, waiting = std::move(waiting),
-       &services = plan.services,
-       connection = plan.connection](std::vector<Verified> verified) mutable {
-        for (size_t i = 0; i < waiting.size(); ++i) {
-          if (verified[i].error != ErrorCode::kNone) {
-            produce->refuse_unverified(waiting[i], verified[i].error, support);
-            continue;
-          }
-          request.guard = verified[i].guard;
-          append(produce, waiting[i], request);
-        }
-        memory_of(services).order().release(connection);
-      });
-}
-
-void start_appends(const AppendPlan& plan, const PendingProduceRef& produce) {
-  std::vector<size_t> waiting;
-  for (size_t number = 0; number < produce->appends().size(); ++number) {
-    const PendingAppend& what = produce->appends()[number];
-    if (plan.transactional_id && what.partition && is_verifiable(what.records)) {
-      waiting.push_back(number);
-    } else {
-      append(produce, number, plan.request);
-    }
-  }
-  if (!waiting.empty()) verify_and_append(plan, produce, std::move(waiting));
-  produce->all_started();
+  // This pointer to one append owns the whole request.  A callback holds it without an allocation.
+  std::shared_ptr<PendingAppend> pending(produce, &what);
+  partition->append(std::move(what.records), request,
+                    [pending = std::move(pending)](AppendOutcome&& outcome) {
+                      pending->produce->complete(*pending, std::move(outcome));
+                    });
 }
 
 }  // namespace
-
-bool closes_silent_connection(const wire::ProduceResponse& response) {
-  for (const auto& topic : response.responses) {
-    for (const auto& partition : topic.partition_responses) {
-      if (partition.error_code != ErrorCode::kNone) return true;
-    }
-  }
-  return false;
-}
-
-void handle_produce(RequestContext& context, wire::ProduceRequest& request, ProduceReply reply) {
-  if (request.acks == 0) context.expect_no_response();
-  const TransactionalBatches transactional = scan_transactional_batches(request);
-  merge_topics(request.topic_data);
-  if (transactional.any || transactional.corrupt) {
-    if (auto refused = refuse_at_sight(context, request, transactional)) return reply(&*refused);
-  }
-
-  const PendingProduceRef produce = memory_of(context.services).take_pending();
-  // Every entry stands before the first append: an append may complete at once.
-  produce->begin(context, std::move(reply), request.topic_data.size());
-  for (size_t t = 0; t < request.topic_data.size(); ++t) {
-    plan_topic_appends(context, request.acks, t, request.topic_data[t], *produce);
-  }
-  if (fails_unexpectedly(produce->response())) {
-    return produce->refuse_all(
-        ErrorCode::kUnknownServerError,
-        "The server experienced an unexpected error when processing the request.");
-  }
-  if (transactional.any && have_several_producers(produce->appends())) {
-    return produce->refuse_all(ErrorCode::kInvalidProducerIdMapping,
-                               "Transactional records contained more than one producer ID");
-  }
-  AppendPlan plan{.services = context.services,
-                  .connection = context.connection.id,
-                  .request = {.produce_version = context.api_version,
-                              .required_acks = request.acks,
-                              .timeout_ms = request.timeout_ms},
-                  .transactional_id = std::nullopt};
-  if (transactional.any) plan.transactional_id = std::move(request.transactional_id);
-  AppendOrder& order = memory_of(context.services).order();
-  if (!order.must_wait(plan.connection)) return start_appends(plan, produce);
-  order.wait(plan.connection, [plan = std::move(plan), produce] { start_appends(plan, produce); });
-}
-
-void serve_produce(RequestContext& context, wire::Reader& reader) {
-  ProduceMemory& memory = memory_of(context.services);
-  wire::ProduceRequest request = memory.take_request();
-  request.decode(reader, context.api_version);
-  if (!reader.ok()) return context.slot.fail("its body does not parse");
-  const ResponseDelivery delivery = delivery_to(context);
-  handle_produce(context, request,
-                 ProduceReply([delivery](std::optional<wire::ProduceResponse*> response) {
-                   response ? delivery.deliver(**response) : delivery.fail();
-                 }));
-  memory.keep(std::move(request));
-}
 
 }  // namespace api

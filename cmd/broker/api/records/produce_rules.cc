@@ -8,7 +8,9 @@
 #include "cluster/metadata/image.h"
 #include "cluster/replica/replica_set.h"
 #include "cmd/broker/api/access/access.h"
+#include "cmd/broker/api/api_dispatch.h"
 #include "cmd/broker/api/hints/refusal_log.h"
+#include "cmd/broker/api/internal_topics.h"
 #include "wire/records/produced_batch.h"
 #include "wire/records/record_batch.h"
 
@@ -16,7 +18,11 @@ namespace api {
 
 namespace {
 
+using cluster::replica::TransactionSupport;
 using wire::ErrorCode;
+
+// The one client that may write to internal topics: Kafka's own tools, by this very client id.
+constexpr std::string_view kAdminClientId = "__admin_client";
 
 wire::ProduceResponse refuse_all(const wire::ProduceRequest& request, ErrorCode code,
                                  std::optional<std::string> message = std::nullopt) {
@@ -123,9 +129,43 @@ ErrorCode check_target(const RequestContext& context, std::string_view topic,
       return ErrorCode::kUnknownTopicOrPartition;
   }
   if (context.api_version < kFirstProduceVersionOfBatches) return ErrorCode::kNone;
+  const wire::Bytes none;
   const auto batch =
-      wire::check_produced_batch(data.records ? *data.records : wire::Bytes(), context.api_version);
+      wire::check_produced_batch(data.records ? *data.records : none, context.api_version);
   return batch.ok() ? ErrorCode::kNone : batch.error().code;
+}
+
+ErrorCode refusal_of_append(const RequestContext& context, std::string_view topic, int16_t acks,
+                            bool is_here) {
+  if (acks < -1 || acks > 1) return ErrorCode::kInvalidRequiredAcks;
+  if (is_internal_topic(topic) && context.client_id_or_empty() != kAdminClientId) {
+    return ErrorCode::kInvalidTopicException;
+  }
+  return is_here ? ErrorCode::kNone : ErrorCode::kNotLeaderOrFollower;
+}
+
+// The append refuses a batch without a producer id, whatever its transaction.
+bool is_verifiable(const wire::Bytes& records) {
+  const auto batch = wire::RecordBatchView::parse(records);
+  return batch.ok() && batch->is_transactional() && batch->has_producer_id();
+}
+
+bool have_several_producers(const std::vector<PendingAppend>& appends) {
+  std::optional<std::pair<wire::ProducerId, wire::ProducerEpoch>> first;
+  for (const PendingAppend& each : appends) {
+    if (!is_verifiable(each.records)) continue;
+    const auto batch = wire::RecordBatchView::parse(each.records);
+    const std::pair producer(batch->producer_id(), batch->producer_epoch());
+    if (!first) first = producer;
+    if (*first != producer) return true;
+  }
+  return false;
+}
+
+TransactionSupport transaction_support_of_produce(int16_t version) {
+  return version >= 12   ? TransactionSupport::kAddsPartitions
+         : version == 11 ? TransactionSupport::kAbortableError
+                         : TransactionSupport::kOldErrors;
 }
 
 void merge_topics(std::vector<TopicData>& topics) {
@@ -169,6 +209,21 @@ std::unique_ptr<RepeatedErrors> merge_partitions(const RequestContext& context,
   }
   all = std::move(merged);
   return errors;
+}
+
+ErrorCode error_of_repeated(const RepeatedErrors* errors, wire::PartitionIndex index) {
+  if (errors == nullptr) return ErrorCode::kNone;
+  const auto found = errors->find(index);
+  return found == errors->end() ? ErrorCode::kNone : found->second;
+}
+
+bool closes_silent_connection(const wire::ProduceResponse& response) {
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partition_responses) {
+      if (partition.error_code != ErrorCode::kNone) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace api

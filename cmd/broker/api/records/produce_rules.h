@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/broker/api/records/pending_produce.h"
 #include "cmd/broker/api/request_context.h"
 #include "wire/api/produce.h"
 
@@ -37,6 +38,15 @@ bool fails_unexpectedly(const wire::ProduceResponse& response);
 // transaction is verified.  `is_here`: this broker has the partition.
 wire::ErrorCode check_target(const RequestContext& context, std::string_view topic,
                              const wire::ProduceRequest::PartitionProduceData& data, bool is_here);
+// The error that counts only after the transaction was verified.
+wire::ErrorCode refusal_of_append(const RequestContext& context, std::string_view topic,
+                                  int16_t acks, bool is_here);
+
+// Whether the records begin with a transactional batch that has a producer id.
+bool is_verifiable(const wire::Bytes& records);
+// Apache refuses a request with the transactions of several producers.
+bool have_several_producers(const std::vector<PendingAppend>& appends);
+cluster::replica::TransactionSupport transaction_support_of_produce(int16_t version);
 
 // Apache keeps the partitions of a request in maps.  Of a partition that is named twice the last
 // valid records are appended, and the response has the error of invalid ones, if there are any.
@@ -47,5 +57,6 @@ using RepeatedErrors = std::map<wire::PartitionIndex, wire::ErrorCode>;
 std::unique_ptr<RepeatedErrors> merge_partitions(const RequestContext& context,
                                                  std::string_view name,
                                                  wire::ProduceRequest::TopicProduceData& topic);
+wire::ErrorCode error_of_repeated(const RepeatedErrors* errors, wire::PartitionIndex index);
 
 }  // namespace api

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cmd/broker/api/dispatch.h"
+#include "cmd/broker/api/records/produce_precheck.h"
 #include "cmd/broker/server/connections/connection.h"
 
 namespace server {
@@ -34,6 +35,7 @@ RequestHop::~RequestHop() {
 
 void RequestHop::request(const std::shared_ptr<api::ConnectionInfo>& info, wire::Bytes frame,
                          Slot& slot) {
+  slot.set_prechecked(api::precheck_produce(frame));
   to_send_.requests.emplace_back(*this, info, std::move(frame), slot);
   connections_.at_turn_end(request_queue_);
 }

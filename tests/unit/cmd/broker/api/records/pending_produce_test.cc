@@ -126,15 +126,28 @@ TEST_F(ProduceMemoryTest, WhatIsLargeIsNotKept) {
   EXPECT_TRUE(services_.records.produce_memory->take_request().topic_data.empty());
 }
 
+TEST_F(ProduceMemoryTest, APendingProduceIsUsedAgainWhenNobodyHoldsIt) {
+  KeepsResponse slot;
+  RequestContext context{services_, connection_, slot, wire::ApiKey::kProduce, 9, 1, "client"};
+  ProduceMemory memory;
+  auto pending = memory.take_pending();
+  const std::weak_ptr<PendingProduce> first = pending;
+  pending->begin(context, ProduceReply([](auto) {}), 0);
+  pending->all_started();
+  EXPECT_NE(memory.take_pending(), pending);
+  pending.reset();
+  pending = memory.take_pending();
+  EXPECT_EQ(pending, first.lock());
+}
+
 // The broker stops: the Reply of the pending request says so.
 TEST_F(ProduceMemoryTest, APendingProduceThatIsDroppedOutlivesItsMemory) {
   KeepsResponse slot;
   RequestContext context{services_, connection_, slot, wire::ApiKey::kProduce, 9, 1, "client"};
   bool dropped = false;
   auto memory = std::make_unique<ProduceMemory>();
-  auto pending = std::make_unique<PendingProduceRef>(memory->take_pending());
-  (*pending)->begin(context, ProduceReply([&](auto response) { dropped = !response.has_value(); }),
-                    1);
+  auto pending = memory->take_pending();
+  pending->begin(context, ProduceReply([&](auto response) { dropped = !response.has_value(); }), 1);
   memory.reset();
   pending.reset();
   EXPECT_TRUE(dropped);
