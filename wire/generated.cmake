@@ -13,7 +13,7 @@ list(TRANSFORM record_schemas REPLACE "^.*/([^/]*/[^/]*)\\.json$" "\\1" OUTPUT_V
 set(tables api_table error_code)
 set(tools record_json record_registry)
 set(registry api_json message_registry)
-set(headers ${apis} ${records} api_key_values error_code)
+set(headers ${apis} ${records} api_declarations api_key_values api_messages error_code)
 list(TRANSFORM headers REPLACE ".+" "${generated_dir}/wire/\\0.h")
 foreach(kind apis records tables tools registry)
   list(TRANSFORM ${kind} REPLACE ".+" "${generated_dir}/wire/\\0.cc" OUTPUT_VARIABLE generated_${kind})

@@ -6,7 +6,6 @@ A rule is a function from a Tree to its breaches ("path:line: what is wrong"); R
 a line in EXCEPTIONS with its reason, never a comment in the code.
 """
 import collections
-import json
 import os
 import re
 import subprocess
@@ -534,33 +533,12 @@ def rule_documents(tree):
                     yield '%s: there is no %s' % (path, page)
 
 
-API_ROW = re.compile(r'\{ApiKey::k(\w+),[^}]*?\b((?:handle|serve)_\w+)')
-
-
-def rule_handlers(tree):
-    """The schema of each API that is served names the file with its handler, which is named as the API is."""
-    page = 'cmd/broker/api/api_table.cc'
-    served = dict(API_ROW.findall(tree.code(page))) if page in tree.files else {}
-    for path in sorted(tree.files):
-        named = re.match(r'wire/schema/\d+_(\w+)\.json$', path)
-        if not named:
-            continue
-        schema = json.loads(tree.files[path])
-        name, file = named.group(1), schema.get('handler')
-        function = served.pop(schema['api'], None)
-        if file is None:
-            if function:
-                yield '%s: %s serves it, and no "handler" says where that is' % (path, function)
-        elif function is None:
-            yield '%s: has a handler, and %s has no row' % (path, page)
-        elif not re.fullmatch(r'cmd/broker/api/\w+/%s\.cc' % name, file):
-            yield '%s: its handler is to be in cmd/broker/api/FAMILY/%s.cc, not in %s' % (path, name, file)
-        elif file not in tree.files:
-            yield '%s: there is no %s' % (path, file)
-        elif not re.search(r'^void %s\(' % function, tree.code(file), re.M):
-            yield '%s: does not define %s' % (file, function)
-    for api in served:
-        yield '%s: %s has no schema' % (page, api)
+def rule_handlers(tree: Tree) -> Iterator[str]:
+    """A handler is in the file that is named as its API."""
+    for path in tree.cpp('cmd/broker/api'):
+        for name in re.findall(r'^void handle_(\w+)\(\s*RequestContext&[^;{]*\{', tree.code(path), re.M):
+            if not re.fullmatch(rf'cmd/broker/api/\w+/{name}\.cc', path):
+                yield f'{path}: handle_{name} is to be in cmd/broker/api/FAMILY/{name}.cc'
 
 
 def rule_anomalies(tree):

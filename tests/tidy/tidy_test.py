@@ -224,22 +224,11 @@ class RulesFindWhatIsPlanted(unittest.TestCase):
         self.assertEqual(1, len(breaches('documents', source)))
 
 
-    def test_schemas_name_their_handlers(self):
-        schema = '{"api": "JoinGroup", "handler": "cmd/broker/api/groups/%s.cc"}'
-        table = {'cmd/broker/api/api_table.cc': '    {ApiKey::kJoinGroup, 0, 9, kBroker,\n     serve<handle_join_group>},\n'}
-        file, definition = 'cmd/broker/api/groups/join_group.cc', {'cmd/broker/api/groups/join_group.cc': 'void handle_join_group(int) {}\n'}
-        path = 'wire/schema/11_join_group.json'
-        self.assertEqual([], breaches('handlers', {path: schema % 'join_group', **table, **definition}))
-        self.assertEqual([], breaches('handlers', {path: '{"api": "JoinGroup"}', **definition}))
-        for wrong, files in (
-                (path + ': there is no ' + file, {path: schema % 'join_group', **table}),
-                (path + ': its handler is to be in cmd/broker/api/FAMILY/join_group.cc, not in cmd/broker/api/groups/groups.cc',
-                 {path: schema % 'groups', **table, **definition}),
-                (file + ': does not define handle_join_group', {path: schema % 'join_group', **table, file: '// handle_join_group(\n'}),
-                (path + ': has a handler, and cmd/broker/api/api_table.cc has no row', {path: schema % 'join_group', **definition}),
-                (path + ': handle_join_group serves it, and no "handler" says where that is', {path: '{"api": "JoinGroup"}', **table}),
-                ('cmd/broker/api/api_table.cc: JoinGroup has no schema', table)):
-            self.assertEqual([wrong], breaches('handlers', files))
+    def test_a_handler_is_in_the_file_of_its_api(self):
+        definition = 'void handle_join_group(RequestContext& context) {}\n'
+        self.assertEqual([], breaches('handlers', {'cmd/broker/api/groups/join_group.cc': definition}))
+        self.assertEqual(['cmd/broker/api/groups/groups.cc: handle_join_group is to be in cmd/broker/api/FAMILY/join_group.cc'],
+                         breaches('handlers', {'cmd/broker/api/groups/groups.cc': definition}))
 
 
 class Sources(unittest.TestCase):

@@ -24,6 +24,10 @@ std::string emit_error_source(const std::vector<ErrorEntry>& errors);
 std::string emit_api_key_header(const std::vector<SchemaFile>& files);
 std::string emit_api_table(const std::vector<SchemaFile>& files);
 
+// wire/api_declarations.h declares these messages without their fields; wire/api_messages.h includes them all.
+std::string emit_declarations(const std::vector<SchemaFile>& files);
+std::string emit_includes(const std::vector<SchemaFile>& files);
+
 // wire/<function>.cc: these messages behind one interface.
 std::string emit_registry(const std::string& function, const std::vector<SchemaFile>& files);
 

@@ -74,6 +74,13 @@ std::string field_rows(const std::vector<const SchemaFile*>& apis) {
   return absl::StrJoin(rows, "");
 }
 
+std::string include_lines(const std::vector<SchemaFile>& files) {
+  std::string lines;
+  for (const SchemaFile& file : files)
+    lines += "#include \"wire/" + file.folder + "/" + file.stem + ".h\"\n";
+  return lines;
+}
+
 }  // namespace
 
 std::string emit_error_header(const std::vector<ErrorEntry>& errors) {
@@ -155,16 +162,26 @@ std::string emit_api_table(const std::vector<SchemaFile>& files) {
   return text + "  };\n  return kFields;\n}\n\n}  // namespace wire\n";
 }
 
+std::string emit_declarations(const std::vector<SchemaFile>& files) {
+  std::string text = std::string(kApiNote) + "#pragma once\n\nnamespace wire {\n";
+  for (const SchemaFile& file : files) {
+    for (const Message& message : file.messages) text += "struct " + message.name + ";\n";
+  }
+  return text + "}  // namespace wire\n";
+}
+
+std::string emit_includes(const std::vector<SchemaFile>& files) {
+  return std::string(kApiNote) + "#pragma once\n\n" + include_lines(files);
+}
+
 std::string emit_registry(const std::string& function, const std::vector<SchemaFile>& files) {
-  std::string includes;
   std::string rows;
   for (const SchemaFile& file : files) {
-    includes += "#include \"wire/" + file.folder + "/" + file.stem + ".h\"\n";
     for (const Message& message : file.messages) {
       rows += "    message_info<" + message.name + ">(MessageKind::" + message.kind + "),\n";
     }
   }
-  return std::string(kApiNote) + "#include \"wire/message_registry.h\"\n\n" + includes +
+  return std::string(kApiNote) + "#include \"wire/message_registry.h\"\n\n" + include_lines(files) +
          "#include \"wire/message_registry_entry.h\"\n\nnamespace wire {\n"
          "namespace {\n\nconstexpr MessageInfo kMessages[] = {\n" +
          rows + "};\n\n}  // namespace\n\nstd::span<const MessageInfo> " + function +

@@ -77,6 +77,8 @@ int main(int argc, char** argv) {
   bool written = write_if_changed(wire / "error_code.h", codegen::emit_error_header(errors)) &&
                  write_if_changed(wire / "error_code.cc", codegen::emit_error_source(errors)) &&
                  write_if_changed(wire / "api_key_values.h", codegen::emit_api_key_header(files)) &&
+                 write_if_changed(wire / "api_declarations.h", codegen::emit_declarations(apis)) &&
+                 write_if_changed(wire / "api_messages.h", codegen::emit_includes(apis)) &&
                  write_if_changed(wire / "api_table.cc", codegen::emit_api_table(files)) &&
                  write_if_changed(wire / "api_json.cc", codegen::emit_json_source(apis)) &&
                  write_if_changed(wire / "record_json.cc", codegen::emit_json_source(records)) &&

@@ -34,8 +34,8 @@ class Parser {
 
  private:
   void parse_api(const Json& json) {
-    check_keys(json, {"api", "key", "versions", "flexible", "listeners", "handler", "doc",
-                      "request", "response"});
+    check_keys(json,
+               {"api", "key", "versions", "flexible", "listeners", "doc", "request", "response"});
     file_.api = text(json, "api");
     file_.api_key = number(json, "key");
     if (!is_pascal_case(file_.api)) problem("api", "is not a PascalCase name");
@@ -45,7 +45,6 @@ class Parser {
         problem("listeners", "must be \"broker\" or \"controller\"");
       file_.listeners.push_back(name);
     }
-    text(json, "handler");  // for readers; tests/tidy checks it
     const std::string key = "ApiKey::k" + file_.api;
     add_message(file_.api + "Request", key, "kRequest", json, json, "request");
     add_message(file_.api + "Response", key, "kResponse", json, json, "response");

@@ -1,26 +1,9 @@
 // Handlers of requests about configs and client quotas.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct AlterClientQuotasRequest;
-struct AlterClientQuotasResponse;
-struct AlterConfigsRequest;
-struct AlterConfigsResponse;
-struct DescribeClientQuotasRequest;
-struct DescribeClientQuotasResponse;
-struct DescribeConfigsRequest;
-struct DescribeConfigsResponse;
-struct IncrementalAlterConfigsRequest;
-struct IncrementalAlterConfigsResponse;
-struct ListConfigResourcesRequest;
-struct ListConfigResourcesResponse;
-}  // namespace wire
 
 namespace api {
 
@@ -34,8 +17,6 @@ void handle_incremental_alter_configs(RequestContext& context,
 void handle_describe_client_quotas(RequestContext& context,
                                    wire::DescribeClientQuotasRequest request,
                                    wire::Reply<wire::DescribeClientQuotasResponse> reply);
-void handle_alter_client_quotas(RequestContext& context, wire::AlterClientQuotasRequest request,
-                                wire::Reply<wire::AlterClientQuotasResponse> reply);
 void handle_list_config_resources(RequestContext& context, wire::ListConfigResourcesRequest request,
                                   wire::Reply<wire::ListConfigResourcesResponse> reply);
 

@@ -2,12 +2,8 @@
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct MetadataRequest;
-struct MetadataResponse;
-}  // namespace wire
 
 namespace api {
 

@@ -1,40 +1,9 @@
 // Handlers of requests to the group coordinator: classic groups and committed offsets.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct ConsumerGroupDescribeRequest;
-struct ConsumerGroupDescribeResponse;
-struct ConsumerGroupHeartbeatRequest;
-struct ConsumerGroupHeartbeatResponse;
-struct DeleteGroupsRequest;
-struct DeleteGroupsResponse;
-struct DescribeGroupsRequest;
-struct DescribeGroupsResponse;
-struct FindCoordinatorRequest;
-struct FindCoordinatorResponse;
-struct HeartbeatRequest;
-struct HeartbeatResponse;
-struct JoinGroupRequest;
-struct JoinGroupResponse;
-struct LeaveGroupRequest;
-struct LeaveGroupResponse;
-struct ListGroupsRequest;
-struct ListGroupsResponse;
-struct OffsetCommitRequest;
-struct OffsetCommitResponse;
-struct OffsetDeleteRequest;
-struct OffsetDeleteResponse;
-struct OffsetFetchRequest;
-struct OffsetFetchResponse;
-struct SyncGroupRequest;
-struct SyncGroupResponse;
-}  // namespace wire
 
 namespace api {
 
@@ -48,16 +17,8 @@ void handle_join_group(RequestContext& context, wire::JoinGroupRequest request,
                        wire::Reply<wire::JoinGroupResponse> reply);
 void handle_heartbeat(RequestContext& context, wire::HeartbeatRequest request,
                       wire::Reply<wire::HeartbeatResponse> reply);
-void handle_leave_group(RequestContext& context, wire::LeaveGroupRequest request,
-                        wire::Reply<wire::LeaveGroupResponse> reply);
-void handle_sync_group(RequestContext& context, wire::SyncGroupRequest request,
-                       wire::Reply<wire::SyncGroupResponse> reply);
 void handle_describe_groups(RequestContext& context, wire::DescribeGroupsRequest request,
                             wire::Reply<wire::DescribeGroupsResponse> reply);
-void handle_list_groups(RequestContext& context, wire::ListGroupsRequest request,
-                        wire::Reply<wire::ListGroupsResponse> reply);
-void handle_delete_groups(RequestContext& context, wire::DeleteGroupsRequest request,
-                          wire::Reply<wire::DeleteGroupsResponse> reply);
 void handle_offset_delete(RequestContext& context, wire::OffsetDeleteRequest request,
                           wire::Reply<wire::OffsetDeleteResponse> reply);
 void handle_consumer_group_heartbeat(RequestContext& context,

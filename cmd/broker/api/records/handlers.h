@@ -1,22 +1,9 @@
 // Handlers of requests for records, which the leader of a partition serves.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct DeleteRecordsRequest;
-struct DeleteRecordsResponse;
-struct FetchRequest;
-struct FetchResponse;
-struct ListOffsetsRequest;
-struct ListOffsetsResponse;
-struct OffsetForLeaderEpochRequest;
-struct OffsetForLeaderEpochResponse;
-}  // namespace wire
 
 namespace api {
 

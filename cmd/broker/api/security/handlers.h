@@ -1,36 +1,9 @@
 // Handlers of requests about authentication and authorization.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct AlterUserScramCredentialsRequest;
-struct AlterUserScramCredentialsResponse;
-struct CreateAclsRequest;
-struct CreateAclsResponse;
-struct CreateDelegationTokenRequest;
-struct CreateDelegationTokenResponse;
-struct DeleteAclsRequest;
-struct DeleteAclsResponse;
-struct DescribeAclsRequest;
-struct DescribeAclsResponse;
-struct DescribeDelegationTokenRequest;
-struct DescribeDelegationTokenResponse;
-struct DescribeUserScramCredentialsRequest;
-struct DescribeUserScramCredentialsResponse;
-struct ExpireDelegationTokenRequest;
-struct ExpireDelegationTokenResponse;
-struct RenewDelegationTokenRequest;
-struct RenewDelegationTokenResponse;
-struct SaslAuthenticateRequest;
-struct SaslAuthenticateResponse;
-struct SaslHandshakeRequest;
-struct SaslHandshakeResponse;
-}  // namespace wire
 
 namespace api {
 
@@ -56,9 +29,6 @@ void handle_expire_delegation_token(RequestContext& context,
 void handle_describe_delegation_token(RequestContext& context,
                                       wire::DescribeDelegationTokenRequest request,
                                       wire::Reply<wire::DescribeDelegationTokenResponse> reply);
-void handle_alter_user_scram_credentials(
-    RequestContext& context, wire::AlterUserScramCredentialsRequest request,
-    wire::Reply<wire::AlterUserScramCredentialsResponse> reply);
 void handle_describe_user_scram_credentials(
     RequestContext& context, wire::DescribeUserScramCredentialsRequest request,
     wire::Reply<wire::DescribeUserScramCredentialsResponse> reply);

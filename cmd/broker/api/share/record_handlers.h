@@ -3,14 +3,8 @@
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct ShareAcknowledgeRequest;
-struct ShareAcknowledgeResponse;
-struct ShareFetchRequest;
-struct ShareFetchResponse;
-}  // namespace wire
 
 namespace api {
 

@@ -1,11 +1,13 @@
-// What the five state APIs of the share coordinator have in common.  Only brokers call them.
+// The handler of the five state APIs of the share coordinator, and their guard.  Only brokers call them.
 #pragma once
 
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "cluster/share_state/state_messages.h"
-#include "cmd/broker/api/services.h"
+#include "cmd/broker/api/access/guard.h"
+#include "cmd/broker/api/request_context.h"
 #include "wire/base/reply.h"
 
 namespace api {
@@ -23,15 +25,14 @@ void call_share_coordinator(Services& services, cluster::share_state::Operation 
 
 // As in Apache Kafka, a request without a group, or with a topic without partitions, gets an empty
 // response.  So does one whose group id is too long.
-template <typename Request, typename Response>
-void serve_share_state(Services& services, cluster::share_state::Operation operation,
-                       const Request& request, wire::Reply<Response> reply) {
+template <cluster::share_state::Operation kOperation, typename Request, typename Response>
+void to_share_state(RequestContext& context, Request request, wire::Reply<Response> reply) {
   namespace share_state = cluster::share_state;
   if (request.group_id.empty() || request.group_id.size() > share_state::kGroupIdBytesMax)
     return reply({});
   std::vector<StateEntry> entries;
   for (const auto& topic : request.topics) {
-    if (topic.partitions.empty() && operation != share_state::Operation::kInitialize)
+    if (topic.partitions.empty() && kOperation != share_state::Operation::kInitialize)
       return reply({});
     for (const auto& partition : topic.partitions) {
       share_state::ShareState state;
@@ -53,7 +54,26 @@ void serve_share_state(Services& services, cluster::share_state::Operation opera
     }
     reply(std::move(response));
   };
-  call_share_coordinator(services, operation, entries, std::move(respond));
+  call_share_coordinator(context.services, kOperation, entries, std::move(respond));
 }
+
+// CLUSTER_ACTION on the cluster.  The refusal is in each partition.
+struct OnShareState {
+  template <typename Request, typename Response>
+  static Ruling<Response> rule(const Access& access, Request& request) {
+    if (access.may(Operation::kClusterAction)) return {};
+    Response response;
+    for (const auto& topic : request.topics) {
+      response.results.emplace_back().topic_id = topic.topic_id;
+      for (const auto& partition : topic.partitions) {
+        auto& refused = response.results.back().partitions.emplace_back();
+        refused.partition = partition.partition;
+        refused.error_code = wire::ErrorCode::kClusterAuthorizationFailed;
+        refused.error_message = std::string(wire::error_message(refused.error_code));
+      }
+    }
+    return refuse(std::move(response));
+  }
+};
 
 }  // namespace api

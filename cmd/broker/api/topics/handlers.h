@@ -1,22 +1,9 @@
 // Handlers of requests about topics: their description, creation and deletion.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct CreatePartitionsRequest;
-struct CreatePartitionsResponse;
-struct CreateTopicsRequest;
-struct CreateTopicsResponse;
-struct DeleteTopicsRequest;
-struct DeleteTopicsResponse;
-struct DescribeTopicPartitionsRequest;
-struct DescribeTopicPartitionsResponse;
-}  // namespace wire
 
 namespace api {
 

@@ -1,32 +1,9 @@
 // Handlers of requests about transactions and their producers.
-//
-// Each is in the file that is named as its API.  A header a family, so that a change of one does
-// not compile all handlers again.
 #pragma once
 
 #include "cmd/broker/api/request_context.h"
+#include "wire/api_declarations.h"
 #include "wire/base/reply.h"
-
-namespace wire {
-struct AddOffsetsToTxnRequest;
-struct AddOffsetsToTxnResponse;
-struct AddPartitionsToTxnRequest;
-struct AddPartitionsToTxnResponse;
-struct DescribeProducersRequest;
-struct DescribeProducersResponse;
-struct DescribeTransactionsRequest;
-struct DescribeTransactionsResponse;
-struct EndTxnRequest;
-struct EndTxnResponse;
-struct InitProducerIdRequest;
-struct InitProducerIdResponse;
-struct ListTransactionsRequest;
-struct ListTransactionsResponse;
-struct TxnOffsetCommitRequest;
-struct TxnOffsetCommitResponse;
-struct WriteTxnMarkersRequest;
-struct WriteTxnMarkersResponse;
-}  // namespace wire
 
 namespace api {
 

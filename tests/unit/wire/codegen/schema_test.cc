@@ -50,8 +50,7 @@ TEST(Schema, RefusesKeysItDoesNotKnow) {
   Problems problems;
   parse_schema(
       "7_thing.json",
-      R"({"api": "Thing", "key": 7, "versions": "0-5", "handler": "cmd/broker/api/a/thing.cc",
-                   "handlers": 1, "request": [], "response": []})",
+      R"({"api": "Thing", "key": 7, "versions": "0-5", "handlers": 1, "request": [], "response": []})",
       problems);
   EXPECT_THAT(problems, ElementsAre("7_thing.json:handlers: is no key of a schema"));
 }
