@@ -248,7 +248,7 @@ wire::Result<Manifest> parse_manifest(std::string_view text) {
 
 wire::Result<std::string> manifest_text(const Manifest& manifest) {
   wire::JsonWriter json;
-  json.object().field("format", kFormatVersion).object("topics");
+  json.object().field("format", manifest.stated_format == 1 ? 1 : kFormatVersion).object("topics");
   for (const auto& [name, topic] : manifest.topics) {
     write_topic_entry(topic, json.object(name));
     json.end();

@@ -15,7 +15,7 @@
 
 namespace dataset {
 
-// The newest format, in which every manifest is written.
+// The newest format.  A manifest is written in it, unless it states format 1.
 inline constexpr int64_t kFormatVersion = 2;
 inline constexpr int32_t kPartitionsMax = 100'000;  // of one topic
 

@@ -32,7 +32,12 @@ struct CsvColumns {
 
 // Trimmed, and without the empty fields at the end.  Nothing if a quote is wrong.
 std::optional<CsvCells> split_csv_row(std::string line, char separator) {
-  if (separator == ' ') std::ranges::replace(line, '\t', ' ');
+  // A tab outside quotes that is not the separator counts as a blank.
+  bool is_quoted = false;
+  for (char& c : line) {
+    if (c == '"') is_quoted = !is_quoted;
+    if (c == '\t' && c != separator && !is_quoted) c = ' ';
+  }
   dataset::CsvRow row = dataset::parse_csv_row(line + '\n', separator);
   if (!row.is_complete()) return std::nullopt;
   CsvCells fields = std::move(row.cells);

@@ -195,6 +195,11 @@ wire::Status FolderWriter::commit(Manifest manifest, Others others) {
       return written;
   }
   if (auto listed = list_exported_topics(manifest); !listed) return listed;
+  // Format 2 has stricter rules, which a file that stays may not meet.
+  for (const auto& [topic, file] : last_.files) {
+    if (!staged_.contains(exported_file(topic)))
+      manifest.stated_format = last_.manifest.stated_format;
+  }
   const auto text = manifest_text(manifest);
   if (!text) return text.error();
   if (auto written = append(kManifestFile, *text); !written) return written;

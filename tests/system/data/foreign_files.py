@@ -91,6 +91,16 @@ def values_of_format_1_load_whether_or_not_they_fit() -> None:
     odradek(at, 'produce copy data/records/fits.jsonl --json', 2, 'odradek export --no-schemas')
 
 
+def an_export_keeps_format_1_for_the_files_that_stay() -> None:
+    save({'seed/other.json': [{'note': 'x'}], 'seed/schemas/order.avsc': ORDER,
+          'seed/odradek.json': {'format': 1, 'topics': {'other': {}}, 'schemas': [{'subject': 'other-value', 'version': 1, 'file': 'order.avsc'}]}})
+    at = Local().bootstrap
+    odradek(at, 'produce new', given='record')
+    odradek(at, 'export seed -t new')
+    at = Local(f'dev --memory --schema-registry 0 {SEED}').bootstrap
+    equal(values(at, 'other') + values(at, 'new'), [b'{"note":"x"}', b'record'])
+
+
 def plain_values_do_not_get_among_encoded_ones() -> None:
     start = f'dev --memory --port 0 --schema-registry 0 {SEED}'
     save({'seed/orders.json': [{'id': 3}, {'note': 'x'}], 'seed/schemas/orders-value.avsc': ORDER})
@@ -130,5 +140,5 @@ def doubts_about_a_file_are_refusals() -> None:
 
 
 STORIES = [files_of_other_tools, values_are_encoded_by_their_subject, an_export_spares_the_files_of_people, a_folder_of_format_1,
-           values_of_format_1_load_whether_or_not_they_fit, plain_values_do_not_get_among_encoded_ones,
+           values_of_format_1_load_whether_or_not_they_fit, an_export_keeps_format_1_for_the_files_that_stay, plain_values_do_not_get_among_encoded_ones,
            a_dump_in_a_folder_of_format_1_gets_a_warning, doubts_about_a_file_are_refusals]

@@ -14,9 +14,9 @@ TEST(DataManifest, ReadsWhatItWrites) {
   EXPECT_TRUE(topic.groups.at("g") == (GroupPositions{{0, 7}, {1, kEndPosition}}));
 }
 
-TEST(DataManifest, IsWrittenInTheNewestFormat) {
-  const auto old = parse_manifest(R"({"format": 1, "topics": {"a": {"key": "id"}}})");
-  EXPECT_EQ(parse_manifest(*manifest_text(*old))->stated_format, kFormatVersion);
+TEST(DataManifest, IsWrittenInTheNewestFormatUnlessItStatesFormat1) {
+  EXPECT_EQ(parse_manifest(*manifest_text({}))->stated_format, kFormatVersion);
+  EXPECT_EQ(parse_manifest(*manifest_text(*parse_manifest(R"({"format": 1})")))->stated_format, 1);
 }
 
 TEST(DataManifest, SaysWhatIsWrong) {

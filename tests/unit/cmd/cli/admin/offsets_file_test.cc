@@ -28,6 +28,7 @@ TEST(OffsetsFile, IsReadInItsUsualForms) {
   }
   EXPECT_EQ(offset_rows_read("\"x, \"\"y\"\"\",a,0,40,\n#z,a,0,5\n"), "x, \"y\"/a-0@40 #z/a-0@5 ");
   EXPECT_EQ(offset_rows_read("\"my group\"  \"a\"\t0 40\n"), "my group/a-0@40 ");
+  EXPECT_EQ(offset_rows_read("\t\"x\ty\"\t,\t\"a\",0,\"40\"\t\n"), "x\ty/a-0@40 ");
   EXPECT_EQ(offset_rows_read("a 0\n"), "a-0 ");
 }
 
