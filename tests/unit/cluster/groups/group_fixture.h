@@ -13,31 +13,13 @@
 #include "gtest/gtest.h"
 #include "storage/kv/memory_store.h"
 #include "tests/unit/cluster/coordinator/memory_partition.h"
+#include "tests/unit/cluster/coordinator/pending.h"
 #include "tests/unit/cluster/fake_timers.h"
 #include "tests/unit/expect_invariants.h"
 
 namespace cluster::groups {
 
 using wire::ErrorCode;
-
-// An answer on its way: empty until it is given.
-template <typename T>
-class Pending {
- public:
-  wire::Reply<T> reply() {
-    return wire::Reply<T>([slot = slot_](std::optional<T> answer) {
-      EXPECT_TRUE(answer.has_value()) << "a Reply was dropped unused";
-      EXPECT_FALSE(slot->has_value()) << "answered twice";
-      if (answer) *slot = std::move(*answer);
-    });
-  }
-  bool answered() const { return slot_->has_value(); }
-  const T& operator*() const { return **slot_; }
-  const T* operator->() const { return &**slot_; }
-
- private:
-  std::shared_ptr<std::optional<T>> slot_ = std::make_shared<std::optional<T>>();
-};
 
 class GroupFixture : public ::testing::Test {
  protected:
@@ -77,6 +59,18 @@ class GroupFixture : public ::testing::Test {
   void restart(wire::Epoch epoch = 2) {
     coordinator_.reset();
     start(epoch);
+  }
+
+  // The types of the records since the last call; those of tombstones are negative.
+  std::vector<int> new_records() {
+    std::vector<int> types;
+    const std::vector<wire::Record> all = partitions_.records(partition_of());
+    for (; records_seen_ < all.size(); ++records_seen_) {
+      const wire::Record& record = all[records_seen_];
+      const int type = *coordinator::leading_int16(record.key->view());
+      types.push_back(record.value ? type : -type);
+    }
+    return types;
   }
 
   // Publishes the next image.
@@ -320,6 +314,7 @@ class GroupFixture : public ::testing::Test {
   metadata::ImagePtr image_ = std::make_shared<const metadata::MetadataImage>();
   share_state::Persister* persister_ = nullptr;
   std::unique_ptr<GroupCoordinator> coordinator_;
+  size_t records_seen_ = 0;
 };
 
 }  // namespace cluster::groups

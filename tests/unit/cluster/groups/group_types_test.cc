@@ -23,7 +23,7 @@ class GroupTypes : public GroupFixture {
       builder.append(clock_.wall_ms(), record.key.view(), record.value->view());
     }
     ASSERT_TRUE(partitions_.append(partition, epoch_, builder.build()).ok());
-    seen_ = partitions_.records(partition).size();
+    records_seen_ = partitions_.records(partition).size();
     start(++epoch_);
   }
   template <typename Value>
@@ -52,16 +52,6 @@ class GroupTypes : public GroupFixture {
     add_record(records, "group", "member", current);
     return records;
   }
-  // The types of the records since the last call; those of tombstones are negative.
-  std::vector<int> written() {
-    std::vector<int> types;
-    const auto records = partitions_.records(partition_of());
-    for (; seen_ < records.size(); ++seen_) {
-      const int type = *coordinator::leading_int16(records[seen_].key->view());
-      types.push_back(records[seen_].value ? type : -type);
-    }
-    return types;
-  }
   ErrorCode fetch_as(const std::string& member_id, int32_t epoch) {
     wire::OffsetFetchRequest::OffsetFetchRequestGroup request;
     request.group_id = "group";
@@ -73,7 +63,6 @@ class GroupTypes : public GroupFixture {
   }
 
   wire::Epoch epoch_ = 1;
-  size_t seen_ = 0;
 };
 
 TEST_F(GroupTypes, AreListedByTypeAndState) {
@@ -97,10 +86,10 @@ TEST_F(GroupTypes, AClassicJoinReplacesAnEmptyConsumerGroupAndKeepsItsOffsets) {
   inherit_empty<wire::ConsumerGroupMetadataValue>();
   ASSERT_EQ(error_of(commit(commit_request(7))), ErrorCode::kNone);
   EXPECT_EQ(join(join_request("stranger"))->error_code, ErrorCode::kUnknownMemberId);
-  EXPECT_EQ(written(), std::vector{1});
+  EXPECT_EQ(new_records(), std::vector{1});
   partitions_.commit_at_once = false;
   member_id();
-  EXPECT_EQ(written(), (std::vector{-6, -4, -3, 2}));
+  EXPECT_EQ(new_records(), (std::vector{-6, -4, -3, 2}));
   EXPECT_EQ(list().at(0).group_type, "consumer") << "until the records are committed";
   partitions_.commit_all();
   EXPECT_EQ(list().at(0).group_type, "classic");
@@ -114,7 +103,7 @@ TEST_F(GroupTypes, AReplacementThatIsNotWrittenLeavesTheOldGroup) {
   EXPECT_EQ(list().at(0).group_type, "streams");
   partitions_.refuse_appends.reset();
   member_id();
-  EXPECT_EQ(written(), (std::vector{-20, -17, -23, 2}));
+  EXPECT_EQ(new_records(), (std::vector{-20, -17, -23, 2}));
 }
 
 TEST_F(GroupTypes, AShareGroupRefusesClassicRequestsAndDoesNotExpire) {
@@ -124,9 +113,9 @@ TEST_F(GroupTypes, AShareGroupRefusesClassicRequestsAndDoesNotExpire) {
   EXPECT_EQ(heartbeat("member", 3), ErrorCode::kUnknownMemberId);
   EXPECT_EQ(error_of(commit(commit_request(7))), ErrorCode::kGroupIdNotFound);
   timers_.advance(options_.offsets_retention_check_interval_ms);
-  EXPECT_EQ(written(), std::vector<int>());
+  EXPECT_EQ(new_records(), std::vector<int>());
   EXPECT_EQ(remove_group()->results.at(0).error_code, ErrorCode::kNone);
-  EXPECT_EQ(written(), (std::vector{-12, -15, -11}));
+  EXPECT_EQ(new_records(), (std::vector{-12, -15, -11}));
   EXPECT_TRUE(list().empty());
 }
 
@@ -134,9 +123,9 @@ TEST_F(GroupTypes, SessionsBeginAfterALoadAndAnEmptyGroupExpires) {
   inherit(consumer_group_with_member());
   timers_.advance(options_.consumer.session_timeout_ms.value);
   EXPECT_EQ(list().at(0).group_state, "Empty");
-  written();
+  new_records();
   timers_.advance(options_.offsets_retention_check_interval_ms);
-  EXPECT_EQ(written(), (std::vector{-6, -4, -3}));
+  EXPECT_EQ(new_records(), (std::vector{-6, -4, -3}));
   EXPECT_TRUE(list().empty());
 }
 
@@ -171,11 +160,11 @@ TEST_F(GroupTypes, RowsUnderAClassicRecordAreRemovedAfterALoad) {
   classic.generation = 9;
   records.push_back(group_record("group", classic));
   inherit(records);
-  EXPECT_EQ(written(), (std::vector{-2, -8, -6, -5, -4, -3, 2}));
+  EXPECT_EQ(new_records(), (std::vector{-2, -8, -6, -5, -4, -3, 2}));
   EXPECT_EQ(last_group_record()->generation, 9);
   EXPECT_EQ(list().at(0).group_type, "classic");
   restart(++epoch_);
-  EXPECT_EQ(written(), std::vector<int>());
+  EXPECT_EQ(new_records(), std::vector<int>());
 }
 
 TEST_F(GroupTypes, ARecordThatDoesNotParseIsRefused) {

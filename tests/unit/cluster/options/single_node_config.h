@@ -1,4 +1,4 @@
-// The configuration that the tests of cluster/options start from.
+// The configuration that tests start from.
 #pragma once
 
 #include <string>

@@ -1,5 +1,6 @@
 // When a follower fetches while its disk is busy with the last response.
 #include "tests/unit/cluster/replica/replication_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -51,12 +52,10 @@ class FetchBesideSync : public ::testing::Test, public Transport {
     for (const wire::PartitionIndex index : indexes) {
       wire::BatchOptions options;
       options.partition_leader_epoch = 0;
-      wire::RecordBatchBuilder builder(options);
-      builder.append(clock_.wall_ms(), "key", "value");
       auto& data = topic.partitions.emplace_back();
       data.partition_index = index;
       data.log_start_offset = 0;
-      data.records = builder.build();
+      data.records = wire::test_batch(clock_.wall_ms(), options);
     }
     ASSERT_TRUE(is_fetching());
     std::exchange(respond_, nullptr)(PeerResponse(std::move(response)));

@@ -4,6 +4,7 @@
 
 #include "cluster/replica/fetch/parked_fetch.h"
 #include "tests/unit/cluster/replica/partition_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/records/message_set_builder.h"
 
 namespace cluster::replica {
@@ -301,9 +302,8 @@ TEST_F(PartitionTest, A14_ADuplicateIsASuccessAtItsFirstOffset) {
   options.producer_epoch = 0;
   options.base_sequence = 0;
   const auto attempt = [&](std::optional<AppendOutcome>& outcome) {
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    partition_->append(builder.build(), {.produce_version = 9, .timeout_ms = 1000},
+    partition_->append(wire::test_batch(clock_.wall_ms(), options),
+                       {.produce_version = 9, .timeout_ms = 1000},
                        [&outcome](AppendOutcome came) { outcome = std::move(came); });
   };
   std::optional<AppendOutcome> first;

@@ -1,6 +1,7 @@
 // What a partition shows to read_committed readers, and how it takes transactional batches and
 // their markers.
 #include "tests/unit/cluster/replica/partition_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -15,9 +16,7 @@ class PartitionTransactions : public PartitionTest {
     options.producer_epoch = epoch;
     options.base_sequence = sequence;
     options.transactional = true;
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    return builder.build();
+    return wire::test_batch(clock_.wall_ms(), options);
   }
   ErrorCode produce(storage::VerificationGuard guard, int32_t sequence = 0) {
     AppendRequest request;

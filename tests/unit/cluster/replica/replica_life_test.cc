@@ -6,6 +6,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/replica/follower/follower.h"
 #include "tests/unit/cluster/replica/replication_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -335,9 +336,7 @@ class ScriptedLeaderTest : public ::testing::Test, public Transport {
     wire::BatchOptions options;
     options.base_offset = base_offset;
     options.partition_leader_epoch = 0;
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    return builder.build();
+    return wire::test_batch(clock_.wall_ms(), options);
   }
 
   wire::ManualClock clock_;

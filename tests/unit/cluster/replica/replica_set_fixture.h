@@ -12,6 +12,7 @@
 #include "cluster/replica/directories/directory_assignments.h"
 #include "cluster/replica/replica_set.h"
 #include "tests/unit/cluster/fake_timers.h"
+#include "tests/unit/cluster/metadata/test_records.h"
 #include "tests/unit/expect_invariants.h"
 #include "tests/unit/storage/faulty/faulty_file_system.h"
 #include "wire/api/assign_replicas_to_dirs.h"
@@ -69,10 +70,7 @@ class ReplicaSetTest : public ::testing::Test {
       ASSERT_TRUE(delta.replay({version, 0}, 0).ok());
     }
     for (const wire::NodeId id : unfenced) {
-      wire::RegisterBrokerRecord broker;
-      broker.broker_id = id;
-      broker.fenced = false;
-      ASSERT_TRUE(delta.replay({broker, 0}, 0).ok());
+      add_unfenced_broker(delta, id);
     }
     wire::TopicRecord topic;
     topic.name = name;

@@ -4,8 +4,9 @@
 #include "cluster/replica/follower/replica_fetchers.h"
 #include "cluster/replica/leader/in_sync_changes.h"
 #include "cluster/replica/leader/leader.h"
+#include "tests/unit/cluster/metadata/test_records.h"
 #include "tests/unit/cluster/replica/replica_set_fixture.h"
-#include "wire/records/record_batch_builder.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -36,10 +37,7 @@ class LeaderChangeTest : public ReplicaSetTest {
     replicas_->replicate(fetchers_, changes_, 30'000);
     publish_topic("tweets");
     metadata::MetadataDelta delta(image_);
-    wire::RegisterBrokerRecord broker;
-    broker.broker_id = kOtherBroker;
-    broker.fenced = false;
-    ASSERT_TRUE(delta.replay({broker, 0}, 2).ok());
+    add_unfenced_broker(delta, kOtherBroker);
     publish(std::move(delta), 2);
   }
   void TearDown() override { replicas_.reset(); }
@@ -67,9 +65,7 @@ class LeaderChangeTest : public ReplicaSetTest {
   std::shared_ptr<Partition> append_uncommitted() {
     elect(kThisBroker, {kThisBroker, kOtherBroker});
     auto partition = replicas_->find("tweets", 0);
-    wire::RecordBatchBuilder builder{wire::BatchOptions()};
-    builder.append(0, "key", "value");
-    partition->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+    partition->append(wire::test_batch(0), {.produce_version = 9, .required_acks = 1},
                       [](const auto&) {});
     return partition;
   }
@@ -99,9 +95,7 @@ TEST_F(LeaderChangeTest, ALogThatHasLedStaysForAMomentWhenItsReplicaLeaves) {
 
 TEST_F(LeaderChangeTest, ItStaysWhileItsSuccessorAsksForRecords) {
   const auto partition = replicas_->find("tweets", 0);
-  wire::RecordBatchBuilder builder{wire::BatchOptions()};
-  builder.append(0, "key", "value");
-  partition->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+  partition->append(wire::test_batch(0), {.produce_version = 9, .required_acks = 1},
                     [](const auto&) {});
   elect(kOtherBroker, {kOtherBroker});
   FetchPartition request;

@@ -10,8 +10,8 @@
 #include "cluster/replica/leader/leader.h"
 #include "storage/kv/memory_store.h"
 #include "tests/unit/cluster/replica/replica_set_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/records/record.h"
-#include "wire/records/record_batch_builder.h"
 
 namespace cluster::replica {
 namespace {
@@ -94,9 +94,10 @@ class LostLogTest : public ReplicaSetTest {
     start({"/data", "/other"});
     assigned_ = directories_->all().front()->id();
     publish_topic("tweets");
-    wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", "value");
-    ASSERT_TRUE(replicas_->find("tweets", 0)->log()->append_as_leader(builder.build(), 0).ok());
+    ASSERT_TRUE(replicas_->find("tweets", 0)
+                    ->log()
+                    ->append_as_leader(wire::test_batch(clock_.wall_ms()), 0)
+                    .ok());
     replicas_->find("tweets", 0)->log()->note_high_watermark(1);
     replicas_->release_logs();
     ASSERT_TRUE(directories_->shut_down(1).ok());
@@ -181,11 +182,9 @@ TEST_F(ReplicaSetTest, AnOnlyReplicaBeginsOnAnotherDiskAlsoIfAProducerCameBefore
     return wire::Status(storage::file_failure(operation, path, "Input/output error"));
   });
   publish_topic("tweets", wire::kUnassignedDirectory);
-  wire::RecordBatchBuilder builder;
-  builder.append(clock_.wall_ms(), "key", "value");
   std::optional<ErrorCode> error;
   replicas_->find("tweets", 0)
-      ->append(builder.build(), {.produce_version = 9, .required_acks = 1},
+      ->append(wire::test_batch(clock_.wall_ms()), {.produce_version = 9, .required_acks = 1},
                [&error](const AppendOutcome& outcome) { error = outcome.error; });
   for (int turn = 0; turn < 3; ++turn) {
     disk_.run_all();
@@ -268,9 +267,7 @@ TEST_F(ReplicaSetTest, ACoordinatorHearsThatAnotherBrokerLeadsAndOfWhatIsCopied)
   publish_election(kThisBroker + 1);
   EXPECT_THAT(listener.events, ::testing::ElementsAre("elected", "resigned", "replicated"));
   const auto partition = replicas_->find("tweets", 0);
-  wire::RecordBatchBuilder builder;
-  builder.append(0, "key", "value");
-  ASSERT_TRUE(partition->as_follower()->apply({.records = builder.build()}).ok());
+  ASSERT_TRUE(partition->as_follower()->apply({.records = wire::test_batch(0)}).ok());
   ASSERT_TRUE(partition->as_follower()->apply({.high_watermark = 0}).ok());
   EXPECT_EQ(listener.events.size(), 3U);
   ASSERT_TRUE(partition->as_follower()->apply({.high_watermark = 1}).ok());
@@ -331,9 +328,7 @@ TEST_F(ReplicaSetTest, ARequestMayKeepARemovedPartitionBeyondTheSet) {
 TEST_F(ReplicaSetTest, ACoordinatorDoesNotWaitForTheDisk) {
   CoordinatorPartitions partitions("tweets", *replicas_);
   publish_topic("tweets");
-  wire::RecordBatchBuilder builder;
-  builder.append(0, "key", "value");
-  ASSERT_TRUE(partitions.append(0, 0, builder.build(), {}).ok());
+  ASSERT_TRUE(partitions.append(0, 0, wire::test_batch(0), {}).ok());
   files_.evict_all();
   std::vector<wire::Result<wire::Bytes>> read;
   partitions.read(0, 0, 1 << 20, [&](auto bytes) { read.push_back(std::move(bytes)); });

@@ -19,6 +19,7 @@
 #include "tests/unit/cluster/fake_timers.h"
 #include "tests/unit/expect_invariants.h"
 #include "tests/unit/storage/faulty/faulty_file_system.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/records/record_batch_builder.h"
 
 namespace cluster::replica {
@@ -225,11 +226,10 @@ class ReplicationTest : public ::testing::Test, public Transport {
   }
 
   std::optional<AppendOutcome> append(wire::NodeId leader, int16_t acks = -1) {
-    wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", "value");
     auto outcome = std::make_shared<std::optional<AppendOutcome>>();
     outcomes_.push_back(outcome);
-    broker(leader).partition->append(builder.build(), {.required_acks = acks, .timeout_ms = 60'000},
+    broker(leader).partition->append(wire::test_batch(clock_.wall_ms()),
+                                     {.required_acks = acks, .timeout_ms = 60'000},
                                      [outcome](AppendOutcome came) { *outcome = std::move(came); });
     settle();
     return *outcome;

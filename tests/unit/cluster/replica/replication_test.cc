@@ -2,6 +2,7 @@
 #include "cluster/metadata/delta.h"
 #include "tests/unit/cluster/replica/replication_fixture.h"
 #include "tests/unit/storage/log_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -40,10 +41,9 @@ TEST_F(ReplicationTest, AFollowerTellsItsOffsetsOnlyToWhoAsksForThem) {
 
 TEST_F(ReplicationTest, AcknowledgesWhatIsOnEveryDiskInSync) {
   broker(2).disk.run_all();
-  wire::RecordBatchBuilder builder;
-  builder.append(clock_.wall_ms(), "key", "value");
   bool is_acknowledged = false;
-  broker(1).partition->append(builder.build(), {.required_acks = -1, .timeout_ms = 60'000},
+  broker(1).partition->append(wire::test_batch(clock_.wall_ms()),
+                              {.required_acks = -1, .timeout_ms = 60'000},
                               [&](const AppendOutcome&) { is_acknowledged = true; });
   for (int i = 0; i < 50; ++i) {
     broker(1).disk.run_all();
@@ -185,9 +185,8 @@ TEST_F(ReplicationTest, CutsBackWhatANewLeaderDoesNotHave) {
 
 // A4: that it may lack a record that others have acknowledged is no reason to drop it.
 TEST_F(ReplicationTest, A4_AFollowerKeepsWhatLiesAboveItsHighWatermark) {
-  wire::RecordBatchBuilder builder;
-  builder.append(clock_.wall_ms(), "key", "value");
-  broker(1).partition->append(builder.build(), {.required_acks = 1}, [](const AppendOutcome&) {});
+  broker(1).partition->append(wire::test_batch(clock_.wall_ms()), {.required_acks = 1},
+                              [](const AppendOutcome&) {});
   for (int i = 0; i < 100 && broker(2).end() == 0; ++i) timers_.advance(1);
   ASSERT_EQ(broker(2).end(), 1);
   ASSERT_EQ(broker(2).partition->high_watermark(), 0);

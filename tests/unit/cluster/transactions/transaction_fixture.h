@@ -16,31 +16,13 @@
 #include "gtest/gtest.h"
 #include "storage/kv/memory_store.h"
 #include "tests/unit/cluster/coordinator/memory_partition.h"
+#include "tests/unit/cluster/coordinator/pending.h"
 #include "tests/unit/cluster/fake_timers.h"
 #include "tests/unit/expect_invariants.h"
 
 namespace cluster::transactions {
 
 using wire::ErrorCode;
-
-// An answer on its way: empty until it is given.
-template <typename T>
-class Pending {
- public:
-  wire::Reply<T> reply() {
-    return wire::Reply<T>([slot = slot_](std::optional<T> answer) {
-      EXPECT_TRUE(answer.has_value()) << "a Reply was dropped unused";
-      EXPECT_FALSE(slot->has_value()) << "answered twice";
-      if (answer) *slot = std::move(*answer);
-    });
-  }
-  bool answered() const { return slot_->has_value(); }
-  const T& operator*() const { return **slot_; }
-  const T* operator->() const { return &**slot_; }
-
- private:
-  std::shared_ptr<std::optional<T>> slot_ = std::make_shared<std::optional<T>>();
-};
 
 class FakeCluster final : public ClusterView {
  public:

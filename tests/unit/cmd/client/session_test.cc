@@ -7,7 +7,6 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 
 #include "cmd/client/errors.h"
@@ -16,6 +15,7 @@
 #include "cmd/shims/tool.h"
 #include "tests/unit/cmd/broker/server/peers/fake_sasl_node.h"
 #include "tests/unit/cmd/client/test_caller.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/cmd/platform/tls/test_certificates.h"
 
 namespace client {
@@ -107,12 +107,7 @@ class ClientTls : public testing::Test {
   // The error of one connection to a server that does `serve` with its socket.
   wire::Error error_of(const std::function<void(int)>& serve) const {
     const int listener = ::socket(AF_INET, SOCK_STREAM, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    CHECK(::bind(listener, reinterpret_cast<sockaddr*>(&address), size) == 0);
-    CHECK(::getsockname(listener, reinterpret_cast<sockaddr*>(&address), &size) == 0);
+    const uint16_t port = os::bind_to_loopback(listener);
     CHECK(::listen(listener, 1) == 0);
     std::thread server([&] {
       const int socket = ::accept(listener, nullptr, nullptr);
@@ -125,9 +120,8 @@ class ClientTls : public testing::Test {
     });
     auto tls = std::make_shared<security::ClientSecurity>();
     tls->tls = *tls::TlsContext::for_client(client_, no_file);
-    wire::Error error = BrokerConnection::open({"127.0.0.1", ntohs(address.sin_port)},
-                                               {.security = tls}, test_caller())
-                            .error();
+    wire::Error error =
+        BrokerConnection::open({"127.0.0.1", port}, {.security = tls}, test_caller()).error();
     server.join();
     ::close(listener);
     return error;

@@ -103,20 +103,8 @@ class ConsumerFixture : public GroupFixture {
   wire::ConsumerGroupDescribeResponse::DescribedGroup described() {
     return protocol().describe("group");
   }
-  // The types of the records since the last call; those of tombstones are negative.
-  std::vector<int> new_records() {
-    std::vector<int> types;
-    const std::vector<wire::Record> all = partitions_.records(partition_of());
-    for (; records_seen_ < all.size(); ++records_seen_) {
-      const wire::Record& record = all[records_seen_];
-      const int type = *coordinator::leading_int16(record.key->view());
-      types.push_back(record.value ? type : -type);
-    }
-    return types;
-  }
 
   std::string hidden_topic_;  // the consumers may not describe it
-  size_t records_seen_ = 0;
 };
 
 }  // namespace cluster::groups::consumer

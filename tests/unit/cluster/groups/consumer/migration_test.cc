@@ -110,18 +110,6 @@ class GroupMigration : public GroupFixture {
     const auto listed = list().at(0);
     return listed.group_type + ' ' + listed.group_state;
   }
-  // The types of the records since the last call. Those of tombstones are negative.
-  std::vector<int> new_records() {
-    std::vector<int> types;
-    const auto records = partitions_.records(partition_of());
-    for (; records_seen_ < records.size(); ++records_seen_) {
-      const int type = *coordinator::leading_int16(records[records_seen_].key->view());
-      types.push_back(records[records_seen_].value ? type : -type);
-    }
-    return types;
-  }
-
-  size_t records_seen_ = 0;
 };
 
 TEST_F(GroupMigration, UpgradeWritesTheGroupBeforeTheNewMember) {

@@ -85,19 +85,8 @@ class ShareProtocolTest : public GroupFixture, public share_state::Persister {
     protocol().delete_offsets({"group", {{"topic"}}}, pending.reply());
     return pending;
   }
-  // The types of the records since the last call; negative for tombstones.
-  std::vector<int> new_records() {
-    std::vector<int> types;
-    const std::vector<wire::Record> records = partitions_.records(partition_of());
-    for (; seen_ < records.size(); ++seen_) {
-      const int type = *coordinator::leading_int16(records[seen_].key->view());
-      types.push_back(records[seen_].value ? type : -type);
-    }
-    return types;
-  }
 
   std::vector<Submitted> submitted_;
-  size_t seen_ = 0;
 };
 
 TEST_F(ShareProtocolTest, AssignsPartitionsOnlyAfterTheyAreInitialized) {

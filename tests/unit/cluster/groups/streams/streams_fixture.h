@@ -114,16 +114,6 @@ class StreamsGroups : public GroupFixture {
       parts.push_back(std::to_string(status.status_code) + " " + status.status_detail);
     return wire::join(parts, " | ");
   }
-  // Of the records since the last call. Tombstones are negative.
-  std::vector<int32_t> record_types() {
-    const auto records = partitions_.records(partition_of());
-    std::vector<int32_t> types;
-    for (; records_seen_ < records.size(); ++records_seen_) {
-      const wire::Record& record = records[records_seen_];
-      types.push_back(*coordinator::leading_int16(record.key->view()) * (record.value ? 1 : -1));
-    }
-    return types;
-  }
   ErrorCode commit_as(const Client& client, int32_t epoch, int32_t partition, int16_t version = 9) {
     auto request = commit_request(1, "group", "topic", partition);
     request.member_id = client.id;
@@ -134,7 +124,6 @@ class StreamsGroups : public GroupFixture {
   Client a_{"a"};
   Client b_{"b"};
   int16_t version_ = 1;
-  size_t records_seen_ = 0;
 };
 
 }  // namespace cluster::groups::streams

@@ -23,16 +23,16 @@ TEST_F(StreamsMembers, AStaticMemberReturnsWithoutARebalance) {
   restart();
   settle();
   EXPECT_EQ(beat(next_).error_code, ErrorCode::kUnreleasedInstanceId);
-  record_types();
+  new_records();
   EXPECT_EQ(quit(a_, kStaticLeaveEpoch), ErrorCode::kNone);
-  EXPECT_EQ(record_types(), std::vector<int32_t>{22});
+  EXPECT_EQ(new_records(), std::vector<int32_t>{22});
   restart(3);
   EXPECT_EQ(described().members.at(0).member_epoch, kStaticLeaveEpoch);
 
   HeartbeatRequest request = request_of(next_);
   request.user_endpoint = {"elsewhere", 7070};
   EXPECT_EQ(beat(next_, request).endpoint_information_epoch, 1);
-  EXPECT_EQ(record_types(), (std::vector<int32_t>{-22, -21, -19, 19, 21, 22, 19, 22}));
+  EXPECT_EQ(new_records(), (std::vector<int32_t>{-22, -21, -19, 19, 21, 22, 19, 22}));
   EXPECT_EQ(next_.epoch, a_.epoch);
   EXPECT_EQ(next_.active, a_.active);
   EXPECT_EQ(described().group_state, "Stable");

@@ -29,18 +29,18 @@ TEST_F(StreamsGroups, WritesKafkasRecordsFromJoinToDeletion) {
   EXPECT_EQ(response.member_epoch, 2);
   EXPECT_EQ(response.heartbeat_interval_ms, 5'000);
   EXPECT_EQ(a_.active, (Partitions{0, 1}));
-  EXPECT_EQ(record_types(), (std::vector<int32_t>{19, 23, 17, 21, 20, 22}));
+  EXPECT_EQ(new_records(), (std::vector<int32_t>{19, 23, 17, 21, 20, 22}));
   EXPECT_FALSE(beat(a_).active_tasks);
-  EXPECT_TRUE(record_types().empty());
+  EXPECT_TRUE(new_records().empty());
   EXPECT_EQ(list().at(0).group_type, "streams");
   EXPECT_EQ(list().at(0).group_state, "Stable");
   EXPECT_EQ(remove_group()->results.at(0).error_code, ErrorCode::kNonEmptyGroup);
 
   EXPECT_EQ(quit(a_), ErrorCode::kNone);
-  EXPECT_EQ(record_types(), (std::vector<int32_t>{-22, -21, -19, 17, 20}));
+  EXPECT_EQ(new_records(), (std::vector<int32_t>{-22, -21, -19, 17, 20}));
   EXPECT_EQ(described().assignment_epoch, 3);
   EXPECT_EQ(remove_group()->results.at(0).error_code, ErrorCode::kNone);
-  EXPECT_EQ(record_types(), (std::vector<int32_t>{-20, -17, -23}));
+  EXPECT_EQ(new_records(), (std::vector<int32_t>{-20, -17, -23}));
   EXPECT_EQ(described().error_code, ErrorCode::kGroupIdNotFound);
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/unit/cluster/replica/partition_fixture.h"
+#include "tests/unit/wire/records/test_batch.h"
 
 namespace cluster::replica {
 namespace {
@@ -189,9 +190,7 @@ TEST_F(GatheredAppendsTest, ARetryInTheSameTurnIsAnsweredWithTheFirst) {
     options.producer_id = 7;
     options.producer_epoch = 0;
     options.base_sequence = 0;
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    partition_->append(builder.build(), {.required_acks = 1},
+    partition_->append(wire::test_batch(clock_.wall_ms(), options), {.required_acks = 1},
                        [&outcome](AppendOutcome came) { outcome = std::move(came); });
   };
   std::optional<AppendOutcome> first, retry;

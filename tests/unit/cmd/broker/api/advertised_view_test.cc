@@ -14,7 +14,7 @@
 #include "cmd/broker/api/topics/handlers.h"
 #include "cmd/broker/api/topics/image_watch.h"
 #include "tests/unit/cluster/fake_timers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/api/fetch.h"
 #include "wire/api/metadata.h"
@@ -34,7 +34,7 @@ std::string text_of(const Node& node) {
 }
 
 // This node is 1; 2 is another one, 3 is fenced.
-class AdvertisedViewTest : public testing::Test {
+class AdvertisedViewTest : public testing::Test, protected HandlerCalls {
  protected:
   AdvertisedViewTest() {
     cluster::metadata::MetadataDelta delta(
@@ -52,21 +52,6 @@ class AdvertisedViewTest : public testing::Test {
         .listener = "PLAINTEXT",
         .own = AdvertisedView::OwnAddress{.node_id = 1, .host = "172.18.0.2", .port = 19092}});
   }
-
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, Request::kMaxVersion,
-                           1,         "client"};
-    const auto answer = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([answer](std::optional<Response> given) { *answer = given; }));
-    EXPECT_TRUE(answer->has_value());
-    return answer->value_or(Response());
-  }
-
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 TEST_F(AdvertisedViewTest, ControllersAreDescribedOnTheListenerOfTheRequest) {

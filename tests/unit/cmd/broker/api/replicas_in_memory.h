@@ -14,12 +14,13 @@
 #include "cmd/broker/api/services.h"
 #include "storage/manager/log_directories.h"
 #include "tests/unit/cluster/manual_timers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cluster/metadata/test_records.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "tests/unit/storage/faulty/faulty_file_system.h"
 
 namespace api {
 
-class ReplicasInMemory : public ::testing::Test {
+class ReplicasInMemory : public ::testing::Test, protected HandlerCalls {
  protected:
   // `syncs`: records count only once disk_ has synced them, as in the mode `fsync`.
   explicit ReplicasInMemory(bool syncs = false) {
@@ -43,21 +44,14 @@ class ReplicasInMemory : public ::testing::Test {
   // Topics of one partition each.
   void publish(const std::vector<std::pair<std::string, wire::Uuid>>& topics) {
     cluster::metadata::MetadataDelta delta(std::make_shared<cluster::metadata::MetadataImage>());
-    for (const auto& [name, id] : topics) {
-      wire::TopicRecord topic;
-      topic.name = name;
-      topic.topic_id = id;
-      EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-      wire::PartitionRecord partition;
-      partition.topic_id = id;
-      partition.replicas = partition.isr = {1};
-      partition.leader = 1;
-      partition.partition_id = partition.leader_epoch = partition.partition_epoch = 0;
-      EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
-    }
+    for (const auto& [name, id] : topics) cluster::metadata::add_topic(delta, name, id);
+    publish_delta(std::move(delta));
+  }
+  void publish_delta(cluster::metadata::MetadataDelta delta,
+                     cluster::metadata::ImagePtr previous = nullptr) {
     const auto changes = delta.changes();
     services_.image = std::move(delta).build({});
-    replicas_->on_image(changes, nullptr, services_.image);
+    replicas_->on_image(changes, previous, services_.image);
   }
 
   wire::ManualClock clock_;
@@ -69,9 +63,6 @@ class ReplicasInMemory : public ::testing::Test {
       .files = files_, .clock = clock_, .random = random_, .disk = disk_};
   std::unique_ptr<storage::LogDirectories> directories_;
   std::unique_ptr<cluster::replica::ReplicaSet> replicas_;
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 }  // namespace api

@@ -7,6 +7,7 @@
 
 #include "cluster/metadata/delta.h"
 #include "cmd/broker/metrics/leader_elections.h"
+#include "tests/unit/cluster/metadata/test_records.h"
 
 namespace metrics {
 namespace {
@@ -17,17 +18,7 @@ constexpr wire::Uuid kTweets{1, 1};
 
 ImagePtr image_with(wire::NodeId leader, std::vector<wire::NodeId> isr) {
   cluster::metadata::MetadataDelta delta(std::make_shared<cluster::metadata::MetadataImage>());
-  wire::TopicRecord topic;
-  topic.name = "tweets";
-  topic.topic_id = kTweets;
-  EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-  wire::PartitionRecord partition;
-  partition.topic_id = kTweets;
-  partition.replicas = {1, 2, 3};
-  partition.isr = std::move(isr);
-  partition.leader = leader;
-  partition.leader_epoch = partition.partition_id = partition.partition_epoch = 0;
-  EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
+  add_topic(delta, "tweets", kTweets, 1, {{1, 2, 3}, std::move(isr), leader});
   return std::move(delta).build({});
 }
 

@@ -5,7 +5,6 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -13,6 +12,7 @@
 #include "cmd/cli/broker/dev_checks.h"
 #include "cmd/platform/os/network_facts.h"
 #include "cmd/platform/os/sockets.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 
 namespace cli {
 namespace {
@@ -89,14 +89,8 @@ TEST(DevProperties, YieldToTheOtherNameOfAProperty) {
 
 TEST(DevProperties, TakeAnotherHttpPortIfTheUsualOneIsInUse) {
   const int other = os::open_socket(AF_INET, SOCK_STREAM, os::Blocking::kYes);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  socklen_t size = sizeof(address);
-  ASSERT_EQ(::bind(other, reinterpret_cast<sockaddr*>(&address), size), 0);
-  ASSERT_EQ(::getsockname(other, reinterpret_cast<sockaddr*>(&address), &size), 0);
+  const uint16_t port = os::bind_to_loopback(other);
   ASSERT_EQ(::listen(other, 1), 0);
-  const uint16_t port = ntohs(address.sin_port);
   const std::string usual = "127.0.0.1:" + std::to_string(port);
   const char* const name = "odradek.http.listener";
   EXPECT_EQ(dev_value(name, dev_with({}), port), "127.0.0.1:0");

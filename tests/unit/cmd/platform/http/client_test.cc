@@ -6,12 +6,12 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/platform/os/event.h"
 #include "cmd/platform/os/sockets.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 
 namespace http {
 namespace {
@@ -49,15 +49,10 @@ TEST(HttpUrl, RefusesWhatCouldMeanSomethingElse) {
 class HttpClientTest : public testing::Test {
  protected:
   HttpClientTest() {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    EXPECT_EQ(::bind(listener_, reinterpret_cast<sockaddr*>(&address), size), 0);
-    EXPECT_EQ(::getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
+    const uint16_t port = os::bind_to_loopback(listener_);
     request_.url = {.has_tls = false,
                     .host = "127.0.0.1",
-                    .port = std::to_string(ntohs(address.sin_port)),
+                    .port = std::to_string(port),
                     .target = "/token?v=2"};
   }
   ~HttpClientTest() override { ::close(listener_); }

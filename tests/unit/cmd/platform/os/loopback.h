@@ -10,6 +10,7 @@
 #include "cmd/platform/os/dial.h"
 #include "cmd/platform/os/listen.h"
 #include "tests/unit/cmd/eventually.h"
+#include "wire/base/check.h"
 
 namespace os {
 
@@ -28,6 +29,18 @@ inline Endpoint loopback_at(uint16_t port) {
 
 inline Endpoint endpoint_of(int socket) {
   return Endpoint::of(local_address(socket));
+}
+
+inline bool connect_to_loopback(int socket, uint16_t port) {
+  const Endpoint server = loopback_at(port);
+  return ::connect(socket, server.get(), server.size()) == 0;
+}
+
+// Returns the port that the system has chosen.
+inline uint16_t bind_to_loopback(int socket) {
+  const Endpoint any = loopback_at(0);
+  CHECK(::bind(socket, any.get(), any.size()) == 0);
+  return endpoint_of(socket).port();
 }
 
 inline int option_of(int socket, int level, int name) {

@@ -8,7 +8,6 @@
 #include <mutex>
 #include <thread>
 
-#include <arpa/inet.h>
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -21,6 +20,7 @@
 #include "cmd/platform/security/oauth/token_endpoint.h"
 #include "cmd/platform/security/oauth/token_keys.h"
 #include "cmd/platform/tls/openssl_pointers.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/cmd/platform/os/portable_calls.h"
 #include "wire/base/base64.h"
 
@@ -46,14 +46,9 @@ std::string jwt(const std::string& payload = R"({"sub":"node","exp":99999999999}
 class FakeProvider {
  public:
   explicit FakeProvider(std::vector<int> statuses = {}) : statuses_(std::move(statuses)) {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    EXPECT_EQ(::bind(socket_, reinterpret_cast<sockaddr*>(&address), size), 0);
+    const uint16_t port = os::bind_to_loopback(socket_);
     EXPECT_EQ(::listen(socket_, 4), 0);
-    EXPECT_EQ(::getsockname(socket_, reinterpret_cast<sockaddr*>(&address), &size), 0);
-    url_ = fmt::format("http://127.0.0.1:{}/token", ntohs(address.sin_port));
+    url_ = fmt::format("http://127.0.0.1:{}/token", port);
     thread_ = std::thread([this] {
       for (int client = 0; (client = os::accept_until(stopped_, socket_)) >= 0; ::close(client))
         serve(client);

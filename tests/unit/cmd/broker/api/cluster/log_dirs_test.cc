@@ -23,16 +23,8 @@ class LogDirsOfABroker : public ReplicasInMemory {
     timers_.advance(0);
     directories_->all().front()->set_cordoned(true);
   }
-  RequestContext context(wire::ApiKey key, int16_t version) {
-    return {services_, connection_, slot_, key, version, 1, "client"};
-  }
   bool is_described_as_cordoned() {
-    std::optional<wire::DescribeLogDirsResponse> response;
-    auto of_request = context(wire::DescribeLogDirsRequest::kApiKey, 5);
-    handle_describe_log_dirs(
-        of_request, {},
-        wire::Reply<wire::DescribeLogDirsResponse>([&](auto given) { response = *given; }));
-    return response->results.at(0).is_cordoned;
+    return call(handle_describe_log_dirs, {}, 5).results.at(0).is_cordoned;
   }
 };
 
@@ -43,12 +35,8 @@ TEST_F(LogDirsOfABroker, NoReplicaMovesToACordonedDirectory) {
   auto& topic = directory.topics.emplace_back();
   topic.name = "tweets";
   topic.partitions = {0};
-  std::optional<wire::AlterReplicaLogDirsResponse> response;
-  auto of_request = context(wire::AlterReplicaLogDirsRequest::kApiKey, 2);
-  handle_alter_replica_log_dirs(
-      of_request, std::move(request),
-      wire::Reply<wire::AlterReplicaLogDirsResponse>([&](auto given) { response = *given; }));
-  EXPECT_EQ(response->results.at(0).partitions.at(0).error_code,
+  const auto response = call(handle_alter_replica_log_dirs, std::move(request), 2);
+  EXPECT_EQ(response.results.at(0).partitions.at(0).error_code,
             ErrorCode::kInvalidReplicaAssignment);
 }
 
@@ -72,14 +60,10 @@ TEST_F(LogDirsOfABroker, ManyPartitionsAreDescribedInSlicesAndEachOnce) {
   topic.topic = "tweets";
   for (int32_t index = 2'000; index >= 0; --index) topic.partitions.push_back(index);
   topic.partitions.push_back(0);
-  wire::DescribeLogDirsResponse response;
-  auto of_request = context(wire::DescribeLogDirsRequest::kApiKey, 5);
-  handle_describe_log_dirs(
-      of_request, request,
-      wire::Reply<wire::DescribeLogDirsResponse>([&](auto given) { response = *given; }));
-  EXPECT_TRUE(response.results.empty());
+  const auto response = begin_call(handle_describe_log_dirs, request, 5);
+  EXPECT_FALSE(response->has_value());
   timers_.advance(0);
-  EXPECT_EQ(response.results.at(0).topics.at(0).partitions.size(), 1U);
+  EXPECT_EQ(response->value().results.at(0).topics.at(0).partitions.size(), 1U);
 }
 
 }  // namespace

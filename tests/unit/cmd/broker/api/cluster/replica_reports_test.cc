@@ -27,12 +27,9 @@ class ReportsOfABroker : public ReplicasInMemory {
   storage::Log& marked() { return *replicas_->find("marked", 0)->log(); }
   template <typename Request, typename Response>
   Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request) {
-    Response response;
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, 2, 1, "client"};
-    handle(context, std::move(request),
-           wire::Reply<Response>([&](auto given) { response = *given; }));
+    const auto response = begin_call(handle, std::move(request), 2);
     disk_.run_all();
-    return response;
+    return response->value();
   }
   auto reports() { return call(handle_describe_log_dirs, request_).odradek_reports; }
   ErrorCode accept(wire::AlterReplicaLogDirsRequest::AcceptedReplica replica) {

@@ -8,7 +8,9 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/delta.h"
 #include "cmd/broker/api/configs/handlers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cluster/metadata/test_records.h"
+#include "tests/unit/cluster/options/single_node_config.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "wire/api/alter_configs.h"
 #include "wire/api/describe_configs.h"
 #include "wire/api/incremental_alter_configs.h"
@@ -25,15 +27,12 @@ constexpr int8_t kBroker = 4;
 constexpr int8_t kLogger = 8;
 constexpr int8_t kClientMetrics = 16;
 
-class ConfigHandlers : public ::testing::Test {
+class ConfigHandlers : public ::testing::Test, protected HandlerCalls {
  protected:
-  ConfigHandlers() : config_(load()) {
+  ConfigHandlers() : config_(cluster::options::single_node_config()) {
     cluster::metadata::MetadataDelta delta(
         std::make_shared<const cluster::metadata::MetadataImage>());
-    wire::RegisterBrokerRecord broker;
-    broker.broker_id = 1;
-    broker.fenced = false;
-    EXPECT_TRUE(delta.replay({broker, 0}, 0).ok());
+    add_unfenced_broker(delta, 1);
     wire::TopicRecord topic;
     topic.name = "tweets";
     topic.topic_id = wire::Uuid{1, 1};
@@ -49,30 +48,6 @@ class ConfigHandlers : public ::testing::Test {
     services_.config = &config_;
   }
 
-  static cluster::config::BrokerConfig load() {
-    std::vector<std::string> warnings;
-    auto config =
-        cluster::config::BrokerConfig::load({{"process.roles", "broker,controller"},
-                                             {"node.id", "1"},
-                                             {"controller.quorum.voters", "1@localhost:9093"},
-                                             {"controller.listener.names", "CONTROLLER"},
-                                             {"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"}},
-                                            warnings);
-    EXPECT_TRUE(config.ok());
-    return *std::move(config);
-  }
-
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request,
-                int16_t version) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
-    const auto answer = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([answer](std::optional<Response> given) { *answer = given; }));
-    EXPECT_TRUE(answer->has_value());
-    return answer->value_or(Response());
-  }
-
   // The answer to one change of one resource.
   wire::IncrementalAlterConfigsResponse::AlterConfigsResourceResponse alter(
       int8_t type, std::string name,
@@ -85,9 +60,6 @@ class ConfigHandlers : public ::testing::Test {
   }
 
   cluster::config::BrokerConfig config_;
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 TEST_F(ConfigHandlers, GoodChangesAreTheControllersToDecide) {

@@ -7,14 +7,15 @@
 #include "cmd/broker/api/authorized_operations.h"
 #include "cmd/broker/api/groups/handlers.h"
 #include "tests/unit/cluster/groups/consumer/consumer_fixture.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 
 namespace api {
 namespace {
 
 using wire::ErrorCode;
 
-class ConsumerGroupHandlers : public cluster::groups::consumer::ConsumerFixture {
+class ConsumerGroupHandlers : public cluster::groups::consumer::ConsumerFixture,
+                              protected HandlerCalls {
  protected:
   ConsumerGroupHandlers() {
     services_.coordinators.groups = coordinator_.get();
@@ -37,7 +38,7 @@ class ConsumerGroupHandlers : public cluster::groups::consumer::ConsumerFixture 
     RequestContext context{services_, connection_, slot_, In::kApiKey, 1, 1, "client"};
     Ruling<Out> ruling = guard(Access(context), request);
     if (ruling.refusal) return *ruling.refusal;
-    cluster::groups::Pending<Out> pending;
+    cluster::Pending<Out> pending;
     handle(context, std::move(request), pending.reply());
     timers_.run_due();
     EXPECT_TRUE(pending.answered());
@@ -53,9 +54,6 @@ class ConsumerGroupHandlers : public cluster::groups::consumer::ConsumerFixture 
         .groups.at(0);
   }
 
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
   cluster::metadata::AclsImage acls_;
   AccessControl access_control_{{}, clock_};
 };

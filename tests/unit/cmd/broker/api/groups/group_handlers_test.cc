@@ -12,7 +12,8 @@
 #include "storage/kv/memory_store.h"
 #include "tests/unit/cluster/coordinator/memory_partition.h"
 #include "tests/unit/cluster/fake_timers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cluster/metadata/test_records.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "wire/api/consumer_group_describe.h"
 #include "wire/api/find_coordinator.h"
 #include "wire/api/offset_commit.h"
@@ -26,7 +27,7 @@ using cluster::metadata::MetadataDelta;
 using cluster::metadata::MetadataImage;
 using wire::ErrorCode;
 
-class GroupHandlersTest : public ::testing::Test {
+class GroupHandlersTest : public ::testing::Test, protected HandlerCalls {
  protected:
   static constexpr wire::Uuid kTweets{1, 1};
   static constexpr wire::Uuid kOffsets{2, 2};
@@ -57,36 +58,6 @@ class GroupHandlersTest : public ::testing::Test {
     connection_.client_host = "127.0.0.1";
   }
 
-  static void add_topic(MetadataDelta& delta, const std::string& name, wire::Uuid id,
-                        int32_t count) {
-    wire::TopicRecord topic;
-    topic.name = name;
-    topic.topic_id = id;
-    EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-    for (wire::PartitionIndex index = 0; index < count; ++index) {
-      wire::PartitionRecord partition;
-      partition.partition_id = index;
-      partition.topic_id = id;
-      partition.replicas = {1};
-      partition.isr = {1};
-      partition.leader = 1;
-      partition.leader_epoch = 0;
-      partition.partition_epoch = 0;
-      EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
-    }
-  }
-
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request,
-                int16_t version) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
-    const auto answer = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([answer](std::optional<Response> given) { *answer = given; }));
-    EXPECT_TRUE(answer->has_value());
-    return answer->value_or(Response());
-  }
-
   static wire::OffsetCommitRequest commit_request() {
     wire::OffsetCommitRequest request;
     request.group_id = "group";
@@ -102,9 +73,6 @@ class GroupHandlersTest : public ::testing::Test {
     return request;
   }
 
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
   wire::ManualClock clock_;
   wire::SeededRandom random_{1};
   cluster::FakeTimers timers_{clock_};

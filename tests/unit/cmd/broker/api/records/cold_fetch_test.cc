@@ -10,6 +10,7 @@
 #include "cmd/broker/api/records/handlers.h"
 #include "cmd/broker/api/response_memory_limit.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/fetch.h"
 #include "wire/records/record_batch_builder.h"
 
@@ -37,9 +38,7 @@ class ColdFetch : public ReplicasInMemory {
 
   // Returns the batch's size.
   int64_t append(std::string_view value = "value", const wire::BatchOptions& options = {}) {
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", value);
-    const wire::Bytes batch = builder.build();
+    const wire::Bytes batch = wire::test_batch(clock_.wall_ms(), options, value);
     cluster::replica::AppendRequest request;
     request.produce_version = 9;
     request.required_acks = 1;
@@ -74,10 +73,9 @@ class ColdFetch : public ReplicasInMemory {
     auto& partition = topic.partitions.emplace_back();
     partition.fetch_offset = offset;
     partition.partition_max_bytes = max_bytes;
-    RequestContext context{services_, connection_, slot_,   wire::FetchRequest::kApiKey,
-                           version,   1,           "client"};
+    RequestContext of_request = context(wire::FetchRequest::kApiKey, version);
     answer_.reset();
-    handle_fetch(context, std::move(request),
+    handle_fetch(of_request, std::move(request),
                  wire::Reply<wire::FetchResponse>([this](std::optional<wire::FetchResponse> given) {
                    answer_ = std::move(given);
                  }));

@@ -6,8 +6,8 @@
 #include "cluster/replica/fetch/fetch_session.h"
 #include "cmd/broker/api/records/handlers.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/fetch.h"
-#include "wire/records/record_batch_builder.h"
 
 namespace api {
 namespace {
@@ -40,13 +40,7 @@ class IdleFetchTest : public ReplicasInMemory {
   Response call(wire::FetchRequest request) {
     request.min_bytes = 1;
     request.max_bytes = 1 << 20;
-    RequestContext context{services_, connection_, slot_,   wire::FetchRequest::kApiKey,
-                           13,        1,           "client"};
-    auto response = std::make_shared<std::optional<wire::FetchResponse>>();
-    handle_fetch(
-        context, std::move(request),
-        wire::Reply<wire::FetchResponse>([response](auto given) { *response = std::move(given); }));
-    return response;
+    return begin_call(handle_fetch, std::move(request), 13);
   }
   // What is new in the session, within half a second.
   Response fetch_news() {
@@ -58,9 +52,7 @@ class IdleFetchTest : public ReplicasInMemory {
     return call(std::move(request));
   }
   void produce(wire::Uuid topic) {
-    wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", "value");
-    replicas_->find(topic, 0)->append(builder.build(), {.required_acks = 1},
+    replicas_->find(topic, 0)->append(wire::test_batch(clock_.wall_ms()), {.required_acks = 1},
                                       [](const cluster::replica::AppendOutcome&) {});
   }
 
@@ -94,9 +86,7 @@ TEST_F(IdleFetchTest, HearsOfATopicThatIsDeleted) {
   wire::RemoveTopicRecord removal;
   removal.topic_id = kTweets;
   ASSERT_TRUE(delta.replay({removal, 0}, 0).ok());
-  const auto changes = delta.changes();
-  services_.image = std::move(delta).build({});
-  replicas_->on_image(changes, nullptr, services_.image);
+  publish_delta(std::move(delta));
   ASSERT_TRUE(response->has_value());
   ASSERT_EQ((*response)->responses.size(), 1U);
   EXPECT_EQ((*response)->responses[0].partitions.at(0).error_code,

@@ -40,11 +40,10 @@ class ColdListOffsets : public ReplicasInMemory {
     }
     for (int32_t index = 1; index <= unknown_partitions_; ++index)
       request.topics.front().partitions.emplace_back().partition_index = index;
-    RequestContext context{services_, connection_, slot_,   wire::ListOffsetsRequest::kApiKey,
-                           version,   1,           "client"};
+    RequestContext of_request = context(wire::ListOffsetsRequest::kApiKey, version);
     response_ = {};
     handle_list_offsets(
-        context, std::move(request),
+        of_request, std::move(request),
         wire::Reply<wire::ListOffsetsResponse>([this](auto given) { response_ = given.value(); }));
     EXPECT_TRUE(response_.topics.empty());
   }

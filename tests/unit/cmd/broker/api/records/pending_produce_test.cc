@@ -5,7 +5,7 @@
 
 #include "cmd/broker/api/records/produce.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
-#include "wire/records/record_batch_builder.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/writer.h"
 
 namespace api {
@@ -32,11 +32,7 @@ class ProduceMemoryTest : public ReplicasInMemory {
     timers_.advance(0);
   }
 
-  static wire::Bytes batch() {
-    wire::RecordBatchBuilder builder;
-    builder.append(1'700'000'000'000, "key", "value");
-    return builder.build();
-  }
+  static wire::Bytes batch() { return wire::test_batch(1'700'000'000'000); }
   static wire::ProduceRequest request_for(std::string name, wire::Uuid id, int partitions) {
     wire::ProduceRequest request;
     request.acks = 1;

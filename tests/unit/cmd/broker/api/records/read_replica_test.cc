@@ -7,7 +7,9 @@
 #include "cluster/replica/fetch/fetch_session.h"
 #include "cluster/replica/follower/follower.h"
 #include "cmd/broker/api/records/handlers.h"
+#include "tests/unit/cluster/metadata/test_records.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/fetch.h"
 #include "wire/records/record_batch_builder.h"
 
@@ -39,29 +41,12 @@ class FetchByRack : public ReplicasInMemory {
       broker.end_points.push_back({"CLIENTS", "node-" + std::to_string(id), 9092, 0});
       EXPECT_TRUE(delta.replay({broker, 0}, 0).ok());
     }
-    wire::TopicRecord topic;
-    topic.name = "tweets";
-    topic.topic_id = kTweets;
-    EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-    wire::PartitionRecord partition;
-    partition.topic_id = kTweets;
-    partition.replicas = {1, 2};
-    partition.isr = std::move(isr);
-    partition.leader = leader;
-    partition.leader_epoch = epoch;
-    partition.partition_id = partition.partition_epoch = 0;
-    EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
-    const auto changes = delta.changes();
-    services_.image = std::move(delta).build({});
-    replicas_->on_image(changes, nullptr, services_.image);
+    add_topic(delta, "tweets", kTweets, 1, {{1, 2}, std::move(isr), leader, epoch});
+    publish_delta(std::move(delta));
   }
 
   cluster::replica::Partition& partition() { return *replicas_->find(kTweets, 0); }
-  wire::Bytes batch() {
-    wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", "value");
-    return builder.build();
-  }
+  wire::Bytes batch() { return wire::test_batch(clock_.wall_ms()); }
   void append() {
     partition().append(batch(), {.required_acks = 1}, [](const auto&) {});
   }
@@ -90,10 +75,9 @@ class FetchByRack : public ReplicasInMemory {
     auto& asked = topic.partitions.emplace_back();
     asked.fetch_offset = offset;
     asked.partition_max_bytes = 1 << 20;
-    RequestContext context{services_, connection_, slot_,   wire::FetchRequest::kApiKey,
-                           version,   1,           "client"};
+    RequestContext of_request = context(wire::FetchRequest::kApiKey, version);
     response_.reset();
-    handle_fetch(context, std::move(request),
+    handle_fetch(of_request, std::move(request),
                  wire::Reply<wire::FetchResponse>([this](std::optional<wire::FetchResponse> given) {
                    response_ = std::move(given);
                  }));
@@ -171,9 +155,10 @@ class FetchFromAFollower : public FetchByRack {
   void copy() {
     wire::BatchOptions options;
     options.base_offset = partition().log()->log_end_offset();
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    EXPECT_TRUE(partition().as_follower()->apply({.records = builder.build()}).ok());
+    EXPECT_TRUE(partition()
+                    .as_follower()
+                    ->apply({.records = wire::test_batch(clock_.wall_ms(), options)})
+                    .ok());
   }
 };
 

@@ -10,6 +10,7 @@
 #include "cluster/replica/follower/follower.h"
 #include "cmd/broker/api/records/produce.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/records/record_batch_builder.h"
 
 namespace api {
@@ -42,10 +43,7 @@ class RefusedBatchesTest : public ReplicasInMemory, public ::testing::WithParamI
     partition.leader = leader;
     partition.leader_epoch = partition.partition_epoch = ++epoch_;
     EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
-    const auto changes = delta.changes();
-    const auto previous = services_.image;
-    services_.image = std::move(delta).build({});
-    replicas_->on_image(changes, previous, services_.image);
+    publish_delta(std::move(delta), services_.image);
     timers_.advance(0);
   }
 
@@ -55,9 +53,7 @@ class RefusedBatchesTest : public ReplicasInMemory, public ::testing::WithParamI
     options.producer_epoch = epoch;
     options.base_sequence = sequence;
     options.partition_leader_epoch = epoch_;
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    return builder.build();
+    return wire::test_batch(clock_.wall_ms(), options);
   }
 
   // Appends what another broker has appended as the leader.
@@ -73,10 +69,9 @@ class RefusedBatchesTest : public ReplicasInMemory, public ::testing::WithParamI
     topic.name = GetParam() < 13 ? "tweets" : "";
     topic.topic_id = GetParam() < 13 ? wire::Uuid() : kTweets;
     topic.partition_data.emplace_back().records = batch(sequence, epoch);
-    RequestContext context{services_,  connection_, slot_,   wire::ApiKey::kProduce,
-                           GetParam(), 1,           "client"};
+    RequestContext of_request = context(wire::ApiKey::kProduce, GetParam());
     const auto error = std::make_shared<std::optional<ErrorCode>>();
-    handle_produce(context, request, ProduceReply([error](auto response) {
+    handle_produce(of_request, request, ProduceReply([error](auto response) {
                      *error = (*response)->responses.at(0).partition_responses.at(0).error_code;
                    }));
     timers_.advance(0);
@@ -166,9 +161,7 @@ TEST(RefusedBatches, AreForgottenTogether) {
   options.producer_id = 7;
   options.producer_epoch = 0;
   options.base_sequence = 0;
-  wire::RecordBatchBuilder builder(options);
-  builder.append(0, "key", "value");
-  const wire::Bytes records = builder.build();
+  const wire::Bytes records = wire::test_batch(0, options);
   RefusedBatches refused;
   refused.note({}, RefusedBatches::batch_of(records), ErrorCode::kNotLeaderOrFollower, 5);
   refused.expire(5 + RefusedBatches::kKeptMs);

@@ -9,10 +9,10 @@
 #include "cluster/replica/fetch/fetch_session.h"
 #include "cmd/broker/api/records/handlers.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/delete_records.h"
 #include "wire/api/fetch.h"
 #include "wire/api/list_offsets.h"
-#include "wire/records/record_batch_builder.h"
 
 namespace api {
 namespace {
@@ -28,10 +28,8 @@ class SyncWaitTest : public ReplicasInMemory {
     services_.timers = &timers_;
     services_.records.fetch_sessions = &sessions_;
     publish({{"tweets", kTweets}});
-    wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", "value");
     bool done = false;
-    partition().append(builder.build(), {.required_acks = 1},
+    partition().append(wire::test_batch(clock_.wall_ms()), {.required_acks = 1},
                        [&](const cluster::replica::AppendOutcome&) { done = true; });
     EXPECT_TRUE(done);
   }
@@ -40,23 +38,12 @@ class SyncWaitTest : public ReplicasInMemory {
 
   cluster::replica::Partition& partition() { return *replicas_->find(kTweets, 0); }
 
-  // The response once there is one.
-  template <typename Response, typename Request>
-  std::shared_ptr<std::optional<Response>> call(void (*handler)(RequestContext&, Request,
-                                                                wire::Reply<Response>),
-                                                Request request, int16_t version) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
-    const auto response = std::make_shared<std::optional<Response>>();
-    handler(context, std::move(request),
-            wire::Reply<Response>([response](auto given) { *response = std::move(given); }));
-    return response;
-  }
   auto delete_before(wire::Offset offset) {
     wire::DeleteRecordsRequest request;
     auto& topic = request.topics.emplace_back();
     topic.name = "tweets";
     topic.partitions.emplace_back().offset = offset;
-    return call(&handle_delete_records, std::move(request), 2);
+    return begin_call(handle_delete_records, std::move(request), 2);
   }
   auto fetch(int32_t max_wait_ms, int32_t min_bytes) {
     wire::FetchRequest request;
@@ -67,7 +54,7 @@ class SyncWaitTest : public ReplicasInMemory {
     auto& topic = request.topics.emplace_back();
     topic.topic_id = kTweets;
     topic.partitions.emplace_back().partition_max_bytes = 1 << 20;
-    return call(&handle_fetch, std::move(request), 13);
+    return begin_call(handle_fetch, std::move(request), 13);
   }
   auto list_latest() {
     wire::ListOffsetsRequest request;
@@ -75,7 +62,7 @@ class SyncWaitTest : public ReplicasInMemory {
     auto& topic = request.topics.emplace_back();
     topic.name = "tweets";
     topic.partitions.emplace_back().timestamp = cluster::replica::kLatestTimestamp;
-    return call(&handle_list_offsets, std::move(request), 5);
+    return begin_call(handle_list_offsets, std::move(request), 5);
   }
 
   cluster::replica::FetchSessionCache sessions_{10, clock_, random_};

@@ -17,7 +17,8 @@
 #include "cmd/broker/api/security/login.h"
 #include "cmd/platform/security/sasl/sasl_client.h"
 #include "tests/unit/cluster/fake_timers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cluster/options/single_node_config.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "wire/api/create_delegation_token.h"
 #include "wire/api/describe_delegation_token.h"
 #include "wire/api/renew_delegation_token.h"
@@ -39,18 +40,7 @@ constexpr const char* kSecret = "secret";
 constexpr wire::DurationMs kLifetimeMs = 60'000;
 
 cluster::config::BrokerConfig config_with(const std::string& secret) {
-  std::vector<std::string> warnings;
-  cluster::config::Properties properties = {
-      {"process.roles", "broker,controller"},
-      {"node.id", "1"},
-      {"controller.listener.names", "C"},
-      {"listeners", "PLAINTEXT://:9092,C://:9093"},
-      {"controller.quorum.voters", "1@h:9093"},
-      {"delegation.token.secret.key", secret},
-      {"listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,C:PLAINTEXT"}};
-  auto config = cluster::config::BrokerConfig::load(std::move(properties), warnings);
-  EXPECT_TRUE(config.ok()) << config.error().detail;
-  return *std::move(config);
+  return cluster::options::single_node_config({{"delegation.token.secret.key", secret}});
 }
 
 // Keeps the response.
@@ -61,7 +51,7 @@ class FilledSlot final : public ResponseSlot {
 };
 
 // Anna has one token, which bert may renew, and carl another.
-class DelegationTokenRequests : public ::testing::Test {
+class DelegationTokenRequests : public ::testing::Test, protected HandlerCalls {
  protected:
   DelegationTokenRequests() {
     cluster::metadata::MetadataDelta delta(
@@ -81,17 +71,6 @@ class DelegationTokenRequests : public ::testing::Test {
     connection_.principal = "User:anna";
   }
 
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request) {
-    UnusedSlot slot;
-    RequestContext context{services_, connection_, slot, Request::kApiKey, Request::kMaxVersion,
-                           1,         "client"};
-    const auto response = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([response](std::optional<Response> given) { *response = given; }));
-    EXPECT_TRUE(response->has_value());
-    return response->value_or(Response());
-  }
   // The ids that the client sees.
   std::vector<std::string> described(const std::vector<std::string>& owners) {
     wire::DescribeDelegationTokenRequest request;
@@ -130,8 +109,6 @@ class DelegationTokenRequests : public ::testing::Test {
   const cluster::config::BrokerConfig config_ = config_with(kSecret);
   wire::ManualClock clock_;
   cluster::FakeTimers timers_{clock_};
-  Services services_;
-  ConnectionInfo connection_;
 };
 
 TEST_F(DelegationTokenRequests, WithoutAclsEverybodySeesAllTokens) {

@@ -9,7 +9,7 @@
 
 #include "cluster/metadata/delta.h"
 #include "cmd/broker/api/security/handlers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 #include "wire/api/create_acls.h"
 #include "wire/api/create_delegation_token.h"
 #include "wire/api/describe_acls.h"
@@ -21,7 +21,7 @@ namespace {
 using wire::ErrorCode;
 
 // SCRAM credentials of one user.
-class SecurityHandlers : public ::testing::Test {
+class SecurityHandlers : public ::testing::Test, protected HandlerCalls {
  protected:
   SecurityHandlers() {
     cluster::metadata::MetadataDelta delta(
@@ -33,21 +33,6 @@ class SecurityHandlers : public ::testing::Test {
     EXPECT_TRUE(delta.replay({credential, 0}, 0).ok());
     services_.image = std::move(delta).build({});
   }
-
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, Request::kMaxVersion,
-                           1,         "client"};
-    const auto response = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([response](std::optional<Response> given) { *response = given; }));
-    EXPECT_TRUE(response->has_value());
-    return response->value_or(Response());
-  }
-
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 TEST_F(SecurityHandlers, ScramCredentialsAreToldWithoutTheirSecrets) {

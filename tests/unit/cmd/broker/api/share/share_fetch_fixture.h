@@ -227,7 +227,7 @@ class ShareFetchFixture : public ReplicasInMemory,
  private:
   RequestContext context_of(const Member& member, wire::ApiKey key) {
     connection_.id = member.connection_id;
-    return {services_, connection_, slot_, key, 2, 1, "client"};
+    return context(key, 2);
   }
   void send(cluster::Peer, cluster::PeerRequest,
             wire::Callback<void(wire::Result<cluster::PeerResponse>)> done) override {

@@ -10,7 +10,9 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/delta.h"
 #include "cmd/broker/api/topics/handlers.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cluster/metadata/test_records.h"
+#include "tests/unit/cluster/options/single_node_config.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 
 namespace api {
 namespace {
@@ -18,45 +20,16 @@ namespace {
 using wire::ErrorCode;
 
 // Topics a (2 partitions) and b (1).
-class DescribeTopicPartitions : public ::testing::Test {
+class DescribeTopicPartitions : public ::testing::Test, protected HandlerCalls {
  protected:
-  DescribeTopicPartitions() : config_(load()) {
+  DescribeTopicPartitions()
+      : config_(cluster::options::single_node_config({{"max.request.partition.size.limit", "3"}})) {
     cluster::metadata::MetadataDelta delta(
         std::make_shared<const cluster::metadata::MetadataImage>());
-    add_topic(delta, "a", 1, 2);
-    add_topic(delta, "b", 2, 1);
+    add_topic(delta, "a", {1, 1}, 2);
+    add_topic(delta, "b", {2, 2}, 1);
     services_.image = std::move(delta).build({});
     services_.config = &config_;
-  }
-
-  static void add_topic(cluster::metadata::MetadataDelta& delta, const std::string& name,
-                        uint64_t id, int32_t partitions) {
-    wire::TopicRecord topic;
-    topic.name = name;
-    topic.topic_id = wire::Uuid{id, id};
-    EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-    for (int32_t index = 0; index < partitions; ++index) {
-      wire::PartitionRecord partition;
-      partition.topic_id = topic.topic_id;
-      partition.partition_id = index;
-      partition.replicas = {1};
-      partition.isr = {1};
-      partition.leader = 1;
-      EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
-    }
-  }
-  static cluster::config::BrokerConfig load() {
-    std::vector<std::string> warnings;
-    auto config =
-        cluster::config::BrokerConfig::load({{"process.roles", "broker,controller"},
-                                             {"node.id", "1"},
-                                             {"controller.quorum.voters", "1@localhost:9093"},
-                                             {"controller.listener.names", "CONTROLLER"},
-                                             {"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
-                                             {"max.request.partition.size.limit", "3"}},
-                                            warnings);
-    EXPECT_TRUE(config.ok());
-    return *std::move(config);
   }
 
   wire::DescribeTopicPartitionsResponse describe(
@@ -70,22 +43,10 @@ class DescribeTopicPartitions : public ::testing::Test {
       request.cursor->topic_name = from->first;
       request.cursor->partition_index = from->second;
     }
-    RequestContext context{
-        services_, connection_, slot_,   wire::DescribeTopicPartitionsRequest::kApiKey,
-        0,         1,           "client"};
-    std::optional<wire::DescribeTopicPartitionsResponse> response;
-    handle_describe_topic_partitions(
-        context, std::move(request),
-        wire::Reply<wire::DescribeTopicPartitionsResponse>(
-            [&response](auto&& given) { response = std::move(given); }));
-    EXPECT_TRUE(response.has_value());
-    return response.value_or(wire::DescribeTopicPartitionsResponse());
+    return call(handle_describe_topic_partitions, std::move(request), 0);
   }
 
   cluster::config::BrokerConfig config_;
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 TEST_F(DescribeTopicPartitions, TopicsAreDescribedInPages) {

@@ -10,6 +10,7 @@
 #include "cmd/broker/api/topics/image_watch.h"
 #include "cmd/broker/api/topics/startup_topics.h"
 #include "tests/unit/cluster/controller/harness.h"
+#include "tests/unit/cluster/options/single_node_config.h"
 #include "tests/unit/cmd/broker/api/unused_slot.h"
 
 namespace api {
@@ -23,13 +24,8 @@ using wire::ErrorCode;
 cluster::config::BrokerConfig config_of(const std::string& role, Properties properties) {
   properties.insert(
       {{"process.roles", role},
-       {"node.id", "1"},
-       {"controller.quorum.bootstrap.servers", "localhost:9093"},
-       {"listeners", role == "broker" ? "PLAINTEXT://localhost:9092" : "CONTROLLER://:9093"},
-       {"controller.listener.names", "CONTROLLER"},
-       {"log.dirs", "/data"}});
-  std::vector<std::string> warnings;
-  return cluster::config::BrokerConfig::load(std::move(properties), warnings).value();
+       {"listeners", role == "broker" ? "PLAINTEXT://localhost:9092" : "CONTROLLER://:9093"}});
+  return cluster::options::single_node_config(std::move(properties));
 }
 
 // A mere broker and a mere controller.  The fixture is the connection between them.

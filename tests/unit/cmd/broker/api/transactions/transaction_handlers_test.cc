@@ -8,8 +8,9 @@
 #include "cluster/metadata/delta.h"
 #include "cmd/broker/api/request_context.h"
 #include "cmd/broker/api/transactions/handlers.h"
+#include "tests/unit/cluster/metadata/test_records.h"
 #include "tests/unit/cluster/transactions/transaction_fixture.h"
-#include "tests/unit/cmd/broker/api/unused_slot.h"
+#include "tests/unit/cmd/broker/api/handler_calls.h"
 
 namespace api {
 namespace {
@@ -19,34 +20,14 @@ using cluster::metadata::MetadataImage;
 using cluster::transactions::ProducerIdAndEpoch;
 using wire::ErrorCode;
 
-class TransactionHandlersTest : public cluster::transactions::TransactionFixture {
+class TransactionHandlersTest : public cluster::transactions::TransactionFixture,
+                                protected HandlerCalls {
  protected:
   TransactionHandlersTest() {
     MetadataDelta delta(std::make_shared<MetadataImage>());
-    wire::TopicRecord topic;
-    topic.name = "topic";
-    topic.topic_id = wire::Uuid{1, 1};
-    EXPECT_TRUE(delta.replay({topic, 0}, 0).ok());
-    wire::PartitionRecord partition;
-    partition.partition_id = 0;
-    partition.topic_id = topic.topic_id;
-    partition.replicas = partition.isr = {1};
-    partition.leader = 1;
-    partition.leader_epoch = 0;
-    partition.partition_epoch = 0;
-    EXPECT_TRUE(delta.replay({partition, 0}, 0).ok());
+    add_topic(delta, "topic", {1, 1});
     services_.image = std::move(delta).build({});
     services_.coordinators.transactions = coordinator_.get();
-  }
-
-  template <typename Response, typename Request>
-  Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request,
-                int16_t version) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
-    cluster::transactions::Pending<Response> pending;
-    handle(context, std::move(request), pending.reply());
-    EXPECT_TRUE(pending.answered());
-    return pending.answered() ? *pending : Response();
   }
 
   static wire::AddPartitionsToTxnRequest classic_add(const ProducerIdAndEpoch& producer,
@@ -58,10 +39,6 @@ class TransactionHandlersTest : public cluster::transactions::TransactionFixture
     request.v3_and_below_topics.push_back({"topic", std::move(partitions), {}});
     return request;
   }
-
-  Services services_;
-  ConnectionInfo connection_;
-  UnusedSlot slot_;
 };
 
 TEST_F(TransactionHandlersTest, ACoordinatorThatMayBeReplacedEndsNoProducer) {

@@ -15,7 +15,9 @@
 #include "cmd/broker/api/records/produce.h"
 #include "cmd/broker/api/transactions/handlers.h"
 #include "storage/kv/memory_store.h"
+#include "tests/unit/cluster/options/single_node_config.h"
 #include "tests/unit/cmd/broker/api/replicas_in_memory.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/describe_producers.h"
 #include "wire/api/produce.h"
 #include "wire/api/txn_offset_commit.h"
@@ -84,28 +86,10 @@ class TransactionalRequests : public ReplicasInMemory {
     timers_.advance(0);
   }
 
-  static cluster::config::BrokerConfig config() {
-    std::vector<std::string> warnings;
-    auto config = cluster::config::BrokerConfig::load(
-        {{"process.roles", "broker,controller"},
-         {"node.id", "1"},
-         {"controller.quorum.bootstrap.servers", "localhost:9093"},
-         {"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"},
-         {"advertised.listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093"},
-         {"controller.listener.names", "CONTROLLER"},
-         {"log.dirs", "/data"}},
-        warnings);
-    EXPECT_TRUE(config.ok());
-    return *std::move(config);
-  }
-
   template <typename Response, typename Request>
   Response call(void (*handle)(RequestContext&, Request, wire::Reply<Response>), Request request,
                 int16_t version) {
-    RequestContext context{services_, connection_, slot_, Request::kApiKey, version, 1, "client"};
-    const auto answer = std::make_shared<std::optional<Response>>();
-    handle(context, std::move(request),
-           wire::Reply<Response>([answer](std::optional<Response> given) { *answer = given; }));
+    const auto answer = begin_call(handle, std::move(request), version);
     timers_.advance(200);  // what is asked again for a while
     EXPECT_TRUE(answer->has_value());
     return answer->value_or(Response());
@@ -117,9 +101,7 @@ class TransactionalRequests : public ReplicasInMemory {
     options.producer_epoch = 0;
     options.base_sequence = sequence;
     options.transactional = true;
-    wire::RecordBatchBuilder builder(options);
-    builder.append(clock_.wall_ms(), "key", "value");
-    return builder.build();
+    return wire::test_batch(clock_.wall_ms(), options);
   }
   wire::ProduceResponse::PartitionProduceResponse produce(int16_t version) {
     wire::ProduceRequest request;
@@ -171,7 +153,7 @@ class TransactionalRequests : public ReplicasInMemory {
        .timers = timers_,
        .transport = verdict_,
        .coordinator_of = [](const std::string&) { return wire::NodeId{1}; }}};
-  cluster::config::BrokerConfig config_ = config();
+  cluster::config::BrokerConfig config_ = cluster::options::single_node_config();
   std::unique_ptr<cluster::replica::CoordinatorPartitions> offsets_;
   std::unique_ptr<cluster::groups::GroupCoordinator> groups_;
 };
@@ -204,10 +186,7 @@ TEST_F(TransactionalRequests, ATopicMayBeDeletedWhileTheCoordinatorIsAsked) {
     wire::RemoveTopicRecord removed;
     removed.topic_id = kTweets;
     ASSERT_TRUE(delta.replay({removed, 0}, 0).ok());
-    const auto changes = delta.changes();
-    const auto previous = services_.image;
-    services_.image = std::move(delta).build({});
-    replicas_->on_image(changes, previous, services_.image);
+    publish_delta(std::move(delta), services_.image);
   };
   EXPECT_EQ(produce(12).error_code, ErrorCode::kUnknownTopicOrPartition);
 }

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/config/broker_config.h"
+#include "tests/unit/cluster/options/single_node_config.h"
 
 namespace console {
 namespace {
@@ -31,17 +32,10 @@ class HostWithLogins final : public http_ports::Host {
 
 // Of a request without a login.
 int status_for_peer(const char* peer_ip, const char* remote_logins) {
-  std::vector<std::string> warnings;
-  const auto config = cluster::config::BrokerConfig::load(
-      {{"process.roles", "broker,controller"},
-       {"node.id", "1"},
-       {"listeners", "PLAINTEXT://127.0.0.1:1,CONTROLLER://127.0.0.1:2"},
-       {"controller.listener.names", "CONTROLLER"},
-       {"controller.quorum.voters", "1@127.0.0.1:2"},
-       {"odradek.http.remote.logins", remote_logins}},
-      warnings);
+  const auto config =
+      cluster::options::single_node_config({{"odradek.http.remote.logins", remote_logins}});
   api::Services services;
-  services.config = &*config;
+  services.config = &config;
   Router router(services);
   router.add({.path = "/api/v1/session", .need = Need::kLogin});
   router.open(std::make_unique<HostWithLogins>());

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "cmd/broker/server/connections/listener.h"
 #include "cmd/broker/server/runtime/shard.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 
 namespace server {
 
@@ -29,11 +29,7 @@ inline std::string accepted_with(ListenerOptions options, std::string (*option_o
                   })
                   .ok());
   const int client = ::socket(AF_INET, SOCK_STREAM, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons((*listener)->port());
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  EXPECT_EQ(::connect(client, reinterpret_cast<const sockaddr*>(&address), sizeof(address)), 0);
+  EXPECT_TRUE(os::connect_to_loopback(client, (*listener)->port()));
   shard.run();
   ::close(client);
   return found;

@@ -3,7 +3,6 @@
 #include <cstring>
 #include <utility>
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -16,12 +15,13 @@
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
 #include "tests/unit/cmd/client/test_caller.h"
 #include "tests/unit/cmd/eventually.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/cmd/platform/os/portable_calls.h"
 #include "tests/unit/sanitized.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/fetch.h"
 #include "wire/api/metadata.h"
 #include "wire/api/produce.h"
-#include "wire/records/record_batch_builder.h"
 
 namespace server {
 namespace {
@@ -60,12 +60,7 @@ class HostileTest : public testing::Test {
   int connect() { return connect(broker_.port()); }
   int connect(uint16_t port) {
     const int socket = os::open_socket(AF_INET, SOCK_STREAM, os::Blocking::kYes);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0)
-        << std::strerror(errno);
+    EXPECT_TRUE(os::connect_to_loopback(socket, port)) << std::strerror(errno);
     sockets_.push_back(socket);
     return socket;
   }
@@ -94,14 +89,8 @@ class HostileTest : public testing::Test {
     ASSERT_TRUE(client.ok()) << client.error().detail;
     ASSERT_TRUE((*client)->partitions(topic, client::Client::Create::kYes).ok());
     for (int i = 0; i < 10; ++i) {
-      wire::RecordBatchBuilder batch;
-      batch.append(1'700'000'000'000, "key", std::string(900'000, 'v'));
-      wire::ProduceRequest request;
-      request.acks = -1;
-      request.timeout_ms = 10'000;
-      auto& data = request.topic_data.emplace_back();
-      data.name = topic;
-      data.partition_data.emplace_back().records = batch.build();
+      const auto request = wire::test_produce(
+          topic, wire::test_batch(1'700'000'000'000, {}, std::string(900'000, 'v')), -1);
       const auto response = (*client)->any().call<wire::ProduceResponse>(request, 9);
       ASSERT_TRUE(response.ok()) << response.error().detail;
       ASSERT_EQ(response->responses.at(0).partition_responses.at(0).error_code,

@@ -2,7 +2,6 @@
 #include <cerrno>
 #include <functional>
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
@@ -16,6 +15,7 @@
 #include "cmd/platform/tls/tls_stream.h"
 #include "tests/unit/cmd/broker/server/runtime/manual_shard_clock.h"
 #include "tests/unit/cmd/broker/server/runtime/run_until.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/source_folder.h"
 
 namespace server {
@@ -48,11 +48,7 @@ class PendingAuthenticationsTest : public testing::Test {
   }
   int connect() {
     const int socket = os::open_socket(AF_INET, SOCK_STREAM, os::Blocking::kYes);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(listener_->port());
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+    EXPECT_TRUE(os::connect_to_loopback(socket, listener_->port()));
     sockets_.push_back(socket);
     return socket;
   }

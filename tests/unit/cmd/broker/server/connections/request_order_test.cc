@@ -4,13 +4,15 @@
 
 #include <filesystem>
 
-#include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
+#include "tests/unit/cmd/temporary_folder.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/create_topics.h"
 #include "wire/api/delete_records.h"
 #include "wire/api/fetch.h"
@@ -69,11 +71,7 @@ TEST(RequestOrder, AThrottledClientIsServedOneRequestAtATime) {
 class Pipeline {
  public:
   explicit Pipeline(uint16_t port) : socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::connect(socket_, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+    EXPECT_TRUE(os::connect_to_loopback(socket_, port));
   }
   ~Pipeline() { ::close(socket_); }
   Pipeline(const Pipeline&) = delete;
@@ -130,12 +128,8 @@ class Pipeline {
 class PipelinedRequests : public testing::TestWithParam<const char*> {
  protected:
   void SetUp() override {
-    // mkdtemp() puts a name of its own in place of the six X.
-    char path[] = "/tmp/odradek_order_XXXXXX";
-    ASSERT_NE(mkdtemp(path), nullptr);
-    directory_ = path;
-    broker_.emplace(cluster::config::Properties{{"log.dirs", directory_ + "/logs"},
-                                                {"odradek.state.dir", directory_ + "/state"},
+    broker_.emplace(cluster::config::Properties{{"log.dirs", folder_.path + "/logs"},
+                                                {"odradek.state.dir", folder_.path + "/state"},
                                                 {"odradek.durability", "fsync"},
                                                 {"odradek.shards", GetParam()},
                                                 {"auto.create.topics.enable", "false"},
@@ -147,11 +141,6 @@ class PipelinedRequests : public testing::TestWithParam<const char*> {
     client_.emplace(broker_->port());
     client_->call<wire::CreateTopicsResponse>(create_topic("tweets"), 5);
   }
-  void TearDown() override {
-    client_.reset();
-    broker_.reset();
-    std::filesystem::remove_all(directory_);
-  }
 
   static wire::CreateTopicsRequest create_topic(const std::string& name) {
     wire::CreateTopicsRequest request;
@@ -162,15 +151,8 @@ class PipelinedRequests : public testing::TestWithParam<const char*> {
     return request;
   }
   static wire::ProduceRequest produce(const wire::BatchOptions& options = {}, int16_t acks = -1) {
-    wire::RecordBatchBuilder batch(options);
-    batch.append(1'700'000'000'000, "key", "value");
-    wire::ProduceRequest request;
-    request.acks = acks;
-    request.timeout_ms = 10'000;
+    auto request = wire::test_produce("tweets", wire::test_batch(1'700'000'000'000, options), acks);
     if (options.transactional) request.transactional_id = "writer";
-    auto& topic = request.topic_data.emplace_back();
-    topic.name = "tweets";
-    topic.partition_data.emplace_back().records = batch.build();
     return request;
   }
   static wire::ListOffsetsRequest list_offsets(int64_t timestamp) {
@@ -198,7 +180,7 @@ class PipelinedRequests : public testing::TestWithParam<const char*> {
       ::usleep(1'000);
   }
 
-  std::string directory_;
+  const TemporaryFolder folder_;
   std::optional<BrokerThread> broker_;
   std::optional<Pipeline> client_;
 };
@@ -337,10 +319,9 @@ TEST_P(PipelinedRequests, ALargeRequestWaitsForItsTurn) {
   auto& topic = fetch.topics.emplace_back();
   topic.topic = "tweets";
   topic.partitions.emplace_back().partition_max_bytes = 1 << 20;
-  wire::RecordBatchBuilder batch;
-  batch.append(1'700'000'000'000, "key", std::string(900'000, 'x'));
   wire::ProduceRequest large = produce();
-  large.topic_data.at(0).partition_data.at(0).records = batch.build();
+  large.topic_data.at(0).partition_data.at(0).records =
+      wire::test_batch(1'700'000'000'000, {}, std::string(900'000, 'x'));
   client_->add(fetch, 11);
   client_->add(large, 9);
   client_->add(list_offsets(-1), 4);

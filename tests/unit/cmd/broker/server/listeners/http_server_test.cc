@@ -5,7 +5,6 @@
 #include <chrono>
 #include <functional>
 
-#include <arpa/inet.h>
 #include <gmock/gmock.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -15,6 +14,7 @@
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
 #include "tests/unit/cmd/broker/server/runtime/run_until.h"
 #include "tests/unit/cmd/client/test_caller.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "wire/api/metadata.h"
 
 namespace server {
@@ -27,11 +27,7 @@ using testing::StartsWith;
 
 int connect_to_http(uint16_t port) {
   const int socket = ::socket(AF_INET, SOCK_STREAM, 0);
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(port);
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  EXPECT_EQ(::connect(socket, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+  EXPECT_TRUE(os::connect_to_loopback(socket, port));
   return socket;
 }
 

@@ -9,6 +9,7 @@
 
 #include "cluster/config/validation/unread_properties.h"
 #include "cmd/platform/tls/new_authority.h"
+#include "tests/unit/cmd/temporary_folder.h"
 #include "tests/unit/source_folder.h"
 
 namespace server {
@@ -39,12 +40,6 @@ std::string test_store(const char* name) {
 
 class SecurityReading : public ::testing::Test {
  protected:
-  SecurityReading() {
-    std::string pattern = std::filesystem::temp_directory_path() / "odradek-security-XXXXXX";
-    folder_ = ::mkdtemp(pattern.data());
-  }
-  ~SecurityReading() override { std::filesystem::remove_all(folder_); }
-
   std::string write(const std::string& name, const std::string& text) const {
     std::ofstream(folder_ / name) << text;
     return folder_ / name;
@@ -104,7 +99,8 @@ class SecurityReading : public ::testing::Test {
     return client().security->sasl->find("OAUTHBEARER")->tokens;
   }
 
-  std::filesystem::path folder_;
+  const TemporaryFolder temporary_;
+  const std::filesystem::path folder_ = temporary_.path;
   std::optional<cluster::config::BrokerConfig> config_;
   std::optional<SecurityReader> reader_;
   SecuritySnapshot snapshot_;

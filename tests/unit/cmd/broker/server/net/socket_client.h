@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -14,6 +13,7 @@
 
 #include "cmd/broker/server/runtime/shard.h"
 #include "tests/unit/cmd/broker/server/runtime/run_until.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/cmd/platform/os/portable_calls.h"
 #include "wire/base/bytes.h"
 #include "wire/reader.h"
@@ -26,11 +26,7 @@ class SocketClient {
       : shard_(shard), socket_(::socket(AF_INET, SOCK_STREAM, 0)) {
     const int window = 4096;  // little is under way when a test does not read
     setsockopt(socket_, SOL_SOCKET, SO_RCVBUF, &window, sizeof(window));
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    EXPECT_EQ(::connect(socket_, reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
+    EXPECT_TRUE(os::connect_to_loopback(socket_, port));
   }
   ~SocketClient() { ::close(socket_); }
 

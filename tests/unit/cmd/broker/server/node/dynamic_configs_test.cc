@@ -25,6 +25,7 @@
 #include "tests/unit/cmd/broker/server/node/config_change.h"
 #include "tests/unit/cmd/client/test_caller.h"
 #include "tests/unit/cmd/eventually.h"
+#include "tests/unit/cmd/temporary_folder.h"
 #include "tests/unit/source_folder.h"
 #include "wire/api/metadata.h"
 
@@ -416,12 +417,6 @@ Change loaded_seed() {
 
 class DynamicConfigs : public ::testing::Test {
  protected:
-  DynamicConfigs() {
-    std::string pattern = std::filesystem::temp_directory_path() / "odradek-dynamic-XXXXXX";
-    folder_ = ::mkdtemp(pattern.data());
-  }
-  ~DynamicConfigs() override { std::filesystem::remove_all(folder_); }
-
   Properties file(Properties properties = {}) const {
     properties.insert({{"log.dirs", folder_ / "logs"},
                        {"odradek.durability", "relaxed"},
@@ -478,7 +473,8 @@ class DynamicConfigs : public ::testing::Test {
     EXPECT_TRUE(restarted.inspect(change.is_in_force));
   }
 
-  std::filesystem::path folder_;
+  const TemporaryFolder temporary_;
+  const std::filesystem::path folder_ = temporary_.path;
 };
 
 TEST_F(DynamicConfigs, EveryRowThatClaimsAnEffectIsTried) {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "storage/fs/memory_file_system.h"
+#include "tests/unit/cluster/options/single_node_config.h"
 #include "wire/base/clock.h"
 #include "wire/base/random.h"
 
@@ -14,20 +15,11 @@ using cluster::config::BrokerConfig;
 using cluster::config::Properties;
 using testing::HasSubstr;
 
-BrokerConfig config_of(const Properties& more = {}) {
-  Properties properties = {
-      {"process.roles", "broker,controller"},
-      {"node.id", "1"},
-      {"listeners", "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:0"},
-      {"controller.listener.names", "CONTROLLER"},
-      {"controller.quorum.bootstrap.servers", "127.0.0.1:9093"},
-      {"log.dirs", "/a,/b"},
-  };
-  for (const auto& [name, value] : more) properties.insert_or_assign(name, value);
-  std::vector<std::string> warnings;
-  auto config = BrokerConfig::load(std::move(properties), warnings);
-  EXPECT_TRUE(config.ok()) << config.error().detail;
-  return *std::move(config);
+BrokerConfig config_of(Properties more = {}) {
+  more.insert({{"listeners", "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:0"},
+               {"controller.quorum.bootstrap.servers", "127.0.0.1:9093"},
+               {"log.dirs", "/a,/b"}});
+  return cluster::options::single_node_config(std::move(more));
 }
 
 class Format : public ::testing::Test {

@@ -10,23 +10,16 @@
 #include "storage/fs/posix_file_system.h"
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
 #include "tests/unit/cmd/client/test_caller.h"
+#include "tests/unit/cmd/temporary_folder.h"
 
 namespace server {
 namespace {
 
 class NodeRoles : public testing::Test {
  protected:
-  void SetUp() override {
-    // mkdtemp() puts a name of its own in place of the six X.
-    char path[] = "/tmp/odradek_roles_XXXXXX";
-    ASSERT_NE(mkdtemp(path), nullptr);
-    directory_ = path;
-  }
-  void TearDown() override { std::filesystem::remove_all(directory_); }
-
   // The properties of a node whose directory is formatted.
   cluster::config::Properties formatted(wire::NodeId id, const std::string& role) {
-    const std::string directory = directory_ + "/" + std::to_string(id);
+    const std::string directory = folder_.path + "/" + std::to_string(id);
     cluster::FormatOptions options;
     options.node_id = id;
     options.cluster_id = "MkU3OEVBNTcwNTJENDM2Qg";
@@ -51,7 +44,7 @@ class NodeRoles : public testing::Test {
             {"odradek.durability", "relaxed"}};
   }
 
-  std::string directory_;
+  const TemporaryFolder folder_;
 };
 
 TEST_F(NodeRoles, BrokersRegisterWithAControllerOfAnotherProcess) {

@@ -10,13 +10,14 @@
 #include "cmd/client/client.h"
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
 #include "tests/unit/cmd/client/test_caller.h"
+#include "tests/unit/cmd/temporary_folder.h"
+#include "tests/unit/wire/records/test_batch.h"
 #include "wire/api/api_versions.h"
 #include "wire/api/fetch.h"
 #include "wire/api/init_producer_id.h"
 #include "wire/api/metadata.h"
 #include "wire/api/produce.h"
 #include "wire/records/record.h"
-#include "wire/records/record_batch_builder.h"
 
 namespace server {
 namespace {
@@ -25,14 +26,8 @@ using wire::ErrorCode;
 
 wire::ErrorCode produce(client::BrokerConnection& broker, const std::string& topic,
                         std::string_view value) {
-  wire::RecordBatchBuilder batch;
-  batch.append(1'700'000'000'000, "key", value);
-  wire::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = 10'000;
-  auto& data = request.topic_data.emplace_back();
-  data.name = topic;
-  data.partition_data.emplace_back().records = batch.build();
+  const auto request =
+      wire::test_produce(topic, wire::test_batch(1'700'000'000'000, {}, value), -1);
   const auto response = broker.call<wire::ProduceResponse>(request, 9);
   if (!response.ok()) return response.error().code;
   return response->responses.at(0).partition_responses.at(0).error_code;
@@ -223,19 +218,12 @@ TEST(Node, GivesEachProducerItsOwnId) {
 
 class NodeOnDisk : public testing::Test {
  protected:
-  void SetUp() override {
-    char path[] = "/tmp/odradek_node_XXXXXX";
-    ASSERT_NE(mkdtemp(path), nullptr);
-    directory_ = path;
-  }
-  void TearDown() override { std::filesystem::remove_all(directory_); }
-
   cluster::config::Properties properties() const {
-    return {{"log.dirs", directory_ + "/logs"},
-            {"odradek.state.dir", directory_ + "/state"},
+    return {{"log.dirs", folder_.path + "/logs"},
+            {"odradek.state.dir", folder_.path + "/state"},
             {"odradek.durability", "fsync"}};
   }
-  std::string directory_;
+  const TemporaryFolder folder_;
 };
 
 TEST_F(NodeOnDisk, KeepsAcknowledgedRecordsOverARestart) {
@@ -243,7 +231,7 @@ TEST_F(NodeOnDisk, KeepsAcknowledgedRecordsOverARestart) {
     BrokerThread broker(properties());
     ASSERT_NO_FATAL_FAILURE(produce_first_record(broker));
   }
-  EXPECT_TRUE(std::filesystem::exists(directory_ + "/logs/.kafka_cleanshutdown"));
+  EXPECT_TRUE(std::filesystem::exists(folder_.path + "/logs/.kafka_cleanshutdown"));
   BrokerThread broker(properties());
   ASSERT_EQ(broker.failure(), "");
   auto client = client::connect_for_test(broker.bootstrap());
@@ -257,7 +245,7 @@ TEST_F(NodeOnDisk, AStartOnAFailedDiskNamesTheDirectoryAndTheWayOut) {
   for (const char* const file :
        {"tweets-0/partition.metadata", "__cluster_metadata-0/partition.metadata"}) {
     SCOPED_TRACE(file);
-    const std::string logs = directory_ + "/logs";
+    const std::string logs = folder_.path + "/logs";
     std::filesystem::remove_all(logs);
     {
       BrokerThread broker(properties());
@@ -285,12 +273,12 @@ TEST_F(NodeOnDisk, EndsWhenItsOnlyLogDirectoryVanishesAndMakesNoOther) {
     ASSERT_TRUE(client.ok());
     ASSERT_TRUE((*client)->partitions("tweets", client::Client::Create::kYes).ok());
     ASSERT_EQ(produce((*client)->any(), "tweets", "one"), ErrorCode::kNone);
-    std::filesystem::rename(directory_ + "/logs", directory_ + "/moved");
+    std::filesystem::rename(folder_.path + "/logs", folder_.path + "/moved");
     EXPECT_THAT(broker.wait_for_failure(),
-                testing::HasSubstr("log directory " + directory_ + "/logs has failed"));
+                testing::HasSubstr("log directory " + folder_.path + "/logs has failed"));
     broker.stop();
-    EXPECT_FALSE(std::filesystem::exists(directory_ + "/logs"));
-    std::filesystem::rename(directory_ + "/moved", directory_ + "/logs");
+    EXPECT_FALSE(std::filesystem::exists(folder_.path + "/logs"));
+    std::filesystem::rename(folder_.path + "/moved", folder_.path + "/logs");
   }
   BrokerThread broker(properties());
   ASSERT_EQ(broker.failure(), "");
@@ -302,7 +290,7 @@ TEST_F(NodeOnDisk, EndsWhenItsOnlyLogDirectoryVanishesAndMakesNoOther) {
 
 // What it holds is a copy.
 TEST_F(NodeOnDisk, NeedsNoDirectoryForItsState) {
-  std::ofstream(directory_ + "/state") << "in the way";
+  std::ofstream(folder_.path + "/state") << "in the way";
   BrokerThread broker(properties());
   EXPECT_EQ(broker.failure(), "");
 }

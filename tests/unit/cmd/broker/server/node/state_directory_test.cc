@@ -2,20 +2,15 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/cluster/options/single_node_config.h"
+
 namespace server {
 namespace {
 
 class StateDirectory : public ::testing::Test {
  protected:
   std::string found(cluster::config::Properties more) {
-    more.insert({{"process.roles", "broker,controller"},
-                 {"node.id", "1"},
-                 {"listeners", "PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:0"},
-                 {"controller.listener.names", "CONTROLLER"},
-                 {"controller.quorum.bootstrap.servers", "127.0.0.1:9093"}});
-    std::vector<std::string> warnings;
-    const auto config = cluster::config::BrokerConfig::load(std::move(more), warnings);
-    return config.ok() ? state_directory(*config) : config.error().detail;
+    return state_directory(cluster::options::single_node_config(std::move(more)));
   }
 };
 

@@ -9,6 +9,7 @@
 
 #include "cmd/broker/server/peers/peer_status.h"
 #include "cmd/broker/server/peers/peer_transport.h"
+#include "tests/unit/cluster/options/single_node_config.h"
 #include "tests/unit/cmd/broker/server/peers/fake_sasl_node.h"
 #include "tests/unit/cmd/broker/server/runtime/manual_shard_clock.h"
 #include "tests/unit/cmd/broker/server/runtime/run_until.h"
@@ -126,13 +127,7 @@ TEST_F(PeerLoginTest, TheSetupTimeoutDoublesUpToItsLimit) {
 }
 
 PeerChannelOptions options_with(cluster::config::Properties properties) {
-  properties.insert({{"node.id", "1"},
-                     {"process.roles", "broker,controller"},
-                     {"controller.quorum.voters", "1@localhost:9093"},
-                     {"controller.listener.names", "CONTROLLER"},
-                     {"listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"}});
-  std::vector<std::string> warnings;
-  return peer_channel_options(*cluster::config::BrokerConfig::load(properties, warnings));
+  return peer_channel_options(cluster::options::single_node_config(std::move(properties)));
 }
 
 TEST(PeerChannelOptions, SocketPropertiesCountOnlyIfTheyAreSet) {

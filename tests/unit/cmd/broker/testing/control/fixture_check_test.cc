@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/unit/cluster/options/single_node_config.h"
 #include "wire/base/text.h"
 
 namespace console {
@@ -10,18 +11,11 @@ namespace {
 
 // The number of the fixture's topics, or why a lone broker refuses it.
 std::string verdict_on_fixture(std::string_view arguments) {
-  std::vector<std::string> warnings;
-  const auto config = cluster::config::BrokerConfig::load(
-      {{"process.roles", "broker,controller"},
-       {"node.id", "1"},
-       {"listeners", "PLAINTEXT://localhost:1,CONTROLLER://localhost:2"},
-       {"controller.listener.names", "CONTROLLER"},
-       {"controller.quorum.voters", "1@localhost:2"},
-       {"num.partitions", "3"},
-       {"odradek.as.version", "3.9"},
-       {"odradek.seed.dir", "/project/./seed/"}},
-      warnings);
-  const auto topics = check_fixture(wire::split(arguments, ' '), *config, 1);
+  const auto config =
+      cluster::options::single_node_config({{"num.partitions", "3"},
+                                            {"odradek.as.version", "3.9"},
+                                            {"odradek.seed.dir", "/project/./seed/"}});
+  const auto topics = check_fixture(wire::split(arguments, ' '), config, 1);
   return topics.ok() ? std::to_string(topics->size()) : topics.error().detail;
 }
 

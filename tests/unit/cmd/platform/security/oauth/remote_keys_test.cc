@@ -6,7 +6,6 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -14,6 +13,7 @@
 #include "cmd/platform/os/text_file.h"
 #include "cmd/platform/tls/tls_stream.h"
 #include "tests/unit/cmd/eventually.h"
+#include "tests/unit/cmd/platform/os/loopback.h"
 #include "tests/unit/cmd/platform/os/portable_calls.h"
 #include "tests/unit/source_folder.h"
 
@@ -40,14 +40,9 @@ class RemoteKeysTest : public testing::Test {
         .location = key_file_path("broker.jks"), .type = {}, .password = "secret1", .pem = {}};
     settings.key_password = "secret2";
     server_ = *tls::TlsContext::for_server(settings, os::read_bytes);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    socklen_t size = sizeof(address);
-    EXPECT_EQ(::bind(listener_, reinterpret_cast<sockaddr*>(&address), size), 0);
+    const uint16_t port = os::bind_to_loopback(listener_);
     EXPECT_EQ(::listen(listener_, 8), 0);
-    EXPECT_EQ(::getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
-    port_ = std::to_string(ntohs(address.sin_port));
+    port_ = std::to_string(port);
     thread_ = std::thread([this] { serve(); });
   }
   ~RemoteKeysTest() override {
