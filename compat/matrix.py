@@ -108,9 +108,7 @@ def main():
     wanted = [argument for argument in sys.argv[1:] if argument not in options]
     if options - {'--long', '--doc'}:
         sys.exit(__doc__)
-    make_broker = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    make_broker.prepare()
-    harness.end_all_on_signals()
+    make_broker = harness.prepare_kind()
     jobs = int(os.environ.get('JOBS', '2' if make_broker is harness.Odradek else '1'))
     with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
         rows = list(pool.map(lambda client: tell(client, make_broker), clients(wanted, '--long' in options)))

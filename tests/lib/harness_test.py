@@ -1,4 +1,6 @@
 """The harness, with shell commands in place of brokers."""
+import contextlib
+import io
 import os
 import tempfile
 import unittest
@@ -19,6 +21,18 @@ class Shell(harness.Node):
 
     def storage_tool(self) -> list[str]:
         return ['false']
+
+
+class Tally(unittest.TestCase):
+    def test_an_exception_fails_the_check_and_so_does_no_case(self) -> None:
+        tally = harness.Tally()
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            self.assertEqual(tally.close(), 1)
+            tally.run(harness.expect_equal, 'the count', 1, 1)
+            self.assertEqual(tally.close(), 0)
+            tally.run(harness.expect_equal, 'the count', 1, 2)
+            self.assertEqual(tally.close(), 1)
+        self.assertRegex(output.getvalue(), r'the count: 1, and not 2\s+1 passed, 1 failed\n$')
 
 
 class Harness(unittest.TestCase):

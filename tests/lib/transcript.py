@@ -9,15 +9,17 @@ import harness
 def check(expected, release, home, properties, walk):
     """Walks over a broker (BROKER=odradek or apache) and compares the lines with the file `expected`, which --rewrite makes
     anew.  Prints what differs and `N passed, N failed`, and ends the program."""
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     broker = kind(os.path.join(home, kind.name), properties)
     broker.start()
     try:
         lines = walk(broker.port)
     finally:
         broker.stop()
+    compare(lines, expected, release, kind)
+
+
+def compare(lines, expected, release, kind):
     if sys.argv[1:] == ['--rewrite']:
         with open(expected, 'w') as file:
             file.writelines(line + '\n' for line in lines)

@@ -28,9 +28,7 @@ def environment(ports: dict[str, int], stores: str) -> dict[str, str]:
 
 
 def main(program: str) -> int:
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     home = os.path.join(HOME, kind.name)
     shutil.rmtree(home, ignore_errors=True)
     numbers = harness.free_ports(len(check_security.LISTENERS) + 1)

@@ -16,9 +16,7 @@ HOME = os.path.join(harness.ROOT, 'build', 'compat', 'franz-go-suite')
 
 def main() -> int:
     program, options = go_tests.arguments(str(__doc__))
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     home = os.path.join(HOME, 'three-' + kind.name)
     cluster = harness.Replicated(kind, home)
     cluster.start()

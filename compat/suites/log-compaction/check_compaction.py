@@ -60,9 +60,7 @@ def dump(broker):
 
 
 def main():
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
-    harness.end_all_on_signals()
+    kind = harness.prepare_kind()
     broker = kind(os.path.join(HOME, kind.name), EAGER.items())
     broker.start()
     checks = [lambda codec=codec: tester(broker, codec) for codec in sys.argv[1:] or ('none', 'gzip', 'zstd')]

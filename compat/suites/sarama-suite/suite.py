@@ -81,9 +81,7 @@ def main() -> int:
         return 0
     subprocess.run(['ip', 'link', 'set', 'lo', 'up'], check=True)
     program, options = go_tests.arguments(str(__doc__))
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     home = os.path.join(HOME, kind.name)
     with contextlib.ExitStack() as reserved:
         for port in (*PROXIES.values(), *BEHIND.values()):

@@ -17,21 +17,13 @@ import time
 
 import apache_tools
 import harness
+from harness import expect
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'system-tests')
 TOOLS = 'org.apache.kafka.tools.'
 MESSAGES = 20000
 COPIED, COPY_PARTITIONS = 6000, 2
 KILLS = 4
-
-
-class Failed(Exception):
-    pass
-
-
-def want(condition, text, *values):
-    if not condition:
-        raise Failed(text % values)
 
 
 def lines_of(path):
@@ -69,8 +61,8 @@ class Programs:
             code = process.wait(seconds)
         except subprocess.TimeoutExpired:
             harness.end_program(process)
-            raise Failed('%s did not end in %d s' % (path, seconds)) from None
-        want(code == 0, '%s ended with %d', path, code)
+            raise harness.BrokerError('%s did not end in %d s' % (path, seconds)) from None
+        expect(code == 0, '%s ended with %d', path, code)
 
 
 def client_compatibility(programs):
@@ -79,7 +71,7 @@ def client_compatibility(programs):
         '--num-cluster-nodes', 1, '--offsets-for-times-supported', 'true', '--cluster-id-supported', 'true',
         '--expect-record-too-large-exception', 'false', '--create-topics-supported', 'true', '--describe-acls-supported', 'true',
         '--describe-configs-supported', 'true', '--idempotent-producer-supported', 'true')
-    want('SUCCESS' in answer, 'it said %s', answer[-2000:])
+    expect('SUCCESS' in answer, 'it said %s', answer[-2000:])
 
 
 def verifiable_clients(programs):
@@ -96,7 +88,7 @@ def verifiable_clients(programs):
     for acknowledged in (MESSAGES // 8, MESSAGES // 2):
         deadline = time.monotonic() + 60
         while sum(e.get('name') == 'producer_send_success' for e in lines_of(sent)) < acknowledged:
-            want(time.monotonic() < deadline, 'less than %d messages are acknowledged', acknowledged)
+            expect(time.monotonic() < deadline, 'less than %d messages are acknowledged', acknowledged)
             time.sleep(0.2)
         programs.kill_broker()
     programs.wait(producer, sent)
@@ -104,12 +96,12 @@ def verifiable_clients(programs):
     acked = {(e['partition'], e['offset']): e['value'] for e in lines_of(sent) if e.get('name') == 'producer_send_success'}
     records = [e for e in lines_of(read) if e.get('name') == 'record_data']
     got = {(e['partition'], e['offset']): e['value'] for e in records}
-    want(len(acked) == MESSAGES, '%d of %d messages were acknowledged', len(acked), MESSAGES)
+    expect(len(acked) == MESSAGES, '%d of %d messages were acknowledged', len(acked), MESSAGES)
     lost = {place: value for place, value in acked.items() if got.get(place) != value}
-    want(not lost, '%d acknowledged values are not where they were said to be: %s', len(lost), sorted(lost.items())[:3])
+    expect(not lost, '%d acknowledged values are not where they were said to be: %s', len(lost), sorted(lost.items())[:3])
     for partition in range(3):
         values = [int(value) for (at, _), value in sorted(got.items()) if at == partition]
-        want(values == sorted(values), 'partition %d is out of order', partition)
+        expect(values == sorted(values), 'partition %d is out of order', partition)
 
 
 def transactional_copier(programs):
@@ -139,17 +131,17 @@ def transactional_copier(programs):
             copiers[victim] = start(victim)
     deadline = time.monotonic() + 180
     while any(process.poll() is None for process, _ in copiers.values()):
-        want(time.monotonic() < deadline, 'the copiers do not come to an end')
+        expect(time.monotonic() < deadline, 'the copiers do not come to an end')
         time.sleep(0.2)
     for partition, (process, path) in copiers.items():
-        want(process.returncode == 0, '%s ended with %d', path, process.returncode)
+        expect(process.returncode == 0, '%s ended with %d', path, process.returncode)
     out = apache_tools.tool(programs.libs, TOOLS + 'consumer.ConsoleConsumer', '--bootstrap-server', bootstrap, '--topic', 'copy',
                             '--from-beginning', '--isolation-level', 'read_committed', '--timeout-ms', 8000, '--formatter-property',
                             'print.partition=true')
     copies = [tuple(line.split('\t')) for line in out.splitlines() if line.startswith('Partition:')]
     copies = [(int(partition[len('Partition:'):]), value) for partition, value in copies]
-    want(len(copies) == len(set(copies)), '%d copies are double', len(copies) - len(set(copies)))
-    want(set(copies) == originals, '%d messages are not copied, %d copies have no original', len(originals - set(copies)),
+    expect(len(copies) == len(set(copies)), '%d copies are double', len(copies) - len(set(copies)))
+    expect(set(copies) == originals, '%d messages are not copied, %d copies have no original', len(originals - set(copies)),
          len(set(copies) - originals))
 
 
@@ -157,30 +149,19 @@ CHECKS = {check.__name__: check for check in (client_compatibility, verifiable_c
 
 
 def main():
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)
     programs = Programs(kind)
-    passed = failed = 0
+    tally = harness.Tally()
     try:
         programs.broker.start()
         for name in sys.argv[1:] or CHECKS:
-            start = time.monotonic()
-            try:
-                CHECKS[name](programs)
-                passed += 1
-                print('%-24s passed %5.1f s' % (name, time.monotonic() - start), flush=True)
-            except (Failed, harness.BrokerError, subprocess.TimeoutExpired) as error:
-                failed += 1
-                print('%-24s FAILED: %s' % (name, error), flush=True)
+            tally.run(CHECKS[name], programs, name=name)
         if not programs.broker.stop():
-            failed += 1
-            print('the broker did not end on SIGTERM')
+            tally.fail('the broker did not end on SIGTERM')
     finally:
         harness.end_all()
-    print('%d passed, %d failed' % (passed, failed))
-    sys.exit(1 if failed or not passed else 0)
+    sys.exit(tally.close())
 
 
 if __name__ == '__main__':

@@ -55,9 +55,7 @@ def start_worker(broker, libs, source, sink):
 
 
 def main():
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     artifacts = ['org.apache.kafka:%s:%s' % (name, CONNECT_RELEASE) for name in ('connect-runtime', 'connect-file', 'kafka-tools')]
     libs = apache_tools.jars('connect-' + CONNECT_RELEASE, *artifacts, 'org.slf4j:slf4j-simple:1.7.36')
     shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)

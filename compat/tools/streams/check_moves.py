@@ -203,9 +203,7 @@ def main() -> int:
     parser.add_argument('--seconds', type=float, default=600, help='how long replicas move and nodes fail (600)')
     parser.add_argument('--seed', type=int, default=1, help='of the operations and the words (1)')
     options = parser.parse_args()
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     home = os.path.join(HOME, kind.name)
     harness.claim(home)
     shutil.rmtree(home, ignore_errors=True)

@@ -86,9 +86,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--protocol', choices=('classic', 'streams'), default='classic', help='group.protocol (classic)')
     is_streams_group = parser.parse_args().protocol == 'streams'
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     libs = apache_tools.streams_jars()
     home = os.path.join(HOME + ('-group' if is_streams_group else ''), kind.name)
     shutil.rmtree(home, ignore_errors=True)

@@ -175,9 +175,7 @@ def main():
     parser.add_argument('--home', help='where its files go, instead of build/chaos/<broker>')
     parser.add_argument('--keep', action='store_true', help='keep the history of a run that passed, too')
     options = parser.parse_args()
-    harness.end_all_on_signals()
-    make_broker = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    make_broker.prepare()
+    make_broker = harness.prepare_kind()
     home = os.path.abspath(options.home or os.path.join(ROOT, 'build', 'chaos', make_broker.name))
     shutil.rmtree(home, ignore_errors=True)
     os.makedirs(home)

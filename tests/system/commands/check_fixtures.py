@@ -8,7 +8,6 @@ import signal
 import socket
 import subprocess
 import tempfile
-import traceback
 from collections.abc import Callable
 from http.client import HTTPConnection
 
@@ -271,20 +270,13 @@ CHECKS: list[Callable[[], None]] = [
 
 
 def main() -> int:
-    failed = 0
+    tally = harness.Tally()
     with tempfile.TemporaryDirectory(prefix='odradek-', ignore_cleanup_errors=True) as home:
         os.chdir(home)
         for check in CHECKS:
-            try:
-                check()
-                print('ok  ', check.__name__, flush=True)
-            except (AssertionError, harness.BrokerError, subprocess.TimeoutExpired):
-                failed += 1
-                print('FAIL', check.__name__, traceback.format_exc(), flush=True)
-            finally:
-                harness.end_all()
-    print(f'{len(CHECKS) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+            tally.run(check)
+            harness.end_all()
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -15,6 +15,7 @@ from collections.abc import Callable
 from typing import Any, Self
 
 import harness
+from harness import expect
 from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'commands', 'operators')
@@ -22,15 +23,6 @@ PATIENCE_SECONDS = 90
 LIST_OFFSETS = 2  # its API key
 WAIT = ('--wait', f'{PATIENCE_SECONDS}s')
 Done = subprocess.CompletedProcess[str]
-
-
-class Failure(Exception):
-    pass
-
-
-def expect(condition: object, what: object) -> None:
-    if not condition:
-        raise Failure(what)
 
 
 def until(what: str, condition: Callable[[], object]) -> None:
@@ -368,17 +360,10 @@ def run_stories(*all_stories: Callable[[], None]) -> int:
     harness.end_all_on_signals()
     harness.Odradek.prepare()
     stories = {story.__name__: story for story in all_stories}
-    failed = 0
-    names = sys.argv[1:] or list(stories)
-    for name in names:
-        try:
-            stories[name]()
-            print('ok  ', name, flush=True)
-        except (Failure, harness.BrokerError, subprocess.TimeoutExpired) as error:
-            print(f'FAIL {name}: {error}; logs are in {HOME}', flush=True)
-            failed += 1
-    print(f'{len(names) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+    tally = harness.Tally(HOME)
+    for name in sys.argv[1:] or stories:
+        tally.run(stories[name])
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -13,7 +13,6 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
 from collections.abc import Callable, Iterator
 from typing import IO
 
@@ -737,35 +736,24 @@ CHECKS: list[Callable[[Broker], None]] = [
     a_new_group_begins_at_the_offset, a_json_copy_keeps_every_byte, options_leave_the_arguments_alone, the_console_consumer_prints_committed_offsets]
 
 
-def passes(check: Callable[[Broker], None], broker: Broker) -> bool:
-    began = time.monotonic()
-    try:
-        check(broker)
-    except (AssertionError, OSError, harness.BrokerError, subprocess.TimeoutExpired):
-        print('FAIL', check.__name__, traceback.format_exc(), flush=True)
-        return False
-    print(f'ok   {check.__name__} ({time.monotonic() - began:.0f} s)', flush=True)
-    return True
-
-
 def main() -> int:
     harness.Odradek.prepare()
     harness.end_all_on_signals()
     signal.signal(signal.SIGHUP, lambda *_: sys.exit(1))  # under nohup the clients would inherit that it is ignored
     checks = [check for check in CHECKS if check.__name__ in sys.argv[1:]] or CHECKS
+    tally = harness.Tally()
     with tempfile.TemporaryDirectory(prefix='odradek-', ignore_cleanup_errors=True) as home:
         os.chdir(home)
         try:
             # The first check has a broker of its own: its commands list topics and groups, which the others delete.
             brokers = [Broker(), *[Broker()] * (len(checks) - 1)]
             with concurrent.futures.ThreadPoolExecutor(4) as pool:
-                results = list(pool.map(passes, checks, brokers))
+                list(pool.map(tally.run, checks, brokers))
         finally:
             for client in CLIENTS:
                 client.kill()
             harness.end_all()
-    print(f'{results.count(True)} passed, {results.count(False)} failed')
-    return 0 if all(results) else 1
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 import harness
-from check_operators import PATIENCE_SECONDS, WAIT, Operated, expect, run_stories, until
+from check_operators import PATIENCE_SECONDS, WAIT, Operated, run_stories, until
+from harness import expect
 
 VALUES = [f'record-{number}' for number in range(6)]
 ACLS = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}

@@ -8,7 +8,6 @@ import shutil
 import subprocess
 import sys
 import time
-import traceback
 from collections.abc import Callable, Mapping
 
 import harness
@@ -384,19 +383,14 @@ def main() -> int:
     checks = (rpk_acls, no_old_password_remains, trimming_deletes_only_what_is_named, mistakes_change_nothing, consumers_wait_for_stable_offsets,
               forced_end_of_a_transaction, rpk_cluster_config, rpk_version,
               streams_reset_of_a_running_application, secured_brokers_find_their_controller)
-    failed = 0
+    tally = harness.Tally(HOME)
     try:
         run('topic', 'list', '-b', node.bootstrap, '--wait', '60s')
         for check in checks:
-            try:
-                check(node.bootstrap)
-            except (AssertionError, subprocess.TimeoutExpired):
-                failed += 1
-                print(f'FAILED {check.__name__}; the logs are in {HOME}\n{traceback.format_exc()}', flush=True)
+            tally.run(check, node.bootstrap)
     finally:
         node.stop()
-    print(f'{len(checks) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -5,7 +5,6 @@ import re
 import struct
 import sys
 import time
-import traceback
 from typing import Any
 
 import fields
@@ -199,16 +198,10 @@ def main() -> int:
         asked.remove('--scale')
         checks = scale.CHECKS
     checks = [check for check in checks if not asked or check.__name__.removeprefix('check_') in asked]
-    failed = 0
+    tally = harness.Tally()
     for check in checks:
-        try:
-            check(os.path.join(home, check.__name__))
-            print('ok', check.__name__, flush=True)
-        except Exception:
-            traceback.print_exc()
-            failed += 1
-    print(f'{len(checks) - failed} passed, {failed} failed')
-    return 1 if failed or not checks else 0
+        tally.run(check, os.path.join(home, check.__name__))
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -2,8 +2,6 @@
 import os
 import sys
 import tempfile
-import time
-import traceback
 
 import backups
 import copies
@@ -26,22 +24,14 @@ def main() -> int:
     elif sys.argv[1:]:
         by_name = {story.__name__: story for story in stories}
         stories = [by_name[name] for name in sys.argv[1:]]
-    failed = 0
+    tally = harness.Tally()
     for story in stories:
-        began = time.monotonic()
         with tempfile.TemporaryDirectory(prefix='odradek-') as home:
             os.chdir(home)
-            try:
-                story()
-                print(f'ok   {story.__name__} ({time.monotonic() - began:.0f} s)', flush=True)
-            except (AssertionError, OSError, harness.BrokerError):
-                failed += 1
-                print('FAIL', story.__name__, traceback.format_exc(), flush=True)
-            finally:
-                harness.end_all()
-                os.chdir(harness.ROOT)
-    print(f'{len(stories) - failed} passed, {failed} failed')
-    return 1 if failed else 0
+            tally.run(story)
+            harness.end_all()
+            os.chdir(harness.ROOT)
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -131,9 +131,7 @@ def migrate(node: harness.Node, name: str, way_back: Config, static: bool) -> No
 
 
 def main() -> None:
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     node = kind(os.path.join(harness.ROOT, 'build', 'group-migration'), {
         'group.consumer.heartbeat.interval.ms': 200, 'group.consumer.min.heartbeat.interval.ms': 200, 'offsets.topic.num.partitions': 1})
     node.start()

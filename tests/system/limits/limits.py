@@ -189,9 +189,7 @@ def trouble(limit: Limit, port: int) -> str | None:
 def main(names: list[str]) -> int:
     if set(names) - {limit.config for limit in LIMITS}:
         sys.exit('the limits are: ' + ' '.join(limit.config for limit in LIMITS))
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     passed = failed = 0
     for number, properties in enumerate((PROPERTIES, FEW_CONNECTIONS)):
         limits = [limit for limit in LIMITS if limit.broker is properties and limit.config in (names or [limit.config])]

@@ -13,20 +13,12 @@ import time
 
 import harness
 import raw_client
+from harness import expect
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'log-dirs')
 TOPIC, PARTITIONS = 'tweets', 4
 SMALL_DISK = '96m'  # four copies of over_a_kill's partition: deleted ones stay for a while
 UNKNOWN_TOPIC_OR_PARTITION, STORAGE_ERROR, LOG_DIR_NOT_FOUND = 3, 56, 57
-
-
-class Failed(Exception):
-    pass
-
-
-def want(condition, text):
-    if not condition:
-        raise Failed(text)
 
 
 def strings(text):
@@ -113,7 +105,7 @@ def wait_until_in(world, path, partitions=range(PARTITIONS), seconds=60):
         found, moving = places(client)
         if not moving and all(found.get(p) == path for p in partitions):
             return
-        want(time.monotonic() < deadline, 'not all of %s is in %s: %s' % (list(partitions), path, found))
+        expect(time.monotonic() < deadline, 'not all of %s is in %s: %s' % (list(partitions), path, found))
         time.sleep(0.05)
 
 
@@ -121,7 +113,7 @@ def read_back(world, acknowledged):
     client = world.client()
     for (partition, offset), value in acknowledged.items():
         got = fetch(client, partition, offset)
-        want(got is not None and value in got, 'offset %d of partition %d is not what was acknowledged' % (offset, partition))
+        expect(got is not None and value in got, 'offset %d of partition %d is not what was acknowledged' % (offset, partition))
 
 
 def fetch(client, partition, offset):
@@ -160,11 +152,11 @@ class Load(threading.Thread):
 def errors(world):
     client = world.client()
     client.create_topic(TOPIC, PARTITIONS)
-    want(move(client, '/no/such/directory', [0]) == {0: LOG_DIR_NOT_FOUND}, 'another directory is not refused')
-    want(move(client, world.second, [0], 'unknown') == {0: UNKNOWN_TOPIC_OR_PARTITION}, 'an unknown topic is not refused')
-    want(move(client, world.second, [0, 99])[99] == UNKNOWN_TOPIC_OR_PARTITION, 'an unknown partition is not refused')
+    expect(move(client, '/no/such/directory', [0]) == {0: LOG_DIR_NOT_FOUND}, 'another directory is not refused')
+    expect(move(client, world.second, [0], 'unknown') == {0: UNKNOWN_TOPIC_OR_PARTITION}, 'an unknown topic is not refused')
+    expect(move(client, world.second, [0, 99])[99] == UNKNOWN_TOPIC_OR_PARTITION, 'an unknown partition is not refused')
     wait_until_in(world, world.second, [0])
-    want(move(client, world.second, [0]) == {0: 0}, 'a replica that is there already is refused')
+    expect(move(client, world.second, [0]) == {0: 0}, 'a replica that is there already is refused')
 
 
 def under_load(world):
@@ -173,11 +165,11 @@ def under_load(world):
     load.start()
     time.sleep(0.5)
     for path in (world.second, world.first, world.second):
-        want(set(move(world.client(), path, range(PARTITIONS)).values()) == {0}, 'a move was refused')
+        expect(set(move(world.client(), path, range(PARTITIONS)).values()) == {0}, 'a move was refused')
         wait_until_in(world, path)
     error = load.end()
-    want(error is None, 'a producer was told %r' % error)
-    want(len(load.acknowledged) > 100, 'only %d records were produced' % len(load.acknowledged))
+    expect(error is None, 'a producer was told %r' % error)
+    expect(len(load.acknowledged) > 100, 'only %d records were produced' % len(load.acknowledged))
     read_back(world, load.acknowledged)
     world.restart()
     wait_until_in(world, world.second)
@@ -202,10 +194,10 @@ def over_a_kill(world):
         client = world.client()
         deadline = time.monotonic() + 30
         while places(client)[1]:
-            want(time.monotonic() < deadline, 'the move did not end')
+            expect(time.monotonic() < deadline, 'the move did not end')
             time.sleep(0.05)
         read_back(world, acknowledged)
-        want(client.produce(TOPIC, b'goes on', 0) > 0, 'no record can be added')
+        expect(client.produce(TOPIC, b'goes on', 0) > 0, 'no record can be added')
 
 
 def a_full_disk(world):
@@ -225,12 +217,12 @@ def a_full_disk(world):
             acknowledged[0, client.produce(TOPIC, filler, 0)] = filler[:100]
     except ValueError as error:
         code = int(str(error).split()[-1])
-    want(code == STORAGE_ERROR, 'a full disk was answered with %s' % code)
+    expect(code == STORAGE_ERROR, 'a full disk was answered with %s' % code)
     time.sleep(0.5)
     for partition in (1, 2, 3):
-        want(client.produce(TOPIC, b'still here', partition) >= 0, 'partition %d stopped with it' % partition)
-    want(describe(client)[world.second][0] == STORAGE_ERROR, 'the failed directory is not described as failed')
-    want(describe(client)[world.first][0] == 0, 'the other directory is described as failed')
+        expect(client.produce(TOPIC, b'still here', partition) >= 0, 'partition %d stopped with it' % partition)
+    expect(describe(client)[world.second][0] == STORAGE_ERROR, 'the failed directory is not described as failed')
+    expect(describe(client)[world.first][0] == 0, 'the other directory is described as failed')
     world.broker.check_alive()
 
 
@@ -238,31 +230,19 @@ CHECKS = (errors, under_load, over_a_kill, a_full_disk)
 
 
 def main():
-    make_broker = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    make_broker.prepare()
-    harness.end_all_on_signals()
+    make_broker = harness.prepare_kind()
     os.makedirs(HOME, exist_ok=True)
     world = World(make_broker)
-    passed = failed = 0
+    tally = harness.Tally()
     try:
         world.broker.start()
         for check in CHECKS:
-            if sys.argv[1:] and check.__name__ not in sys.argv[1:]:
-                continue
-            start = time.monotonic()
-            try:
-                check(world)
-                passed += 1
-                print('%-16s passed %5.1f s' % (check.__name__, time.monotonic() - start), flush=True)
-            except (Failed, OSError, EOFError, ValueError, harness.BrokerError) as error:
-                failed += 1
-                print('%-16s FAILED: %s' % (check.__name__, error), flush=True)
+            if not sys.argv[1:] or check.__name__ in sys.argv[1:]:
+                tally.run(check, world)
     finally:
-        stopped = world.close()
-    if not stopped:
-        print('the broker did not end on SIGTERM')
-    print('%d passed, %d failed' % (passed, failed + (not stopped)))
-    sys.exit(1 if failed or not stopped else 0)
+        if not world.close():
+            tally.fail('the broker did not end on SIGTERM')
+    sys.exit(tally.close())
 
 
 if __name__ == '__main__':

@@ -17,17 +17,9 @@ import harness
 import probes
 import queries
 import wide_cluster
+from harness import expect
 
 ODRADEK = harness.Odradek.program
-
-
-class Failure(Exception):
-    pass
-
-
-def expect(condition, what):
-    if not condition:
-        raise Failure(what)
 
 
 def run(*command, text=None):
@@ -150,7 +142,7 @@ def main():
     shutil.rmtree(log, ignore_errors=True)
     broker = harness.start_program([ODRADEK, 'dev', '--memory', '--port', str(kafka_port), '--set',
                                     'odradek.http.listener=127.0.0.1:%d' % http_port], log, home)
-    port, passed, failed = Port(http_port), 0, 0
+    port, tally = Port(http_port), harness.Tally()
     try:
         give_up = time.monotonic() + 10
         while run('curl', '-sf', port.base + '/readyz')[0] != 0:
@@ -172,17 +164,10 @@ def main():
         if '--java' in options:
             checks['java'] = lambda: client_telemetry.check_java(telemetry)
         for name, check in checks.items():
-            try:
-                check()
-                passed += 1
-                print('%-10s passed' % name)
-            except (Failure, harness.BrokerError) as failure:
-                failed += 1
-                print('%-10s FAILED  %s' % (name, failure))
+            tally.run(check, name=name)
     finally:
         harness.end_all()
-    print('%d passed, %d failed' % (passed, failed))
-    sys.exit(1 if failed else 0)
+    sys.exit(tally.close())
 
 
 if __name__ == '__main__':

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import harness
+from harness import expect
 
 DASHBOARD = Path(harness.ROOT, 'docs/operate/grafana-dashboard.json')
 ALERTS = Path(harness.ROOT, 'docs/operate/prometheus-alerts.yml')
@@ -14,11 +15,6 @@ LABELS_OF_PROMETHEUS = {'instance', 'job'}
 GROUPING = r'\b(?:by|without|on) \(([^)]*)\)'
 
 Sample = tuple[dict[str, str], float]
-
-
-def expect(condition: object, what: str) -> None:
-    if not condition:
-        raise harness.BrokerError(what)
 
 
 def parse(page: str) -> dict[str, list[Sample]]:

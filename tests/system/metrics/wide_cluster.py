@@ -8,7 +8,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 import harness
-from queries import expect, parse
+from harness import expect
+from queries import parse
 from waiting import poll
 
 CONTROLLER, COORDINATOR = 9, 1

@@ -22,6 +22,7 @@ sys.path[:0] = [os.path.join(ROOT, 'tests', 'lib'), os.path.join(ROOT, 'compat',
 import harness  # noqa: E402
 import records  # noqa: E402
 from client import Client, fetch, one_record, produce  # noqa: E402
+from harness import expect  # noqa: E402
 from waiting import poll  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'compat', 'operators')
@@ -44,11 +45,6 @@ def case(**properties: object) -> Callable[[Case], Case]:
         CASES[function.__name__] = function, {name.replace('_', '.'): value for name, value in properties.items()}
         return function
     return register
-
-
-def expect(condition: object, text: str, *values: object) -> None:
-    if not condition:
-        raise AssertionError(text % values)
 
 
 def wait_for(condition: Callable[[], object], seconds: float = RESULT_SECONDS) -> bool:

@@ -3,7 +3,6 @@ import contextlib
 import glob
 import os
 import re
-import shutil
 import struct
 import subprocess
 import sys
@@ -15,7 +14,7 @@ import harness
 import kafka
 from confluent_kafka.admin import AclBinding, AclBindingFilter, AdminClient, ConfigResource, NewTopic
 from raw_client import frame, RawClient, string
-from story import expect, StoryError
+from story import expect
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'other-releases')
 FRANZ_GO = (os.path.join(harness.ROOT, 'compat', 'clients', 'franz-go', 'run.sh'), '1.22.2')
@@ -215,23 +214,14 @@ def check_controller() -> None:
 
 
 def main() -> int:
-    harness.claim(HOME)
-    shutil.rmtree(HOME, ignore_errors=True)
-    os.makedirs(HOME)
+    harness.claim_empty(HOME)
     checks = [check for check in (check_probing_clients, check_java, check_later_start, check_small_segments, check_cluster_and_commands,
                                   check_changes_are_visible, check_controller)
               if len(sys.argv) == 1 or check.__name__.removeprefix('check_') in sys.argv]
-    failed = 0
+    tally = harness.Tally()
     for check in checks:
-        begun = time.monotonic()
-        try:
-            check()
-            print(f'ok {check.__name__} ({time.monotonic() - begun:.1f} s)', flush=True)
-        except StoryError as error:
-            failed += 1
-            print(f'FAILED {check.__name__}: {error}', flush=True)
-    print(f'{len(checks) - failed} passed, {failed} failed')
-    return 1 if failed or not checks else 0
+        tally.run(check)
+    return tally.close()
 
 
 if __name__ == '__main__':

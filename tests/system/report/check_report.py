@@ -4,7 +4,6 @@ import contextlib
 import json
 import os
 import re
-import shutil
 import subprocess
 import time
 import urllib.error
@@ -15,7 +14,7 @@ from typing import Any
 
 import harness
 import raw_client
-from story import StoryError, expect
+from story import expect
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'report')
 SECONDS = 90
@@ -206,19 +205,11 @@ def main() -> int:
     PROBING_ONCE.update(each.split('=', 1) for each in options.python_that_probes_once)
     harness.Odradek.prepare()
     harness.end_all_on_signals()
-    harness.claim(HOME)
-    shutil.rmtree(HOME, ignore_errors=True)
-    os.makedirs(HOME)
-    failed = 0
+    harness.claim_empty(HOME)
+    tally = harness.Tally()
     for name in options.names:
-        try:
-            stories[name]()
-            print('passed', name, flush=True)
-        except StoryError as error:
-            failed += 1
-            print(f'FAILED {name}: {error}', flush=True)
-    print(f'{len(options.names) - failed} passed, {failed} failed')
-    return failed > 0
+        tally.run(stories[name])
+    return tally.close()
 
 
 harness.run(main)

@@ -14,7 +14,6 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
 from collections.abc import Callable
 from pathlib import Path
 
@@ -348,31 +347,27 @@ def a_broker_that_dies_fails_the_run() -> None:
         finish(process, 1)
 
 
-def passes(function: Callable[[], None], home: Path) -> bool:
+def run_in(home: Path, function: Callable[[], None]) -> None:
     (home / 'tmp').mkdir(parents=True)
     os.chdir(home)
     os.environ['TMPDIR'] = str(home / 'tmp')
     try:
         function()
         assert not processes() and not os.listdir('tmp'), f'left over: {processes()} {os.listdir("tmp")}'
-    except (AssertionError, harness.BrokerError, subprocess.TimeoutExpired):
-        print('FAIL', function.__name__, traceback.format_exc(), flush=True)
-        return False
     finally:
         harness.end_all()
-    print('ok  ', function.__name__, flush=True)
-    return True
 
 
 def main() -> int:
     harness.Odradek.prepare()
     chosen = [function for function in CHECKS if any(text in function.__name__ for text in sys.argv[1:] or [''])]
+    tally = harness.Tally()
     with tempfile.TemporaryDirectory(prefix='odradek-') as home:
         Path(home, 'odradek').symlink_to(os.path.abspath(harness.Odradek.program))
         os.environ['PATH'] = os.pathsep.join([home, os.path.dirname(sys.executable), os.environ['PATH']])
-        results = [passes(function, Path(home, function.__name__)) for function in chosen]
-    print(f'{sum(results)} passed, {results.count(False)} failed')
-    return 0 if all(results) else 1
+        for function in chosen:
+            tally.run(run_in, Path(home, function.__name__), function, name=function.__name__)
+    return tally.close()
 
 
 if __name__ == '__main__':

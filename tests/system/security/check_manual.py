@@ -6,7 +6,6 @@ Outcomes are those of Apache Kafka's manual and source, or a start that stops wi
 """
 import concurrent.futures
 import os
-import shutil
 import sys
 import time
 
@@ -404,9 +403,7 @@ def main() -> int:
     begun = time.monotonic()
     harness.end_all_on_signals()
     harness.Odradek.prepare()
-    harness.claim(HOME)
-    shutil.rmtree(HOME, ignore_errors=True)
-    os.makedirs(HOME)
+    harness.claim_empty(HOME)
     world = World(HOME)
     cases = [case for case in CASES if any(word in case.name for word in sys.argv[1:] or [''])]
     # All at once: cases that run side by side must not draw the same port.

@@ -202,9 +202,7 @@ def main(clients: list[str]) -> int:
     clients = clients[records:] or list(CLIENTS)
     if set(clients) - set(CLIENTS):
         sys.exit('the clients are: ' + ' '.join(CLIENTS))
-    harness.end_all_on_signals()
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+    kind = harness.prepare_kind()
     if kind is harness.Apache:
         clients = [client for client in clients if (client in ONLY_BEFORE_4) == kind.release.startswith('3.')]
     for client in clients:

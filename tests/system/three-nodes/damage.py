@@ -6,7 +6,8 @@ import sys
 from pathlib import Path
 
 import networks
-from orders import BROKERS, TOPIC, Orders, expect
+from orders import BROKERS, TOPIC, Orders
+from harness import expect_equal
 
 SMALL_DISK_BYTES = 200 << 20
 LEFT_BYTES = 10 << 20  # less than the tenth that a copy leaves free
@@ -14,8 +15,8 @@ LEFT_BYTES = 10 << 20  # less than the tenth that a copy leaves free
 
 def expect_stopped(orders: Orders) -> None:
     node = orders.nodes[1]
-    expect('the cluster is healthy', node.run('cluster', 'health', '-b', node.bootstrap) is not None, False)
-    expect('cluster damage names the partition', f'{TOPIC}-0' in orders.command('cluster', 'damage'), True)
+    expect_equal('the cluster is healthy', node.run('cluster', 'health', '-b', node.bootstrap) is not None, False)
+    expect_equal('cluster damage names the partition', f'{TOPIC}-0' in orders.command('cluster', 'damage'), True)
 
 
 def lost_segment() -> None:
@@ -27,7 +28,7 @@ def lost_segment() -> None:
     orders.launch(1)
     orders.until_logged(1, 'is whole again')
     orders.until_whole()
-    expect('files that stay', orders.files(1, '*.damaged'), [])
+    expect_equal('files that stay', orders.files(1, '*.damaged'), [])
     orders.stop_cleanly()
 
 
@@ -45,15 +46,15 @@ def all_damaged() -> None:
     for broker in BROKERS:
         orders.until_logged(broker, 'is stopped')
     expect_stopped(orders)
-    expect('leaders', orders.state('Leader'), [])
-    expect('all segments are kept', [orders.batches(broker) for broker in BROKERS] == left, True)
+    expect_equal('leaders', orders.state('Leader'), [])
+    expect_equal('all segments are kept', [orders.batches(broker) for broker in BROKERS] == left, True)
 
     orders.command('cluster', 'damage', f'{TOPIC}-0', '--accept', '2')
     orders.until_healthy()
     orders.written.remove(1)
     orders.produce()
-    expect('records', orders.consume(), orders.written)
-    expect('broker 1 keeps the segment that was given up', any(path.read_bytes() == given_up for path in orders.folder(1).glob('*.damaged')), True)
+    expect_equal('records', orders.consume(), orders.written)
+    expect_equal('broker 1 keeps the segment that was given up', any(path.read_bytes() == given_up for path in orders.folder(1).glob('*.damaged')), True)
     orders.stop_cleanly()
 
 
@@ -71,7 +72,7 @@ def first_back() -> None:
     expect_stopped(orders)
     orders.launch(2)
     orders.produce()
-    expect('records', orders.consume(), orders.written)
+    expect_equal('records', orders.consume(), orders.written)
     orders.launch(3)
     orders.until_whole()
     orders.stop_cleanly()
@@ -103,8 +104,8 @@ def no_room() -> None:
         orders.launch(2)
         orders.until_logged(2, 'has no room for its new copy')
         orders.produce()
-        expect('in-sync replicas', orders.state('Isr'), [1, 3])
-        expect('its segments are kept', orders.batches(2) == left, True)
+        expect_equal('in-sync replicas', orders.state('Isr'), [1, 3])
+        expect_equal('its segments are kept', orders.batches(2) == left, True)
         way_out()
         orders.until_whole()
     orders.stop_cleanly()

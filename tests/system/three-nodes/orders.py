@@ -3,17 +3,13 @@ import subprocess
 from pathlib import Path
 
 from cluster import Cluster, harness
+from harness import expect_equal
 
 BROKERS = (1, 2, 3)
 TOPIC = 'orders'
 SEGMENTS = 4
 VALUE_BYTES = 600_000  # a segment has room for one record
 SECONDS = 60
-
-
-def expect(what: str, seen: object, wanted: object) -> None:
-    if seen != wanted:
-        raise harness.BrokerError(f'{what}: {seen}, and not {wanted}')
 
 
 class Orders(Cluster):
@@ -78,5 +74,5 @@ class Orders(Cluster):
         self.until('marks and kept files are gone',
                    lambda: not any(self.files(broker, '*.suspect', '*.kept', 'incomplete', '*.untrusted') for broker in BROKERS))
         self.produce()
-        expect('records', self.consume(), self.written)
-        expect('brokers whose segments differ from those of broker 1', [broker for broker in BROKERS if self.batches(broker) != self.batches(1)], [])
+        expect_equal('records', self.consume(), self.written)
+        expect_equal('brokers whose segments differ from those of broker 1', [broker for broker in BROKERS if self.batches(broker) != self.batches(1)], [])

@@ -208,22 +208,17 @@ def main():
     options = parser.parse_args()
     harness.end_all_on_signals()
     Node.prepare()
-    cluster, failed = Cluster('reassignment'), 0
-    stories = [functools.partial(reassigned_under_load, acks='all'), functools.partial(reassigned_under_load, acks='1'), throttled_and_cancelled]
+    cluster, tally = Cluster('reassignment'), harness.Tally()
     try:
         cluster.launch()
         cluster.until_all_see([1, 2, 3])
-        for story in stories:
-            try:
-                story(cluster, options.seconds_max)
-            except harness.BrokerError as error:
-                print('  FAILED: %s' % error, flush=True)
-                failed += 1
+        for acks in 'all', '1':
+            tally.run(functools.partial(reassigned_under_load, acks=acks), cluster, options.seconds_max, name=f'reassigned with acks={acks}')
+        tally.run(throttled_and_cancelled, cluster, options.seconds_max)
         cluster.stop_cleanly()
     finally:
         harness.end_all()
-    print('%d passed, %d failed' % (len(stories) - failed, failed))
-    return 1 if failed else 0
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -19,16 +19,12 @@ def run_stories(description: str, quick: Stories, long: Stories, prepare: Callab
             parser.error('no story %s' % name)
     harness.end_all_on_signals()
     prepare()
-    passed = failed = 0
-    for name in options.stories or (long if options.long else quick):
-        print(name, flush=True)
-        try:
-            stories[name]()
-            passed += 1
-        except harness.BrokerError as error:
-            print('  FAILED: %s' % error, flush=True)
-            failed += 1
-        finally:
+    tally = harness.Tally()
+    try:
+        for name in options.stories or (long if options.long else quick):
+            print(name, flush=True)
+            tally.run(stories[name], name=name)
             harness.end_all()
-    print('%d passed, %d failed' % (passed, failed))
-    return 1 if failed else 0
+    finally:
+        harness.end_all()
+    return tally.close()

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from cluster import BOTH, Cluster, harness
 from confluent_kafka import KafkaError, Producer
 from confluent_kafka.admin import AdminClient, ConfigResource, ConfigSource, ResourceType
+from harness import expect_equal
 from raw_client import RawClient, int32
 
 SECONDS = 30
@@ -15,11 +16,6 @@ UNSET = dict.fromkeys(('offsets.topic.replication.factor', 'transaction.state.lo
                        'share.coordinator.state.topic.replication.factor', 'share.coordinator.state.topic.min.isr'))
 SMALL = {'num.partitions': 1, 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 2}
 ONE_CONTROLLER = ('controller', 'broker', 'broker', 'broker')
-
-
-def expect(what: str, seen: object, wanted: object) -> None:
-    if seen != wanted:
-        raise harness.BrokerError(f'{what}: {seen}, and not {wanted}')
 
 
 class Unset(Cluster):
@@ -39,7 +35,7 @@ class Unset(Cluster):
     def admin(self, topic: str) -> AdminClient:
         """A client may ask any broker, so this waits until each one knows the topic."""
         for node in (self.nodes[number] for number in self.brokers if self.nodes[number].is_running):
-            expect(f'{node.bootstrap} knows {topic}', node.run('topic', 'describe', topic, '-b', node.bootstrap, '--wait', '30s') is not None, True)
+            expect_equal(f'{node.bootstrap} knows {topic}', node.run('topic', 'describe', topic, '-b', node.bootstrap, '--wait', '30s') is not None, True)
         return AdminClient({'bootstrap.servers': self.running(), 'log_level': 0})
 
     def replicas(self, topic: str, field: str = 'replicas') -> list[int]:
@@ -76,13 +72,13 @@ def three_copies() -> None:
     cluster.until_all_see([2, 3, 4])
     cluster.command('produce', 'payments', text='first\n')
     cluster.command('kafka-topics', '--create', '--topic', 'pairs', '--replica-assignment', '2:3')
-    expect('the replicas', cluster.replicas('payments'), [2, 3, 4])
+    expect_equal('the replicas', cluster.replicas('payments'), [2, 3, 4])
     cluster.until('the minimum is 2, and no override', lambda: cluster.minimum('payments') == (2, False))
     cluster.nodes[3].kill()
     cluster.until('both topics take records', lambda: cluster.write('payments') == cluster.write('pairs') == 0)
     cluster.nodes[4].kill()
     cluster.until('one copy is refused', lambda: cluster.write('payments') == KafkaError.NOT_ENOUGH_REPLICAS)
-    expect('the first record', cluster.command('consume', 'payments', '-o', 'start', '-n', '1'), 'first\n')
+    expect_equal('the first record', cluster.command('consume', 'payments', '-o', 'start', '-n', '1'), 'first\n')
     cluster.stop_cleanly(1, 2)
 
 
@@ -94,8 +90,8 @@ def kafkas_defaults() -> None:
         cluster.until_all_see([2, 3, 4])
         cluster.command('topic', 'create', 'plain')
         cluster.command('topic', 'create', 'triple', '-r', '3')
-        expect(f'the replicas with {name}', len(cluster.replicas('plain')), 1)
-        expect(f'the minimum with {name}', cluster.minimum('triple'), (1, False))
+        expect_equal(f'the replicas with {name}', len(cluster.replicas('plain')), 1)
+        expect_equal(f'the minimum with {name}', cluster.minimum('triple'), (1, False))
         cluster.stop_cleanly()
 
 
@@ -110,7 +106,7 @@ def edited_minimum() -> None:
     cluster.until('the edit takes effect', lambda: cluster.minimum('payments') == (3, False))
     cluster.command('config', 'set', 'broker', 'default', f'{MINIMUM}=2')
     cluster.restart_with({MINIMUM: 1}, 2)
-    expect('the dynamic value', cluster.minimum('payments'), (2, False))
+    expect_equal('the dynamic value', cluster.minimum('payments'), (2, False))
     cluster.stop_cleanly()
 
 
@@ -128,7 +124,7 @@ def grown_cluster() -> None:
     cluster.until_all_see([1, 2, 3])
     for topic in ('__consumer_offsets', '__transaction_state', '_schemas'):
         cluster.until(f'{topic} has grown', lambda topic=topic: cluster.replicas(topic, 'isrs') == [1, 2, 3] and cluster.minimum(topic)[0] == 2)
-    expect('a topic whose replicas were asked for', cluster.replicas('payments'), [1])
+    expect_equal('a topic whose replicas were asked for', cluster.replicas('payments'), [1])
     cluster.stop_cleanly()
 
 
@@ -152,10 +148,10 @@ def frozen_target() -> None:
         client = RawClient(cluster.nodes[2].port)
         client.send_request(45, 0, int32(10_000) + b'\2\x09payments\2' + int32(0) + b'\2' + int32(4) + b'\0\0\0', flexible=True)
         client.receive()
-        expect('the move waits', is_moving(client), True)
-        expect('the folders of the other replicas', [os.path.isdir(os.path.join(cluster.nodes[number].data, 'payments-0')) for number in (2, 3)], [True] * 2)
+        expect_equal('the move waits', is_moving(client), True)
+        expect_equal('the folders of the other replicas', [os.path.isdir(os.path.join(cluster.nodes[number].data, 'payments-0')) for number in (2, 3)], [True] * 2)
     finally:
         os.kill(frozen, signal.SIGCONT)
     cluster.until('the move ends', lambda: cluster.replicas('payments') == [4])
-    expect('the record', cluster.command('consume', 'payments', '-o', 'start', '-e'), 'first\n')
+    expect_equal('the record', cluster.command('consume', 'payments', '-o', 'start', '-e'), 'first\n')
     cluster.stop_cleanly()

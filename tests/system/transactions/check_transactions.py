@@ -5,16 +5,15 @@ tests/anomalies.md.
 What Apache answered is in apache-4.3.1.txt; with BROKER=apache and the argument --rewrite it is written anew.  Closing line:
 `N passed, N failed`, an answer each.
 """
-import difflib
 import glob
 import json
 import os
 import re
 import subprocess
-import sys
 import time
 
 import harness
+import transcript
 from txn_wire import Pid, Producer
 from waiting import poll
 
@@ -300,9 +299,7 @@ def life_with_client(note, broker, name, command):
 
 
 def main():
-    harness.end_all_on_signals()
-    kind = harness.Apache if os.environ.get('BROKER') == 'apache' else harness.Odradek
-    kind.prepare()
+    kind = harness.prepare_kind()
     broker = kind(os.path.join(HOME, kind.name), {
         'transaction.state.log.num.partitions': 3, 'offsets.topic.num.partitions': 3,
         'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
@@ -320,18 +317,7 @@ def main():
         dump(note, broker)
     finally:
         broker.stop()
-    lines = note.lines
-    if sys.argv[1:] == ['--rewrite']:
-        with open(EXPECTED, 'w') as file:
-            file.writelines(line + '\n' for line in lines)
-    with open(EXPECTED) as file:
-        expected = file.read().splitlines()
-    differences = list(difflib.unified_diff(expected, lines, 'Apache Kafka 4.3.1', kind.name, n=0, lineterm=''))
-    for line in differences:
-        print(line)
-    failed = sum(line.startswith('+') for line in differences[2:])
-    print('%d passed, %d failed' % (len(lines) - failed, failed))
-    sys.exit(1 if differences else 0)
+    transcript.compare(note.lines, EXPECTED, '4.3.1', kind)
 
 
 main()

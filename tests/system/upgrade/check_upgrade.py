@@ -10,9 +10,7 @@ import functools
 import glob
 import os
 import re
-import shutil
 import subprocess
-import sys
 import tarfile
 import time
 from collections.abc import Callable
@@ -22,6 +20,7 @@ import harness
 from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from dev_data import start_dev
+from harness import expect_equal
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'upgrade')
@@ -123,9 +122,7 @@ def write_archives(version: str) -> None:
 
 def new_home(name: str) -> str:
     home = os.path.join(HOME, name)
-    harness.claim(home)
-    shutil.rmtree(home, ignore_errors=True)
-    os.makedirs(home)
+    harness.claim_empty(home)
     return home
 
 
@@ -154,11 +151,6 @@ def committed_offsets(broker: harness.Node) -> list[int]:
     return [each.offset for each in offsets]
 
 
-def expect(what: str, seen: object, wanted: object) -> None:
-    if seen != wanted:
-        raise harness.BrokerError('%s: %s, and not %s' % (what, seen, wanted))
-
-
 def group_features(program: str, bootstrap: str) -> list[int]:
     """The finalized levels of group.version, share.version and streams.version."""
     text = subprocess.run([program, 'kafka-features', '--bootstrap-server', bootstrap, 'describe'],
@@ -174,7 +166,7 @@ def format_of(archive: str) -> str:
 def add_marks(home: Path, version: str) -> None:
     for partition, names in MARKS[version].items():
         folders = list(home.glob(f'*/{partition}'))
-        expect(f'the archive has {partition}', bool(folders), True)
+        expect_equal(f'the archive has {partition}', bool(folders), True)
         for folder in folders:
             for name in names:
                 (folder / name).touch()
@@ -186,9 +178,9 @@ def check_hint(broker: harness.Node) -> None:
         refused = new_consumer(broker.bootstrap)
         refused.subscribe(['tweets'])
         message = refused.poll(SECONDS)
-        expect('a consumer group is refused', message is not None and message.error() is not None, True)
+        expect_equal('a consumer group is refused', message is not None and message.error() is not None, True)
         refused.close()
-    expect('log lines with the command', Path(broker.log).read_text().count('upgrade --feature group.version=1'), 1)
+    expect_equal('log lines with the command', Path(broker.log).read_text().count('upgrade --feature group.version=1'), 1)
 
 
 def check(path: str, is_marked: bool) -> None:
@@ -202,12 +194,12 @@ def check(path: str, is_marked: bool) -> None:
         raises = start == 'second start'
         broker.configure({'odradek.raise.group.features': str(raises).lower()})
         broker.start()
-        expect('the features of groups are on', [level > 0 for level in group_features(broker.program, broker.bootstrap)], [raises or had_features] * 3)
+        expect_equal('the features of groups are on', [level > 0 for level in group_features(broker.program, broker.bootstrap)], [raises or had_features] * 3)
         if not (raises or had_features):
             check_hint(broker)
         for partition in PARTITIONS:
-            expect('records', read(broker, 'tweets', partition), [str(number) for number in range(DELETED, RECORDS)])
-        expect('committed offsets', committed_offsets(broker), [COMMITTED] * len(PARTITIONS))
+            expect_equal('records', read(broker, 'tweets', partition), [str(number) for number in range(DELETED, RECORDS)])
+        expect_equal('committed offsets', committed_offsets(broker), [COMMITTED] * len(PARTITIONS))
         producer = transactional(broker)  # aborts the open transaction
         begin(producer, start)
         producer.commit_transaction(SECONDS)
@@ -215,16 +207,16 @@ def check(path: str, is_marked: bool) -> None:
         deadline = time.monotonic() + SECONDS
         while (seen := read(broker, 'table', 0)) != table and time.monotonic() < deadline:
             time.sleep(0.05)  # the marker follows the response
-        expect('transactions', seen, table)
-        expect('a clean stop', broker.stop(), True)
+        expect_equal('transactions', seen, table)
+        expect_equal('a clean stop', broker.stop(), True)
         # The only replica has nothing to copy from, so it accepts its damage.
-        expect('marks', [mark for name in ('incomplete', '*.untrusted', '*.suspect') for mark in Path(broker.home).glob(f'*/*/{name}')], [])
+        expect_equal('marks', [mark for name in ('incomplete', '*.untrusted', '*.suspect') for mark in Path(broker.home).glob(f'*/*/{name}')], [])
 
 
 def check_dev_raises_features() -> None:
     home = unpack('format-1-stopped.tar.xz', new_home('dev-features'))
     process, bootstrap = start_dev(harness.Odradek.program, home, 'current', 'log.dirs=' + ','.join(os.path.join(home, disk) for disk in DISKS))
-    expect('the features of groups are on', all(group_features(harness.Odradek.program, bootstrap)), True)
+    expect_equal('the features of groups are on', all(group_features(harness.Odradek.program, bootstrap)), True)
     harness.end_program(process)
 
 
@@ -232,13 +224,13 @@ def check_write_ahead_log() -> None:
     broker = new_broker('write-ahead-log')
     unpack('format-3-killed.tar.xz', broker.home)
     state = Path(broker.home, 'data/__cluster_metadata-0/coordinators')
-    expect("the group is in RocksDB's log", any(b'readers' in path.read_bytes() for path in state.glob('*.log')), True)
+    expect_equal("the group is in RocksDB's log", any(b'readers' in path.read_bytes() for path in state.glob('*.log')), True)
     # After a kill, a broker trusts the database only in the same folder, and if the machine has not restarted.
     (state / 'BOOT').write_text(Path('/proc/sys/kernel/random/boot_id').read_text() + f'{state.stat().st_ino}\n')
     for _ in range(2):
         broker.start()
-        expect('committed offsets', committed_offsets(broker), [COMMITTED] * len(PARTITIONS))
-        expect('the database or its rows are rebuilt', 'rebuilt' in Path(broker.log).read_text(), False)
+        expect_equal('committed offsets', committed_offsets(broker), [COMMITTED] * len(PARTITIONS))
+        expect_equal('the database or its rows are rebuilt', 'rebuilt' in Path(broker.log).read_text(), False)
         broker.kill()
 
 
@@ -255,15 +247,11 @@ def main() -> int:
     cases: dict[str, Callable[[], None]] = {'dev raises the features': check_dev_raises_features, 'a write-ahead log': check_write_ahead_log}
     cases |= {name: functools.partial(check, name, False) for name in archives}
     cases |= {name + ' with marks': functools.partial(check, name, True) for name in archives if format_of(name) in MARKS}
-    failed = 0
+    harness.expect(archives, f'no archives are in {HERE}')
+    tally = harness.Tally(os.path.relpath(HOME, harness.ROOT))
     for name, case in cases.items():
-        try:
-            case()
-        except harness.BrokerError as error:
-            print('%s: %s; see %s' % (name, error, os.path.relpath(HOME, harness.ROOT)), file=sys.stderr)
-            failed += 1
-    print('%d passed, %d failed' % (len(cases) - failed, failed))
-    return 1 if failed or not archives else 0
+        tally.run(case, name=name)
+    return tally.close()
 
 
 if __name__ == '__main__':

@@ -15,10 +15,11 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 
 import harness
-from check_upgrade import expect, new_consumer, new_home
+from check_upgrade import new_consumer, new_home
 from cluster import Cluster, Node
 from confluent_kafka import Message, ShareConsumer
 from dev_data import start_dev, take_turn
+from harness import expect_equal
 from stories import run_stories
 from traffic import Traffic
 from unset import MINIMUM, ONE_CONTROLLER, Unset
@@ -43,7 +44,7 @@ def replace_program(cluster: Cluster, number: int, program: str) -> None:
     node.start()
     cluster.until(f'node {number} has the other version', lambda: node.brokers() == cluster.brokers)
     cluster.until_healthy()
-    expect('preferred leaders are elected', node.run('cluster', 'elect', '-b', cluster.bootstrap) is not None, True)
+    expect_equal('preferred leaders are elected', node.run('cluster', 'elect', '-b', cluster.bootstrap) is not None, True)
 
 
 def read_once(who: str, poll: Callable[[], Iterable[Message]], count: int) -> None:
@@ -51,9 +52,9 @@ def read_once(who: str, poll: Callable[[], Iterable[Message]], count: int) -> No
     deadline = time.monotonic() + SECONDS
     while len(seen) < count and time.monotonic() < deadline:
         for message in poll():
-            expect(f'an error of {who}', message.error(), None)
+            expect_equal(f'an error of {who}', message.error(), None)
             seen[message.partition(), message.offset()] += 1
-    expect(f'records of {who}, distinct and all', (len(seen), seen.total()), (count, count))
+    expect_equal(f'records of {who}, distinct and all', (len(seen), seen.total()), (count, count))
     print(f'  {who} reads {count} records', flush=True)
 
 
@@ -82,7 +83,7 @@ def rolling() -> None:
     for number in sorted(cluster.nodes, key=lambda number: number != leader):
         replace_program(cluster, number, CURRENT)
         wait_for_records(cluster, traffic)
-    expect('what the clients have found', traffic.finish()[:3], [])
+    expect_equal('what the clients have found', traffic.finish()[:3], [])
     read_in_new_groups(cluster.bootstrap, traffic.topic, traffic.sent or 0)
     cluster.stop_cleanly()
 
@@ -96,7 +97,7 @@ def back() -> None:
     for number in cluster.nodes:
         replace_program(cluster, number, RELEASED)
         wait_for_records(cluster, traffic)
-    expect('what the clients have found', traffic.finish()[:3], [])
+    expect_equal('what the clients have found', traffic.finish()[:3], [])
     cluster.stop_cleanly()
 
 
@@ -120,7 +121,7 @@ def unchanged() -> None:
     start_as(CURRENT)
     cluster.command('topic', 'create', 'new')
     cluster.until('the new topic has the defaults', lambda: describe('new') == [(3, (2, False))])
-    expect('the old topics', describe('single', 'triple', 'own'), [(1, (1, False)), (3, (1, False)), (3, (3, True))])
+    expect_equal('the old topics', describe('single', 'triple', 'own'), [(1, (1, False)), (3, (1, False)), (3, (3, True))])
     cluster.restart_with({MINIMUM: 2}, 2)
     cluster.until('an edit takes effect', lambda: describe('triple') == [(3, (2, False))])
     cluster.stop_cleanly()
@@ -144,7 +145,7 @@ def export() -> None:
     output_of(RELEASED, old, 'export', folder)
     _, new = start_dev(CURRENT, new_home('upgrade-import'), 'current')
     output_of(CURRENT, new, 'import', folder)
-    expect('the records of the export', output_of(CURRENT, new, 'consume', 'tweets', '-f', '%k:%s\n', '-o', 'start', '-e'), records)
+    expect_equal('the records of the export', output_of(CURRENT, new, 'consume', 'tweets', '-f', '%k:%s\n', '-o', 'start', '-e'), records)
 
 
 STORIES = {story.__name__: story for story in [rolling, back, killed, unchanged, export]}
