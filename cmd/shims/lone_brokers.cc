@@ -7,6 +7,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/config/sources/config_sources.h"
+#include "cmd/cli/container/image_security.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/zookeeper.h"
 #include "cmd/platform/os/ip_address.h"
@@ -23,7 +24,7 @@ cluster::config::ConfigSources sources_of_process(const ServerProcess& server) {
     return std::find(server.words.begin(), server.words.end(), word) != server.words.end();
   };
   const auto reading =
-      cluster::config::read_environment(os::environment_of(server.pid), os::read_value);
+      cli::container::read_all_variables(os::environment_of(server.pid), os::read_value);
   if (!reading.ok()) return sources;
   if (has_word("serve") && !has_word("--no-environment")) {
     sources.add_environment(*reading);

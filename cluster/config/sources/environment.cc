@@ -11,7 +11,6 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/sources/earlier_releases.h"
-#include "cluster/config/sources/image_security.h"
 #include "cluster/config/sources/properties.h"
 #include "wire/base/text.h"
 
@@ -201,7 +200,6 @@ Result<EnvironmentReading> read_environment(const Environment& environment,
       const auto ignore = [&reading, &name = variable](std::string reason) {
         reading.ignored.push_back({name, std::move(reason)});
       };
-      if (is_of_image_security(variable, text)) continue;
       if (const NoProperty* row = find_no_property(variable)) {
         ignore(std::string(row->reason));
         continue;
@@ -233,14 +231,6 @@ Result<EnvironmentReading> read_environment(const Environment& environment,
       }
       at->second = {named.property, std::move(value), variable};
     }
-  }
-  Properties told;
-  for (const auto& [property, setting] : settings) told.emplace(property, setting.value);
-  auto security = read_image_security(environment, read_file, told, &reading.ignored);
-  if (!security.ok()) return security.error();
-  for (auto& [property, value] : *security) {
-    settings.try_emplace(property,
-                         EnvironmentSetting{property, std::move(value), "the image's variables"});
   }
   for (auto& [property, setting] : settings) reading.settings.push_back(std::move(setting));
   return reading;

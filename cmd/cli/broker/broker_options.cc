@@ -3,9 +3,9 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
-#include "cluster/config/sources/image_security.h"
 #include "cmd/cli/broker/default_listener.h"
 #include "cmd/cli/container/data_directory.h"
+#include "cmd/cli/container/image_security.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/written_file.h"
 #include "cmd/platform/os/application_container.h"
@@ -76,13 +76,12 @@ wire::Result<cluster::config::ConfigSources> read_sources(const BrokerOptions& o
     if (container::is_stock_text(*bytes) && container::is_in_image()) stock_file = path;
   }
   if (options.environment) {
-    const auto reading =
-        cluster::config::read_environment(os::process_environment(), os::read_value);
+    const auto reading = container::read_all_variables(os::process_environment(), os::read_value);
     if (!reading.ok()) return reading.error();
     sources.add_environment(*reading);
     // Whoever has set one of these may rely on it.
     for (const auto& [variable, reason] : reading->ignored) {
-      if (cluster::config::is_of_image_security(variable, {}))
+      if (container::is_of_image_security(variable, {}))
         wire::log::warn("{} has no effect: {}", variable, reason);
     }
   }

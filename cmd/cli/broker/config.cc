@@ -17,6 +17,7 @@
 #include "cmd/cli/broker/default_directory.h"
 #include "cmd/cli/broker/planned_config.h"
 #include "cmd/cli/commands.h"
+#include "cmd/cli/container/image_security.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/properties_text.h"
 #include "cmd/platform/os/text_file.h"
@@ -169,7 +170,7 @@ int print(const BrokerOptions& options) {
 }
 
 int env() {
-  const auto reading = cluster::config::read_environment(os::process_environment(), os::read_value);
+  const auto reading = container::read_all_variables(os::process_environment(), os::read_value);
   if (!reading.ok()) return fail(reading.error().detail);
   if (reading->settings.empty() && reading->ignored.empty()) {
     std::printf("No variable KAFKA_* or KAFKA_CFG_* is set.\n");

@@ -5,7 +5,7 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/listeners.h"
-#include "cluster/config/sources/image_security.h"
+#include "cmd/cli/container/image_security.h"
 #include "wire/base/text.h"
 
 namespace cli::container {
@@ -72,8 +72,8 @@ std::string_view loss_without(const EnvironmentReading& reading, const ConfigFil
 }
 
 wire::Status add_security_beside_file(const Container& container, ConfigSources& config) {
-  const auto security = cluster::config::read_security_beside_file(
-      container.environment, container.read_file, config.properties());
+  const auto security =
+      read_security_beside_file(container.environment, container.read_file, config.properties());
   if (!security.ok()) return security.error();
   for (const auto& [property, value] : *security) {
     // Variables that override the file have named these users already, and perhaps more.
@@ -88,10 +88,9 @@ wire::Status add_security_beside_file(const Container& container, ConfigSources&
 wire::Status apply_beside_file(const Container& container, const ConfigFile& file, Plan& plan) {
   ConfigSources& config = plan.config;
   cluster::config::Environment others = container.environment;
-  std::erase_if(others, [](const auto& entry) {
-    return cluster::config::is_of_image_security(entry.first, entry.second);
-  });
-  const auto reading = cluster::config::read_environment(others, container.read_file);
+  std::erase_if(others,
+                [](const auto& entry) { return is_of_image_security(entry.first, entry.second); });
+  const auto reading = read_all_variables(others, container.read_file);
   if (!reading.ok()) return reading.error();
   if (const std::string_view loss = loss_without(*reading, file, config); !loss.empty()) {
     return cluster::config::invalid_config(fmt::format(
@@ -122,8 +121,7 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
                              Plan& plan) {
   if (file && file->variables != Variables::kOverride)
     return apply_beside_file(container, *file, plan);
-  const auto reading =
-      cluster::config::read_environment(container.environment, container.read_file);
+  const auto reading = read_all_variables(container.environment, container.read_file);
   if (!reading.ok()) return reading.error();
   erase_synonyms(*reading, plan.config);
   plan.config.add_environment(*reading);
@@ -133,7 +131,7 @@ wire::Status apply_variables(const Container& container, const std::optional<Con
     if (auto added = add_security_beside_file(container, plan.config); !added.ok()) return added;
   }
   for (const auto& [variable, reason] : reading->ignored) {
-    if (cluster::config::is_of_image_security(variable, {}))
+    if (is_of_image_security(variable, {}))
       plan.warnings.push_back(fmt::format("{} has no effect: {}", variable, reason));
   }
   return {};
@@ -169,8 +167,7 @@ std::string_view guard_lost_from(const ConfigSources& had, const ConfigSources& 
 wire::Status pass_over(const Container& container, const ConfigFile& file, Plan& plan) {
   ConfigSources of_file;
   if (auto added = of_file.add_file(file.path, file.text); !added.ok()) return added;
-  const auto reading =
-      cluster::config::read_environment(container.environment, container.read_file);
+  const auto reading = read_all_variables(container.environment, container.read_file);
   if (!reading.ok()) return reading.error();
   ConfigSources of_variables;
   of_variables.add_environment(*reading);

@@ -9,7 +9,7 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/config_text.h"
 #include "cluster/config/sources/first_users.h"
-#include "cluster/config/sources/image_security.h"
+#include "cmd/cli/container/image_security.h"
 #include "cmd/cli/terminal/output.h"
 #include "wire/base/text.h"
 
@@ -160,7 +160,7 @@ void RedpandaSecurity::add_first_user(cluster::config::Properties& properties,
                     wire::to_lower(mechanism_)),
         fmt::format("org.apache.kafka.common.security.scram.ScramLoginModule required username={} "
                     "password={};",
-                    cluster::config::quote_jaas(user_), cluster::config::quote_jaas(password_)));
+                    container::quote_jaas(user_), container::quote_jaas(password_)));
   }
 }
 

@@ -16,24 +16,29 @@
 #include "cluster/config/sources/environment.h"
 #include "cluster/config/sources/properties.h"
 
-namespace cluster::config {
+namespace cli::container {
 
 // Whether the variable is one of those, and of use.
 bool is_of_image_security(std::string_view variable, std::string_view value);
 
 // The properties that they stand for.  `told`: what other variables say; it tells the listeners apart.
 // Adds to `ignored` those that are for a listener which the node does not have.
-wire::Result<Properties> read_image_security(const Environment& environment,
-                                             const ReadFile& read_file, const Properties& told,
-                                             std::vector<IgnoredVariable>* ignored = nullptr);
+wire::Result<cluster::config::Properties> read_image_security(
+    const cluster::config::Environment& environment, const cluster::config::ReadFile& read_file,
+    const cluster::config::Properties& told,
+    std::vector<cluster::config::IgnoredVariable>* ignored = nullptr);
+
+// cluster::config::read_environment() with the properties that these variables stand for.
+wire::Result<cluster::config::EnvironmentReading> read_all_variables(
+    const cluster::config::Environment& environment, const cluster::config::ReadFile& read_file);
 
 // Those that Bitnami's image applies beside a mounted server.properties, which has the properties `file`:
 // the JAAS file, the first SCRAM users and KAFKA_EXTRA_FLAGS.
-wire::Result<Properties> read_security_beside_file(const Environment& environment,
-                                                   const ReadFile& read_file,
-                                                   const Properties& file);
+wire::Result<cluster::config::Properties> read_security_beside_file(
+    const cluster::config::Environment& environment, const cluster::config::ReadFile& read_file,
+    const cluster::config::Properties& file);
 
 // As the value of an option in JAAS.
 std::string quote_jaas(std::string_view text);
 
-}  // namespace cluster::config
+}  // namespace cli::container

@@ -1,4 +1,4 @@
-#include "cluster/config/sources/image_security.h"
+#include "cmd/cli/container/image_security.h"
 
 #include <algorithm>
 #include <array>
@@ -17,8 +17,20 @@
 #include "cluster/config/sources/java_options.h"
 #include "wire/base/text.h"
 
-namespace cluster::config {
+namespace cli::container {
 namespace {
+
+using cluster::config::Environment;
+using cluster::config::EnvironmentReading;
+using cluster::config::format_first_user;
+using cluster::config::IgnoredVariable;
+using cluster::config::invalid_config;
+using cluster::config::jaas_file_path;
+using cluster::config::java_system_properties;
+using cluster::config::parse_assignment;
+using cluster::config::Properties;
+using cluster::config::ReadFile;
+using cluster::config::split_list;
 
 constexpr std::string_view kSecretFileSuffix = "_FILE";
 
@@ -519,10 +531,29 @@ wire::Result<Properties> read_image_security(const Environment& environment,
   return properties;
 }
 
+wire::Result<EnvironmentReading> read_all_variables(const Environment& environment,
+                                                    const ReadFile& read_file) {
+  Environment others = environment;
+  std::erase_if(others,
+                [](const auto& entry) { return is_of_image_security(entry.first, entry.second); });
+  auto reading = cluster::config::read_environment(others, read_file);
+  if (!reading.ok()) return reading;
+  Properties told;
+  for (const auto& setting : reading->settings) told.emplace(setting.property, setting.value);
+  auto security = read_image_security(environment, read_file, told, &reading->ignored);
+  if (!security.ok()) return security.error();
+  for (auto& [property, value] : *security) {
+    if (!told.contains(property))
+      reading->settings.push_back({property, std::move(value), "the image's variables"});
+  }
+  std::ranges::sort(reading->settings, {}, &cluster::config::EnvironmentSetting::property);
+  return reading;
+}
+
 wire::Result<Properties> read_security_beside_file(const Environment& environment,
                                                    const ReadFile& read_file,
                                                    const Properties& file) {
   return Reading(environment, read_file, {}).read_beside(file);
 }
 
-}  // namespace cluster::config
+}  // namespace cli::container

@@ -1,13 +1,18 @@
-#include "cluster/config/sources/image_security.h"
+#include "cmd/cli/container/image_security.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "cluster/config/sources/java_options.h"
 
-namespace cluster::config {
+namespace cli::container {
 namespace {
 
+using cluster::config::Environment;
+using cluster::config::IgnoredVariable;
+using cluster::config::JavaOptionsVariable;
+using cluster::config::kJavaOptionsVariables;
+using cluster::config::Properties;
 using ::testing::HasSubstr;
 using ::testing::Pair;
 using ::testing::UnorderedElementsAre;
@@ -32,19 +37,22 @@ TEST(ImageSecurity, FindsTheLoginFileAmongTheOptionsOfJava) {
   EXPECT_FALSE(is_of_image_security("KAFKA_OPTS", "-Xmx1g"));
 }
 
+TEST(ImageSecurity, AVariableThatNamesThePropertyWins) {
+  const auto reading = read_all_variables({{"KAFKA_SSL_KEYSTORE_FILENAME", "a.jks"},
+                                           {"KAFKA_SSL_TRUSTSTORE_FILENAME", "b.jks"},
+                                           {"KAFKA_SSL_TRUSTSTORE_LOCATION", "/c.jks"}},
+                                          content_of);
+  ASSERT_TRUE(reading.ok());
+  ASSERT_EQ(reading->settings.size(), 2U);
+  EXPECT_EQ(reading->settings[0].value, "/etc/kafka/secrets/a.jks");
+  EXPECT_EQ(reading->settings[1].value, "/c.jks");
+}
+
 TEST(ImageSecurity, FindsTheLoginFileInEachVariableThatReachesJava) {
   for (const JavaOptionsVariable& variable : kJavaOptionsVariables) {
     EXPECT_THAT(properties_of({{variable.name, "-Djava.security.auth.login.config==file:/a.conf"}}),
                 UnorderedElementsAre(Pair("odradek.jaas.file", "/a.conf")));
   }
-}
-
-TEST(JavaOptions, TheLastDefinitionWinsAndOnlyJavaReadsQuotes) {
-  EXPECT_THAT(java_system_properties({{"JAVA_TOOL_OPTIONS", "-Da=1 -Db='two words' -Dflag"},
-                                      {"KAFKA_OPTS", "-Da=2\n-Xmx1g -Da=3 -Dc=it's=so"},
-                                      {"OTHER_OPTS", "-Dd=4"}}),
-              UnorderedElementsAre(Pair("a", "3"), Pair("b", "two words"), Pair("flag", ""),
-                                   Pair("c", "it's=so")));
 }
 
 TEST(ImageSecurity, StoresOfConfluentsImageAreInTheFolderOfSecrets) {
@@ -197,4 +205,4 @@ TEST(ImageSecurity, FindsStoresWhereTheyAreMounted) {
 }
 
 }  // namespace
-}  // namespace cluster::config
+}  // namespace cli::container
