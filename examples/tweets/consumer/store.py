@@ -3,7 +3,6 @@
 The rows and the next offset of their partition are one SQLite transaction, so a crash cannot separate them. A consumer that is assigned a
 partition goes on from the offset in the database. The offsets that it commits to Kafka only show the group's lag.
 """
-import faulthandler
 import json
 import os
 import signal
@@ -13,13 +12,12 @@ import threading
 import time
 from typing import Any, Callable
 
-from kafka import ConsumerRebalanceListener, KafkaConsumer
+from kafka import ConsumerRebalanceListener, KafkaConsumer, __version__
 from kafka.coordinator.assignors.range import RangePartitionAssignor
 from kafka.errors import KafkaError
 
 DATABASE = '/data/tweets.sqlite'
 RETRY_SECONDS = 120
-STALL_SECONDS = 60
 SCHEMA = '''
 CREATE TABLE IF NOT EXISTS tweets (id TEXT PRIMARY KEY, user TEXT, text TEXT, stored_by TEXT, partition INTEGER, offset INTEGER);
 CREATE TABLE IF NOT EXISTS offsets (partition INTEGER PRIMARY KEY, next INTEGER);
@@ -84,6 +82,14 @@ def with_retries(call: Callable[..., Any], **arguments: Any) -> Any:
             time.sleep(0.5)
 
 
+def prevent_deadlock(consumer: KafkaConsumer) -> None:
+    """kafka-python 1.4.7 hangs for good if a connection closes while a heartbeat waits for its response, whatever the broker is.
+
+    poll() and the heartbeat thread then take the same two locks in opposite order. This makes the two one lock. Release 2.0.2 has no need of it.
+    """
+    consumer._coordinator._lock = threading.Condition(consumer._client._lock)
+
+
 def main(name: str) -> None:
     stopped = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stopped.set())
@@ -91,10 +97,10 @@ def main(name: str) -> None:
     consumer = with_retries(KafkaConsumer, bootstrap_servers=os.environ['BOOTSTRAP_SERVERS'], group_id='stores', client_id=f'store-{name}',
                             enable_auto_commit=False, auto_offset_reset='earliest', session_timeout_ms=6000, heartbeat_interval_ms=1000,
                             partition_assignment_strategy=[RangePartitionAssignor])
+    if __version__ == '1.4.7':
+        prevent_deadlock(consumer)
     consumer.subscribe(['tweets'], listener=SeekToStoredOffsets(consumer, store))
     while not stopped.is_set():
-        # kafka-python 1.4.7 can deadlock when its broker goes away. The other stores then take over, and this one prints where it hangs.
-        faulthandler.dump_traceback_later(STALL_SECONDS)
         batches = with_retries(consumer.poll, timeout_ms=500)
         for partition, records in batches.items():
             store.add(partition.partition, records)
