@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from compose_project import ComposeProject
 from containers import PREFIX, engine, run
 
 PACKAGES = Path(os.environ['PACKAGES'])
@@ -36,31 +37,22 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
     engine('rmi', IMAGE)
 
 
-class Project:
+class Project(ComposeProject):
     def __init__(self, folder: Path, program: str) -> None:
+        super().__init__(secrets.token_hex(4), str(folder / 'compose.yml'))
         self.folder, self.program = folder, program
-        self.name = f'{PREFIX}-{secrets.token_hex(4)}'
 
     def write(self, services: dict[str, Any], **rest: Any) -> None:
         """A service without an image gets Odradek's."""
         services = {name: {'image': IMAGE, 'stop_grace_period': '1s', **service} for name, service in services.items()}
-        (self.folder / 'compose.yml').write_text(json.dumps({'services': services, **rest}))
+        Path(self.file).write_text(json.dumps({'services': services, **rest}))
 
     def convert(self, services: dict[str, Any], **rest: Any) -> None:
         self.write(services, **rest)
-        file = self.folder / 'compose.yml'
-        file.write_text(subprocess.check_output([self.program, 'compose', 'convert', '--image', IMAGE, file], text=True))
+        Path(self.file).write_text(subprocess.check_output([self.program, 'compose', 'convert', '--image', IMAGE, self.file], text=True))
 
-    def compose(self, *words: str, check: bool = True) -> str:
-        return engine('compose', '--project-directory', str(self.folder), '-p', self.name, *words, seconds=240, check=check)
-
-    def up(self, *words: str) -> None:
-        self.compose('up', '--wait', '--wait-timeout', '180', *words)
-
-    def cluster(self, service: str = 'kafka', port: int = 9092) -> tuple[str, int]:
-        """Returns its id, and the number of its brokers."""
-        cluster = json.loads(self.compose('exec', '-T', service, 'odradek', 'cluster', 'info', '-o', 'json', '-b', f'localhost:{port}'))
-        return cluster['cluster'], len(cluster['brokers'])
+    def brokers(self, service: str = 'kafka', port: int = 9092) -> int:
+        return len(json.loads(self.compose('exec', '-T', service, 'odradek', 'cluster', 'info', '-o', 'json', '-b', f'localhost:{port}'))['brokers'])
 
     def is_healthy(self, service: str) -> bool:
         """By one run of the image's check."""
@@ -69,7 +61,6 @@ class Project:
 
 @pytest.fixture
 def project(tmp_path: Path, program: str) -> Iterator[Project]:
-    made = Project(tmp_path, program)
-    yield made
-    print(made.compose('logs', '--tail', '20', check=False))
-    made.compose('down', '--volumes', '--remove-orphans', '--timeout', '1')
+    with Project(tmp_path, program) as made:
+        yield made
+        print(made.compose('logs', '--tail', '20', check=False))

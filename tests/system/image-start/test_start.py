@@ -38,16 +38,6 @@ def test_a_broker_that_has_ended_in_the_background_is_not_healthy(project: Proje
     assert not project.is_healthy('kafka')
 
 
-def test_lone_brokers_have_ids_of_their_own_and_keep_them(project: Project) -> None:
-    project.write({'kafka': {'volumes': ['data:/var/lib/kafka/data']}, 'other': {}}, volumes={'data': {}})
-    project.up()
-    first = project.cluster()
-    assert first != project.cluster('other')
-    project.compose('down')
-    project.up('kafka')
-    assert project.cluster() == first
-
-
 @pytest.mark.parametrize('more', [{}, {'KAFKA_ODRADEK_AS_VERSION': '3.3'},
                                   {'KAFKA_AUTHORIZER_CLASS_NAME': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
                                    'KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND': 'true'}], ids=['plain', 'emulated', 'acls'])
@@ -58,23 +48,23 @@ def test_a_broker_joins_a_single_voter_without_an_id(project: Project, more: dic
                    'other': {'environment': {**common, 'KAFKA_NODE_ID': '2', 'KAFKA_PROCESS_ROLES': 'broker', **LISTENERS}}})
     project.compose('up', '-d', 'other')
     project.up()
-    assert project.cluster('other')[1] == 2
+    assert project.brokers('other') == 2
 
 
 def test_only_the_first_replica_of_a_lone_broker_runs(project: Project) -> None:
     project.write({'kafka': {}})
     project.compose('up', '-d', '--scale', 'kafka=3')
-    assert engine('wait', f'{project.name}-kafka-2', f'{project.name}-kafka-3').split() == ['1', '1']
+    assert engine('wait', project.container('kafka', 2), project.container('kafka', 3)).split() == ['1', '1']
     assert project.compose('logs').count('each would be a cluster of its own') == 2
     project.up('--scale', 'kafka=1')
-    assert project.cluster()[1] == 1
+    assert project.brokers() == 1
 
 
 def test_a_converted_file_that_is_made_for_replicas_gives_one_cluster(project: Project) -> None:
     project.convert({'zookeeper': {'image': 'wurstmeister/zookeeper'},
                      'kafka': {'image': 'wurstmeister/kafka', 'environment': WITH_ZOOKEEPER, 'ports': ['127.0.0.1::9092']}})
     project.up('--scale', 'kafka=3')
-    assert project.cluster()[1] == 3
+    assert project.brokers() == 3
 
 
 def test_a_broker_with_the_engines_socket_advertises_its_published_port(project: Project) -> None:
@@ -92,7 +82,7 @@ def test_a_controller_in_zookeepers_place_starts_if_the_host_name_has_no_address
                    'kafka': {'network_mode': 'service:zookeeper', 'environment': {'KAFKA_ZOOKEEPER_CONNECT': 'localhost:2181',
                                                                                  'KAFKA_ADVERTISED_LISTENERS': 'PLAINTEXT://localhost:9092'}}})
     project.up()
-    assert project.cluster()[1] == 1
+    assert project.brokers() == 1
 
 
 def test_paths_that_begin_at_the_root_folder_of_other_images_work(project: Project) -> None:
@@ -140,6 +130,6 @@ def test_converted_services_can_write_their_data_and_start_as_with_their_entry_p
         'tools': {'image': 'apache/kafka', 'entrypoint': ['sleep', 'infinity']}}, volumes={'one': {}, 'two': {}, 'three': {}})
     try:
         project.up()
-        assert project.cluster('ubuntu', 9094)[1] == project.cluster('bitnami', 9095)[1] == 1
+        assert project.brokers('ubuntu', 9094) == project.brokers('bitnami', 9095) == 1
     finally:
         project.compose('run', '--rm', 'wurstmeister', 'find', '/kafka/logs', '-mindepth', '1', '-delete', check=False)

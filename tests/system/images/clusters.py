@@ -44,7 +44,7 @@ def check_outside(project: Project, is_undisturbed: bool) -> None:
         if first.strip() == 'working':
             if is_undisturbed:
                 project.demand_no_warnings()
-            engine('kill', *project.containers(addresses_inside.split(':')[0]))
+            engine('kill', project.container(addresses_inside.split(':')[0]))
         rest = outside.communicate(timeout=300)[0]
     finally:
         outside.kill()

@@ -3,7 +3,7 @@ import re
 import subprocess
 
 import harness
-from containers import IS_DOCKER, Failure, address_of, engine, run
+from containers import IS_DOCKER, Failure, engine, run
 from project import IMAGE, ODRADEK, Project
 from waiting import poll
 
@@ -16,7 +16,7 @@ def odradek(port: int, *words: str, stdin: str = '') -> str:
 
 def cluster_id(project: Project) -> str:
     """The command runs in the container, where it cannot be sent to another project."""
-    return re.findall(r'(?m)^cluster (\S+),', engine('exec', *project.containers(), 'odradek', 'cluster', 'info'))[0]
+    return re.findall(r'(?m)^cluster (\S+),', engine('exec', project.container('kafka'), 'odradek', 'cluster', 'info'))[0]
 
 
 def ask_neighbor(port: int, question: str) -> None:
@@ -26,27 +26,17 @@ def ask_neighbor(port: int, question: str) -> None:
 
 
 def restart_at_another_address(project: Project, port: int) -> None:
-    """Docker gives a starting container the lowest free address, and podman the next one."""
-    if IS_DOCKER:
-        project.compose('create')
-        placeholder = project.guest('-d', '--entrypoint', 'sleep', IMAGE, '600').strip()
+    project.reserve_lowest_addresses(1)
     project.up()
     for topic in 'questions', 'answers':
         odradek(port, 'topic', 'create', topic)
     project.inside('python3', '/client/neighbor.py', 'kafka:9092', detach=True)
     ask_neighbor(port, 'before the restart')
-    if IS_DOCKER:
-        engine('rm', '-f', '-v', placeholder)
-    (broker,) = project.containers()
-    before = address_of(broker)
-    for verb in ['restart'] if IS_DOCKER else ['stop', 'start']:  # podman's `restart` keeps the address
-        project.compose(verb)
+    project.restart_elsewhere('kafka')
     if IS_DOCKER:
         project.up()
     else:
         odradek(port, 'topic', 'list', '--wait', f'{SECONDS}s')
-    if address_of(broker) == before:
-        raise Failure(f'the broker still has the address {before}, so the restart shows nothing')
     ask_neighbor(port, 'after the restart')
     project.demand_no_warnings()
 

@@ -128,7 +128,7 @@ def check_broker(project):
     if not logins:
         check_topics(project, project.inside('kcat', '-L', '-m', '20', '-b', address_inside))
     if project.name == 'redpanda-sasl':  # whoever is in the container needs no login for this
-        engine('exec', *project.containers('redpanda-0'), 'rpk', 'security', 'user', 'create', 'ben', '-p', 'ben-secret')
+        engine('exec', project.container('redpanda-0'), 'rpk', 'security', 'user', 'create', 'ben', '-p', 'ben-secret')
     if project.name == 'redpanda':
         project.guest('--rm', IMAGE, 'rpk', 'cluster', 'health', '--api-urls', 'redpanda-0:9644')
     # round_trip.py also tries a wrong password, or no certificate.

@@ -12,8 +12,9 @@ import subprocess
 import time
 
 import harness
+from compose_project import demand_no_warnings
 from containers import ENGINE, IS_DOCKER, PREFIX, Failure, engine, remove_images, write_renaming_engine
-from project import IMAGE, ODRADEK, WORK, demand_no_warnings
+from project import IMAGE, ODRADEK, WORK
 
 ROOT = pathlib.Path(harness.ROOT)
 SECONDS = 120

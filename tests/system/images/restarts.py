@@ -30,7 +30,7 @@ def check(project: Project, addresses: str) -> None:
     trip('write')
     if len(services) > 1:
         for service in services:
-            engine('kill', *project.containers(service))
+            engine('kill', project.container(service))
             trip('read', 'without-' + service)
             if service == services[0]:
                 start_new_broker(project)
@@ -39,7 +39,7 @@ def check(project: Project, addresses: str) -> None:
     for order, name in ((brokers + services[::-1], 'brokers-first'), (services + brokers, 'controllers-first')):
         project.compose('stop')
         for service in order:  # Compose would start a service's dependencies first
-            engine('start', *project.containers(service))
+            engine('start', project.container(service))
         trip('read', name)
     if project.name not in WITHOUT_VOLUMES:
         project.compose('down')

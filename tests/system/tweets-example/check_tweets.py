@@ -8,34 +8,24 @@ import time
 from typing import Callable
 
 import harness
-from containers import COMPOSE, IS_DOCKER, PREFIX, Failure, address_of, engine, run
+from compose_project import ComposeProject, demand_no_warnings
+from containers import Failure, engine, run
 from waiting import poll
 
 SETUPS = {'one': ('docker-compose.yml', ['broker']), 'three': ('docker-compose.three.yml', ['broker-1', 'broker-2', 'broker-3'])}
-PROJECT = f'{PREFIX}-tweets'
 PRODUCERS = ['producer-2.11', 'producer-3']
 RELEASES = ['1.4.7', '2.0.2', '3.0.12']  # of kafka-python
 CONSUMERS = [*(f'store-{release}' for release in RELEASES), 'shout', 'balance']
 ROUND = 3000  # What a producer sends at a start.
 SECONDS = 120
 BUILD_SECONDS = 1800
-WARNING = re.compile(r'(?i)^(\[[^]]*\] )?(warn|warning|error|critical|fatal)\b|\b(warning|error):')
+STALL_SECONDS = 2.5  # Each store sends a heartbeat within this time.
 
 
-class Example:
+class Example(ComposeProject):
     def __init__(self, file: str, brokers: list[str]) -> None:
-        self.file, self.brokers = f'{harness.ROOT}/examples/tweets/{file}', brokers
-
-    def compose(self, *words: str) -> None:
-        """podman-compose also reports what is no failure, such as a network that exists already."""
-        run(*COMPOSE, '-p', PROJECT, '-f', self.file, *words, seconds=BUILD_SECONDS, check=IS_DOCKER)
-
-    @staticmethod
-    def container(service: str) -> str:
-        return ('-' if IS_DOCKER else '_').join([PROJECT, service, '1'])
-
-    def log(self, service: str) -> str:
-        return engine('logs', self.container(service), check=False)
+        super().__init__('tweets', f'{harness.ROOT}/examples/tweets/{file}')
+        self.brokers = brokers
 
     def running(self, services: list[str], may_finish: bool = False) -> list[str]:
         """The balance does not show a store that has crashed, because the others take over its partitions."""
@@ -68,7 +58,7 @@ class Example:
         self.wait_until(f'each store has more than {dict(before)}', has_each_stored)
 
     def has_balance(self) -> bool:
-        return re.search(r'(?s)so far(?!.*so far).*\nrecords ', self.log('balance')) is not None
+        return re.search(r'(?s)so far(?!.*so far).*\| records ', self.log('balance')) is not None
 
     def demand_balance(self) -> int:
         """Compares the printed balance with the producers' logs, the database, and the topics as a client on the host reads them."""
@@ -79,7 +69,7 @@ class Example:
         tweets, shouted = read_from_host('tweets'), read_from_host('tweets-shouted')
         expected = [f'produced {len(sent)}, stored {len(sent)}, duplicates 0, lost 0',
                     f'records {len(tweets)}, shouted {len(tweets)}, duplicates 0, lost 0']
-        printed = re.findall(r'(?m)^(?:produced|records) .*', self.log('balance'))[-2:]
+        printed = re.findall(r'\| ((?:produced|records) .*)', self.log('balance'))[-2:]
         print('   ', '; '.join(printed), flush=True)
         if printed != expected:
             raise Failure(f'expected the balance {expected}')
@@ -87,39 +77,9 @@ class Example:
             raise Failure('the database or the topics have other tweets than the producers have sent')
         return len(sent)
 
-    def demand_no_warnings(self) -> None:
-        if warnings := [line for name in self.brokers for line in self.log(name).splitlines() if WARNING.search(line)]:
-            raise Failure('the brokers have warned:\n' + '\n'.join(warnings))
-
-    def up_above_free_addresses(self) -> None:
-        """Docker gives a starting container the lowest free address.  Placeholders keep the lowest ones for the brokers' next start."""
-        self.compose('up', '--no-start')
-        for _ in self.brokers:
-            engine('run', '-d', '--label', PROJECT, '--network', f'{PROJECT}_default', 'debian:bookworm-slim', 'sleep', str(BUILD_SECONDS))
-        self.compose(*['up', '-d'] if IS_DOCKER else ['start'])
-
-    def restart_brokers_elsewhere(self) -> None:
-        remove_placeholders()
-        before = [address_of(self.container(broker)) for broker in self.brokers]
-        for verb in ['restart'] if IS_DOCKER else ['stop', 'start']:  # Podman's `restart` keeps the address.
-            self.compose(verb, *self.brokers)
-        after = [address_of(self.container(broker)) for broker in self.brokers]
-        print(f'    from {before} to {after}', flush=True)
-        if set(before) & set(after):
-            raise Failure('a broker is at one of the old addresses, so the restart shows nothing')
-
     def kill_and_start(self, *services: str) -> None:
         for verb in 'kill', 'wait', 'start':
             engine(verb, *map(self.container, services))
-
-    def remove(self) -> None:
-        remove_placeholders()
-        self.compose('down', '-v', '-t', '0', '--remove-orphans')
-
-
-def remove_placeholders() -> None:
-    if placeholders := engine('ps', '-aq', '--filter', f'label={PROJECT}').split():
-        engine('rm', '-f', *placeholders)
 
 
 def read_from_host(topic: str) -> list[str]:
@@ -137,19 +97,22 @@ def tell_story(example: Example) -> None:
     example.compose('up', '-d')
     if (first := example.demand_balance()) != 2 * ROUND:
         raise Failure(f'the first start has sent {first} tweets')
-    example.demand_no_warnings()
+    demand_no_warnings(example.log(*example.brokers))
 
     step('down and up')
     example.compose('down')
-    example.up_above_free_addresses()
+    example.reserve_lowest_addresses(len(example.brokers))
+    example.compose('up', '-d')
     example.demand_flow()
-    example.demand_no_warnings()
+    demand_no_warnings(example.log(*example.brokers))
 
     step('restart of the brokers, under the running clients')
-    example.restart_brokers_elsewhere()
+    example.restart_elsewhere(*example.brokers)
     example.demand_flow()
 
-    step(f'kill -9 of {(broker := random.choice(example.brokers))}')
+    step(f'kill -9 of {(broker := random.choice(example.brokers))}, with requests that wait for it')
+    engine('pause', example.container(broker))
+    time.sleep(STALL_SECONDS)
     example.kill_and_start(broker)
     example.demand_flow()
 
@@ -165,19 +128,14 @@ def tell_story(example: Example) -> None:
 
 
 def passes(name: str) -> bool:
-    example = Example(*SETUPS[name])
-    print(f'{example.file}: building', flush=True)
+    print(f'{name}: building', flush=True)
     try:
-        example.remove()  # A run that was killed has left its containers.
-        example.compose('build', *PRODUCERS, *CONSUMERS)
-        tell_story(example)
+        with Example(*SETUPS[name]) as example:
+            example.compose('build', *PRODUCERS, *CONSUMERS, seconds=BUILD_SECONDS)
+            tell_story(example)
     except Failure as failure:
-        for service in example.brokers + PRODUCERS + CONSUMERS:
-            print(f'--- {service}', *example.log(service).splitlines()[-25:], sep='\n')
         print(f'FAILED: {failure}')
         return False
-    finally:
-        example.remove()
     return True
 
 
