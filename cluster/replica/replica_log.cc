@@ -37,6 +37,7 @@ ReplicaLog::ReplicaLog(PartitionServices& services, storage::Log& log, Offset hi
       high_watermark_(std::clamp(high_watermark, log.log_start_offset(), log.log_end_offset())),
       checkpointed_log_start_(log.log_start_offset()) {
   if (log.noted_high_watermark() != high_watermark_) log.note_high_watermark(high_watermark_);
+  if (services_.sync_queue != nullptr) log.writes().leave_to_syncs();
   forget_uncommitted();
 }
 
@@ -46,6 +47,7 @@ wire::Status ReplicaLog::replace(const std::function<wire::Result<storage::Log*>
   const wire::Result<storage::Log*> log = swap();
   if (!log) return log.error();
   log_ = *log;
+  if (services_.sync_queue != nullptr) log_->writes().leave_to_syncs();
   if (log_->noted_high_watermark() != high_watermark_) log_->note_high_watermark(high_watermark_);
   repeat_checkpoints();
   return {};

@@ -16,6 +16,8 @@ constexpr size_t kLongQueueChanges = 256;
 // A smaller file is not worth a sync and steps.
 constexpr int64_t kLargeFileBytes = int64_t{4} << 20;
 constexpr wire::DurationMs kShortPatienceMs = 1'000;
+constexpr int64_t kDeferredBytesMax = int64_t{64} << 20;
+constexpr wire::DurationMs kDeferringWaitMsMax = 250;
 constexpr std::string_view kProbeFile = "disk-probe.tmp";
 
 DirectoryThreads threads_of(StorageServices& services, const std::string& path) {
@@ -126,6 +128,11 @@ wire::Result<std::shared_ptr<File>> LogDirectory::create(const std::string& path
   return services_.queues_calls ? files_->create(path, std::move(create)) : create(services_.files);
 }
 
+bool LogDirectory::may_defer_writes() const {
+  return files_->queue().deferred_bytes() < kDeferredBytesMax &&
+         longest_wait_ms() < kDeferringWaitMsMax;
+}
+
 void LogDirectory::write_if_large() {
   if (files_->queue().bytes() >= kEagerWriteBytes) write();
 }
@@ -141,6 +148,7 @@ bool LogDirectory::write_if_long() {
 
 void LogDirectory::after_writes(Done done) {
   if (!online()) return done(failure());
+  files_->queue_deferred_writes();
   const WriteQueue& queue = files_->queue();
   if (queue.size() == 0 && write_waiters_.empty()) return done({});
   write_waiters_.push_back({queue.last(), std::move(done)});
@@ -256,6 +264,7 @@ void LogDirectory::answer_read_waiters() {
 
 void LogDirectory::watch() {
   files_->expire_ranges();
+  files_->forget_written_files();
   answer_read_waiters();
   answer_write_waiters();
   // Also if it is offline: its files are still to be closed.

@@ -80,12 +80,17 @@ class LogDirectory {
 
   // Whether the queue has room for a producer's records.
   bool has_room() const { return files_->queue().bytes() < kQueuedBytesMax; }
+  // Whether an append may wait for its sync outside the queue (File::defer_write()).  It holds the
+  // memory of its request meanwhile, so the disk must keep up.
+  bool may_defer_writes() const;
   // Work that can wait should: the queue holds up producers.
   bool is_backlogged() const {
     const WriteQueue& queue = files_->queue();
     return queue.size() > kBackloggedChanges || queue.bytes() > kBackloggedBytes;
   }
-  bool has_queued_changes() const { return files_->queue().size() > 0; }
+  bool has_queued_changes() const {
+    return files_->queue().size() > 0 || files_->queue().deferred_bytes() > 0;
+  }
   // Has the queue written, if it holds much.  Otherwise its changes travel with the next job.
   void write_if_large();
   // For work that makes many changes at once.  If the queue has more than a producer should wait for,

@@ -48,7 +48,8 @@ struct StorageServices {
   int64_t shard_check_bytes_max = 32 << 10;
   // False if only the shard may read a file that it appends to.
   bool checks_on_threads = true;
-  size_t journal_blocks_max = 64;                // of 1 MiB each, for each log directory
+  // Each log directory's journal may have so many blocks of 1 MiB, and four times as many at a high rate.
+  size_t journal_blocks_max = 64;
   wire::DurationMs lag_time_max_ms = INT64_MAX;  // replica.lag.time.max.ms
 };
 

@@ -126,6 +126,14 @@ class DescriptorCache::CachedFile final : public File {
   wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
     return change([&](File& file) { return file.write(position, chunks); });
   }
+  wire::Result<bool> write_uncached(int64_t position, std::span<const wire::Bytes> pages) override {
+    wire::Result<bool> is_written = false;
+    const wire::Status status = change([&](File& file) {
+      is_written = file.write_uncached(position, pages);
+      return wire::Status();
+    });
+    return status ? is_written : status.error();
+  }
   wire::Status truncate(int64_t size) override {
     return change([&](File& file) { return file.truncate(size); });
   }

@@ -44,6 +44,7 @@ class DescriptorCache final : public FileSystem {
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
   wire::Status sync_directory(const std::string& path) override;
 
+  int64_t uncached_bytes_min() const override { return files_->uncached_bytes_min(); }
   void drop_cached_pages(const std::string& path) override { files_->drop_cached_pages(path); }
   bool exists(const std::string& path) override { return files_->exists(path); }
   wire::Result<FileInfo> info(const std::string& path) override { return files_->info(path); }

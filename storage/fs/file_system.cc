@@ -57,11 +57,14 @@ wire::Result<wire::Bytes> read_file(const File& file) {
   const auto size = file.size();
   if (!size) return size.error();
   if (*size == 0) return wire::Bytes();
-  auto buffer = std::make_shared_for_overwrite<uint8_t[]>(static_cast<size_t>(*size));
-  const auto read = file.read(0, {buffer.get(), static_cast<size_t>(*size)});
-  if (!read) return read.error();
-  const uint8_t* data = buffer.get();
-  return wire::Bytes(std::move(buffer), data, *read);
+  return read_part(file, 0, static_cast<size_t>(*size));
+}
+
+wire::Result<wire::Bytes> read_part(const ReadableFile& file, int64_t position, size_t size) {
+  const auto buffer = std::make_shared_for_overwrite<uint8_t[]>(size);
+  const auto count = file.read(position, {buffer.get(), size});
+  if (!count) return count.error();
+  return wire::Bytes(buffer, buffer.get(), *count);
 }
 
 wire::Status copy_file(FileSystem& files, const File& file, int64_t position,

@@ -42,6 +42,13 @@ struct FileVersion {
   bool operator==(const FileVersion&) const = default;
 };
 
+// Whether a write passes through the page cache.
+enum class Caching : bool { kKeep, kBypass };
+// An uncached write begins and ends at multiples of this.
+inline constexpr int64_t kUncachedPageBytes = 4'096;
+// Names a write of a file, and all before it.
+using WriteMark = uint64_t;
+
 class ReadableFile {
  public:
   virtual ~ReadableFile() = default;
@@ -55,6 +62,12 @@ class File : public ReadableFile, public std::enable_shared_from_this<File> {
   // Writes all of `chunks`, one behind the other, at `position`; one system call if the kernel
   // takes them in one.
   virtual wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) = 0;
+  // Writes whole pages to the disk, past the page cache.  They still need a sync().  Returns false,
+  // and writes nothing, if the file system has no such writes.
+  virtual wire::Result<bool> write_uncached(int64_t /*position*/,
+                                            std::span<const wire::Bytes> /*pages*/) {
+    return false;
+  }
   // As read(), of what is in memory: fewer bytes, or none, where the rest must come from a disk.
   // Where the system cannot tell, it waits like read().
   virtual wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const {
@@ -98,6 +111,27 @@ class File : public ReadableFile, public std::enable_shared_from_this<File> {
   virtual bool needs_reopening() const { return false; }
   // The same file, whose calls wait for the disk.  Blocks.
   virtual wire::Result<std::shared_ptr<File>> direct() { return shared_from_this(); }
+
+  // --- Deferred writes.  Only a file that queues its calls (queued_files.h) keeps any.
+
+  // As write(), for bytes that are about to be synced.  They stay in memory until a sync(), a
+  // make_writes() or the file's next change.  With kBypass, zeros may fill up their last page.
+  virtual wire::Status defer_write(int64_t position, std::span<const wire::Bytes> chunks,
+                                   Caching /*caching*/) {
+    return write(position, chunks);
+  }
+  virtual WriteMark last_write() const { return 0; }
+  // For a job.  With kKeep the writes pass through the page cache, whatever they have asked for.
+  virtual wire::Status make_writes(WriteMark /*last*/, Caching /*caching*/) { return {}; }
+  // Puts them into the queue, so that they come before all later changes of the disk.
+  virtual void queue_deferred_writes() {}
+  // Returns these bytes without a copy, or nothing unless all of them still wait for their write.
+  virtual std::optional<std::vector<wire::Bytes>> share_pending(int64_t /*position*/,
+                                                                int64_t /*size*/) const {
+    return std::nullopt;
+  }
+  // Whether it takes a truncate() to make sure that the file ends with its last write.
+  virtual bool may_be_padded() const { return false; }
 
   wire::Status write(int64_t position, const wire::Bytes& bytes) {
     return write(position, std::span(&bytes, 1));
@@ -148,6 +182,8 @@ class FileSystem {
   // Its reads come from the disk and leave the page cache as it is, where the system allows that.  They
   // see all earlier writes.
   virtual wire::Result<std::shared_ptr<ReadableFile>> open_uncached(const std::string& path);
+  // From this size on File::write_uncached() is worth a try.
+  virtual int64_t uncached_bytes_min() const { return INT64_MAX; }
   // Later reads of the file come from the disk.  A hint.
   virtual void drop_cached_pages(const std::string& /*path*/) {}
   // True for a file or a directory.
@@ -193,6 +229,8 @@ wire::Error locked_by_another(std::string_view path);
 // The whole file.
 wire::Result<wire::Bytes> read_file(FileSystem& files, const std::string& path);
 wire::Result<wire::Bytes> read_file(const File& file);
+// Returns fewer bytes only at the end of the file.
+wire::Result<wire::Bytes> read_part(const ReadableFile& file, int64_t position, size_t size);
 // Creates the file, or empties the one that has its name.
 wire::Result<std::shared_ptr<File>> create_empty_file(FileSystem& files, const std::string& path);
 // Copies `file` from `position` on into a new file, and syncs that.

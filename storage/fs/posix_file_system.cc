@@ -33,7 +33,7 @@ namespace {
 // Logs have records and passwords.  The group may read them, as in a pod with fsGroup.
 constexpr mode_t kFileMode = 0640;
 constexpr mode_t kDirectoryMode = 0750;
-constexpr size_t kChunksPerCall = 64;
+constexpr size_t kChunksPerCall = 256;
 constexpr int64_t kReadAhead = int64_t{4} << 20;
 constexpr int64_t kPrefetchChunk = 128 << 10;
 constexpr int64_t kWrittenBackPerStep = int64_t{4} << 20;
@@ -119,6 +119,18 @@ class PosixFile final : public File {
     }
     written_to_.store(position, std::memory_order_relaxed);
     return {};
+  }
+
+  wire::Result<bool> write_uncached(int64_t position, std::span<const wire::Bytes> pages) override {
+    auto is_written = write_uncached_pages(fd_, path_, position, pages);
+    if (!is_written || !*is_written) return is_written;
+    int64_t end = position;
+    for (const wire::Bytes& chunk : pages) end += static_cast<int64_t>(chunk.size());
+    share_->note_written(end - position);
+    // There is nothing to write back.
+    written_to_.store(end, std::memory_order_relaxed);
+    synced_to_.store(end, std::memory_order_relaxed);
+    return true;
   }
 
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override {

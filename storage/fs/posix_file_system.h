@@ -17,6 +17,8 @@ class PosixFileSystem final : public FileSystem {
 
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   wire::Result<std::shared_ptr<ReadableFile>> open_uncached(const std::string& path) override;
+  // A smaller append would spend more on its two partial pages than it saves.
+  int64_t uncached_bytes_min() const override { return 48 << 10; }
   void drop_cached_pages(const std::string& path) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;

@@ -1,92 +1,25 @@
 #include "storage/fs/queued_files.h"
 
 #include <algorithm>
-#include <cstring>
-#include <mutex>
 #include <utility>
 #include <vector>
 
 #include <fmt/core.h>
 
+#include "storage/fs/open_file.h"
+
 namespace storage {
-
-struct QueuedWrite {
-  int64_t position = 0;
-  int64_t size = 0;
-  std::vector<wire::Bytes> chunks = {};
-};
-
-// What a QueuedFile shares with its changes in the queue.
-struct OpenFile {
-  // Null until it is open.
-  wire::Result<std::shared_ptr<File>> get() {
-    const std::lock_guard lock(mutex);
-    return file;
-  }
-  // Needs no mutex.  REQUIRES: the queue has made the open.
-  bool is_open() const { return file && (*file)->is_open(); }
-
-  std::mutex mutex;  // never held during a call that may wait
-  wire::Result<std::shared_ptr<File>> file = std::shared_ptr<File>();
-  std::deque<QueuedWrite> writes;  // of a file that is read, each follows the one before
-};
 
 namespace {
 
 // A smaller chunk is a slice of a buffer that many requests share, and would keep all of it.
 constexpr size_t kCopiedChunkMax = 32 << 10;
+// A deferred write keeps that buffer only while its request waits for the sync anyway.
+constexpr size_t kCopiedDeferredChunkMax = 2 << 10;
 // A larger range is only brought into the page cache.
 constexpr size_t kKeptRangeMax = 256 << 10;
 constexpr size_t kKeptRangesBytesMax = 64 << 20;
 constexpr wire::DurationMs kKeptRangeMs = 1'000;
-
-QueuedWrite own_write(int64_t position, std::span<const wire::Bytes> chunks) {
-  QueuedWrite write{.position = position};
-  size_t copied_bytes = 0;
-  for (const wire::Bytes& chunk : chunks) {
-    write.size += static_cast<int64_t>(chunk.size());
-    if (chunk.size() <= kCopiedChunkMax) copied_bytes += chunk.size();
-  }
-  const auto buffer =
-      copied_bytes == 0 ? nullptr : std::make_shared_for_overwrite<uint8_t[]>(copied_bytes);
-  uint8_t* run = buffer.get();  // of small chunks, up to `next`
-  uint8_t* next = run;
-  const auto end_run = [&] {
-    if (next != run) write.chunks.emplace_back(buffer, run, static_cast<size_t>(next - run));
-    run = next;
-  };
-  for (const wire::Bytes& chunk : chunks) {
-    if (chunk.size() <= kCopiedChunkMax) {
-      next = std::copy(chunk.begin(), chunk.end(), next);
-      continue;
-    }
-    end_run();
-    write.chunks.push_back(chunk);
-  }
-  end_run();
-  return write;
-}
-
-// Returns how many bytes it has copied.
-size_t copy_queued(const std::deque<QueuedWrite>& writes, int64_t position,
-                   std::span<uint8_t> into) {
-  size_t count = 0;
-  auto write = std::partition_point(writes.begin(), writes.end(), [&](const QueuedWrite& each) {
-    return each.position + each.size <= position;
-  });
-  for (; write != writes.end() && write->position <= position && count < into.size(); ++write) {
-    auto skipped = static_cast<size_t>(position - write->position);
-    for (const wire::Bytes& chunk : write->chunks) {
-      const size_t from = std::min(skipped, chunk.size());
-      const size_t size = std::min(chunk.size() - from, into.size() - count);
-      std::memcpy(into.data() + count, chunk.data() + from, size);
-      skipped -= from;
-      count += size;
-    }
-    position = write->position + write->size;
-  }
-  return count;
-}
 
 // The response lets go of the descriptor before the QueuedFile, so that the queue closes it.
 class QueuedLoan final : public wire::Bytes::FilePlace {
@@ -129,10 +62,13 @@ struct QueuedFiles::Range {
 class QueuedFiles::QueuedFile final : public File {
  public:
   QueuedFile(std::shared_ptr<QueuedFiles> owner, std::string path)
-      : owner_(std::move(owner)), path_(std::move(path)) {}
+      : owner_(std::move(owner)),
+        path_(std::move(path)),
+        open_(std::make_shared<OpenFile>(owner_->files_.uncached_bytes_min())) {}
   // A close may write, or free the blocks of a deleted file.
   ~QueuedFile() override {
     if (!owner_->is_queuing()) return;
+    queue_deferred_writes();
     owner_->queue_.add([open = std::move(open_), &frees = owner_->frees_](FileSystem&) mutable {
       if (const auto file = open->get(); file && (*file)->is_removed())
         frees.add([held = std::move(open)](FileSystem&) { return wire::Status(); });
@@ -155,23 +91,22 @@ class QueuedFiles::QueuedFile final : public File {
       return with_file<wire::Status>([&](File& file) { return file.write(position, chunks); });
     wire::Callback<bool()> is_quick;
     if (owner_->writes_ == Writes::kOnShard) {
-      if (owner_->queue_.size() == 0 && open_->is_open())
-        return (*open_->file)->write(position, chunks);
-      is_quick = [open = open_.get()] { return open->is_open(); };
+      if (owner_->queue_.size() == 0 && !open_->has_pending_writes() && is_open_now(*open_))
+        return open_->opened()->write(position, chunks);
+      is_quick = [open = open_.get()] { return is_open_now(*open); };
     }
-    QueuedWrite write = own_write(position, chunks);
+    OpenFile::Write write = own_write(position, chunks, kCopiedChunkMax);
     const auto bytes = static_cast<size_t>(write.size);
-    {
-      const std::lock_guard lock(open_->mutex);
-      open_->writes.push_back(std::move(write));
-    }
-    owner_->queue_.add([open = open_](FileSystem&) { return write_first(*open); }, bytes,
-                       std::move(is_quick));
-    note_change();
+    write.follows = owner_->queue_.last();
+    open_->add(std::move(write));
+    queue_writes(bytes, std::move(is_quick));
     return {};
   }
   wire::Status truncate(int64_t size) override {
-    return change([size](File& file) { return file.truncate(size); });
+    return change([size, open = open_.get()](File& file) {
+      open->note_truncated();
+      return file.truncate(size);
+    });
   }
   void allocate(int64_t position, int64_t size) override {
     hint([=](File& file) { file.allocate(position, size); });
@@ -186,6 +121,35 @@ class QueuedFiles::QueuedFile final : public File {
     return change([](File& file) { return file.keep_open(); });
   }
 
+  wire::Status defer_write(int64_t position, std::span<const wire::Bytes> chunks,
+                           Caching caching) override {
+    if (!owner_->is_queuing()) return write(position, chunks);
+    OpenFile::Write write = own_write(position, chunks, kCopiedDeferredChunkMax);
+    write.follows = owner_->queue_.last();
+    write.deferred = caching;
+    owner_->queue_.note_deferred(write.size);
+    open_->add(std::move(write));
+    if (!std::exchange(is_listed_, true))
+      owner_->deferring_files_.push_back(std::static_pointer_cast<QueuedFile>(shared_from_this()));
+    return {};
+  }
+  WriteMark last_write() const override { return open_->last_write(); }
+  wire::Status make_writes(WriteMark last, Caching caching) override {
+    if (auto status = owner_->queue_.status(); !status) return status;
+    return open_->make_writes(last, caching, owner_->queue_);
+  }
+  void queue_deferred_writes() final {
+    if (owner_->is_queuing() && open_->has_pending_writes() && queued_ != open_->last_write())
+      queue_writes();
+  }
+  std::optional<std::vector<wire::Bytes>> share_pending(int64_t position,
+                                                        int64_t size) const override {
+    return open_->share_pending(position, size);
+  }
+  bool may_be_padded() const override { return open_->may_be_padded(); }
+  // It has left deferring_files_.
+  void note_unlisted() { is_listed_ = false; }
+
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override;
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override;
   wire::Bytes sendable(int64_t position, int64_t size) const override;
@@ -197,7 +161,7 @@ class QueuedFiles::QueuedFile final : public File {
 
   wire::Result<std::shared_ptr<File>> direct() override { return opened(); }
   wire::Status sync() override {
-    return with_file<wire::Status>([](File& file) { return file.sync(); });
+    return with_file<wire::Status>([](File& file) { return file.sync(); }, Caching::kBypass);
   }
   wire::Status prefetch(int64_t position, int64_t size) const override {
     return with_file<wire::Status>([=](File& file) { return file.prefetch(position, size); });
@@ -210,46 +174,48 @@ class QueuedFiles::QueuedFile final : public File {
   }
 
  private:
-  static wire::Status write_first(OpenFile& open) {
-    std::unique_lock lock(open.mutex);
-    if (!open.file) return open.file.error();
-    // Both stay where they are: only the queue's worker changes them.
-    File& file = **open.file;
-    const QueuedWrite& write = open.writes.front();
-    lock.unlock();
-    wire::Status status = file.write(write.position, write.chunks);
-    lock.lock();
-    if (status) open.writes.pop_front();
-    return status;
+  // REQUIRES: the queue has made the open.
+  static bool is_open_now(const OpenFile& open) {
+    return open.opened() != nullptr && open.opened()->is_open();
   }
 
-  // Null while a change of it is queued, or if its open has failed.  Takes no lock.
+  void queue_writes(size_t bytes = 0, wire::Callback<bool()> is_quick = nullptr) {
+    const WriteMark last = open_->last_write();
+    queued_ = last;
+    owner_->queue_.add([open = open_, last, &queue = owner_->queue_](
+                           FileSystem&) { return open->make_writes(last, Caching::kKeep, queue); },
+                       bytes, std::move(is_quick));
+    note_change();
+  }
+
+  // Null while a change or a write of it waits, or if its open has failed.  Takes no lock.
   File* settled() const {
-    return owner_->queue_.is_done(last_change_) && open_->file ? open_->file->get() : nullptr;
+    const bool is_settled = owner_->queue_.is_done(last_change_) && !open_->has_pending_writes();
+    return is_settled ? open_->opened() : nullptr;
   }
   // Null unless the file has these bytes.
   const File* written_up_to(int64_t end) const {
-    if (const File* const file = settled()) return file;
-    const std::lock_guard lock(open_->mutex);
-    const bool is_written = open_->writes.empty() || open_->writes.front().position >= end;
-    return open_->file && is_written ? open_->file->get() : nullptr;
+    const File* const file = settled();
+    return file != nullptr ? file : open_->written_up_to(end);
   }
 
   // A job has begun behind the changes that it needs, and may have added some of this file.  To wait for
   // later ones of other files would hold up each sync.
-  wire::Result<std::shared_ptr<File>> opened() const {
+  wire::Result<std::shared_ptr<File>> opened(Caching caching = Caching::kKeep) const {
     WriteQueue& queue = owner_->queue_;
-    if (auto status = queue.finish(last_change_); !status) return status.error();
-    if (auto status = queue.status(); !status) return status.error();
-    return open_->get();
+    wire::Status status = queue.finish(last_change_);
+    if (status) status = queue.status();
+    if (status) status = open_->make_writes(open_->last_write(), caching, queue);
+    return status ? open_->get() : status.error();
   }
   template <typename Result, typename Call>
-  Result with_file(Call call) const {
-    const auto file = opened();
+  Result with_file(Call call, Caching caching = Caching::kKeep) const {
+    const auto file = opened(caching);
     return file ? call(**file) : Result(file.error());
   }
   template <typename Call>
   wire::Status change(Call call) {
+    queue_deferred_writes();
     wire::Status status = owner_->change([open = open_, call](FileSystem&) {
       const auto file = open->get();
       return file ? call(**file) : wire::Status(file.error());
@@ -259,6 +225,7 @@ class QueuedFiles::QueuedFile final : public File {
   }
   template <typename Call>
   void hint(Call call) {
+    queue_deferred_writes();
     (void)owner_->change([open = open_, call](FileSystem&) {
       if (const auto file = open->get()) call(**file);
       return wire::Status();
@@ -272,7 +239,9 @@ class QueuedFiles::QueuedFile final : public File {
 
   const std::shared_ptr<QueuedFiles> owner_;
   const std::string path_;  // for messages
-  std::shared_ptr<OpenFile> open_ = std::make_shared<OpenFile>();
+  std::shared_ptr<OpenFile> open_;
+  std::atomic<WriteMark> queued_ = 0;  // The queue makes the writes up to here.
+  bool is_listed_ = false;             // in deferring_files_; on the shard
   std::atomic<WriteQueue::Ticket> last_change_ = 0;
   mutable std::vector<std::weak_ptr<Range>> ranges_;  // on the shard
   mutable std::atomic<bool> has_reported_failed_open_ = false;
@@ -281,24 +250,9 @@ class QueuedFiles::QueuedFile final : public File {
 wire::Result<size_t> QueuedFiles::QueuedFile::read_cached(int64_t position,
                                                           std::span<uint8_t> into) const {
   if (const File* const file = settled()) return file->read_cached(position, into);
-  std::unique_lock lock(open_->mutex);
-  if (!open_->file) {
-    has_reported_failed_open_ = true;
-    return open_->file.error();
-  }
-  const int64_t written_end = open_->writes.empty() ? INT64_MAX : open_->writes.front().position;
-  const auto in_file = static_cast<size_t>(
-      std::clamp<int64_t>(written_end - position, 0, static_cast<int64_t>(into.size())));
-  if (in_file > 0) {
-    if (*open_->file == nullptr) return size_t{0};
-    const File& file = **open_->file;
-    // The shard must not wait for the copy of another thread.
-    if (in_file == into.size()) lock.unlock();
-    auto count = file.read_cached(position, into.first(in_file));
-    if (!count || *count < in_file || !lock) return count;
-  }
-  return in_file + copy_queued(open_->writes, position + static_cast<int64_t>(in_file),
-                               into.subspan(in_file));
+  auto count = open_->read_cached(position, into);
+  if (!count && !open_->get()) has_reported_failed_open_ = true;
+  return count;
 }
 
 wire::Result<size_t> QueuedFiles::QueuedFile::read(int64_t position,
@@ -342,13 +296,8 @@ void QueuedFiles::Range::read(const File& file) {
     const auto file_size = file.size();
     if (file_size && *file_size >= end) return;
   }
-  const auto buffer = std::make_shared_for_overwrite<uint8_t[]>(size);
-  const auto count = file.read(position, {buffer.get(), size});
-  if (count) {
-    content = std::optional(wire::Bytes(buffer, buffer.get(), *count));
-  } else {
-    content = count.error();
-  }
+  const auto bytes = read_part(file, position, size);
+  content = bytes ? decltype(content)(std::optional(*bytes)) : bytes.error();
 }
 
 void QueuedFiles::QueuedFile::begin_reading(int64_t position, size_t size) const {
@@ -362,8 +311,10 @@ void QueuedFiles::QueuedFile::begin_reading(int64_t position, size_t size) const
   const auto range = std::make_shared<Range>(Range{.position = position, .size = size});
   ranges_.push_back(range);
   owner_->reads_.run(
-      [range, open = open_] {
-        const auto file = open->get();
+      [range, open = open_, last = open_->last_write(), owner = owner_] {
+        // Until its writes are made, the file may have padding in their place.
+        const wire::Status written = open->make_writes(last, Caching::kKeep, owner->queue_);
+        const auto file = written ? open->get() : written.error();
         if (!file) {
           range->content = file.error();
         } else if (*file != nullptr) {  // else the queue has failed
@@ -385,6 +336,7 @@ wire::Bytes QueuedFiles::QueuedFile::sendable(int64_t position, int64_t size) co
 }
 
 wire::Status QueuedFiles::stop() {
+  queue_deferred_writes();
   wire::Status status = queue_.finish(queue_.last());
   (void)frees_.finish(frees_.last());  // a close does not fail
   is_queuing_ = false;
@@ -405,6 +357,25 @@ wire::Status QueuedFiles::change(WriteQueue::Change change) {
   return {};
 }
 
+void QueuedFiles::queue_deferred_writes() {
+  for (const std::weak_ptr<QueuedFile>& each : deferring_files_) {
+    const auto file = each.lock();
+    if (file == nullptr) continue;
+    file->queue_deferred_writes();
+    file->note_unlisted();
+  }
+  deferring_files_.clear();
+}
+
+void QueuedFiles::forget_written_files() {
+  std::erase_if(deferring_files_, [](const std::weak_ptr<QueuedFile>& each) {
+    const auto file = each.lock();
+    if (file != nullptr && file->open()->has_pending_writes()) return false;
+    if (file != nullptr) file->note_unlisted();
+    return true;
+  });
+}
+
 wire::Result<std::shared_ptr<File>> QueuedFiles::open(const std::string& path, OpenMode mode) {
   return open_with(
       path, [path, mode](FileSystem& files) { return files.open(path, mode); },
@@ -422,8 +393,7 @@ wire::Result<std::shared_ptr<File>> QueuedFiles::open_with(const std::string& pa
                               reports = must_succeed || !is_queuing_](FileSystem& files) mutable {
     auto opened = opener(files);
     wire::Status result = opened || !reports ? wire::Status() : opened.error();
-    const std::lock_guard lock(open->mutex);
-    open->file = std::move(opened);
+    open->set(std::move(opened));
     return result;
   });
   if (!status) return status.error();
@@ -435,7 +405,7 @@ std::shared_ptr<const FileRead> QueuedFiles::read_whole(std::string path) {
   const auto open = std::make_shared<OpenFile>();
   // In the queue, because a later change may rename it.
   queue_.add([open, path = std::move(path)](FileSystem& files) {
-    if (files.exists(path)) open->file = files.open(path, OpenMode::kRead);
+    if (files.exists(path)) open->set(files.open(path, OpenMode::kRead));
     return wire::Status();
   });
   auto read = std::make_shared<FileRead>();
@@ -443,10 +413,10 @@ std::shared_ptr<const FileRead> QueuedFiles::read_whole(std::string path) {
       [read, open, self = shared_from_this(), ticket = queue_.last()] {
         if (auto status = self->queue_.finish(ticket); !status) {
           read->content = status.error();
-        } else if (!open->file) {
-          read->content = open->file.error();
-        } else if (*open->file != nullptr) {
-          const auto bytes = read_file(**open->file);
+        } else if (const auto file = open->get(); !file) {
+          read->content = file.error();
+        } else if (*file != nullptr) {
+          const auto bytes = read_file(**file);
           read->content = bytes ? decltype(read->content)(std::optional(*bytes)) : bytes.error();
         }
       },

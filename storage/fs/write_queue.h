@@ -34,6 +34,9 @@ class WriteQueue {
   // Of the changes that are not done.
   size_t size() const { return last_ - done_; }
   size_t bytes() const { return bytes_; }
+  // Counts the writes that wait outside the queue for their syncs (File::defer_write()).
+  int64_t deferred_bytes() const { return deferred_bytes_; }
+  void note_deferred(int64_t added_bytes) { deferred_bytes_ += added_bytes; }
   // The error of the change that has failed.
   wire::Status status() const;
 
@@ -59,6 +62,7 @@ class WriteQueue {
   std::atomic<Ticket> last_ = 0;
   std::atomic<Ticket> done_ = 0;
   std::atomic<size_t> bytes_ = 0;
+  std::atomic<int64_t> deferred_bytes_ = 0;
   std::atomic<bool> has_failed_ = false;
 
   // Never held during a change.

@@ -276,6 +276,7 @@ void Log::sweep() {
   markers_.allow_checkpoints(true);
   markers_.checkpoint_truncation();
   syncs_.update_manifest();
+  syncs_.cut_idle_padding();
   const bool are_files_released = release_unused_files();
   const bool do_producers_rest = producers_.sweep();
   folder_.remove_due(folder_.clock().monotonic_ms());

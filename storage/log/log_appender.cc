@@ -96,7 +96,14 @@ wire::Result<AppendInfo> LogAppender::append_as_leader(wire::Bytes& batches,
   return info;
 }
 
+Caching LogAppender::caching() const {
+  const bool is_read =
+      folder_.options().compact || tail_.expects_misses(folder_.clock().monotonic_ms());
+  return is_read ? Caching::kKeep : Caching::kBypass;
+}
+
 wire::Status LogAppender::write_or_gather(const wire::Bytes& batches, bool may_gather) {
+  if (writes_.is_left_to_syncs()) segments_.active().set_deferral(caching());
   if (!may_gather || batches.size() > kGatheredBatchMax) return segments_.active().write(batches);
   if (segments_.active().gathered_bytes() == 0) writes_.note_gathering();
   segments_.active().gather(batches);

@@ -456,6 +456,7 @@ wire::Result<LogChecks::Repair> LogChecks::overwrite(size_t index, const Damage&
                    .damaged = wire::Bytes::copy(std::span<const uint8_t>(damaged)),
                    .modified_ms = segment.modified_ms(),
                    .syncs = folder_.directory().is_queuing()};
+  segment.queue_deferred_writes();
   const auto status = folder_.directory().change(std::move(change));
   if (!status) return folder_.fail(status.error());
   refused_ms_.erase(damage.start.offset);

@@ -124,6 +124,7 @@ wire::Result<ReplayedProducers> LogProducers::replay(wire::Offset end_offset, si
   std::shared_ptr<Replay>& job = replays_[first_marker];
   if (!job || (job->is_done && job->end_offset != end_offset)) {
     job = std::make_shared<Replay>(Replay{end_offset, segments_.renames()});
+    segments_.active().queue_deferred_writes();
     directory.jobs(LogDirectory::Job::kRead)
         .run([job, &files, all = std::move(all)] { job->result = replay_producers(files, all); },
              [job] { job->is_done = true; });

@@ -28,6 +28,10 @@ constexpr int kHeadersMax = 4;
 constexpr int64_t kColdBytesMax = 256 << 10;
 // Of so many segments the indexes of aborted transactions are read at once.
 constexpr int kColdIndexesMax = 64;
+// For so long after a read beyond the tail, appends stay in the page cache.  A follower fetches without
+// a pause, but a consumer may take minutes between two polls (max.poll.interval.ms).
+constexpr wire::DurationMs kLaggingFollowerMs = 1'000;
+constexpr wire::DurationMs kLaggingConsumerMs = 300'000;
 
 // The part of `bytes` that is whole entries below `upper_bound`, and where the next one begins.
 struct WholeEntries {
@@ -331,7 +335,14 @@ wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
   return fetched;
 }
 
+void LogReader::note_reader(const ReadRequest& request) {
+  if (request.offset >= std::min(tail_.first_offset(), segments_.end_offset)) return;
+  tail_.expect_misses(folder_.clock().monotonic_ms() +
+                      (request.is_for_replica ? kLaggingFollowerMs : kLaggingConsumerMs));
+}
+
 wire::Result<FetchedRecords> LogReader::read(const ReadRequest& request) {
+  note_reader(request);
   auto fetched = needs_check(request) ? read_checked(request) : try_read(request);
   if (!fetched && is_being_read(fetched.error())) [[unlikely]] {
     const int64_t size = std::clamp<int64_t>(request.max_bytes, 0, kColdBytesMax);

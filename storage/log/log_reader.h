@@ -55,6 +55,8 @@ class LogReader {
     int64_t position = 0;
   };
 
+  // Tells the appender, by the tail, if this reader needs the page cache.
+  void note_reader(const ReadRequest& request);
   // These fail with being_read().
   wire::Result<FetchedRecords> read_checked(ReadRequest request);
   // Nothing if the shard must check these records itself.

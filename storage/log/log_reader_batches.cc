@@ -98,6 +98,7 @@ wire::Result<ListedBatches> LogReader::try_listing(const ReadRequest& request,
 
 wire::Result<ListedBatches> LogReader::list_batches(const ReadRequest& request,
                                                     wire::Offset last_offset) {
+  note_reader(request);
   auto listed =
       needs_check(request) ? list_checked(request, last_offset) : try_listing(request, last_offset);
   if (listed || !is_being_read(listed.error())) return listed;

@@ -12,6 +12,8 @@ namespace {
 
 // A recovery of a log that is checkpointed seldom reads about so many bytes.
 constexpr int64_t kBytesPerCheckpoint = int64_t{1} << 20;
+// A producer that fills one partition after the other is back sooner than this.
+constexpr wire::DurationMs kPaddingKeptMs = 10'000;
 
 // For a close: whether the sync under way still comes to its end is unknown.
 void take_back(const Unsynced& syncing, Unsynced& unsynced) {
@@ -175,6 +177,17 @@ void LogSyncs::release_synced_file() {
   // The first call may only forget that it was used.
   Segment& active = segments_.active();
   if (!active.release_unused(true)) active.release_unused(true);
+}
+
+void LogSyncs::cut_idle_padding() {
+  Segment& active = segments_.active();
+  if (!active.may_be_padded() || needs_active_file() || has_files_to_sync() ||
+      folder_.clock().monotonic_ms() - synced_ms_ < kPaddingKeptMs)
+    return;
+  auto file = active.cut_padding();
+  if (!file) return (void)folder_.fail(file.error());
+  // A clean stop vouches for the end of the file.
+  folder_.unsynced().files.push_back(std::move(*file));
 }
 
 void LogSyncs::update_manifest() {

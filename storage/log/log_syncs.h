@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <span>
+#include <vector>
 
 #include "storage/log/journal_format.h"
 #include "storage/log/log_epochs.h"
@@ -71,6 +71,8 @@ class LogSyncs {
   }
   // Closes the active segment's file if all of it is synced: a start and a stop have no sweeps.
   void release_synced_file();
+  // Cuts off the zeros behind the last batch once the appends have paused for some seconds.
+  void cut_idle_padding();
   void update_manifest();
 
   // What a clean shutdown promises: complete indexes, a producer snapshot at the log end offset, all
@@ -88,9 +90,13 @@ class LogSyncs {
     return std::max(synced_offset_, journaled_.copied_offset);
   }
   int64_t unjournaled_bytes() const { return appended_bytes_ - journaled_.covered_bytes; }
-  // Reads them without waiting for the disk.  If it does not get them all, the log needs a sync of its
-  // own.  REQUIRES: may_be_journaled(); `into` has their size.
-  wire::Result<size_t> read_unjournaled(std::span<uint8_t> into);
+  struct Unjournaled {
+    std::vector<wire::Bytes> batches;  // Each chunk has whole ones.
+    FileWrites writes;                 // These put them into their segment.
+  };
+  // Does not wait for the disk.  Unless it finds them all in memory, it returns nothing or an error, and
+  // the log needs a sync of its own.  REQUIRES: may_be_journaled().
+  wire::Result<std::optional<Unjournaled>> find_unjournaled();
   // The journal has taken them.  Returns their entry without batches.  `new_chain` is its chain if the
   // log has none.
   JournalEntry note_copied(uint64_t new_chain);

@@ -1,5 +1,6 @@
 // LogSyncs: what the journal of the directory takes of the log, and gives back.
 #include <algorithm>
+#include <utility>
 
 #include "storage/log/log_syncs.h"
 
@@ -15,13 +16,24 @@ bool LogSyncs::may_be_journaled() const {
   return epochs_.table().epoch_of(last).has_value();
 }
 
-wire::Result<size_t> LogSyncs::read_unjournaled(std::span<uint8_t> into) {
+wire::Result<std::optional<LogSyncs::Unjournaled>> LogSyncs::find_unjournaled() {
   Segment& active = segments_.active();
   const auto file = active.file();
   if (!file) return folder_.fail(file.error());
-  auto count = (*file)->read_cached(active.size() - unjournaled_bytes(), into);
-  if (!count || *count != into.size()) folder_.unsynced().files.push_back(*file);
-  return count;
+  const int64_t position = active.size() - unjournaled_bytes();
+  FileWrites writes{*file, (*file)->last_write(), Caching::kKeep};
+  if (auto pending = (*file)->share_pending(position, unjournaled_bytes()))
+    return std::optional(Unjournaled{std::move(*pending), std::move(writes)});
+
+  // Some are written already, as for a producer with acks=1.
+  const auto size = static_cast<size_t>(unjournaled_bytes());
+  const auto copy = std::make_shared_for_overwrite<uint8_t[]>(size);
+  const auto count = (*file)->read_cached(position, {copy.get(), size});
+  if (count && *count == size)
+    return std::optional(Unjournaled{{wire::Bytes(copy, copy.get(), size)}, std::move(writes)});
+  folder_.unsynced().files.push_back(*file);
+  if (!count) return count.error();
+  return std::optional<Unjournaled>();
 }
 
 JournalEntry LogSyncs::note_copied(uint64_t new_chain) {

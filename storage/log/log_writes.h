@@ -1,6 +1,7 @@
 // How far one log is written, so that a kill of the process keeps it.
 //
-// Behind that lie batches that the active segment has gathered, and those in the queue of its directory.
+// Behind that lie batches that the active segment has gathered, those that wait for their sync, and those
+// in the queue of its directory.
 #pragma once
 
 #include <algorithm>
@@ -31,6 +32,10 @@ class LogWrites {
   // `done` runs once written_offset() has reached the log end of this moment, or with an error; at once
   // if it has.  In the order of the calls.
   void when_written(Done done);
+
+  // The log's owner promises to ask for a sync after each append, which then makes the write, too.
+  void leave_to_syncs() { is_left_to_syncs_ = true; }
+  bool is_left_to_syncs() const { return is_left_to_syncs_; }
 
   // Between these two written_offset() stays: a start would not find the log under its name.
   void hold() { is_held_ = true; }
@@ -69,6 +74,7 @@ class LogWrites {
   std::vector<Waiter> waiters_;
   size_t written_waiters_ = 0;  // the first ones
   bool is_held_ = false;
+  bool is_left_to_syncs_ = false;
   std::optional<wire::Lifetime> lifetime_;  // It begins with the first wait.
 };
 

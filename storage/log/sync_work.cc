@@ -27,6 +27,9 @@ wire::Status SyncWork::run_all() {
   if (changes_ && changes_->syncs_names_first) {
     if (auto status = apply_edits(); !status) return status;
   }
+  for (const FileWrites& writes : std::exchange(write_, {})) {
+    if (auto status = writes.file->make_writes(writes.last, writes.caching); !status) return status;
+  }
   // Data before names: a new segment must not be found beside an old one that lacks its end.
   for (auto& file : sync_) {
     if (auto status = file->sync(); !status) return status;

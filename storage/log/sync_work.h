@@ -22,6 +22,13 @@
 
 namespace storage {
 
+// Deferred writes of one file: the arguments of File::make_writes().
+struct FileWrites {
+  std::shared_ptr<File> file;
+  WriteMark last = 0;
+  Caching caching = Caching::kKeep;
+};
+
 class SyncWork {
  public:
   // `lock`: of the log directory, which must still be there for the work to succeed; may be null.
@@ -65,6 +72,7 @@ class SyncWork {
   wire::Offset up_to_ = 0;
   int64_t appended_bytes_ = 0;  // of the log, up to there
   bool is_checkpoint_ = false;
+  std::vector<FileWrites> write_;
   std::vector<std::shared_ptr<File>> sync_;
   std::vector<std::string> directories_;
   std::shared_ptr<Changes> changes_;

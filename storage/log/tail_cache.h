@@ -6,6 +6,7 @@
 // kept as the slice of the request it came in. Belongs to its Log.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -35,6 +36,11 @@ class TailCache {
     wanted_ = true;
     idle_sweeps_ = 0;
   }
+  // Somebody has read older bytes than these, and is expected to do so until that monotonic time.
+  void expect_misses(wire::TimestampMs until_ms) {
+    misses_until_ms_ = std::max(misses_until_ms_, until_ms);
+  }
+  bool expects_misses(wire::TimestampMs now_ms) const { return now_ms < misses_until_ms_; }
   // Forgets everything if nobody called want() for a few sweeps.
   void sweep();
   void clear();
@@ -75,6 +81,7 @@ class TailCache {
   TailCacheBudget& budget_;
   std::deque<Slab> slabs_;
   int64_t held_bytes_ = 0;
+  wire::TimestampMs misses_until_ms_ = INT64_MIN;
   int idle_sweeps_ = 0;
   bool wanted_ = false;
 };

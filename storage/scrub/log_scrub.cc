@@ -22,6 +22,7 @@ std::shared_ptr<SegmentScrub> LogScrub::begin_step(Log& log) {
   while (index < segments.size() && segments[index].size() == 0) ++index;
   if (index == segments.size()) return nullptr;
   const Segment& segment = segments[index];
+  segment.queue_deferred_writes();
   offset_ = std::max(offset_, segment.base_offset());
   planned_version_ = version_of(log);
   segment_ = std::make_shared<SegmentScrub>(

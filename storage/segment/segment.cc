@@ -103,9 +103,19 @@ wire::Status Segment::write_at(int64_t position, std::span<const wire::Bytes> ch
     if (auto status = open_file(); !status) return status;
   }
   modified_ms_ = directory_.services().clock.wall_ms();
+  if (deferral_ && directory_.may_defer_writes())
+    return file_->defer_write(position, chunks, *deferral_);
   wire::Status status = file_->write(position, chunks);
   directory_.write_if_large();
   return status;
+}
+
+wire::Result<std::shared_ptr<File>> Segment::cut_padding() {
+  auto padded = file();
+  if (!padded) return padded;
+  if (auto status = file_->truncate(size_); !status) return status.error();
+  file_->set_modified(modified_ms_);
+  return padded;
 }
 
 void Segment::gather(wire::Bytes bytes) {
@@ -322,7 +332,12 @@ wire::Result<std::vector<std::shared_ptr<File>>> Segment::seal() {
   if (auto max = max_timestamp(); !max) return max.error();
   add_time_entry();
   // Kafka takes a segment without an .index file for a damaged one.
-  return write_back(true);
+  auto changed = write_back(true);
+  if (!changed || !may_be_padded()) return changed;
+  auto cut = cut_padding();
+  if (!cut) return cut.error();
+  changed->push_back(std::move(*cut));
+  return changed;
 }
 
 wire::Result<std::vector<std::shared_ptr<File>>> Segment::write_indexes() {
@@ -353,7 +368,7 @@ wire::Result<std::vector<std::shared_ptr<File>>> Segment::write_back(bool even_i
 }
 
 bool Segment::release_unused(bool is_active) {
-  if (std::exchange(used_, false)) return false;
+  if (std::exchange(used_, false) || may_be_padded()) return false;
   file_.reset();
   if (is_active) return true;
   offset_index_.unload();

@@ -91,6 +91,16 @@ class Segment {
                  wire::Offset incoming_last_offset, wire::TimestampMs incoming_max_timestamp,
                  const wire::Clock& clock, wire::DurationMs jitter_ms);
   wire::Status write(const wire::Bytes& bytes);
+  // With a value, the next writes wait for their sync where the directory allows it (File::defer_write()).
+  void set_deferral(std::optional<Caching> caching) { deferral_ = caching; }
+  // Whoever opens the file by its path calls this first, or the last batches may be missing there.
+  void queue_deferred_writes() const {
+    if (file_ != nullptr) file_->queue_deferred_writes();
+  }
+  // An uncached write has left zeros behind the last batch, or may still.  The file stays open then.
+  bool may_be_padded() const { return file_ != nullptr && file_->may_be_padded(); }
+  // Cuts them off, and returns the file for a sync.  REQUIRES: may_be_padded().
+  wire::Result<std::shared_ptr<File>> cut_padding();
   // Keeps bytes that write_gathered() writes, and whatever else asks for the file() before.
   void gather(wire::Bytes bytes);
   wire::Status write_gathered();
@@ -226,7 +236,7 @@ class Segment {
 
   // --- Files.
 
-  // The last entry of the time index; both index files complete.  Returns them for a sync.
+  // Completes both index files and cuts off the padding.  Returns the changed files for a sync.
   wire::Result<std::vector<std::shared_ptr<File>>> seal();
   // Appends the new index entries to the files, if there are any.
   wire::Result<std::vector<std::shared_ptr<File>>> write_indexes();
@@ -333,6 +343,7 @@ class Segment {
   std::shared_ptr<File> file_;
   std::vector<wire::Bytes> gathered_;  // the last bytes below size_, not in the file yet
   size_t gathered_bytes_ = 0;
+  std::optional<Caching> deferral_;
   OffsetIndex offset_index_;
   TimeIndex time_index_;
   TransactionIndex transaction_index_;

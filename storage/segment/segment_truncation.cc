@@ -113,6 +113,7 @@ void Segment::truncate(const Cut& cut) {
 
 wire::Status Segment::leave_file_to_readers() {
   if (!std::exchange(was_lent_, false)) return {};
+  queue_deferred_writes();
   file_.reset();
   return directory_.change([path = path(kLogSuffix)](FileSystem& files) {
     // Without the copy, only the truncated records can reach a consumer as zeros.

@@ -1,7 +1,7 @@
 #include "storage/sync/journal.h"
 
 #include <algorithm>
-#include <span>
+#include <utility>
 
 #include "storage/log/journal_format.h"
 #include "wire/base/log.h"
@@ -13,6 +13,9 @@ namespace {
 // A sync of a file that has grown also writes its size and its new blocks, and takes twice as long.
 constexpr size_t kJournalGrowthBytes = 64 << 10;
 static_assert(kJournalBlockBytes % kJournalGrowthBytes == 0);
+// A start after a power cut reads the whole file, and appends up to all of it to the segments.
+constexpr size_t kJournalGrowthMax = 4;
+constexpr int64_t kFreeBytesForGrowth = int64_t{4} << 30;
 
 bool is_in_segments(const Log& log, wire::Offset end) {
   // A truncation may have taken the records away.
@@ -28,15 +31,14 @@ bool Journal::suits(const Log& log) {
 bool Journal::add(Log& log) {
   const auto batch_bytes = static_cast<size_t>(log.syncs().unjournaled_bytes());
   if (batch_bytes == 0) return true;
-  const size_t size = kJournalEntryHeaderBytes + batch_bytes;
-  if (!open() || !make_room(size)) return false;
-  const auto count =
-      log.syncs().read_unjournaled(next_entry(size).subspan(kJournalEntryHeaderBytes));
-  if (!count && directory_.online() && !std::exchange(has_logged_read_error_, true))
-    wire::log::warn("{}. The segment is synced without the journal", count.error().detail);
-  if (!count || *count != batch_bytes) return directory_.online();
+  if (!open() || !make_room(kJournalEntryHeaderBytes + batch_bytes)) return false;
+  auto found = log.syncs().find_unjournaled();
+  if (!found && directory_.online() && !std::exchange(has_logged_read_error_, true))
+    wire::log::warn("{}. The segment is synced without the journal", found.error().detail);
+  if (!found || !*found) return directory_.online();
   const JournalEntry entry = log.syncs().note_copied(chains_ + 1);
-  finish_entry(entry, size);
+  add_entry(entry, std::move((*found)->batches));
+  segment_writes_.push_back(std::move((*found)->writes));
   blocks_.back().ends[&log] = log.log_end_offset();
   added_.push_back({&log, entry.chain, log.log_end_offset()});
   return true;
@@ -44,41 +46,35 @@ bool Journal::add(Log& log) {
 
 // A replay compares epochs, but a log that was emptied has none.
 void Journal::end_old_chains(Log& log) {
-  if (frame_.empty() || !log.syncs().may_begin_chain() || !make_room(kJournalEntryHeaderBytes))
+  if (file() == nullptr || !log.syncs().may_begin_chain() || !make_room(kJournalEntryHeaderBytes))
     return;
-  finish_entry(log.syncs().begin_chain(chains_ + 1), kJournalEntryHeaderBytes);
+  add_entry(log.syncs().begin_chain(chains_ + 1));
   added_.push_back({nullptr, chains_, 0});
 }
 
-std::span<uint8_t> Journal::next_entry(size_t size) {
-  return std::span(frame_).subspan(std::max(frame_size_, kJournalFrameHeaderBytes), size);
-}
-
-void Journal::finish_entry(const JournalEntry& entry, size_t size) {
-  write_journal_entry_header(entry, next_entry(size));
+void Journal::add_entry(const JournalEntry& entry, std::vector<wire::Bytes> batches) {
+  frame_.add(entry, std::move(batches));
   chains_ = std::max(chains_, entry.chain);
-  frame_size_ = std::max(frame_size_, kJournalFrameHeaderBytes) + size;
 }
 
 bool Journal::open() {
   if (!directory_.online()) return false;
-  if (!frame_.empty()) return true;
+  if (file() != nullptr) return true;
   for (Sync& sync : syncs_) {
-    auto file = directory_.open(join_path(directory_.path(), kJournalFile), OpenMode::kCreate);
-    if (const auto status = file ? (*file)->keep_open() : file.error(); !status) {
+    auto opened = directory_.open(join_path(directory_.path(), kJournalFile), OpenMode::kCreate);
+    if (const auto status = opened ? (*opened)->keep_open() : opened.error(); !status) {
       directory_.fail(status.error());
       return false;
     }
-    sync.file = std::move(*file);
+    sync.file = std::move(*opened);
   }
   salt_ = directory_.services().random.next();
-  frame_.resize(kJournalBlockBytes);
   ++name_changes_;
   return true;
 }
 
 bool Journal::make_room(size_t entry_bytes) {
-  const size_t end = position_ + std::max(frame_size_, kJournalFrameHeaderBytes) + entry_bytes;
+  const size_t end = position_ + frame_.size() + entry_bytes;
   if (!blocks_.empty() && end <= kJournalBlockBytes) return true;
   return write_frame() && begin_block();
 }
@@ -102,37 +98,51 @@ bool Journal::begin_block() {
   }
   position_ = 0;
   ++salt_;
+  follow_rate();
   return true;
+}
+
+// Each time that half of the blocks are filled, all their segments are synced.  With room for the
+// records of a second, those syncs stay few and large.  The file never shrinks.
+void Journal::follow_rate() {
+  const wire::TimestampMs now_ms = directory_.services().clock.monotonic_ms();
+  if (now_ms - second_began_ms_ >= 1'000) {
+    second_began_ms_ = now_ms;
+    blocks_this_second_ = 0;
+  }
+  if (++blocks_this_second_ <= blocks_max() ||
+      blocks_max() >= kJournalGrowthMax * directory_.services().journal_blocks_max)
+    return;
+  const auto space = directory_.space();
+  if (!space || space->free_bytes >= kFreeBytesForGrowth) ++extra_blocks_;
 }
 
 bool Journal::write_frame() {
-  if (frame_size_ == 0) return true;
-  const size_t size = std::exchange(frame_size_, 0);
-  const auto pages = std::span(frame_).first(round_up_to_journal_page(size));
-  std::ranges::fill(pages.subspan(size), uint8_t{0});
-  seal_journal_frame(salt_, pages.first(size));
+  if (frame_.empty()) return true;
   const size_t position = blocks_.back().index * kJournalBlockBytes + position_;
-  position_ += pages.size();
-  if (!write(position, pages)) return false;
-  if (position + pages.size() <= file_size_) return true;
-  // A page at a time: the kernel keeps a larger write in one large page, and of two syncs with frames
-  // in the same page the second waits for the first.
-  const auto zeros = pages.first(kJournalPageBytes);
-  std::ranges::fill(zeros, uint8_t{0});
-  for (file_size_ = position + pages.size(); file_size_ % kJournalGrowthBytes != 0;
-       file_size_ += zeros.size()) {
-    if (!write(file_size_, zeros)) return false;
-  }
-  return true;
-}
-
-bool Journal::write(size_t position, std::span<const uint8_t> pages) {
-  // The next frame takes this memory before a queued write is made.
-  const auto bytes =
-      directory_.is_queuing() ? wire::Bytes::copy(pages) : wire::Bytes::unowned(pages);
-  const auto status = syncs_.front().file->write(static_cast<int64_t>(position), bytes);
+  const size_t size = round_up_to_journal_page(frame_.size());
+  position_ += size;
+  const auto at = static_cast<int64_t>(position);
+  wire::Status status = directory_.may_defer_writes()
+                            ? file()->defer_write(at, frame_.seal(salt_), Caching::kBypass)
+                            : file()->write(at, frame_.seal(salt_));
+  if (status && size < kJournalGrowthBytes && position + size > file_size_)
+    status = grow_file(position + size);
+  file_size_ = std::max(file_size_, position + size);
   if (!status) directory_.fail(status.error());
   return status.ok();
+}
+
+// A page at a time: the kernel keeps a larger write in one large page, and of two syncs with frames
+// in the same page the second waits for the first.
+wire::Status Journal::grow_file(size_t frame_end) {
+  static constexpr std::array<uint8_t, kJournalPageBytes> kZeros = {};
+  for (file_size_ = frame_end; file_size_ % kJournalGrowthBytes != 0; file_size_ += kZeros.size()) {
+    if (auto status = file()->write(static_cast<int64_t>(file_size_), wire::Bytes::unowned(kZeros));
+        !status)
+      return status;
+  }
+  return {};
 }
 
 void Journal::forget(const Log& log) {
@@ -154,6 +164,9 @@ std::shared_ptr<SyncWork> Journal::begin_sync() {
   if (!directory_.online() || !write_frame()) return nullptr;
   Sync& sync = *std::ranges::find_if(syncs_, [](const Sync& each) { return each.work == nullptr; });
   sync.work = std::make_shared<SyncWork>(directory_.services().files, directory_.lock());
+  // The segments come first, so that after a kill they have all that was acknowledged.
+  sync.work->write_ = std::exchange(segment_writes_, {});
+  sync.work->write_.push_back({file(), file()->last_write(), Caching::kBypass});
   sync.work->sync_.push_back(sync.file);
   if (name_changes_synced_ != name_changes_) sync.work->directories_.push_back(directory_.path());
   sync.name_changes = name_changes_syncing_ = name_changes_;

@@ -1,7 +1,7 @@
 // One sync for the appends to many logs of a log directory.
 //
-// The new batches of each log are copied from its segment into one file.  When that file is synced
-// they count as flushed.  The segments are synced later, by their checkpoints, and then their part of
+// A job writes the new batches of each log into its segment, and all of them into one file.  When that
+// file is synced they count as flushed.  The segments are synced later, by their checkpoints, and then their part of
 // the journal is used again.  After a power cut journal_replay.h appends what the segments lack.
 //
 // Driven by the SyncQueue, on the shard that owns the logs.  journal_format.h has the bytes.
@@ -11,7 +11,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <span>
 #include <utility>
 #include <vector>
 
@@ -33,7 +32,7 @@ class Journal {
 
   // Whether the journal may take what `log` has not flushed, or has it already.
   static bool suits(const Log& log);
-  // Copies what `log` has not flushed, for the next sync.  If that is not in memory, the log no longer
+  // Takes what `log` has not flushed, for the next sync.  If that is not in memory, the log no longer
   // suits.  False if the journal is full, or the directory has failed.  REQUIRES: suits(log),
   // may_sync().
   bool add(Log& log);
@@ -79,15 +78,18 @@ class Journal {
   };
 
   static bool is_free(const Block& block);
-  size_t blocks_max() const { return directory_.services().journal_blocks_max; }
+  size_t blocks_max() const { return directory_.services().journal_blocks_max + extra_blocks_; }
   bool open();
   bool make_room(size_t entry_bytes);
   bool begin_block();
+  void follow_rate();
   bool write_frame();
-  bool write(size_t position, std::span<const uint8_t> pages);
-  // REQUIRES: make_room(size).
-  std::span<uint8_t> next_entry(size_t size);
-  void finish_entry(const JournalEntry& entry, size_t size);
+  wire::Status grow_file(size_t frame_end);
+  // REQUIRES: make_room() for it.
+  void add_entry(const JournalEntry& entry, std::vector<wire::Bytes> batches = {});
+  // All frames are written by this one, so that they reach the file in their order.  It is null
+  // until open().
+  const std::shared_ptr<File>& file() const { return syncs_.front().file; }
 
   LogDirectory& directory_;
   std::array<Sync, kSyncsMax> syncs_;
@@ -99,9 +101,13 @@ class Journal {
   std::vector<Block> blocks_;  // the oldest first
   size_t position_ = 0;        // of the next frame in the last block
   size_t file_size_ = 0;
-  std::vector<uint8_t> frame_;
-  size_t frame_size_ = 0;
-  std::vector<Added> added_;  // since the last sync began
+  JournalFrame frame_;
+  std::vector<Added> added_;                // since the last sync began
+  std::vector<FileWrites> segment_writes_;  // of added_
+
+  size_t extra_blocks_ = 0;                // for a high rate
+  wire::TimestampMs second_began_ms_ = 0;  // monotonic
+  size_t blocks_this_second_ = 0;
 
   // Of names in the log directory: the journal's own, and those of logs that have left it.
   uint64_t name_changes_ = 0;

@@ -19,15 +19,72 @@ namespace {
 // Four files of each are open meanwhile.
 constexpr size_t kReplayedAtOnce = 64;
 
-// By log, then in the order in which they were written.
-bool is_entry_before(const JournalEntry& a, const JournalEntry& b) {
-  return std::tie(a.topic_id, a.partition, a.chain, a.first_offset) <
-         std::tie(b.topic_id, b.partition, b.chain, b.first_offset);
+// An entry whose batches are still in the file, because a journal may be larger than the memory.
+struct StoredEntry {
+  wire::Uuid topic_id;
+  int32_t partition = 0;
+  wire::Epoch previous_epoch = wire::kNoEpoch;
+  uint64_t chain = 0;
+  wire::Offset first_offset = 0;
+  int64_t position = 0;
+  size_t size = 0;
+};
+
+struct FoundJournal {
+  bool is_damaged() const { return has_salvaged_entries || lacks_block; }
+
+  std::string path;
+  std::shared_ptr<File> file;
+  wire::TimestampMs modified_ms = 0;
+  std::vector<StoredEntry> entries = {};  // sorted
+  bool has_salvaged_entries = false;
+  bool lacks_block = false;
+};
+
+// By log, then in the order in which they were written.  A chain begins with an empty entry.
+bool is_entry_before(const StoredEntry& a, const StoredEntry& b) {
+  return std::tie(a.topic_id, a.partition, a.chain, a.first_offset, a.size) <
+         std::tie(b.topic_id, b.partition, b.chain, b.first_offset, b.size);
+}
+
+wire::Status add_block(const wire::Bytes& block, int64_t position, FoundJournal& journal) {
+  const auto entries = parse_journal(block);
+  const auto salvaged = entries ? salvage_journal(block) : entries.error();
+  if (!salvaged) return file_failure("replay", journal.path, salvaged.error().detail);
+  journal.has_salvaged_entries |= !salvaged->empty();
+  journal.lacks_block |= has_unreadable_block(block);
+  for (const auto* part : {&*entries, &*salvaged}) {
+    for (const JournalEntry& entry : *part) {
+      journal.entries.push_back({.topic_id = entry.topic_id,
+                                 .partition = entry.partition,
+                                 .previous_epoch = entry.previous_epoch,
+                                 .chain = entry.chain,
+                                 .first_offset = entry.first_offset,
+                                 .position = position + static_cast<int64_t>(entry.position),
+                                 .size = entry.batches.size()});
+    }
+  }
+  return {};
+}
+
+wire::Result<FoundJournal> read_journal(FileSystem& files, const std::string& path) {
+  const auto info = files.info(path);
+  if (!info) return info.error();
+  auto file = files.open(path, OpenMode::kRead);
+  if (!file) return file.error();
+  FoundJournal journal{.path = path, .file = std::move(*file), .modified_ms = info->modified_ms};
+  for (int64_t position = 0; position < info->size; position += int64_t{kJournalBlockBytes}) {
+    const auto block = read_part(*journal.file, position, kJournalBlockBytes);
+    if (!block) return block.error();
+    if (auto status = add_block(*block, position, journal); !status) return status.error();
+  }
+  std::ranges::sort(journal.entries, is_entry_before);
+  return journal;
 }
 
 // The entries of the last chain of `log`.  REQUIRES: `entries` are sorted.
-std::span<const JournalEntry> last_chain(std::span<const JournalEntry> entries, const Log& log) {
-  JournalEntry bound{
+std::span<const StoredEntry> last_chain(std::span<const StoredEntry> entries, const Log& log) {
+  StoredEntry bound{
       .topic_id = log.topic_id(), .partition = log.name().partition, .chain = UINT64_MAX};
   const auto end = std::lower_bound(entries.begin(), entries.end(), bound, is_entry_before);
   if (end == entries.begin()) return {};
@@ -37,11 +94,10 @@ std::span<const JournalEntry> last_chain(std::span<const JournalEntry> entries, 
 
 // Appends the batches of `entry` that continue `log`.  It may have been truncated since its last entry,
 // so the epochs must agree: two logs with the same epoch at an offset are the same up to there.
-wire::Status replay_entry(const JournalEntry& entry, Log& log) {
+wire::Status replay_entry(const StoredEntry& entry, wire::Bytes rest, Log& log) {
   const wire::Offset end = log.log_end_offset();
   wire::Offset next = entry.first_offset;
   wire::Epoch epoch = entry.previous_epoch;
-  wire::Bytes rest = entry.batches;
   while (!rest.empty()) {
     const auto header = read_log_entry(rest.span(), 0);
     if (!header || !*header || static_cast<size_t>((*header)->size) > rest.size())
@@ -62,12 +118,18 @@ wire::Status replay_entry(const JournalEntry& entry, Log& log) {
 }
 
 // A power cut may have set the clock back.  Records without timestamps would then expire early.
-wire::Status replay_chain(std::span<const JournalEntry> chain, wire::TimestampMs journal_ms,
+wire::Status replay_chain(const FoundJournal& journal, std::span<const StoredEntry> chain,
                           Log& log) {
   const wire::Offset recovered_end = log.log_end_offset();
-  const wire::TimestampMs written_ms = std::max(journal_ms, log.segments().active().modified_ms());
-  for (const JournalEntry& entry : chain) {
-    if (auto status = replay_entry(entry, log); !status) return status;
+  const wire::TimestampMs written_ms =
+      std::max(journal.modified_ms, log.segments().active().modified_ms());
+  // An entry ends where the next one begins, at the latest.  So the log has all before this one.
+  auto first = std::ranges::upper_bound(chain, recovered_end, {}, &StoredEntry::first_offset);
+  if (first != chain.begin()) --first;
+  for (const StoredEntry& entry : std::span(first, chain.end())) {
+    const auto batches = read_part(*journal.file, entry.position, entry.size);
+    if (!batches) return batches.error();
+    if (auto status = replay_entry(entry, *batches, log); !status) return status;
   }
   if (log.log_end_offset() == recovered_end) return {};
   const LogSegments& segments = log.segments();
@@ -89,13 +151,6 @@ wire::Status sync_replayed(std::vector<std::pair<Log*, SyncWork>>& syncs, Helper
   return result;
 }
 
-struct FoundJournal {
-  std::string path;
-  std::span<const JournalEntry> entries;  // sorted
-  wire::TimestampMs modified_ms = 0;
-  bool is_damaged = false;
-};
-
 // Returns how many logs end before a gap in their entries.
 wire::Result<size_t> replay_entries(const FoundJournal& journal, std::span<Log* const> logs,
                                     Helpers helpers) {
@@ -106,10 +161,9 @@ wire::Result<size_t> replay_entries(const FoundJournal& journal, std::span<Log* 
     const auto chain = last_chain(journal.entries, *log);
     if (chain.empty()) continue;
     const wire::Offset recovered_end = log->log_end_offset();
-    if (auto status = replay_chain(chain, journal.modified_ms, *log); !status)
-      return status.error();
+    if (auto status = replay_chain(journal, chain, *log); !status) return status.error();
     if (log->log_end_offset() != recovered_end) ++extended_logs;
-    if (journal.is_damaged && chain.back().first_offset > log->log_end_offset()) {
+    if (journal.is_damaged() && chain.back().first_offset > log->log_end_offset()) {
       // The log is not marked as suspect.  Syncs overlap, so one power cut can leave such a gap on all replicas.
       ++gaps;
       wire::log::warn("{} ends at offset {}: its later records in the journal lie behind a gap",
@@ -141,29 +195,20 @@ wire::Result<Replayed> replay_journal(LogDirectory& directory, std::span<Log* co
   FileSystem& files = directory.services().files;
   const std::string path = join_path(directory.path(), kJournalFile);
   if (!files.exists(path)) return Replayed{};
-  const auto bytes = read_file(files, path);
-  if (!bytes) return bytes.error();
-  auto entries = parse_journal(*bytes);
-  if (!entries) return file_failure("replay", path, entries.error().detail);
-  const auto salvaged = salvage_journal(*bytes);
-  if (!salvaged) return file_failure("replay", path, salvaged.error().detail);
-  const bool lacks_block = has_unreadable_block(*bytes);
-  const bool is_damaged = !salvaged->empty() || lacks_block;
+  auto journal = read_journal(files, path);
+  if (!journal) return journal.error();
+  const bool is_damaged = journal->is_damaged();
   if (is_damaged) {
     wire::log::warn(
         "{} has a damaged part before whole ones. If a power cut has torn it, its records were not "
         "acknowledged; if the disk has damaged it, they may be lost. It is kept as {}",
         path, kDamagedJournalFile);
   }
-  for (const JournalEntry& entry : *salvaged) entries->push_back(entry);
-  std::sort(entries->begin(), entries->end(), is_entry_before);
-
-  const auto info = files.info(path);
-  if (!info) return info.error();
-  const auto gaps = replay_entries({path, *entries, info->modified_ms, is_damaged}, logs, helpers);
+  const auto gaps = replay_entries(*journal, logs, helpers);
+  journal->file.reset();
   if (!gaps) return gaps.error();
   if (!directory.online()) return directory.failure();
-  const bool may_have_lost_records = lacks_block || *gaps > 0;
+  const bool may_have_lost_records = journal->lacks_block || *gaps > 0;
   // The next start does not read this journal.
   if (may_have_lost_records) {
     if (auto status = remove_synced_mark(files, directory.path()); !status) return status.error();

@@ -6,7 +6,9 @@
 
 #include "storage/log/journal_format.h"
 #include "storage/log/journal_salvage.h"
+#include "wire/base/big_endian.h"
 #include "wire/base/check.h"
+#include "wire/base/crc32c.h"
 
 namespace {
 
@@ -18,8 +20,7 @@ void parse(std::span<const uint8_t> file) {
   if (!entries || !salvaged) return;
   entries->insert(entries->end(), salvaged->begin(), salvaged->end());
   size_t size = 0;
-  for (const auto& entry : *entries)
-    size += storage::kJournalEntryHeaderBytes + entry.batches.size();
+  for (const auto& entry : *entries) size += entry.batches.size();
   CHECK(size <= file.size());
 }
 
@@ -27,9 +28,12 @@ void parse(std::span<const uint8_t> file) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   parse({data, size});
-  std::vector<uint8_t> frame(storage::kJournalFrameHeaderBytes + size);
-  std::copy_n(data, size, frame.begin() + storage::kJournalFrameHeaderBytes);
-  storage::seal_journal_frame(1, frame);
+  // The input says how large the head is, and which version it has.
+  if (size < storage::kJournalFrameHeaderBytes) return 0;
+  std::vector<uint8_t> frame(data, data + size);
+  const auto head_bytes = std::clamp<size_t>(data[7], storage::kJournalFrameHeaderBytes, size);
+  wire::store_big_endian(frame.data() + 4, static_cast<uint32_t>(head_bytes));
+  wire::store_big_endian(frame.data(), wire::crc32c(std::span(frame).first(head_bytes).subspan(4)));
   parse(frame);
   return 0;
 }

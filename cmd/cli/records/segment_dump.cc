@@ -8,6 +8,7 @@
 #include "cmd/cli/records/index_check.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/platform/os/text_file.h"
+#include "storage/fs/file_system.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/number.h"
 #include "wire/base/text.h"
@@ -156,6 +157,13 @@ std::string record_line(const wire::RecordBatchView& batch, const wire::RecordVi
   return line + "\n";
 }
 
+// A broker that is writing to the segment, or was killed then, may have filled up its last page.
+bool is_padding(std::string_view end, size_t file_size) {
+  constexpr auto kPage = static_cast<size_t>(storage::kUncachedPageBytes);
+  return file_size % kPage == 0 && end.size() < kPage &&
+         end.find_first_not_of('\0') == std::string_view::npos;
+}
+
 void dump_batches(const std::string& path, const std::string& bytes,
                   const SegmentDumpOptions& options, SegmentDump& dump) {
   const std::string plain =
@@ -179,6 +187,8 @@ void dump_batches(const std::string& path, const std::string& bytes,
         });
     if (!walked.ok()) dump.problems.push_back(path + ": " + walked.error().detail);
   }
+  if (is_padding(std::string_view(plain).substr(plain.size() - batches.remaining()), plain.size()))
+    return;
   if (!batches.status().ok())
     dump.problems.push_back(path + ": " + batches.status().error().detail);
   if (batches.remaining() > 0 && options.bytes_max == INT32_MAX) {

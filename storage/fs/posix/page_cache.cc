@@ -28,6 +28,10 @@ bool set_direct_reads(int /*fd*/, bool /*is_on*/) {
   return false;
 }
 
+int reopen_for_direct_writes(int /*fd*/) {
+  return -1;
+}
+
 bool is_only_descriptor(int /*fd*/) {
   return false;
 }

@@ -112,6 +112,7 @@ void SimNode::scrape_metrics() {
 
 void SimNode::insert_disk() {
   files_.emplace(clock_);
+  files_->set_uncached_bytes_min(world_.settings.uncached_bytes_min);
   files_->observe_writes([this](const std::string& path, int64_t position, std::string_view bytes) {
     world_.scheduler.digest().add(position);
     world_.record(address_, "write", path, bytes);

@@ -117,6 +117,7 @@ TEST_F(JournalTest, ItIsReplayedIntoALogThatAnOperatorHasMoved) {
   ASSERT_TRUE(files_.make_directory("/other").ok());
   ASSERT_TRUE(files_.rename("/data/tweets-1", "/other/tweets-1").ok());
   node_ = std::make_unique<JournaledDirectory>(files_, ++starts_, options_,
+                                               JournaledDirectory::Writes::kAtOnce,
                                                std::vector<std::string>{"/data", "/other"});
   EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0"));
 }
@@ -131,6 +132,7 @@ TEST_F(JournalTest, SoItIsIfItsOwnDirectoryIsOffline) {
   ASSERT_TRUE(
       replace_file(files_, "/data/tweets-0/partition.metadata", wire::Bytes::copy("damaged")).ok());
   node_ = std::make_unique<JournaledDirectory>(files_, ++starts_, options_,
+                                               JournaledDirectory::Writes::kAtOnce,
                                                std::vector<std::string>{"/data", "/other"});
   ASSERT_FALSE(node_->ok());
   EXPECT_THAT(read_values(log(1), 0), ElementsAre("first-0", "second-0"));
@@ -361,12 +363,12 @@ TEST_F(JournalTest, AJournalOfALaterReleaseTakesItsDirectoryOffline) {
   commit("second");
   std::string frame(read_file(files_, kJournalPath)->view());
   auto* const bytes = reinterpret_cast<uint8_t*>(frame.data());
-  bytes[kJournalFrameHeaderBytes - 1] = 1;
+  bytes[kJournalFrameHeaderBytes - 1] = 2;
   const auto size = wire::load_big_endian<uint32_t>(bytes + 4);
   wire::store_big_endian(bytes, wire::crc32c({bytes + 4, size - 4}));
   ASSERT_TRUE(replace_file(files_, kJournalPath, wire::Bytes::adopt(std::move(frame))).ok());
   cut_power();
-  EXPECT_THAT(node_->directories->all().front()->failure().detail, HasSubstr("version 1"));
+  EXPECT_THAT(node_->directories->all().front()->failure().detail, HasSubstr("has version 2"));
   EXPECT_TRUE(files_.exists(kJournalPath));
 }
 
@@ -446,16 +448,29 @@ TEST_F(JournalTest, AJournalWithAClearedSectorIsKeptAside) {
   EXPECT_EQ(read_file(files_, "/data/sync-journal.damaged")->view(), damaged);
 }
 
+std::string sealed_frame(uint64_t salt, std::vector<wire::Bytes> batches = {}) {
+  JournalFrame frame;
+  frame.add({.topic_id = {7, 8}}, std::move(batches));
+  std::string bytes;
+  for (const wire::Bytes& chunk : frame.seal(salt)) bytes += chunk.view();
+  return bytes;
+}
+
+TEST(JournalFormat, NoBitOfAFrameCanTurnUnnoticed) {
+  const wire::Bytes batch = make_batch({.count = 2});
+  const std::string whole = sealed_frame(1, {batch, batch});
+  EXPECT_EQ(parse_journal(wire::Bytes::copy(whole))->at(0).batches.size(), 2 * batch.size());
+  const size_t size = kJournalFrameHeaderBytes + kJournalEntryHeaderBytes + 2 * batch.size();
+  for (size_t bit = 0; bit < 8 * size; ++bit) {
+    std::string damaged = whole;
+    damaged[bit / 8] = static_cast<char>(damaged[bit / 8] ^ (1 << (bit % 8)));
+    EXPECT_TRUE(parse_journal(wire::Bytes::adopt(std::move(damaged)))->empty()) << bit;
+  }
+}
+
 TEST(JournalFormat, ARecordThatLooksLikeAFrameIsNone) {
   const auto file_with = [](uint64_t second_salt) {
-    std::vector<uint8_t> file(2 * kJournalPageBytes);
-    for (const size_t at : {size_t{0}, kJournalPageBytes}) {
-      const auto frame =
-          std::span(file).subspan(at, kJournalFrameHeaderBytes + kJournalEntryHeaderBytes);
-      write_journal_entry_header({.topic_id = {7, 8}}, frame.subspan(kJournalFrameHeaderBytes));
-      seal_journal_frame(at == 0 ? 1 : second_salt, frame);
-    }
-    return wire::Bytes::copy(file);
+    return wire::Bytes::adopt(sealed_frame(1) + sealed_frame(second_salt));
   };
   EXPECT_EQ(parse_journal(file_with(1))->size(), 2U);
   EXPECT_EQ(parse_journal(file_with(2))->size(), 1U);
@@ -471,6 +486,7 @@ TEST_F(LogFixture, AJournalAsksForRoomInTimeAndRefusesWhenItIsFull) {
   Journal journal(*directory_);
   const auto add = [&] {
     append(*log, {.value_size = 60'000});
+    clock_.advance(10);
     return journal.add(*log);
   };
   while (journal.take_overdue_logs().empty()) ASSERT_TRUE(add());
@@ -486,14 +502,38 @@ TEST_F(LogFixture, AJournalAsksForRoomInTimeAndRefusesWhenItIsFull) {
   EXPECT_TRUE(add());
 }
 
+TEST_F(JournalTest, GrowsWithTheRateUnlessItsDiskIsNearlyFull) {
+  log(0).directory().services().journal_blocks_max = 2;
+  Journal journal(log(0).directory());
+  const auto fill = [&] {
+    node_->queue().checkpoint(log(0));
+    node_->disk.run_all();
+    if (const auto work = journal.begin_sync()) {
+      work->run();
+      journal.complete_sync(*work);
+    }
+    const int64_t size = log(0).size_bytes();
+    do {
+      EXPECT_TRUE(log(0).append_as_leader(make_batch({.value_size = 60'000}), 0).ok());
+    } while (journal.add(log(0)));
+    return static_cast<double>(log(0).size_bytes() - size) / kJournalBlockBytes;
+  };
+  files_.set_space({.total_bytes = int64_t{1} << 40, .free_bytes = 1 << 30});
+  EXPECT_NEAR(fill(), 2, 0.5);
+  files_.set_space({.total_bytes = int64_t{1} << 40, .free_bytes = int64_t{1} << 39});
+  EXPECT_NEAR(fill(), 7.5, 1);
+}
+
 // Random appends, syncs, checkpoints, rolls, truncations and restarts.  All records have one size, so
 // that an entry from before a truncation would fit behind the records that replaced it.
 class JournalWorkload final : public CrashWorkload {
  public:
-  explicit JournalWorkload(uint64_t seed) : random_(seed) {}
+  JournalWorkload(uint64_t seed, JournaledDirectory::Writes writes)
+      : random_(seed), writes_(writes) {}
 
   void run(FaultyFileSystem& files) override {
-    node_ = std::make_unique<JournaledDirectory>(files, random_.next());
+    files.set_uncached_bytes_min(1);
+    start(files);
     for (int i = 0; i < kLogs && node_->ok(); ++i) node_->create(i);
     for (int i = 0; i < 120 && node_->ok(); ++i) step(files);
     files.stop();
@@ -520,6 +560,8 @@ class JournalWorkload final : public CrashWorkload {
 
  private:
   static constexpr int kLogs = 3;
+  // A batch spans sectors, and a few of them fill a page.
+  static constexpr size_t kFillerBytes = 1'100;
   using Values = std::vector<std::string>;
   struct Model {
     Values values;
@@ -527,6 +569,10 @@ class JournalWorkload final : public CrashWorkload {
     std::vector<Values> truncated;  // what the log was before each truncation
     wire::Epoch epoch = 0;
   };
+
+  void start(FaultyFileSystem& files) {
+    node_ = std::make_unique<JournaledDirectory>(files, random_.next(), LogOptions(), writes_);
+  }
 
   void step(FaultyFileSystem& files) {
     const size_t index = random_.next() % kLogs;
@@ -546,7 +592,7 @@ class JournalWorkload final : public CrashWorkload {
   }
 
   void append(Log& log, Model& model) {
-    const std::string tag = std::to_string(1000 + ++appends_);
+    const std::string tag = std::to_string(1000 + ++appends_) + std::string(kFillerBytes, 'x');
     model.values.push_back(tag + "-0");
     if (!log.append_as_leader(make_batch({.tag = tag}), model.epoch)) return;
     node_->queue().sync(
@@ -563,35 +609,52 @@ class JournalWorkload final : public CrashWorkload {
     model.values.resize(end);
     model.acknowledged = std::min(model.acknowledged, end);
     ++model.epoch;
-    (void)log.truncate_to(static_cast<wire::Offset>(end));
+    for (;;) {
+      const auto truncated = log.truncate_to(static_cast<wire::Offset>(end));
+      if (truncated || !is_being_read(truncated.error())) return;
+      node_->disk.run_all();
+    }
   }
 
   void restart_process(FaultyFileSystem& files) {
     files.stop();
     node_.reset();
     files.resume();
-    node_ = std::make_unique<JournaledDirectory>(files, random_.next());
+    start(files);
     for (int i = 0; i < kLogs && node_->ok(); ++i) {
       Model& model = models_[static_cast<size_t>(i)];
-      model.truncated.push_back(std::exchange(model.values, read_values(*node_->find(i), 0)));
+      Values found = node_->read_all(*node_->find(i));
+      if (!node_->ok()) return;
+      model.truncated.push_back(std::exchange(model.values, std::move(found)));
+      // The node forgets this reader, so that its appends bypass the page cache again.
+      node_->clock.advance(600'000);
       ASSERT_GE(model.values.size(), model.acknowledged);
       ++model.epoch;
     }
   }
 
   wire::SeededRandom random_;
+  const JournaledDirectory::Writes writes_;
   std::array<Model, kLogs> models_;
   std::unique_ptr<JournaledDirectory> node_;
   int appends_ = 0;
 };
 
-TEST(JournalCrashMatrix, NoAcknowledgedRecordIsLostAndNoHistoriesAreMixed) {
+class JournalCrashMatrix : public ::testing::TestWithParam<JournaledDirectory::Writes> {};
+INSTANTIATE_TEST_SUITE_P(Writes, JournalCrashMatrix,
+                         ::testing::Values(JournaledDirectory::Writes::kAtOnce,
+                                           JournaledDirectory::Writes::kDeferred));
+
+TEST_P(JournalCrashMatrix, NoAcknowledgedRecordIsLostAndNoHistoriesAreMixed) {
   for (int64_t seed = 1; seed <= 12 && !HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    const CrashMatrix matrix{
-        .make = [seed] { return std::make_unique<JournalWorkload>(static_cast<uint64_t>(seed)); },
-        .first = seed,
-        .stride = 12};
+    const CrashMatrix matrix{.make =
+                                 [seed] {
+                                   return std::make_unique<JournalWorkload>(
+                                       static_cast<uint64_t>(seed), GetParam());
+                                 },
+                             .first = seed,
+                             .stride = 12};
     EXPECT_GT(matrix.run(), 100);
   }
 }

@@ -49,6 +49,18 @@ TEST_F(UncachedFileTest, ReadsAnyRangeOfUnsyncedWrites) {
   }
 }
 
+TEST_F(UncachedFileTest, WritesWholePagesOverCachedOnesOrRefuses) {
+  const wire::Bytes pages = wire::Bytes::adopt(std::string(300 * kUncachedPageBytes, 'n'));
+  const std::vector<wire::Bytes> chunks = {pages.slice(0, 5), pages.slice(5)};
+  const int64_t position = 100 * kUncachedPageBytes;
+  const auto is_written =
+      (*files_.open(path(), OpenMode::kUpdate))->write_uncached(position, chunks);
+  ASSERT_TRUE(is_written.ok()) << is_written.error().detail;
+  std::string expected(content_.begin(), content_.end());
+  if (*is_written) expected.replace(static_cast<size_t>(position), pages.size(), pages.view());
+  EXPECT_TRUE(read_file(*file_)->view() == expected);
+}
+
 TEST_F(UncachedFileTest, NeitherEvictsNorLoadsPages) {
   const auto is_cached = [this] { return is_surely_cached(file_->descriptor(), 0, kSize); };
   ASSERT_TRUE(file_->sync().ok());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <string>
 #include <vector>
 
 #include <fcntl.h>
@@ -80,6 +81,13 @@ ssize_t read_without_waiting(int fd, int64_t position, std::span<uint8_t> into) 
 bool set_direct_reads(int fd, bool is_on) {
   const int flags = ::fcntl(fd, F_GETFL);
   return flags >= 0 && ::fcntl(fd, F_SETFL, is_on ? flags | O_DIRECT : flags & ~O_DIRECT) == 0;
+}
+
+// Elsewhere the shard could not tell which pages have to come from the disk, or there is no disk.
+int reopen_for_direct_writes(int fd) {
+  if (!is_on_local_disk(fd)) return -1;
+  // Unlike its path, this name stays right when the file is renamed.
+  return ::open(("/proc/self/fd/" + std::to_string(fd)).c_str(), O_WRONLY | O_DIRECT | O_CLOEXEC);
 }
 
 bool is_only_descriptor(int fd) {

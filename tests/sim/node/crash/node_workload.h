@@ -32,6 +32,8 @@ class NodeWorkload final : public storage::testing::CrashWorkload {
   void run(FaultyFileSystem& files) override {
     if (fault_ == Fault::kNoSyncs) files.ignore_syncs();
     if (fault_ == Fault::kNoDirectorySyncs) files.ignore_directory_syncs();
+    // Some appends bypass the page cache, and some do not.
+    if (fault_ == Fault::kNone) files.set_uncached_bytes_min(150);
     start(files);
     if (ok()) script(files);
     kill(files);

@@ -30,6 +30,17 @@ struct FaultyFileSystem::Node {
   bool has_failure_to_report = false;
   int failed_write_backs = 0;
   int64_t writes = 0;
+  // Uncached writes have taken these bytes out of memory, until the next read from the disk.
+  struct {
+    size_t from = SIZE_MAX;
+    size_t to = 0;
+  } uncached;
+
+  // How many of these bytes at the front no uncached write has touched.
+  size_t count_cached(int64_t position, size_t size) const {
+    const auto at = static_cast<size_t>(position);
+    return at >= uncached.to ? size : std::min(size, uncached.from - std::min(uncached.from, at));
+  }
 
   void fail_write_back() {
     dirty_from = std::min({dirty_from, durable.size(), seen.size()});
@@ -97,19 +108,37 @@ class FaultyFileSystem::Handle final : public File {
         all.resize(written);
       }
     }
-    if (!status && !torn) return status;
-    if (files_.write_observer_) files_.write_observer_(path_, position, all);
-    const auto at = static_cast<size_t>(position);
-    if (node_->seen.size() < at + all.size()) node_->seen.resize(at + all.size());
-    node_->seen.replace(at, all.size(), all);
-    ++node_->writes;
-    node_->dirty_from = std::min(node_->dirty_from, at);
-    node_->modified_ms = files_.clock_.wall_ms();
+    if (status || torn) store(position, all);
     return status;
+  }
+
+  wire::Result<bool> write_uncached(int64_t position, std::span<const wire::Bytes> pages) override {
+    if (files_.refuses_uncached_writes_) return false;
+    std::string all;
+    for (const wire::Bytes& chunk : pages) all.append(chunk.view());
+    CHECK(position % kUncachedPageBytes == 0 && std::ssize(all) % kUncachedPageBytes == 0);
+    bool torn = false;
+    const wire::Status status = files_.count("write", path_, &torn);
+    if (!status && !torn) return status.error();
+    const auto at = static_cast<size_t>(position);
+    if (torn) {
+      std::string before = node_->seen.substr(std::min(at, node_->seen.size()), all.size());
+      before.resize(all.size());
+      wire::SeededRandom random(static_cast<uint64_t>(files_.calls_));
+      for (size_t sector = 0; sector < all.size(); sector += kSector) {
+        if (random.below(2) == 0) all.replace(sector, kSector, before, sector, kSector);
+      }
+    }
+    store(position, all);
+    ++files_.uncached_writes_;
+    node_->uncached.from = std::min(node_->uncached.from, at);
+    node_->uncached.to = std::max(node_->uncached.to, at + all.size());
+    return status ? wire::Result<bool>(true) : status.error();
   }
 
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override {
     if (auto status = files_.ask_interceptor("read", path_); !status) return status.error();
+    if (!files_.is_reading_cached_) node_->uncached = {};
     const auto at = static_cast<size_t>(position);
     if (at >= node_->seen.size()) return size_t{0};
     const size_t size = std::min(into.size(), node_->seen.size() - at);
@@ -120,13 +149,14 @@ class FaultyFileSystem::Handle final : public File {
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override {
     if (node_->brought_in != files_.evictions_) return size_t{0};
     files_.is_reading_cached_ = true;
-    auto count = read(position, into);
+    auto count = read(position, into.first(node_->count_cached(position, into.size())));
     files_.is_reading_cached_ = false;
     return count;
   }
 
   wire::Bytes sendable(int64_t position, int64_t size) const override {
     if (!files_.lends_descriptors_ || node_->brought_in != files_.evictions_) return {};
+    if (std::cmp_less(node_->count_cached(position, static_cast<size_t>(size)), size)) return {};
     return wire::Bytes::of_file(shared_from_this(), kLentDescriptor, position,
                                 static_cast<size_t>(size));
   }
@@ -137,6 +167,7 @@ class FaultyFileSystem::Handle final : public File {
 
   wire::Status prefetch(int64_t /*position*/, int64_t /*size*/) const override {
     node_->brought_in = files_.evictions_;
+    node_->uncached = {};
     return {};
   }
 
@@ -177,6 +208,16 @@ class FaultyFileSystem::Handle final : public File {
     const NodePtr node_;
     const int known_;
   };
+
+  void store(int64_t position, const std::string& bytes) {
+    if (files_.write_observer_) files_.write_observer_(path_, position, bytes);
+    const auto at = static_cast<size_t>(position);
+    if (node_->seen.size() < at + bytes.size()) node_->seen.resize(at + bytes.size());
+    node_->seen.replace(at, bytes.size(), bytes);
+    ++node_->writes;
+    node_->dirty_from = std::min(node_->dirty_from, at);
+    node_->modified_ms = files_.clock_.wall_ms();
+  }
 
   FaultyFileSystem& files_;
   const NodePtr node_;

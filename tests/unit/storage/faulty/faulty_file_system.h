@@ -31,7 +31,7 @@ enum class Fault {
   kFail,  // the call answers EIO and does nothing; later ones work
   kStop,  // this and all later ones answer an error and do nothing: the power is off
   kTear,  // as kStop, but of a write the first half reaches the file; at every second call the
-          // size does too, with zeros for the rest
+          // size does too, with zeros for the rest.  Of an uncached write any sectors may arrive
 };
 
 class FaultyFileSystem final : public FileSystem {
@@ -51,6 +51,12 @@ class FaultyFileSystem final : public FileSystem {
   // From now on what is in memory is sendable(), from this descriptor, which nobody is to use.
   void lend_descriptors() { lends_descriptors_ = true; }
   static constexpr int kLentDescriptor = 1 << 30;
+
+  // From this size on, appends bypass the page cache.  By default none does.
+  void set_uncached_bytes_min(int64_t bytes) { uncached_bytes_min_ = bytes; }
+  // As on a file system that has no such writes.
+  void refuse_uncached_writes() { refuses_uncached_writes_ = true; }
+  int64_t uncached_writes() const { return uncached_writes_; }
 
   // What space() answers.  No write fails for it.
   void set_space(DiskSpace space) { space_ = space; }
@@ -103,6 +109,7 @@ class FaultyFileSystem final : public FileSystem {
   void keep_all();
 
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
+  int64_t uncached_bytes_min() const override { return uncached_bytes_min_; }
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
   std::optional<DiskSpace> space(const std::string& /*path*/) override { return space_; }
@@ -147,6 +154,9 @@ class FaultyFileSystem final : public FileSystem {
   bool stopped_ = false;
   int boots_ = 1;
   int evictions_ = 0;
+  int64_t uncached_bytes_min_ = INT64_MAX;
+  int64_t uncached_writes_ = 0;
+  bool refuses_uncached_writes_ = false;
   bool ignores_syncs_ = false;
   bool ignores_directory_syncs_ = false;
   bool lends_descriptors_ = false;

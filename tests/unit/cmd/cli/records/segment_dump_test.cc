@@ -69,6 +69,15 @@ TEST_F(SegmentDumpTest, SaysWhatATransactionsMarkerIs) {
   EXPECT_THAT(dumped.text, HasSubstr(" endTxnMarker: COMMIT coordinatorEpoch: 3\n"));
 }
 
+TEST_F(SegmentDumpTest, SaysNothingOfTheZerosThatFillUpTheLastPage) {
+  std::string segment = batch(0, "a");
+  const auto plain = dump("00000000000000000000.log", segment);
+  segment.resize(4'096);
+  const auto padded = dump("00000000000000000000.log", segment);
+  EXPECT_EQ(padded.text, plain.text);
+  EXPECT_TRUE(padded.problems.empty());
+}
+
 TEST_F(SegmentDumpTest, ReportsGapsAndWhatIsLeftAtTheEnd) {
   const std::string two = batch(0, "a") + batch(3, "b");
   const auto gap = dump("00000000000000000000.log", two, {.records = true});
