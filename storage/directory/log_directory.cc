@@ -148,7 +148,6 @@ bool LogDirectory::write_if_long() {
 
 void LogDirectory::after_writes(Done done) {
   if (!online()) return done(failure());
-  files_->queue_deferred_writes();
   const WriteQueue& queue = files_->queue();
   if (queue.size() == 0 && write_waiters_.empty()) return done({});
   write_waiters_.push_back({queue.last(), std::move(done)});
@@ -264,7 +263,6 @@ void LogDirectory::answer_read_waiters() {
 
 void LogDirectory::watch() {
   files_->expire_ranges();
-  files_->forget_written_files();
   answer_read_waiters();
   answer_write_waiters();
   // Also if it is offline: its files are still to be closed.

@@ -96,7 +96,7 @@ class LogDirectory {
   // For work that makes many changes at once.  If the queue has more than a producer should wait for,
   // this has it written and returns true: then that work should pause.
   bool write_if_long();
-  // `done` is called when a kill would keep the changes so far, or the directory has failed; at once if
+  // `done` is called when a kill would keep the queued changes, or the directory has failed; at once if
   // so.  In the order of the calls.
   void after_writes(Done done);
 

@@ -29,6 +29,13 @@ size_t visit_slices(const std::deque<OpenFile::Write>& writes, int64_t position,
   return count;
 }
 
+// Returns the zeros from `position` to the next multiple of a page.
+wire::Bytes padding_behind(int64_t position) {
+  static constexpr std::array<uint8_t, kUncachedPageBytes> kZeros = {};
+  const int64_t size = (kUncachedPageBytes - position % kUncachedPageBytes) % kUncachedPageBytes;
+  return wire::Bytes::unowned(std::span(kZeros).first(static_cast<size_t>(size)));
+}
+
 // REQUIRES: the chunks have at least `size` bytes.
 wire::Bytes copy_last_bytes(std::span<const wire::Bytes> chunks, size_t size) {
   const auto copy = std::make_shared_for_overwrite<uint8_t[]>(size);
@@ -90,6 +97,7 @@ void OpenFile::add(Write write) {
 
 wire::Status OpenFile::make_writes(WriteMark last, Caching caching, WriteQueue& queue) {
   if (made_ >= last) return {};
+  if (auto status = queue.status(); !status) return status;
   const std::lock_guard one_writer(writer_mutex_);
   while (failure_.ok()) {
     // It holds the chunks, so their memory is not freed under mutex_.
@@ -128,35 +136,37 @@ OpenFile::Run OpenFile::next_run(WriteMark last, const WriteQueue& queue) const 
 
 wire::Status OpenFile::make(File& file, const Write& write, Caching caching) {
   if (caching == Caching::kBypass && write.deferred == Caching::kBypass &&
-      write.size >= uncached_bytes_min_ && !refuses_uncached_) {
+      write.size >= uncached_bytes_min_) {
     const auto is_written = write_whole_pages(file, write);
     if (!is_written) return is_written.error();
     if (*is_written) return {};
   }
-  last_page_end_ = -1;
-  return file.write(write.position, write.chunks);
+  if (std::exchange(last_page_end_, -1) != write.position || last_page_.empty())
+    return file.write(write.position, write.chunks);
+  // For a write to a part of that page, the kernel would first read it from the disk.
+  std::vector<wire::Bytes> chunks = {last_page_};
+  chunks.insert(chunks.end(), write.chunks.begin(), write.chunks.end());
+  const int64_t page = write.position - std::ssize(last_page_);
+  if (write.end() - page < kUncachedPageBytes) chunks.push_back(padding_behind(write.end()));
+  return file.write(page, chunks);
 }
 
 // The first page is written again with the bytes that it had, as a write-back of the page cache does.
 wire::Result<bool> OpenFile::write_whole_pages(File& file, const Write& write) {
-  static constexpr std::array<uint8_t, kUncachedPageBytes> kZeros = {};
   const auto before = page_before(file, write.position);
   if (!before) return false;
   std::vector<wire::Bytes> pages = {*before};
   pages.insert(pages.end(), write.chunks.begin(), write.chunks.end());
-  const auto last_page_bytes = static_cast<size_t>(write.end() % kUncachedPageBytes);
-  last_page_ = copy_last_bytes(pages, last_page_bytes);
-  // A repair may still change bytes that have come from the file.
-  last_page_end_ = std::cmp_less_equal(last_page_bytes, write.size) ? write.end() : -1;
-  const bool needs_padding = last_page_bytes > 0;
-  if (needs_padding)
-    pages.push_back(wire::Bytes::unowned(std::span(kZeros).subspan(last_page_bytes)));
+  pages.push_back(padding_behind(write.end()));
+  auto is_written = file.write_uncached(write.position - std::ssize(*before), pages);
+  if (!is_written || !*is_written) return is_written;
 
-  auto is_written =
-      file.write_uncached(write.position - static_cast<int64_t>(before->size()), pages);
-  refuses_uncached_ = is_written && !*is_written;
-  if (!refuses_uncached_) is_padded_ = needs_padding;
-  return is_written;
+  pages.pop_back();
+  last_page_ = copy_last_bytes(pages, static_cast<size_t>(write.end() % kUncachedPageBytes));
+  is_padded_ = !last_page_.empty();
+  // A repair may still change bytes that have come from the file.
+  last_page_end_ = std::ssize(last_page_) <= write.size ? write.end() : -1;
+  return true;
 }
 
 std::optional<wire::Bytes> OpenFile::page_before(const File& file, int64_t position) const {

@@ -90,8 +90,7 @@ class OpenFile {
 
   std::mutex writer_mutex_;  // It guards the rest, and is locked before mutex_.
   wire::Status failure_;
-  bool refuses_uncached_ = false;
-  // The next uncached write begins with these bytes, which would otherwise come from the disk.
+  // The write after an uncached one begins with these bytes, which would otherwise come from the disk.
   wire::Bytes last_page_;
   int64_t last_page_end_ = -1;
 };

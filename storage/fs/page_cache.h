@@ -31,7 +31,7 @@ ssize_t read_without_waiting(int fd, int64_t position, std::span<uint8_t> into);
 // Whether reads pass the page cache by (O_DIRECT).  False if the system or the file system refuses.
 bool set_direct_reads(int fd, bool is_on);
 // Opens the file of `fd` again, for writes that pass the page cache by.  Returns -1 unless the
-// file lies on a local disk that has such writes.
+// file lies on ext4 or XFS.
 int reopen_for_direct_writes(int fd);
 // Whether no other descriptor or mapping of any process has the file.  False in doubt.
 bool is_only_descriptor(int fd);

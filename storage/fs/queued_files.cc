@@ -129,26 +129,22 @@ class QueuedFiles::QueuedFile final : public File {
     write.deferred = caching;
     owner_->queue_.note_deferred(write.size);
     open_->add(std::move(write));
-    if (!std::exchange(is_listed_, true))
-      owner_->deferring_files_.push_back(std::static_pointer_cast<QueuedFile>(shared_from_this()));
     return {};
   }
   WriteMark last_write() const override { return open_->last_write(); }
   wire::Status make_writes(WriteMark last, Caching caching) override {
-    if (auto status = owner_->queue_.status(); !status) return status;
     return open_->make_writes(last, caching, owner_->queue_);
   }
   void queue_deferred_writes() final {
-    if (owner_->is_queuing() && open_->has_pending_writes() && queued_ != open_->last_write())
-      queue_writes();
+    if (!open_->has_pending_writes() || queued_ == open_->last_write()) return;
+    if (owner_->is_queuing()) return queue_writes();
+    (void)make_writes(last_write(), Caching::kKeep);  // The next sync reports a failure.
   }
   std::optional<std::vector<wire::Bytes>> share_pending(int64_t position,
                                                         int64_t size) const override {
     return open_->share_pending(position, size);
   }
   bool may_be_padded() const override { return open_->may_be_padded(); }
-  // It has left deferring_files_.
-  void note_unlisted() { is_listed_ = false; }
 
   wire::Result<size_t> read(int64_t position, std::span<uint8_t> into) const override;
   wire::Result<size_t> read_cached(int64_t position, std::span<uint8_t> into) const override;
@@ -159,7 +155,7 @@ class QueuedFiles::QueuedFile final : public File {
   }
   bool needs_reopening() const override { return has_reported_failed_open_; }
 
-  wire::Result<std::shared_ptr<File>> direct() override { return opened(); }
+  wire::Result<std::shared_ptr<File>> direct() override { return catch_up(); }
   wire::Status sync() override {
     return with_file<wire::Status>([](File& file) { return file.sync(); }, Caching::kBypass);
   }
@@ -170,7 +166,7 @@ class QueuedFiles::QueuedFile final : public File {
     return with_file<wire::Result<int64_t>>([](File& file) { return file.size(); });
   }
   void forget_failed_writes() override {
-    if (const auto file = opened()) (*file)->forget_failed_writes();
+    if (const auto file = catch_up()) (*file)->forget_failed_writes();
   }
 
  private:
@@ -199,9 +195,10 @@ class QueuedFiles::QueuedFile final : public File {
     return file != nullptr ? file : open_->written_up_to(end);
   }
 
+  // Makes what waits of this file, and returns the file below it.
   // A job has begun behind the changes that it needs, and may have added some of this file.  To wait for
   // later ones of other files would hold up each sync.
-  wire::Result<std::shared_ptr<File>> opened(Caching caching = Caching::kKeep) const {
+  wire::Result<std::shared_ptr<File>> catch_up(Caching caching = Caching::kKeep) const {
     WriteQueue& queue = owner_->queue_;
     wire::Status status = queue.finish(last_change_);
     if (status) status = queue.status();
@@ -210,7 +207,7 @@ class QueuedFiles::QueuedFile final : public File {
   }
   template <typename Result, typename Call>
   Result with_file(Call call, Caching caching = Caching::kKeep) const {
-    const auto file = opened(caching);
+    const auto file = catch_up(caching);
     return file ? call(**file) : Result(file.error());
   }
   template <typename Call>
@@ -241,7 +238,6 @@ class QueuedFiles::QueuedFile final : public File {
   const std::string path_;  // for messages
   std::shared_ptr<OpenFile> open_;
   std::atomic<WriteMark> queued_ = 0;  // The queue makes the writes up to here.
-  bool is_listed_ = false;             // in deferring_files_; on the shard
   std::atomic<WriteQueue::Ticket> last_change_ = 0;
   mutable std::vector<std::weak_ptr<Range>> ranges_;  // on the shard
   mutable std::atomic<bool> has_reported_failed_open_ = false;
@@ -336,7 +332,6 @@ wire::Bytes QueuedFiles::QueuedFile::sendable(int64_t position, int64_t size) co
 }
 
 wire::Status QueuedFiles::stop() {
-  queue_deferred_writes();
   wire::Status status = queue_.finish(queue_.last());
   (void)frees_.finish(frees_.last());  // a close does not fail
   is_queuing_ = false;
@@ -355,25 +350,6 @@ wire::Status QueuedFiles::change(WriteQueue::Change change) {
   if (!is_queuing_) return change(files_);
   queue_.add(std::move(change));
   return {};
-}
-
-void QueuedFiles::queue_deferred_writes() {
-  for (const std::weak_ptr<QueuedFile>& each : deferring_files_) {
-    const auto file = each.lock();
-    if (file == nullptr) continue;
-    file->queue_deferred_writes();
-    file->note_unlisted();
-  }
-  deferring_files_.clear();
-}
-
-void QueuedFiles::forget_written_files() {
-  std::erase_if(deferring_files_, [](const std::weak_ptr<QueuedFile>& each) {
-    const auto file = each.lock();
-    if (file != nullptr && file->open()->has_pending_writes()) return false;
-    if (file != nullptr) file->note_unlisted();
-    return true;
-  });
 }
 
 wire::Result<std::shared_ptr<File>> QueuedFiles::open(const std::string& path, OpenMode mode) {

@@ -7,7 +7,8 @@
 //                                            changes of other files may overtake it
 //   File::read()                             has what is queued or in memory.  Otherwise it fails with
 //                                            being_read(), and a thread reads it: ask again then
-//   File::sync(), prefetch(), direct()       are for jobs, which have finished the changes before them
+//   File::sync(), prefetch(), direct()       are for jobs, which have finished the changes before them.
+//                                            They first make the file's deferred writes
 //
 // With Writes::kOnShard, a write to an open file is made at once if the queue is empty.
 //
@@ -22,7 +23,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "storage/disk_executor.h"
 #include "storage/fs/file_system.h"
@@ -69,8 +69,6 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   WriteQueue& frees() { return frees_; }
 
   wire::Status change(WriteQueue::Change change);
-  // Calls File::queue_deferred_writes() of all files.
-  void queue_deferred_writes();
   // If a queued kCreate fails, so does the queue.  The other modes fail the first use of the file.
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode);
   // The same for a file that `create` makes.
@@ -79,8 +77,6 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   std::shared_ptr<const FileRead> read_whole(std::string path);
   // Several times a second: forgets what threads have read, and nobody has asked for again.
   void expire_ranges();
-  // As often: forgets the files whose deferred writes are made.
-  void forget_written_files();
 
  private:
   class QueuedFile;
@@ -97,7 +93,6 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   WriteQueue frees_;
   Writes writes_ = Writes::kQueued;
   std::atomic<bool> is_queuing_ = false;
-  std::vector<std::weak_ptr<QueuedFile>> deferring_files_;
   // The oldest first.  The descriptor of a file may be closed before its reader asks again.
   std::deque<std::shared_ptr<Range>> ranges_;
   size_t range_bytes_ = 0;

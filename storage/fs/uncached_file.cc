@@ -14,7 +14,8 @@ namespace storage {
 namespace {
 
 constexpr size_t kDirectReadBytesMax = 512 << 10;
-constexpr size_t kDirectWriteBytesMax = 1 << 20;
+// A file has one write in flight, so this much is all that a distant disk gets in a round trip.
+constexpr size_t kDirectWriteBytesMax = 4 << 20;
 
 // The device takes the bytes of a direct call straight from this memory, which must be aligned for that.
 class AlignedBuffer {

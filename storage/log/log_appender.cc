@@ -96,14 +96,16 @@ wire::Result<AppendInfo> LogAppender::append_as_leader(wire::Bytes& batches,
   return info;
 }
 
-Caching LogAppender::caching() const {
+void LogAppender::leave_to_sync(const wire::Bytes& batches) {
   const bool is_read =
       folder_.options().compact || tail_.expects_misses(folder_.clock().monotonic_ms());
-  return is_read ? Caching::kKeep : Caching::kBypass;
+  segments_.active().set_deferral(is_read ? Caching::kKeep : Caching::kBypass);
+  if (!is_read && std::ssize(batches) >= folder_.directory().services().files.uncached_bytes_min())
+    tail_.expect_reader();
 }
 
 wire::Status LogAppender::write_or_gather(const wire::Bytes& batches, bool may_gather) {
-  if (writes_.is_left_to_syncs()) segments_.active().set_deferral(caching());
+  if (writes_.is_left_to_syncs()) leave_to_sync(batches);
   if (!may_gather || batches.size() > kGatheredBatchMax) return segments_.active().write(batches);
   if (segments_.active().gathered_bytes() == 0) writes_.note_gathering();
   segments_.active().gather(batches);

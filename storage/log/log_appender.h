@@ -69,8 +69,8 @@ class LogAppender {
   // Sets the last offset and the greatest timestamp of `info`.  REQUIRES: updates_ are the plan's.
   wire::Status write_planned(const wire::Bytes& batches, std::span<const BatchPlan> plan,
                              AppendInfo& info, bool may_gather);
-  // Returns kBypass unless somebody would then have to read the next appends from the disk.
-  Caching caching() const;
+  // The append bypasses the page cache unless somebody would then have to read it from the disk.
+  void leave_to_sync(const wire::Bytes& batches);
   wire::Status write_or_gather(const wire::Bytes& batches, bool may_gather);
 
   LogFolder& folder_;

@@ -336,7 +336,8 @@ wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
 }
 
 void LogReader::note_reader(const ReadRequest& request) {
-  if (request.offset >= std::min(tail_.first_offset(), segments_.end_offset)) return;
+  if (request.offset >= segments_.end_offset) return;
+  if (request.offset >= tail_.first_offset()) return tail_.want();
   tail_.expect_misses(folder_.clock().monotonic_ms() +
                       (request.is_for_replica ? kLaggingFollowerMs : kLaggingConsumerMs));
 }

@@ -9,6 +9,7 @@ void LogWrites::when_written(Done done) {
   if (!is_queued() && waiters_.empty()) return done({});
   waiters_.push_back({segments_.end_offset, std::move(done)});
   if (!lifetime_) lifetime_.emplace();
+  segments_.active().queue_deferred_writes();
   folder_.directory().after_writes(lifetime_->guard([this](const wire::Status& status) {
     if (!status) return fail_waiters();
     ++written_waiters_;

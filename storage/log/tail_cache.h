@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
+#include <utility>
 
 #include "storage/directory/storage_services.h"
 #include "wire/base/bytes.h"
@@ -33,6 +34,13 @@ class TailCache {
               const wire::Bytes& bytes);
   // Somebody reads near the end: keep what is appended from now on.
   void want() {
+    wanted_ = had_reader_ = true;
+    idle_sweeps_ = 0;
+  }
+  // The next append will not be in the page cache.  A fetch session does not read a log that is idle,
+  // so the last reader may still wait at its end.
+  void expect_reader() {
+    if (wanted_ || !std::exchange(had_reader_, false)) return;
     wanted_ = true;
     idle_sweeps_ = 0;
   }
@@ -84,6 +92,7 @@ class TailCache {
   wire::TimestampMs misses_until_ms_ = INT64_MIN;
   int idle_sweeps_ = 0;
   bool wanted_ = false;
+  bool had_reader_ = false;
 };
 
 }  // namespace storage

@@ -93,7 +93,7 @@ class Segment {
   wire::Status write(const wire::Bytes& bytes);
   // With a value, the next writes wait for their sync where the directory allows it (File::defer_write()).
   void set_deferral(std::optional<Caching> caching) { deferral_ = caching; }
-  // Whoever opens the file by its path calls this first, or the last batches may be missing there.
+  // Until this call the last batches may be missing for whoever opens the file by its path.
   void queue_deferred_writes() const {
     if (file_ != nullptr) file_->queue_deferred_writes();
   }

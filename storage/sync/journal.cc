@@ -114,7 +114,7 @@ void Journal::follow_rate() {
       blocks_max() >= kJournalGrowthMax * directory_.services().journal_blocks_max)
     return;
   const auto space = directory_.space();
-  if (!space || space->free_bytes >= kFreeBytesForGrowth) ++extra_blocks_;
+  if (space && space->free_bytes >= kFreeBytesForGrowth) ++extra_blocks_;
 }
 
 bool Journal::write_frame() {

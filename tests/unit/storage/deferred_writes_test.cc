@@ -1,7 +1,7 @@
 // Appends that wait for their sync, and large ones that then bypass the page cache.
 #include <memory>
-#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -97,6 +97,17 @@ TEST_F(DeferredWritesTest, SmallAndLargeAppendsShareTheirPages) {
   EXPECT_THAT(tags(), SizeIs(7));
 }
 
+TEST_F(DeferredWritesTest, ASmallAppendWritesTheWholePageThatALargeOneHasLeftOnTheDisk) {
+  commit("a");
+  std::vector<std::pair<int64_t, int64_t>> writes;
+  files_.observe_writes([&](const std::string&, int64_t position, std::string_view bytes) {
+    writes.emplace_back(position % kUncachedPageBytes, std::ssize(bytes));
+  });
+  commit("b", 10);
+  EXPECT_THAT(writes, ElementsAre(std::pair(int64_t{0}, kUncachedPageBytes)));
+  EXPECT_THAT(tags(), ElementsAre("first", "a", "b"));
+}
+
 TEST_F(DeferredWritesTest, AJobWritesOnlyTheFilesThatItSyncs) {
   append(0, "a", kLarge);
   append(1, "b", kLarge);
@@ -134,14 +145,15 @@ TEST_F(DeferredWritesTest, WhoWaitsOnlyForTheWriteGetsItThroughThePageCache) {
   {
     const SyncQueue::Gathering end_of_turn(&node_->queue());
     append(0, "a", kLarge);
+    append(1, "b", kLarge);
     EXPECT_EQ(log().writes().written_offset(), 1);
     log().writes().when_written([&](const wire::Status& status) { is_written = status.ok(); });
   }
   node_->disk.run_one();
   EXPECT_TRUE(is_written);
-  EXPECT_THAT(written_, ElementsAre(segment()));
+  EXPECT_THAT(written_, ElementsAre(segment(0)));
   node_->disk.run_all();
-  EXPECT_EQ(files_.uncached_writes(), 0);
+  EXPECT_EQ(files_.uncached_writes(), 1) << "that of the other log";
 }
 
 TEST_F(DeferredWritesTest, AppendsStayInThePageCacheWhileAConsumerLags) {
@@ -157,6 +169,8 @@ TEST_F(DeferredWritesTest, AppendsStayInThePageCacheWhileAConsumerLags) {
 TEST_F(DeferredWritesTest, AConsumerAtTheEndNeedsNoPageCache) {
   EXPECT_THAT(read_values(log(), 1), IsEmpty());
   for (const wire::Offset offset : {1, 2}) {
+    // A fetch session does not read an idle log.
+    for (int i = 0; i < 3; ++i) sweep_after(1'000);
     commit("a");
     EXPECT_THAT(read_values(log(), offset), SizeIs(1));
   }
@@ -197,7 +211,18 @@ TEST_F(DeferredWritesTest, AStopCutsThePaddingOffForGood) {
   EXPECT_EQ(files_.info(segment())->size, size);
 }
 
-TEST_F(DeferredWritesTest, SoDoesAPauseOfTheAppends) {
+TEST_F(DeferredWritesTest, AStopWritesWhatNoSyncHasTaken) {
+  commit("a");
+  ASSERT_TRUE(log().append_as_leader(make_batch({.tag = "b", .value_size = kLarge}), 0).ok());
+  const int64_t size = log().size_bytes();
+  ASSERT_TRUE(node_->directories->shut_down(7).ok());
+  EXPECT_EQ(files_.info(segment())->size, size);
+  node_.reset();
+  start();
+  EXPECT_THAT(tags(), ElementsAre("first", "a", "b"));
+}
+
+TEST_F(DeferredWritesTest, APauseOfTheAppendsCutsThePaddingOff) {
   commit("a");
   sweep_after(1'000);
   EXPECT_GT(padding(), 0);

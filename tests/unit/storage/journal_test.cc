@@ -486,7 +486,6 @@ TEST_F(LogFixture, AJournalAsksForRoomInTimeAndRefusesWhenItIsFull) {
   Journal journal(*directory_);
   const auto add = [&] {
     append(*log, {.value_size = 60'000});
-    clock_.advance(10);
     return journal.add(*log);
   };
   while (journal.take_overdue_logs().empty()) ASSERT_TRUE(add());
@@ -623,7 +622,9 @@ class JournalWorkload final : public CrashWorkload {
     start(files);
     for (int i = 0; i < kLogs && node_->ok(); ++i) {
       Model& model = models_[static_cast<size_t>(i)];
-      Values found = node_->read_all(*node_->find(i));
+      // The kill may have come before its creation has left the queue.
+      Log* const log = node_->find(i) != nullptr ? node_->find(i) : node_->create(i);
+      Values found = log != nullptr ? node_->read_all(*log) : Values();
       if (!node_->ok()) return;
       model.truncated.push_back(std::exchange(model.values, std::move(found)));
       // The node forgets this reader, so that its appends bypass the page cache again.

@@ -48,12 +48,16 @@ bool are_pages_resident(int fd, int64_t position, int64_t size) {
   return is_known && std::ranges::all_of(pages, [](unsigned char page) { return page & 1; });
 }
 
+// Returns 0 in doubt.
+uint32_t file_system_of(int fd) {
+  struct statfs volume;
+  return ::fstatfs(fd, &volume) == 0 ? static_cast<uint32_t>(volume.f_type) : 0;
+}
+
 // Under a network, FUSE or overlay file system, a file may have pages in memory that the
 // kernel does not count.
 bool is_on_local_disk(int fd) {
-  struct statfs volume;
-  if (::fstatfs(fd, &volume) != 0) return false;
-  const auto type = static_cast<uint32_t>(volume.f_type);
+  const uint32_t type = file_system_of(fd);
   return type == EXT4_SUPER_MAGIC || type == XFS_SUPER_MAGIC || type == BTRFS_SUPER_MAGIC ||
          type == F2FS_SUPER_MAGIC;
 }
@@ -83,9 +87,10 @@ bool set_direct_reads(int fd, bool is_on) {
   return flags >= 0 && ::fcntl(fd, F_SETFL, is_on ? flags | O_DIRECT : flags & ~O_DIRECT) == 0;
 }
 
-// Elsewhere the shard could not tell which pages have to come from the disk, or there is no disk.
+// Decision 9 says why no other file system gets them.
 int reopen_for_direct_writes(int fd) {
-  if (!is_on_local_disk(fd)) return -1;
+  const uint32_t type = file_system_of(fd);
+  if (type != EXT4_SUPER_MAGIC && type != XFS_SUPER_MAGIC) return -1;
   // Unlike its path, this name stays right when the file is renamed.
   return ::open(("/proc/self/fd/" + std::to_string(fd)).c_str(), O_WRONLY | O_DIRECT | O_CLOEXEC);
 }

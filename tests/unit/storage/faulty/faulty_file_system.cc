@@ -101,7 +101,11 @@ class FaultyFileSystem::Handle final : public File {
     bool torn = false;
     wire::Status status = files_.count("write", path_, &torn);
     if (torn) {
-      const size_t written = all.size() / 2;
+      // Bytes that the file has already cannot be lost by writing them again.
+      const auto before = std::string_view(node_->seen)
+                              .substr(std::min(static_cast<size_t>(position), node_->seen.size()));
+      const auto same = static_cast<size_t>(std::ranges::mismatch(all, before).in1 - all.begin());
+      const size_t written = std::max(all.size() / 2, same);
       if (files_.calls_ % 2 == 0) {
         std::fill(all.begin() + static_cast<ptrdiff_t>(written), all.end(), '\0');
       } else {
