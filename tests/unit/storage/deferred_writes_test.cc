@@ -100,8 +100,8 @@ TEST_F(DeferredWritesTest, SmallAndLargeAppendsShareTheirPages) {
 TEST_F(DeferredWritesTest, ASmallAppendWritesTheWholePageThatALargeOneHasLeftOnTheDisk) {
   commit("a");
   std::vector<std::pair<int64_t, int64_t>> writes;
-  files_.observe_writes([&](const std::string&, int64_t position, std::string_view bytes) {
-    writes.emplace_back(position % kUncachedPageBytes, std::ssize(bytes));
+  files_.observe_writes([&](const std::string& path, int64_t position, std::string_view bytes) {
+    if (path == segment()) writes.emplace_back(position % kUncachedPageBytes, std::ssize(bytes));
   });
   commit("b", 10);
   EXPECT_THAT(writes, ElementsAre(std::pair(int64_t{0}, kUncachedPageBytes)));
