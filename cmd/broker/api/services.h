@@ -12,6 +12,7 @@
 #include <string>
 
 #include "cmd/broker/api/discovery/api_versions_cache.h"
+#include "cmd/broker/api/race_windows.h"
 #include "cmd/broker/api/request_hook.h"
 #include "wire/base/types.h"
 
@@ -91,6 +92,7 @@ class RefusalLog;
 class RequestMetrics;
 class TestClock;
 class TopicCreator;
+class TopicRaces;
 
 struct Services {
   // What reads and writes records: of the role `broker`.
@@ -148,7 +150,7 @@ struct Services {
         logins_of;
     // Changed by set_interceptor() (cmd/broker/testing/intercept/interceptor.h).
     RequestHook hook = nullptr;
-    Interceptor* interceptors[4] = {};
+    Interceptor* interceptors[5] = {};
     std::shared_ptr<Interceptor> other_release;  // null without odradek.as.version
     Faults* faults = nullptr;                    // null without an HTTP port
     ClientRecorder* recorder = nullptr;          // null while recording is off
@@ -180,6 +182,9 @@ struct Services {
   // Tries a change of this node's dynamic configs before it is stored; null: values alone are checked.
   BrokerConfigCheck* config_check = nullptr;
   ApiVersionsCache api_versions_cache;
+  // All 0 unless a release is emulated, or chaos widens one for a request.
+  RaceWindows race_windows;
+  std::shared_ptr<TopicRaces> topic_races;  // null until a request opens a topic's window
 
   Records records;
   Coordinators coordinators;

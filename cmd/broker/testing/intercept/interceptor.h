@@ -1,7 +1,7 @@
 // What stands behind the RequestHook.  The recorder, the tap, the emulation of other releases and
 // faults stand between dispatch() and the handlers, which know nothing of them.
 //
-//   dispatch() -> recorder -> tap -> versions -> faults -> login, quotas, guard, handler
+//   dispatch() -> recorder -> tap -> versions -> faults -> chaos -> login, quotas, guard, handler
 //
 // While no interceptor is set, a request pays one branch.  All of it runs on the handlers' shard.
 #pragma once
@@ -46,7 +46,7 @@ struct Intercepted {
 
 class Interceptor {
  public:
-  enum Stage : uint8_t { kRecorder, kTap, kVersions, kFaults };
+  enum Stage : uint8_t { kRecorder, kTap, kVersions, kFaults, kChaos };
 
   // Before it returns, it calls request.pass_on(), or takes over the duty to fill or fail the slot.
   // Requests cannot be passed on later, so those of a connection keep their order.
