@@ -21,6 +21,10 @@ inline constexpr size_t kMaxRecordsPerOperation = 10'000;
 // A topic gets up to so many replicas if nothing is set (odradek.replicate.by.default).
 inline constexpr size_t kDefaultReplicas = 3;
 
+// Odradek's own election type, for tests.  The next in-sync replica becomes the leader.  Without
+// one, the leader begins a new epoch, as after its restart.
+inline constexpr int8_t kLeaderRotation = 100;
+
 struct ControllerOptions {
   wire::NodeId node_id = wire::kNoNode;
   std::string cluster_id;
@@ -46,6 +50,7 @@ struct ControllerOptions {
   // Features that an emulated release has off by default.  A new cluster starts without them.
   std::vector<std::string> features_left_off;
   bool emulates_release = false;
+  bool rotates_leaders = false;  // It accepts kLeaderRotation, which only `odradek run` needs.
   // What this controller registers as, when it takes over; no endpoint: it does not.
   std::vector<metadata::Endpoint> controller_listeners;
   // The incarnation of the broker in this process, if there is one.  An older registration under

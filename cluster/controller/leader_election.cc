@@ -31,6 +31,11 @@ ApiError elect_leader(const ControllerState& state, const std::string& name,
     return {ErrorCode::kUnknownTopicOrPartition,
             "No such partition as " + name + "-" + std::to_string(index)};
   }
+  if (type == kLeaderRotation) {
+    if (!partition->has_leader()) return default_error(ErrorCode::kLeaderNotAvailable);
+    records.push_back(*PartitionChange(state, *topic, index).elect(Election::kRotation).build());
+    return {};
+  }
   const bool unclean = type == kUncleanElection;
   if (unclean ? partition->has_leader() : partition->has_preferred_leader()) {
     return {ErrorCode::kElectionNotNeeded, "Leader election not needed for topic partition."};
@@ -52,9 +57,11 @@ LeaderElection::LeaderElection(const ControllerState& state, wire::ElectLeadersR
     : request_(std::move(request)) {
   // With nothing to elect, any type will do.
   if (request_.topic_partitions && request_.topic_partitions->empty()) return;
-  if (request_.election_type != kPreferredElection && request_.election_type != kUncleanElection) {
+  const int8_t type = request_.election_type;
+  if (type != kPreferredElection && type != kUncleanElection &&
+      !(type == kLeaderRotation && state.options.rotates_leaders)) {
     response_ = refused(request_, ErrorCode::kInvalidRequest,
-                        "Unknown election type " + std::to_string(request_.election_type));
+                        "Unknown election type " + std::to_string(type));
     return;
   }
   if (request_.topic_partitions) {

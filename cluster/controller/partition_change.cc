@@ -123,6 +123,13 @@ PartitionChange::Elected PartitionChange::elect_leader() const {
   if (election_ == Election::kPreferred && valid_leader(replicas_.front())) {
     return {replicas_.front(), false};
   }
+  if (election_ == Election::kRotation) {
+    std::vector<NodeId> order = replicas_;
+    std::ranges::rotate(order, std::ranges::find(order, partition_.leader));
+    for (const NodeId replica : without(order, {partition_.leader})) {
+      if (valid_leader(replica)) return {replica, false};
+    }
+  }
   // The present leader stays if it can.
   if (valid_leader(partition_.leader)) return {partition_.leader, false};
   for (NodeId replica : replicas_) {
@@ -198,7 +205,7 @@ void PartitionChange::populate_elr() {
 
 void PartitionChange::try_election(wire::PartitionChangeRecord& record) {
   const Elected elected = elect_leader();
-  if (elected.leader == partition_.leader) return;
+  if (elected.leader == partition_.leader && election_ != Election::kRotation) return;
   if (contains(elr_, elected.leader)) {
     isr_ = {elected.leader};
     std::erase(elr_, elected.leader);

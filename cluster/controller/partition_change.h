@@ -21,6 +21,7 @@ enum class Election {
   kPreferred,  // the first replica, if it can
   kOnline,     // keep the leader, else any replica that is known to have all committed records
   kUnclean,    // else anyone alive: may lose records
+  kRotation,   // the next replica that can, else the same leader in a new epoch
 };
 
 // The nodes that are not `gone`, in their order.

@@ -41,6 +41,12 @@ void KeyedTimers::on_timer(const std::string& name) {
   const auto found = entries_.find(name);
   if (found == entries_.end()) return;
   if (found->second.deadline_ms > clock_.monotonic_ms()) return arm(found->first, found->second);
+  fire(name);
+}
+
+void KeyedTimers::fire(std::string_view name) {
+  const auto found = entries_.find(name);
+  if (found == entries_.end()) return;
   wire::Callback<void()> action = std::move(found->second.action);
   entries_.erase(found);
   action();

@@ -41,6 +41,8 @@ class KeyedTimers {
   std::optional<wire::DurationMs> left_ms(std::string_view name) const;
   // Moves its deadline to now, if it is scheduled.
   void expire(std::string_view name);
+  // Calls its action before it returns, if it is scheduled.
+  void fire(std::string_view name);
 
  private:
   struct Entry {

@@ -313,4 +313,8 @@ void GroupCoordinator::expire_session(std::string_view group_id, std::string_vie
     shard->expire_session(group_id, member_id);
 }
 
+void GroupCoordinator::end_session(std::string_view group_id, std::string_view member_id) {
+  if (GroupShard* const shard = shard_for(group_id).shard) shard->end_session(group_id, member_id);
+}
+
 }  // namespace cluster::groups

@@ -128,11 +128,13 @@ class GroupCoordinator final : public coordinator::Leadership<GroupShard> {
   void delete_groups(wire::DeleteGroupsRequest request, const RequestIdentity& identity,
                      wire::Reply<wire::DeleteGroupsResponse> reply);
 
-  // To these three, a group that is not served here now has no members.
+  // To these four, a group that is not served here now has no members.
   std::vector<MemberStatus> member_statuses(std::string_view group_id);
   bool has_session(std::string_view group_id, std::string_view member_id);
   // The session times out in the next turn.
   void expire_session(std::string_view group_id, std::string_view member_id);
+  // The session times out before this returns, which may send the responses of pending requests.
+  void end_session(std::string_view group_id, std::string_view member_id);
 
   // REQUIRES: every topic has its name and id (zero if unknown); the handler resolves one from the
   // other.

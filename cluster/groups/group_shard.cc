@@ -167,6 +167,12 @@ void GroupShard::expire_session(std::string_view group_id, std::string_view memb
     timers_.expire(groups_.protocol_of(*group).session_timer(*group, member_id));
 }
 
+void GroupShard::end_session(std::string_view group_id, std::string_view member_id) {
+  const coordinator::Outbox::Turn turn(outbox_);
+  if (const Group* group = groups_.find_in_use(group_id))
+    timers_.fire(groups_.protocol_of(*group).session_timer(*group, member_id));
+}
+
 void GroupShard::leave(const wire::LeaveGroupRequest& request,
                        wire::Reply<wire::LeaveGroupResponse> reply) {
   coordinator::Outbox::Turn turn(outbox_);

@@ -72,6 +72,7 @@ class GroupShard {
   std::vector<MemberStatus> member_statuses(std::string_view group_id);
   bool has_session(std::string_view group_id, std::string_view member_id);
   void expire_session(std::string_view group_id, std::string_view member_id);
+  void end_session(std::string_view group_id, std::string_view member_id);
   // Adds groups to the response while `budget` lasts.  True when it has added the last.
   bool list(const wire::ListGroupsRequest& request, GroupTable::IdSearch& search, int& budget,
             wire::ListGroupsResponse& response);

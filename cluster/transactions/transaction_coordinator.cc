@@ -110,6 +110,11 @@ bool TransactionCoordinator::is_settled() const {
   return markers_.size() == 0;
 }
 
+bool TransactionCoordinator::time_out(const std::string& transactional_id) {
+  TransactionShard* const shard = shard_for(transactional_id).shard;
+  return shard != nullptr && shard->time_out(transactional_id);
+}
+
 TransactionCoordinator::Lookup TransactionCoordinator::shard_for(std::string_view transactional_id,
                                                                  Access access) {
   TransactionShard* const led = find_shard(partition_for(transactional_id));

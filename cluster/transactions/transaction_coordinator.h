@@ -73,6 +73,8 @@ class TransactionCoordinator final : public coordinator::Leadership<TransactionS
   // A test has skipped time: transactions and their ids expire.  That is over with is_settled().
   void on_time_skipped();
   bool is_settled() const;
+  // Aborts an ongoing transaction as its timeout would, for a test.  Returns whether there is one.
+  bool time_out(const std::string& transactional_id);
 
   // With a transactional id or without.
   void init_producer_id(wire::InitProducerIdRequest request,

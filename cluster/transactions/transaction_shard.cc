@@ -300,6 +300,17 @@ void TransactionShard::on_time_skipped() {
   upkeep_.expire_now();
 }
 
+bool TransactionShard::time_out(const std::string& id) {
+  const Transaction* transaction = transactions_.find_in_use(id);
+  if (transaction == nullptr || transaction->pending() ||
+      transaction->committed().state != TransactionState::kOngoing) {
+    return false;
+  }
+  const coordinator::Outbox::Turn turn(outbox_);
+  abort_timed_out(id);
+  return true;
+}
+
 void TransactionShard::abort_timed_out(const std::string& id) {
   const Transaction* transaction = transactions_.find_in_use(id);
   if (transaction == nullptr) return;

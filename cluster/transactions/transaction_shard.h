@@ -56,6 +56,7 @@ class TransactionShard {
                                                                         const AddRequest& request);
   using EndDone = wire::Callback<void(EndAnswer)>;
   void end(const std::string& id, const EndRequest& request, EndDone done);
+  bool time_out(const std::string& id);
 
   const TransactionTable& transactions() const { return transactions_; }
 
