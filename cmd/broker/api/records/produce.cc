@@ -49,16 +49,10 @@ void verify_and_append(const AppendPlan& plan, const ProducePtr& produce,
                        std::vector<PendingAppend*> waiting);
 void append(const ProducePtr& produce, PendingAppend& what, const AppendRequest& request);
 
-ProduceMemory& memory_of(Services& services) {
-  if (!services.records.produce_memory)
-    services.records.produce_memory = std::make_shared<ProduceMemory>();
-  return *services.records.produce_memory;
-}
-
 }  // namespace
 
 void serve_produce(RequestContext& context, wire::Reader& reader) {
-  ProduceMemory& memory = memory_of(context.services);
+  ProduceMemory& memory = produce_memory_of(context.services);
   wire::ProduceRequest request = memory.take_request();
   request.decode(reader, context.api_version);
   if (!reader.ok()) return context.slot.fail("its body does not parse");
@@ -78,7 +72,7 @@ void handle_produce(RequestContext& context, wire::ProduceRequest& request, Prod
     if (auto refused = refuse_at_sight(context, request, transactional)) return reply(&*refused);
   }
 
-  const ProducePtr produce = memory_of(context.services).take_pending();
+  const ProducePtr produce = produce_memory_of(context.services).take_pending();
   // Every entry stands before the first append: an append may complete at once.
   produce->begin(context, std::move(reply), request.topic_data.size());
   for (size_t t = 0; t < request.topic_data.size(); ++t) {
@@ -101,7 +95,7 @@ void handle_produce(RequestContext& context, wire::ProduceRequest& request, Prod
                               .timeout_ms = request.timeout_ms},
                   .transactional_id = std::nullopt};
   if (transactional.any) plan.transactional_id = std::move(request.transactional_id);
-  AppendOrder& order = memory_of(context.services).order();
+  AppendOrder& order = produce_memory_of(context.services).order();
   if (!order.must_wait(plan.connection)) return start_appends(plan, produce);
   order.wait(plan.connection, [plan = std::move(plan), produce] { start_appends(plan, produce); });
 }
@@ -183,7 +177,7 @@ void verify_and_append(const AppendPlan& plan, const ProducePtr& produce,
   }
   producer.transactional_id = *plan.transactional_id;
   producer.support = support;
-  memory_of(plan.services).order().hold(plan.connection);
+  produce_memory_of(plan.services).order().hold(plan.connection);
   plan.services.records.transaction_verifier->verify(
       std::move(producer), std::move(targets),
       [produce, request = plan.request, support, waiting = std::move(waiting),
@@ -197,7 +191,7 @@ void verify_and_append(const AppendPlan& plan, const ProducePtr& produce,
           request.guard = verified[i].guard;
           append(produce, *waiting[i], request);
         }
-        memory_of(services).order().release(connection);
+        produce_memory_of(services).order().release(connection);
       });
 }
 

@@ -23,11 +23,14 @@
 #include "cmd/broker/server/node/node_quorum.h"
 #include "cmd/broker/server/node/node_storage.h"
 #include "cmd/broker/server/node/readiness.h"
+#include "cmd/broker/testing/chaos/chaos.h"
+#include "cmd/broker/testing/control/event_routes.h"
 #include "cmd/broker/testing/control/intercept_routes.h"
 #include "cmd/broker/testing/control/test_control.h"
 #include "cmd/broker/testing/intercept/other_release.h"
 #include "cmd/broker/testing/seed/seeder.h"
 #include "cmd/platform/security/authorizer_options.h"
+#include "storage/fs/posix_file_system.h"
 #include "storage/manager/log_directories.h"
 #include "wire/base/check.h"
 #include "wire/base/log.h"
@@ -153,6 +156,7 @@ Node::~Node() {
   local_transport_.close();
   network_->close();
   routes_.reset();
+  chaos_.reset();
   storage_->end_loading();
   threads_.stop();
   listings_.clear();
@@ -185,6 +189,7 @@ wire::Status Node::start(wire::Callback<void()> ready, wire::Callback<void(wire:
   failed_ = std::move(failed);
   if (auto opened = network_->open(); !opened.ok()) return opened;
   if (auto opened = open_http(); !opened.ok()) return opened;
+  if (auto started = start_chaos(); !started.ok()) return started;
   if (auto opened = storage_->open(); !opened.ok()) return opened;
   services_.cluster_id = storage_->identity().cluster_id;
   if (auto opened = open_quorum(); !opened.ok()) return opened;
@@ -208,7 +213,16 @@ wire::Status Node::open_http() {
       [this](console::Readiness wanted) { return why_not_ready(wanted); });
   if (auto added = console::add_intercept_routes(*routes_, services_); !added.ok()) return added;
   console::add_test_control(*routes_, services_, [this] { return network_->seeder(); });
+  console::add_event_routes(*routes_);
   return network_->open_http(*routes_);
+}
+
+wire::Status Node::start_chaos() {
+  storage::PosixFileSystem files;  // The node's own may be in memory.
+  auto chaos = api::chaos::Chaos::start_if_planned(services_, files);
+  if (!chaos.ok()) return chaos.error();
+  chaos_ = *std::move(chaos);
+  return {};
 }
 
 wire::Status Node::open_quorum() {

@@ -43,6 +43,9 @@
 #include "cmd/broker/server/peers/local_transport.h"
 #include "cmd/broker/server/peers/peer_addresses.h"
 
+namespace api::chaos {
+class Chaos;
+}
 namespace console {
 enum class Readiness : uint8_t;
 }
@@ -98,6 +101,7 @@ class Node final : private cluster::metadata::ImageListener {
  private:
   void fill_services();
   wire::Status open_http();
+  wire::Status start_chaos();
   wire::Status open_quorum();
   void make_broker();
   wire::Status join_cluster();
@@ -153,6 +157,7 @@ class Node final : private cluster::metadata::ImageListener {
   std::unique_ptr<NodeQuorum> quorum_;
   std::unique_ptr<NodeBroker> broker_;
   std::unique_ptr<console::Routes> routes_;
+  std::unique_ptr<api::chaos::Chaos> chaos_;  // It is null outside of `odradek run --chaos`.
 
   State state_ = State::kReadingMetadata;
   bool has_served_ = false;

@@ -7,7 +7,7 @@
 #include <fmt/core.h>
 
 #include "cmd/broker/api/api_table.h"
-#include "cmd/broker/api/security/login.h"
+#include "cmd/broker/testing/events/group_events.h"
 #include "cmd/broker/testing/intercept/message_text.h"
 #include "cmd/broker/testing/intercept/strike.h"
 #include "wire/base/clock.h"
@@ -18,13 +18,6 @@ namespace {
 
 constexpr size_t kDroppedConnectionsMax = 1024;
 
-bool is_open_to_faults(const Intercepted& request) {
-  if (request.connection.kind != ListenerKind::kBroker || request.body_position == 0) return false;
-  const Login* const login = request.connection.login.get();
-  return login == nullptr || (login->is_done() && !login->takes(request.key) &&
-                              !login->has_expired(*request.services.clock));
-}
-
 // Followers of Apache Kafka have client ids of their own.
 bool is_of_follower(const tree::Value& body) {
   const tree::Value* const state = body.find("replica_state");
@@ -32,18 +25,30 @@ bool is_of_follower(const tree::Value& body) {
   return id != nullptr && id->number >= 0;
 }
 
+// A client believes these errors.  Unless the group changes as they say, the client's next join waits
+// for the member that it has given up, or starts no new generation.
+void make_error_true(wire::ErrorCode error, const tree::Value& body, Services& services) {
+  using enum wire::ErrorCode;
+  const tree::Value* const group = body.find("group_id");
+  const tree::Value* const member = body.find("member_id");
+  if (group == nullptr || member == nullptr) return;
+  const std::string group_id(group->bytes.view());
+  if (error == kUnknownMemberId || error == kIllegalGeneration || error == kFencedMemberEpoch) {
+    events::expel_member(services, group_id, std::string(member->bytes.view()));
+  } else if (error == kRebalanceInProgress) {
+    const wire::Status started = events::start_rebalance(services, group_id, events::Visit::kBrief);
+    if (!started.ok()) wire::log::info("a fault starts no rebalance: {}", started.error().detail);
+  }
+}
+
 }  // namespace
 
-Faults::Faults(Services& services) : services_(services) {
+Faults::Faults(Services& services) : services_(services), delayed_(*services.timers) {
   services_.clients.faults = this;
 }
 
 Faults::~Faults() {
-  for (Delayed& delayed : delayed_) {
-    delayed.outcome.has_failed = true;
-    delayed.outcome.failure = "the broker stops";
-  }
-  clear();
+  set_interceptor(services_, kFaults, nullptr);
   services_.clients.faults = nullptr;
 }
 
@@ -84,9 +89,10 @@ size_t Faults::clear(std::string_view id) {
     set_interceptor(services_, kFaults, nullptr);
     dropped_.clear();
   }
-  for (auto delayed = delayed_.begin(); delayed != delayed_.end();) {
-    const auto each = delayed++;
-    if (id.empty() || each->fault == id) release(each);
+  if (id.empty()) {
+    delayed_.release_all();
+  } else {
+    delayed_.release(id);
   }
   return count;
 }
@@ -98,7 +104,7 @@ void Faults::take(Intercepted& request, ResponseSlot& slot) {
     return deliver_after(dropped.closes_at_ms - services_.clock->monotonic_ms(), dropped.fault,
                          {slot, {}, true, "fault " + dropped.fault + " drops its connection"});
   }
-  if (!is_open_to_faults(request)) return request.pass_on(slot);
+  if (!request.is_of_admitted_client()) return request.pass_on(slot);
   tree::Value body;
   for (Fault& fault : faults_) {
     if (!fault.may_strike(request)) continue;
@@ -114,13 +120,14 @@ void Faults::take(Intercepted& request, ResponseSlot& slot) {
     }
     Strike planned;
     if (!planned.plan(fault, request, body)) continue;
-    if (fault.skipped == fault.skip) return strike(fault, std::move(planned), request, slot);
+    if (fault.skipped == fault.skip) return strike(fault, std::move(planned), body, request, slot);
     ++fault.skipped;
   }
   request.pass_on(slot);
 }
 
-void Faults::strike(Fault& fault, Strike planned, Intercepted& request, ResponseSlot& slot) {
+void Faults::strike(Fault& fault, Strike planned, const tree::Value& body, Intercepted& request,
+                    ResponseSlot& slot) {
   ++fault.struck;
   request.fault = fault.id;
   const ConnectionInfo& connection = request.connection;
@@ -132,35 +139,20 @@ void Faults::strike(Fault& fault, Strike planned, Intercepted& request, Response
     if (dropped_.size() == kDroppedConnectionsMax) dropped_.erase(dropped_.begin());
     dropped_.push_back({connection.id, services_.clock->monotonic_ms() + fault.delay_ms, fault.id});
   }
-  const bool is_served = planned.is_served();
-  planned.change_request(request);
-  ResponseSlot& inner =
-      catch_outcome(slot, [weak = weak_from_this(), planned = std::move(planned), id = fault.id,
-                           delay_ms = fault.delay_ms](Outcome outcome) {
-        planned.change_outcome(outcome);
+  // A request that takes effect first must still find its member.
+  if (!fault.is_after_append) make_error_true(fault.error, body, services_);
+  std::move(planned).carry_out(
+      request, slot,
+      [weak = weak_from_this(), id = fault.id, delay_ms = fault.delay_ms](Outcome outcome) {
         const auto self = weak.lock();
         self ? self->deliver_after(delay_ms, id, std::move(outcome)) : outcome.deliver();
       });
-  is_served ? request.pass_on(inner) : inner.fill();
+  if (fault.is_after_append) make_error_true(fault.error, body, services_);
 }
 
 void Faults::deliver_after(wire::DurationMs delay_ms, const std::string& fault, Outcome outcome) {
   if (delay_ms <= 0 || find(fault) == nullptr) return outcome.deliver();
-  delayed_bytes_ += outcome.message.size();
-  const auto delayed = delayed_.insert(delayed_.end(), {std::move(outcome), fault});
-  delayed->timer.set(*services_.timers, delay_ms, [this, delayed] { release(delayed); });
-  while (delayed_.size() > kDelayedMax || delayed_bytes_ > kDelayedBytesMax) {
-    wire::log::warn("fault {} sends a response early: {} with {} bytes are delayed",
-                    delayed_.front().fault, delayed_.size(), delayed_bytes_);
-    release(delayed_.begin());
-  }
-}
-
-void Faults::release(std::list<Delayed>::iterator delayed) {
-  delayed_bytes_ -= delayed->outcome.message.size();
-  Outcome outcome = std::move(delayed->outcome);
-  delayed_.erase(delayed);
-  outcome.deliver();
+  delayed_.hold(fault, delay_ms, std::move(outcome));
 }
 
 }  // namespace api

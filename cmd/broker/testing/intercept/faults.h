@@ -6,13 +6,12 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <memory>
 #include <string_view>
 #include <vector>
 
-#include "cluster/timers.h"
 #include "cmd/broker/testing/intercept/fault.h"
+#include "cmd/broker/testing/intercept/held_responses.h"
 #include "cmd/broker/testing/intercept/interceptor.h"
 
 namespace api {
@@ -22,9 +21,6 @@ class Strike;
 class Faults final : public Interceptor, public std::enable_shared_from_this<Faults> {
  public:
   static constexpr size_t kFaultsMax = 1000;
-  // Beyond these the oldest delayed response leaves early.
-  static constexpr size_t kDelayedMax = 10'000;
-  static constexpr size_t kDelayedBytesMax = size_t{256} << 20;
 
   // REQUIRES: services and the connections outlive this.
   explicit Faults(Services& services);
@@ -44,11 +40,6 @@ class Faults final : public Interceptor, public std::enable_shared_from_this<Fau
   void take(Intercepted& request, ResponseSlot& slot) override;
 
  private:
-  struct Delayed {
-    Outcome outcome;
-    std::string fault;
-    cluster::Timer timer = {};
-  };
   // A connection that has lost a request.  What the client has sent behind it is lost, too.
   struct Dropped {
     uint64_t connection;
@@ -56,15 +47,14 @@ class Faults final : public Interceptor, public std::enable_shared_from_this<Fau
     std::string fault;
   };
 
-  void strike(Fault& fault, Strike planned, Intercepted& request, ResponseSlot& slot);
+  void strike(Fault& fault, Strike planned, const tree::Value& body, Intercepted& request,
+              ResponseSlot& slot);
   void deliver_after(wire::DurationMs delay_ms, const std::string& fault, Outcome outcome);
-  void release(std::list<Delayed>::iterator delayed);
 
   Services& services_;
   std::vector<Fault> faults_;
   int64_t next_id_ = 1;
-  std::list<Delayed> delayed_;
-  size_t delayed_bytes_ = 0;
+  HeldResponses delayed_;  // by the id of their fault
   std::vector<Dropped> dropped_;
 };
 

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "cmd/broker/api/api_dispatch.h"
 #include "cmd/broker/api/api_table.h"
 #include "cmd/broker/api/dispatch.h"
 #include "cmd/broker/api/security/login.h"
@@ -41,6 +42,13 @@ class CatchingSlot final : public ResponseSlot {
 
 }  // namespace
 
+bool Intercepted::is_of_admitted_client() const {
+  if (connection.kind != ListenerKind::kBroker || body_position == 0) return false;
+  const Login* const login = connection.login.get();
+  return login == nullptr ||
+         (login->is_done() && !login->takes(key) && !login->has_expired(*services.clock));
+}
+
 void Intercepted::replace_body(const tree::Value& changed) {
   wire::Writer writer;
   writer.write_raw(frame.view().substr(0, body_position));
@@ -63,6 +71,13 @@ void set_interceptor(Services& services, Interceptor::Stage stage, Interceptor* 
   for (const Interceptor* const each : clients.interceptors) {
     if (each != nullptr) clients.hook = intercept;
   }
+}
+
+void Outcome::replace_body(wire::ApiKey key, int16_t version, int32_t correlation_id,
+                           const tree::Value& changed) {
+  message = wire::Writer();
+  encode_response_header(message, key, version, correlation_id);
+  tree::encode(key, version, changed, message);
 }
 
 void Outcome::deliver() {

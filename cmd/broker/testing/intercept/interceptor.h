@@ -37,6 +37,8 @@ struct Intercepted {
   size_t next_stage = 0;
 
   wire::Bytes body() const { return frame.slice(body_position); }
+  // Whether it has come on a listener for clients, from one that has logged in if it must.
+  bool is_of_admitted_client() const;
   bool is_internal() const { return is_internal_client(connection, client_id); }
   bool is_of_own_command() const { return is_own_command(client_id); }
   void replace_body(const tree::Value& changed);
@@ -67,6 +69,8 @@ struct Outcome {
   std::string failure;      // why the connection is to be closed
   ErrorCounts errors = {};  // as last given to ResponseSlot::note_errors()
 
+  void replace_body(wire::ApiKey key, int16_t version, int32_t correlation_id,
+                    const tree::Value& changed);
   // Fills or fails the slot.
   void deliver();
 };

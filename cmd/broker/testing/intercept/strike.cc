@@ -3,6 +3,8 @@
 #include <fmt/core.h>
 
 #include "cmd/broker/api/api_dispatch.h"
+#include "cmd/broker/api/records/produce.h"
+#include "wire/base/clock.h"
 
 namespace api {
 namespace {
@@ -94,6 +96,43 @@ bool Strike::has_place_for_error() const {
   return error_.put_into(response) > 0;
 }
 
+void Strike::carry_out(Intercepted& request, ResponseSlot& slot,
+                       wire::Callback<void(Outcome)> done) && {
+  change_request(request);
+  if (key_ == wire::ApiKey::kProduce && served_ != Served::kAll)
+    note_refused_batches(request.services);
+  const bool is_passed_on = is_served();
+  ResponseSlot& inner = catch_outcome(
+      slot, [strike = std::move(*this), done = std::move(done)](Outcome outcome) mutable {
+        strike.change_outcome(outcome);
+        done(std::move(outcome));
+      });
+  is_passed_on ? request.pass_on(inner) : inner.fill();
+}
+
+// As after a refusal of the handler's, the next batches of an idempotent producer must not overtake
+// these (refused_batches.h).
+void Strike::note_refused_batches(Services& services) const {
+  if (error_.code != wire::ErrorCode::kNotLeaderOrFollower) return;
+  for (const tree::Value& topic : failed_.find("topic_data")->items) {
+    const tree::Value* const name = topic.find("name");
+    RefusedBatches::Target target;
+    if (name != nullptr) {
+      target.topic = name->bytes.view();
+    } else {
+      target.topic_id = topic.find("topic_id")->uuid();
+    }
+    for (const tree::Value& partition : topic.find("partition_data")->items) {
+      const RefusedBatches::Batch batch =
+          RefusedBatches::batch_of(partition.find("records")->bytes);
+      if (batch.producer_id <= wire::kNoProducerId) continue;
+      target.partition = static_cast<wire::PartitionIndex>(partition.find("index")->number);
+      produce_memory_of(services).refused().note(target, batch, error_.code,
+                                                 services.clock->monotonic_ms());
+    }
+  }
+}
+
 void Strike::change_request(Intercepted& request) const {
   if (served_ == Served::kRest) request.replace_body(rest_);
 }
@@ -113,9 +152,7 @@ void Strike::change_outcome(Outcome& outcome) const {
   if (served_ != Served::kAll) tree::add_entries(failed_, version, response);
   error_.put_into(response);
   outcome.errors = tree::count_errors(response);
-  outcome.message = wire::Writer();
-  encode_response_header(outcome.message, key_, version, correlation_id_);
-  tree::encode(key_, version, response, outcome.message);
+  outcome.replace_body(key_, version, correlation_id_, response);
 }
 
 bool leave_fetch_session(Intercepted& request, tree::Value& body, ResponseSlot& slot) {

@@ -15,9 +15,11 @@ class Strike {
   // False if the fault does not match `body`, or the response would have no place for its error.
   bool plan(const Fault& fault, const Intercepted& request, const tree::Value& body);
 
-  // Whether the handler gets the request, or a part of it.
-  bool is_served() const { return served_ != Served::kNothing; }
-  // Takes out of the request what fails.
+  // Passes on what does not fail of the request.  `done` gets the outcome with the fault in it, and
+  // has the duties that catch_outcome() names.  REQUIRES: plan() has succeeded.
+  void carry_out(Intercepted& request, ResponseSlot& slot, wire::Callback<void(Outcome)> done) &&;
+
+  // These are its two steps.  The first takes out of the request what fails.
   void change_request(Intercepted& request) const;
   // Of a request that is not served, `outcome` is empty.
   void change_outcome(Outcome& outcome) const;
@@ -26,6 +28,8 @@ class Strike {
   enum class Served : uint8_t { kNothing, kRest, kAll };
 
   bool has_place_for_error() const;
+  bool is_served() const { return served_ != Served::kNothing; }
+  void note_refused_batches(Services& services) const;
 
   wire::ApiKey key_ = {};
   int32_t correlation_id_ = 0;
