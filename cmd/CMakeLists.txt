@@ -8,6 +8,7 @@ target_link_libraries(cmd PUBLIC cluster
 
 # Ninja starts the batches in this order.  The long ones come first, so that no core waits at the end.
 add_batch(cmd node broker/api/records broker/api/groups broker/api/discovery broker/api/transactions broker/api/access)
+add_batch(cmd small broker/testing/intercept/findings)
 add_batch(cmd small broker/api/cluster broker/api/configs broker/api/hints broker/api/quorum broker/api/security broker/api/telemetry
   broker/api/topics broker/testing/intercept)
 add_batch(cmd node broker/api)

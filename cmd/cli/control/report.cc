@@ -1,12 +1,15 @@
 // `odradek report`: controls the recording on all brokers, and prints their merged report.
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 
+#include "cmd/broker/testing/intercept/findings/evidence.h"
 #include "cmd/broker/testing/intercept/report/report_json.h"
 #include "cmd/broker/testing/intercept/report/software_guess.h"
+#include "cmd/broker/testing/intercept/report/verdict.h"
 #include "cmd/cli/commands.h"
 #include "cmd/cli/control/control_client.h"
 #include "cmd/cli/control/report_text.h"
@@ -17,9 +20,12 @@ namespace {
 
 constexpr const char* kReportHelp = R"(
 For each client, the report has the APIs and versions that it used, the errors that it got, and
-whether Apache Kafka 4 would refuse its requests (KIP-896). A broker records after `odradek report
-start`, or from its own start with the option --report of dev, up and run. Only with --report does
-the recording survive a restart of a node. `odradek reset` keeps it.
+whether Apache Kafka 4 would refuse its requests (KIP-896). Its findings name records that a client
+has lost, written twice or skipped, wrong commits, and open transactions.
+
+A broker records after `odradek report start`, or from its own start with the option --report of
+dev, up and run. Only with --report does the recording survive a restart of a node. `odradek reset`
+keeps it.
 
 Examples:
   odradek report start                   # then run your clients
@@ -53,6 +59,23 @@ wire::Result<api::report::Report> request_report(const ControlPort& port,
                                                       port.node_id, report.error().detail)};
 }
 
+// A retry may go to another broker, so only the evidence of all of them gives findings.
+api::report::Findings request_findings(const std::vector<ControlPort>& ports,
+                                       const api::report::Report& merged) {
+  api::findings::Evidence evidence;
+  for (const ControlPort& port : ports) {
+    auto log = port.call("GET", "/api/v1/report/evidence");
+    if (log.ok()) {
+      evidence.add_log(wire::Bytes::adopt(*std::move(log)));
+    } else {
+      evidence.add_missing_log(
+          fmt::format("broker {} has not sent it ({})", port.node_id, log.error().detail));
+    }
+  }
+  if (lacks_broker(merged)) evidence.add_missing_log("a broker is down, or does not record");
+  return std::move(evidence).judge(api::findings::Evidence::Scope::kRunningBrokers);
+}
+
 int run_report_command(const ReportCommand& command) {
   const auto ports = find_control_ports(command.control);
   if (!ports.ok()) return fail(ports.error());
@@ -63,7 +86,9 @@ int run_report_command(const ReportCommand& command) {
     parts.push_back(*report);
   }
   if (command.action == "show" || command.format == "json" || command.format == "markdown") {
-    print_output("{}", render_report(api::report::merge_reports(parts), command.format));
+    api::report::Report merged = api::report::merge_reports(parts);
+    merged.findings = request_findings(*ports, merged);
+    print_output("{}", render_report(merged, command.format));
   } else if (command.action == "clear") {
     print_output("The report is cleared.\n");
   } else {
@@ -77,7 +102,7 @@ int run_report_command(const ReportCommand& command) {
 
 void add_report(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
-      "report", "Show which APIs clients used, their errors, and whether Kafka 4 serves them");
+      "report", "Show the APIs, errors and bugs of clients, and whether Kafka 4 serves them");
   command->footer(kReportHelp);
   const auto options = std::make_shared<ReportCommand>();
   command

@@ -118,14 +118,14 @@ class ReportRenderer {
     std::string title = "Client report";
     if (report.release != nullptr) title += ", " + api::report::describe_emulation(report.release);
     std::string text = style_.heading(1, title) + judged.summary + "\n\n";
-    text += overview(report, clients) + bullets(judged.notes);
+    text += overview(report, clients) + bullets(judged.notes) + findings(report);
     for (const ReportedClient& client : clients) {
       const bool has_software = !client.key.software_name.empty();
       std::string heading = name(client) + (has_software ? ", " + software(client) : "");
       if (client.key.other_release)
         heading += ", on brokers " + api::report::describe_emulation(*client.key.other_release);
       text += style_.heading(2, heading);
-      text += findings(client) + requests(client.counts) + errors(client.counts);
+      text += reasons(client) + requests(client.counts) + errors(client.counts);
     }
     return text;
   }
@@ -147,10 +147,21 @@ class ReportRenderer {
     return table(rows);
   }
 
-  std::string findings(const ReportedClient& client) const {
+  std::string findings(const api::report::Report& report) const {
+    if (!report.findings || report.findings->all.empty()) return "";
+    const auto quote = [this](std::string_view name) { return style_.quote(name); };
     std::vector<std::string> lines;
-    for (const api::report::Finding& finding : client.judged.findings)
-      lines.push_back(fmt::format("{}: {}", verdict_name(finding.verdict), finding.text));
+    for (const api::report::Finding& finding : report.findings->all) {
+      lines.push_back(fmt::format("{}: {} {}", finding.is_certain_loss ? "certain loss" : "hint",
+                                  finding.description(quote), finding.remedy()));
+    }
+    return style_.heading(2, "Findings") + bullets(lines);
+  }
+
+  std::string reasons(const ReportedClient& client) const {
+    std::vector<std::string> lines;
+    for (const api::report::Reason& reason : client.judged.reasons)
+      lines.push_back(fmt::format("{}: {}", verdict_name(reason.verdict), reason.text));
     if (client.counts.ids.all().size() == 1) return bullets(lines);
     lines.push_back("Client ids: " + ids(client.counts.ids));
     if (!client.counts.legacy_ids.all().empty())

@@ -7,7 +7,10 @@
 
 #include <CLI/CLI.hpp>
 
+#include "cmd/broker/testing/intercept/findings/evidence.h"
+#include "cmd/broker/testing/intercept/findings/evidence_log.h"
 #include "cmd/broker/testing/intercept/report/report_file.h"
+#include "cmd/broker/testing/intercept/report/verdict.h"
 #include "cmd/cli/control/report_text.h"
 #include "cmd/cli/terminal/print.h"
 #include "storage/fs/posix_file_system.h"
@@ -43,7 +46,7 @@ wire::Status write_report_file(const std::string& path, const char* mode, std::s
 void add_report_options(CLI::App& command, ReportOptions& options) {
   command
       .add_flag("--report{auto}", options.format,
-                "At the end, print which APIs each client used, its errors, and whether Kafka 4 "
+                "At the end, print the APIs, errors and bugs of each client, and whether Kafka 4 "
                 "serves it. --report=json and --report=markdown choose another format than text")
       ->check(CLI::IsMember({"auto", "text", "json", "markdown"}));
   command
@@ -100,8 +103,14 @@ std::string RunReport::setting() const {
 }
 
 wire::Status RunReport::print() const {
-  const auto report = read_saved_report(directory_);
-  return report.ok() ? write_report(options_, *report) : report.error();
+  auto report = read_saved_report(directory_);
+  if (!report.ok()) return report.error();
+  storage::PosixFileSystem files;
+  api::findings::Evidence evidence;
+  evidence.add_files(files, directory_, api::findings::kReportEvidenceEnding);
+  if (lacks_broker(*report)) evidence.add_missing_log("a broker did not record");
+  report->findings = std::move(evidence).judge(api::findings::Evidence::Scope::kEndedBrokers);
+  return write_report(options_, *report);
 }
 
 }  // namespace cli

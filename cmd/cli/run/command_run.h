@@ -18,7 +18,8 @@ struct RunOptions {
   std::vector<std::string> command;      // not empty
   bool shows_log = false;                // as it comes, and not only after a failure
   bool requires_clients = true;
-  std::string folder;  // of run_folder.h; empty if there is none
+  bool wants_findings = false;  // a report has them in any case
+  std::string folder;           // of run_folder.h; empty if there is none
 };
 
 struct RunOutcome {

@@ -17,8 +17,12 @@
 namespace cli {
 namespace {
 
+bool needs_findings(const RunOptions& options) {
+  return options.wants_findings || options.cluster.broker.report.is_wanted();
+}
+
 bool needs_clients(const RunOptions& options) {
-  return options.requires_clients || options.cluster.broker.report.is_wanted();
+  return options.requires_clients || needs_findings(options);
 }
 
 CountedOutcome without_count(const RunOutcome& ended, const RunOptions& options,
@@ -37,7 +41,8 @@ std::string describe_no_client(const cluster::config::Release* release) {
 
 wire::Status write_report_of_run(const ReportOptions& options, const RunFolder& folder,
                                  RunJournals journals, const ClientCount& count,
-                                 const cluster::config::Release* release) {
+                                 const cluster::config::Release* release,
+                                 const api::report::Findings& findings) {
   auto own = read_saved_report(folder.path());
   if (!own.ok()) return own.error();
   journals.with_all_requests.push_back(*std::move(own));
@@ -46,6 +51,7 @@ wire::Status write_report_of_run(const ReportOptions& options, const RunFolder& 
   report.is_partial =
       count.missing_brokers > 0 || (count.tested == 0 && count.of_other_releases > 0);
   report.notes = describe_uncounted(count);
+  report.findings = findings;
   if (count.tested == 0) {
     report.notes.insert(report.notes.begin(), describe_no_client(release) +
                                                   " `odradek run --help` has the usual causes.");
@@ -97,23 +103,29 @@ CountedOutcome run_in_folder(RunOptions options, const RunFolder& folder, Worker
   if (!journals.ok()) return without_count(ended, options, journals.error());
   ClientCount count = count_clients(merge_for_run(journals->all, ended.release));
   count.missing_brokers = journals->missing;
+  api::report::Findings findings;
+  if (needs_findings(options)) findings = folder.read_findings(journals->missing);
   const wire::Status reported =
-      broker.report.is_wanted()
-          ? write_report_of_run(broker.report, folder, *std::move(journals), count, ended.release)
-          : wire::Status();
+      broker.report.is_wanted() ? write_report_of_run(broker.report, folder, *std::move(journals),
+                                                      count, ended.release, findings)
+                                : wire::Status();
   CountedOutcome outcome = judge_run(ended, count, options);
+  outcome.findings = std::move(findings.all);
+  outcome.finding_notes = std::move(findings.notes);
   if (reported.ok()) return outcome;
   const int exit_code = fail(reported.error().detail);
-  return outcome.exit_code != kDone ? outcome
-                                    : CountedOutcome{exit_code, "no report", outcome.clients};
+  if (outcome.exit_code != kDone) return outcome;
+  outcome.exit_code = exit_code;
+  outcome.result = "no report";
+  return outcome;
 }
 
 }  // namespace
 
 CountedOutcome run_and_count(RunOptions options, const wire::Result<std::string>& run_directory,
                              size_t number, WorkerSignals& signals) {
-  const auto detail = options.cluster.broker.report.is_wanted() ? RunFolder::Detail::kRequests
-                                                                : RunFolder::Detail::kClients;
+  const auto detail =
+      needs_findings(options) ? RunFolder::Detail::kRequests : RunFolder::Detail::kClients;
   const wire::Result<RunFolder> folder = run_directory.ok()
                                              ? RunFolder::create(*run_directory, number, detail)
                                              : run_directory.error();

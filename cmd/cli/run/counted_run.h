@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "cmd/broker/testing/intercept/findings/finding.h"
 #include "cmd/cli/run/command_run.h"
 #include "wire/base/result.h"
 
@@ -15,6 +17,9 @@ struct CountedOutcome {
   std::string result;                  // for the table of a matrix
   std::optional<size_t> clients = {};  // nothing: they were not counted
   bool needs_causes = false;           // the user should see why a run may have no clients
+  // Empty unless the options want findings or a report.  The certain losses come first.
+  std::vector<api::report::Finding> findings = {};
+  std::vector<std::string> finding_notes = {};  // the limits that were hit, and missing evidence
 };
 
 // `run_directory` is that of make_run_directory(), and `number` is new in it.  Without the directory

@@ -9,6 +9,8 @@
 #include <fmt/core.h>
 #include <sys/stat.h>
 
+#include "cmd/broker/testing/intercept/findings/evidence.h"
+#include "cmd/broker/testing/intercept/findings/evidence_log.h"
 #include "cmd/broker/testing/intercept/report/report_journal.h"
 #include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/terminal/print.h"
@@ -85,6 +87,14 @@ wire::Result<RunJournals> RunFolder::read() const {
     journals.all.push_back(*std::move(journal));
   }
   return journals;
+}
+
+api::report::Findings RunFolder::read_findings(size_t missing) const {
+  storage::PosixFileSystem files;
+  api::findings::Evidence evidence;
+  evidence.add_files(files, path_, api::findings::kRunEvidenceEnding);
+  if (missing > 0) evidence.add_missing_log("the clients of a broker are not known");
+  return std::move(evidence).judge(api::findings::Evidence::Scope::kEndedBrokers);
 }
 
 wire::Status RunFolder::pass_on_to_enclosing_run() const {

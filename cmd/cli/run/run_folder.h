@@ -26,6 +26,7 @@ struct RunJournals {
 // For one run of the command.
 class RunFolder {
  public:
+  // With kRequests the brokers also leave their evidence for findings.
   enum class Detail : bool { kClients, kRequests };
 
   // `number` is new in `run_directory`.
@@ -34,6 +35,8 @@ class RunFolder {
 
   const std::string& path() const { return path_; }
   wire::Result<RunJournals> read() const;
+  // `missing` is that of read().  REQUIRES: Detail::kRequests.
+  api::report::Findings read_findings(size_t missing) const;
   // If this run is within the command of another, that one gets copies of the journals.
   wire::Status pass_on_to_enclosing_run() const;
 

@@ -14,6 +14,7 @@ from typing import Any, Dict, Iterator, Optional
 VARIABLE = 'ODRADEK_RUN_DIR'
 FOLDER_OF_RUN = re.compile(r'/odradek-run-[^/]+/\d+\.(clients|requests)$')
 ANCESTORS_MAX = 64
+CHAOS_PLAN = 'chaos.plan'
 
 
 def _open_files(process: Path) -> Iterator[str]:
@@ -51,6 +52,8 @@ class Journals:
         self._previous = os.environ.get(VARIABLE)
         # The ending tells the brokers how much an enclosing run wants to know.
         self._folder = Path(tempfile.mkdtemp(prefix='odradek-matrix-', suffix=Path(self._outer or 'none.clients').suffix))
+        if self._outer and Path(self._outer, CHAOS_PLAN).exists():
+            shutil.copy(Path(self._outer, CHAOS_PLAN), self._folder)
         os.environ[VARIABLE] = str(self._folder)
 
     def close(self) -> None:
@@ -58,7 +61,8 @@ class Journals:
         if self._previous is not None:
             os.environ[VARIABLE] = self._previous
         for path in self._folder.iterdir() if self._outer else ():
-            shutil.move(str(path), str(self._outer))
+            if path.name != CHAOS_PLAN:
+                shutil.move(str(path), str(self._outer))
         shutil.rmtree(self._folder)
 
     def has_missing_broker(self) -> bool:

@@ -158,6 +158,37 @@ TEST_F(ClientRecorderTest, AJournalOfRequestsOutlastsAStopAndAClear) {
   EXPECT_THAT(counts.legacy_ids.all(), testing::ElementsAre("app"));
 }
 
+TEST_F(ClientRecorderTest, ObservesWhatAFailedProduceHasWritten) {
+  api::Faults& faults = *node_.services().clients.faults;
+  ASSERT_TRUE(faults.add({.error = wire::ErrorCode::kNotLeaderOrFollower}).ok());
+  send("app", produce(), 9);
+  faults.clear();
+  send("app", produce(1, 0), 9);
+  ASSERT_TRUE(faults.add({.is_after_append = true}).ok());
+  send("app", produce(), 9);
+  const auto log =
+      api::findings::decode_observations(wire::Bytes::copy(recorder_->evidence().bytes()));
+  std::vector<std::tuple<wire::Offset, bool, bool>> batches;
+  for (const auto& observation : log->observations) {
+    if (const auto* const batch = std::get_if<api::findings::Produced>(&observation.event))
+      batches.emplace_back(batch->base_offset, batch->is_acknowledged(), batch->is_provoked);
+  }
+  EXPECT_THAT(batches, testing::ElementsAre(std::tuple(-1, false, true), std::tuple(0, true, false),
+                                            std::tuple(1, false, true)));
+}
+
+TEST_F(ClientRecorderTest, TheEvidenceOfARunOutlastsAStopAndAClear) {
+  keep_only_a_journal();
+  const std::string of_report = recorder_->evidence().bytes();
+  ASSERT_TRUE(recorder_->keep_evidence(files_, "/run/a.evidence").ok());
+  for (int i = 0; i < 2; ++i) send("app", produce(), 9);
+  EXPECT_EQ(recorder_->evidence().bytes(), of_report);
+  recorder_->clear();
+  const auto log =
+      api::findings::decode_observations(*storage::read_file(*files_, "/run/a.evidence"));
+  EXPECT_EQ(log->observations.size(), 3U);
+}
+
 TEST_F(ClientRecorderTest, SavesTheReportAndContinuesIt) {
   EXPECT_FALSE(recorder_->save_in(files_, "/saved").ok());
   ASSERT_TRUE(files_->make_directory("/saved").ok());

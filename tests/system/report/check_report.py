@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
+import finding_stories
 import harness
 import raw_client
 from story import expect
@@ -166,12 +167,14 @@ def closed_connection() -> None:
 
 def guards() -> None:
     with started('dev', '--memory') as (_, url):
-        requests = [('', 'POST', b'{}'), ('', 'POST', b'{"recording": 1}'), ('?client=a', 'DELETE', None), ('/a', 'DELETE', None), ('', 'GET', None)]
+        requests = [('', 'POST', b'{}'), ('', 'POST', b'{"recording": 1}'), ('?client=a', 'DELETE', None), ('/a', 'DELETE', None), ('', 'GET', None),
+                    ('/evidence', 'GET', None), ('/evidence', 'DELETE', None)]
         statuses = [status_of(f'{url}/api/v1/report{path}', method, body) for path, method, body in requests]
-        expect(statuses == [400, 400, 400, 404, 200], 'the statuses are %s', statuses)
+        expect(statuses == [400, 400, 400, 404, 200, 200, 404], 'the statuses are %s', statuses)
     for options, status in ((['--set', 'odradek.test.faults=false'], 403), (['--secure'], 401)):
         with started('dev', '--data', f'data-{status}', *options) as (_, url):
-            expect(status_of(url + '/api/v1/report', 'GET') == status, 'with %s the status is not %d', options, status)
+            for path in '/api/v1/report', '/api/v1/report/evidence':
+                expect(status_of(url + path, 'GET') == status, 'with %s the status of %s is not %d', options, path, status)
 
 
 def killed_node() -> None:
@@ -193,7 +196,7 @@ def killed_node() -> None:
 
 
 def main() -> int:
-    stories = {story.__name__: story for story in (old_release, one_row_for_each_client, closed_connection, guards, killed_node, verdicts)}
+    stories = {story.__name__: story for story in (old_release, one_row_for_each_client, closed_connection, guards, killed_node, *finding_stories.STORIES, verdicts)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('--python', action='append', required=True, metavar='VERSION=PYTHON')
     parser.add_argument('--python-that-probes-once', action='append', required=True, metavar='VERSION=PYTHON')

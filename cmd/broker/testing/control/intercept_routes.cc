@@ -13,6 +13,7 @@
 #include "cmd/broker/http/console/json.h"
 #include "cmd/broker/http/console/routes.h"
 #include "cmd/broker/testing/intercept/faults.h"
+#include "cmd/broker/testing/intercept/findings/evidence.h"
 #include "cmd/broker/testing/intercept/message_text.h"
 #include "cmd/broker/testing/intercept/report/client_recorder.h"
 #include "cmd/broker/testing/intercept/report/report_json.h"
@@ -31,6 +32,7 @@ namespace {
 constexpr std::string_view kFaultsPath = "/api/v1/faults";
 constexpr std::string_view kTapPath = "/api/v1/tap";
 constexpr std::string_view kReportPath = "/api/v1/report";
+constexpr std::string_view kEvidencePath = "/api/v1/report/evidence";
 constexpr size_t kFaultTextBytesMax = 1024;
 constexpr size_t kFaultIdBytesMax = 64;
 constexpr int64_t kTapWaitMaxMs = 5'000;
@@ -295,6 +297,8 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
 
 http::ServerResponse serve_report(api::ClientRecorder& recorder, const api::Services& services,
                                   const http::ServerRequest& request) {
+  if (request.path == kEvidencePath && request.method == "GET")
+    return {.content_type = "application/octet-stream", .body = {recorder.evidence().bytes()}};
   if (request.path != kReportPath) return no_route({}, "");
   if (request.method == "POST") {
     ControlBody body(request);
@@ -316,6 +320,11 @@ http::ServerResponse serve_report(api::ClientRecorder& recorder, const api::Serv
     for (const auto& broker : services.image->cluster().brokers)
       report.brokers.try_emplace(broker.first);
   }
+  using Scope = api::findings::Evidence::Scope;
+  api::findings::Evidence evidence;
+  evidence.add_log(wire::Bytes::copy(recorder.evidence().bytes()));
+  report.findings = std::move(evidence).judge(
+      report.brokers.size() > 1 ? Scope::kOneOfSeveralBrokers : Scope::kRunningBrokers);
   return json_response(report_json(report));
 }
 
@@ -340,12 +349,16 @@ void keep_journal_if_configured(api::ClientRecorder& recorder,
   const std::string path =
       fmt::format("{}/{}{}", directory, wire::Uuid::random(random).to_string(),
                   takes_all ? api::report::kRequestsEnding : api::report::kClientsEnding);
-  auto journal = api::report::ReportJournal::create(std::make_shared<storage::PosixFileSystem>(),
-                                                    path, config.release());
-  if (journal.ok()) return recorder.keep_journal(*std::move(journal));
+  const auto files = std::make_shared<storage::PosixFileSystem>();
+  auto journal = api::report::ReportJournal::create(files, path, config.release());
+  wire::Status kept = journal.ok() ? wire::Status() : journal.error();
+  if (journal.ok()) recorder.keep_journal(*std::move(journal));
+  if (kept.ok() && directory.ends_with(api::report::kRequestsEnding))
+    kept = recorder.keep_evidence(files, path + std::string(api::findings::kRunEvidenceEnding));
+  if (kept.ok()) return;
   const bool is_marked = api::report::mark_journal_as_missing(path).ok();
   wire::log::warn("`odradek run` cannot count the clients of this broker: {}{}",
-                  journal.error().detail, is_marked ? "" : ". The run may have ended");
+                  kept.error().detail, is_marked ? "" : ". The run may have ended");
 }
 
 }  // namespace

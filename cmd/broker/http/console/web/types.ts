@@ -67,8 +67,9 @@ export interface ReportedClient {
   request_count: number; requests: { api: string; version: number; count: number; verdict: Verdict }[];
   error_count: number; errors: { api: string | null; error: string; detail: string | null; count: number }[];
 }
+export interface Finding { kind: string; certain_loss: boolean; text: string; remedy: string }
 export interface Report {
-  as_version: string | null; verdict: Verdict; summary: string; notes: string[];
+  as_version: string | null; verdict: Verdict; summary: string; notes: string[]; findings: Finding[];
   brokers: { node_id: number; state: 'recording' | 'off' | 'not_read' }[]; clients: ReportedClient[];
 }
 

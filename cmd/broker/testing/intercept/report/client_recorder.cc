@@ -1,10 +1,14 @@
 #include "cmd/broker/testing/intercept/report/client_recorder.h"
 
 #include <utility>
+#include <vector>
+
+#include <fmt/core.h>
 
 #include "cluster/config/broker_config.h"
 #include "cmd/broker/testing/intercept/report/client_id_pattern.h"
 #include "cmd/broker/testing/intercept/report/verdict.h"
+#include "storage/fs/file_system.h"
 #include "wire/api/produce.h"
 #include "wire/control/request_header.h"
 #include "wire/reader.h"
@@ -54,7 +58,7 @@ bool ClientRecorder::Session::advance(wire::ApiKey api) {
 }
 
 ClientRecorder::ClientRecorder(Services& services)
-    : services_(services), guesser_(services.config->release()) {
+    : services_(services), guesser_(services.config->release()), observer_(services) {
   report_.release = services.config->release();
   report_.brokers[services.node_id].state = report::Broker::State::kOff;
 }
@@ -65,10 +69,12 @@ ClientRecorder::~ClientRecorder() {
 
 wire::Status ClientRecorder::save_in(std::shared_ptr<storage::FileSystem> files,
                                      const std::string& directory) {
-  auto file = std::make_unique<report::ReportFile>(services_, report_, std::move(files), directory);
+  auto file = std::make_unique<report::ReportFile>(services_, report_, files, directory);
   if (auto opened = file->open(); !opened.ok()) return opened;
   file_ = std::move(file);
-  return {};
+  const std::string name =
+      fmt::format("broker-{}{}", services_.node_id, findings::kReportEvidenceEnding);
+  return evidence_.save_in(std::move(files), storage::join_path(directory, name));
 }
 
 void ClientRecorder::attach(ClientRecorder* recorder) {
@@ -81,8 +87,26 @@ void ClientRecorder::keep_journal(std::unique_ptr<report::ReportJournal> journal
   attach(this);
 }
 
+wire::Status ClientRecorder::keep_evidence(std::shared_ptr<storage::FileSystem> files,
+                                           const std::string& path) {
+  auto log = std::make_unique<findings::EvidenceLog>(findings::EvidenceLog::Memory::kNone);
+  if (auto saved = log->save_in(std::move(files), path); !saved.ok()) return saved;
+  run_evidence_ = std::move(log);
+  direct_observer();
+  return {};
+}
+
+void ClientRecorder::direct_observer() {
+  std::vector<findings::EvidenceLog*> logs;
+  if (is_recording_) logs.push_back(&evidence_);
+  if (run_evidence_ != nullptr) logs.push_back(run_evidence_.get());
+  observer_.write_to(std::move(logs));
+}
+
 void ClientRecorder::start() {
-  is_recording_ = true;
+  if (!std::exchange(is_recording_, true) && evidence_.has_requests())
+    evidence_.add({.event = findings::Gap()});
+  direct_observer();
   attach(this);
   report_.brokers[services_.node_id].state = report::Broker::State::kRecording;
   save_soon();
@@ -90,6 +114,7 @@ void ClientRecorder::start() {
 
 void ClientRecorder::stop() {
   is_recording_ = false;
+  direct_observer();
   forget_report_rows();
   if (journal_ == nullptr) {
     attach(nullptr);
@@ -108,6 +133,8 @@ void ClientRecorder::forget_report_rows() {
 void ClientRecorder::clear() {
   forget_report_rows();
   report_.clear();
+  evidence_.clear();
+  direct_observer();
   report_.release = services_.config->release();
   save_soon();
 }
@@ -166,38 +193,46 @@ void ClientRecorder::take(Intercepted& request, ResponseSlot& slot) {
   Session of_closed;
   Session& session = request.connection.is_closed ? of_closed : sessions_[request.connection.id];
   const bool counts_all = is_recording_ || journal_takes_all();
-  if (session.was_served && !counts_all) return request.pass_on(slot);
+  if (session.was_served && !counts_all) return pass_on(request, slot);
   session.is_ignored = request.is_internal() || request.is_of_own_command();
-  if (request.is_internal()) return request.pass_on(slot);
+  if (request.is_internal()) return pass_on(request, slot);
   if (session.is_ignored) return take_own_command(request, session, slot);
   identify(request, session);
   count_request(request, session);
-  if (!counts_all && !report::uses_records_or_group(request.key)) return request.pass_on(slot);
+  if (!counts_all && !report::uses_records_or_group(request.key)) return pass_on(request, slot);
   pass_on_and_count(request, slot, target_of(session));
 }
 
 // Only the journal has Odradek's own commands.  No release is emulated for them, so they cannot test one.
 void ClientRecorder::take_own_command(Intercepted& request, Session& session, ResponseSlot& slot) {
   if (journal_ == nullptr || services_.config->release() != nullptr || session.was_served)
-    return request.pass_on(slot);
+    return pass_on(request, slot);
   const report::ClientKey key{.id_pattern = request.client_id};
   if (report::is_work(request.key) && session.advance(request.key)) {
     report::Client change;
     change.requests[{request.key, request.version}] = 1;
     journal_->add(key, change);
   }
-  if (!report::uses_records_or_group(request.key)) return request.pass_on(slot);
+  if (!report::uses_records_or_group(request.key)) return pass_on(request, slot);
   pass_on_and_count(request, slot, {.journal_key = key});
+}
+
+void ClientRecorder::pass_on(Intercepted& request, ResponseSlot& slot) {
+  if (!observer_.is_observing()) return request.pass_on(slot);
+  const auto session = sessions_.find(request.connection.id);
+  observer_.pass_on(
+      request, slot,
+      session == sessions_.end() ? std::string_view() : session->second.software.name);
 }
 
 void ClientRecorder::pass_on_and_count(Intercepted& request, ResponseSlot& slot,
                                        OutcomeTarget target) {
-  request.pass_on(
-      catch_outcome(slot, [this, rows = rows_lifetime_.watch(), target = std::move(target),
-                           key = request.key, id = request.connection.id](Outcome outcome) {
-        if (!rows.has_ended()) count_outcome(target, key, id, outcome);
-        outcome.deliver();
-      }));
+  pass_on(request,
+          catch_outcome(slot, [this, rows = rows_lifetime_.watch(), target = std::move(target),
+                               key = request.key, id = request.connection.id](Outcome outcome) {
+            if (!rows.has_ended()) count_outcome(target, key, id, outcome);
+            outcome.deliver();
+          }));
 }
 
 void ClientRecorder::count_served(const OutcomeTarget& target, uint64_t connection_id) {
@@ -275,6 +310,7 @@ void ClientRecorder::on_token_without_handshake(const ConnectionInfo& connection
 }
 
 void ClientRecorder::on_connection_closed(const ConnectionInfo& connection) {
+  observer_.on_connection_closed(connection);
   auto entry = sessions_.extract(connection.id);
   if (connection.close_reason.empty() || connection.kind != ListenerKind::kBroker) return;
   Session session = entry.empty() ? Session() : std::move(entry.mapped());

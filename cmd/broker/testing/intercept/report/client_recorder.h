@@ -1,7 +1,8 @@
 // Counts the requests and errors of a broker's clients, for `odradek report`.
 //
-// It intercepts only while it records or keeps a journal for `odradek run`, and then decodes only
-// ApiVersions and a connection's first Produce.  Lives on the handlers' shard.
+// It intercepts only while it records or keeps a journal for `odradek run`.  It then decodes only
+// ApiVersions and a connection's first Produce, unless its observer collects evidence for findings.
+// Lives on the handlers' shard.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +10,8 @@
 #include <optional>
 #include <string>
 
+#include "cmd/broker/testing/intercept/findings/evidence_log.h"
+#include "cmd/broker/testing/intercept/findings/observer.h"
 #include "cmd/broker/testing/intercept/interceptor.h"
 #include "cmd/broker/testing/intercept/report/report.h"
 #include "cmd/broker/testing/intercept/report/report_file.h"
@@ -33,12 +36,16 @@ class ClientRecorder final : public Interceptor {
 
   // Also tells the journal of the clients, whatever start(), stop() and clear() do to the report.
   void keep_journal(std::unique_ptr<report::ReportJournal> journal);
+  // The same for the evidence, in a new file.  REQUIRES: it keeps a journal.
+  wire::Status keep_evidence(std::shared_ptr<storage::FileSystem> files, const std::string& path);
 
   void start();
   // Keeps the report.
   void stop();
   void clear();
   const report::Report& report() const { return report_; }
+  // For the findings of the report.
+  const findings::EvidenceLog& evidence() const { return evidence_; }
 
   void take(Intercepted& request, ResponseSlot& slot) override;
   // The client begins its login with a Kerberos token, as those of Kafka 0.9 do.
@@ -77,6 +84,7 @@ class ClientRecorder final : public Interceptor {
   report::Client& client_of(Session& session);
   OutcomeTarget target_of(Session& session);
   void take_own_command(Intercepted& request, Session& session, ResponseSlot& slot);
+  void pass_on(Intercepted& request, ResponseSlot& slot);
   void pass_on_and_count(Intercepted& request, ResponseSlot& slot, OutcomeTarget target);
   void count_served(const OutcomeTarget& target, uint64_t connection_id);
   void count_request(const Intercepted& request, Session& session);
@@ -85,6 +93,7 @@ class ClientRecorder final : public Interceptor {
   void count_errors(const OutcomeTarget& target, report::ErrorKind kind, int64_t count);
   void forget_report_rows();
   void attach(ClientRecorder* recorder);
+  void direct_observer();
   void save_soon();
   void save_later();
 
@@ -98,6 +107,9 @@ class ClientRecorder final : public Interceptor {
   wire::Lifetime rows_lifetime_;
   std::unique_ptr<report::ReportFile> file_;        // null: the report is in memory only
   std::unique_ptr<report::ReportJournal> journal_;  // null outside of `odradek run`
+  findings::EvidenceLog evidence_{findings::EvidenceLog::Memory::kCopy};
+  std::unique_ptr<findings::EvidenceLog> run_evidence_;  // null unless a run wants findings
+  findings::Observer observer_;
 };
 
 }  // namespace api

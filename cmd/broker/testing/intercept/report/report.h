@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "cluster/config/releases.h"
+#include "cmd/broker/testing/intercept/findings/finding.h"
 #include "wire/api_key.h"
 #include "wire/base/types.h"
 
@@ -129,6 +130,8 @@ class Report {
   // What `odradek run` knows beyond that.  Neither is merged or parsed.
   std::vector<std::string> notes;
   bool is_partial = false;  // the verdict cannot be "ok"
+  // They follow from the evidence of all brokers, so they are not merged or parsed either.
+  std::optional<Findings> findings;
 
  private:
   size_t clients_with_software_of(const ClientKey& key) const;

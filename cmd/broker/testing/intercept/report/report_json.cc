@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cmd/broker/testing/intercept/report/verdict.h"
+#include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
 #include "wire/json/json_writer.h"
 
@@ -32,8 +33,8 @@ void write_client(const ClientKey& key, const Client& client,
   json.known("software_name", key.software_name).known("software_version", key.software_version);
   json.known("as_version", release == nullptr ? "" : release->name);
   json.field("verdict", verdict_name(judged.verdict)).array("findings");
-  for (const Finding& finding : judged.findings)
-    json.object().field("verdict", verdict_name(finding.verdict)).field("text", finding.text).end();
+  for (const Reason& reason : judged.reasons)
+    json.object().field("verdict", verdict_name(reason.verdict)).field("text", reason.text).end();
   write_ids("legacy_client_ids", client.legacy_ids, json.end());
   json.field("request_count", client.request_count()).array("requests");
   for (const auto& [kind, count] : client.requests) {
@@ -50,6 +51,17 @@ void write_client(const ClientKey& key, const Client& client,
   json.field("was_served", client.was_served);
   json.field("skips_sasl_handshake", client.skips_sasl_handshake);
   json.field("sends_old_message_format", client.sends_old_message_format).end();
+}
+
+void write_finding(const Finding& finding, wire::JsonWriter& json) {
+  json.object().field("kind", finding.kind_name()).field("certain_loss", finding.is_certain_loss);
+  json.field("client_id", finding.client_id).known("group_id", finding.group_id);
+  json.known("transactional_id", finding.transactional_id);
+  json.known("topic", finding.topic).known("partition", finding.partition);
+  json.known("first_offset", finding.first_offset).known("last_offset", finding.last_offset);
+  json.known("record_count", finding.record_count);
+  json.field("text", finding.description(wire::escape_controls));
+  json.field("remedy", finding.remedy()).end();
 }
 
 // Goes on after a member that is missing or wrong, and remembers the first one.
@@ -180,7 +192,13 @@ std::string report_json(const Report& report) {
   json.object().field("format_version", kFormatVersion);
   json.known("as_version", report.release == nullptr ? "" : report.release->name);
   json.field("verdict", verdict_name(judged.verdict)).field("summary", judged.summary);
-  json.field("notes", judged.notes).array("brokers");
+  json.field("notes", judged.notes);
+  if (report.findings) {
+    json.array("findings");
+    for (const Finding& finding : report.findings->all) write_finding(finding, json);
+    json.end();
+  }
+  json.array("brokers");
   for (const auto& [id, broker] : report.brokers) {
     json.object().field("node_id", id);
     json.field("state", kStateNames[static_cast<size_t>(broker.state)]);

@@ -12,7 +12,7 @@ namespace api::report {
 
 // One line, with the verdicts.
 std::string report_json(const Report& report);
-// Ignores verdicts and totals, which follow from the rest.
+// Ignores verdicts and totals, which follow from the rest, and findings, which cannot be merged.
 wire::Result<Report> parse_report(std::string_view text);
 
 }  // namespace api::report

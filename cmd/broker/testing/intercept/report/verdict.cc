@@ -92,8 +92,7 @@ bool is_idle_client(const Client& client, const Release* emulated) {
          client.dropped_requests == 0 && !hides_removed_versions(emulated);
 }
 
-// Returns whether the report may lack all the traffic of a broker.
-bool add_broker_notes(const Report& report, std::vector<std::string>& notes) {
+void add_broker_notes(const Report& report, std::vector<std::string>& notes) {
   std::vector<int32_t> off;
   std::vector<int32_t> not_read;
   for (const auto& [id, broker] : report.brokers) {
@@ -116,7 +115,6 @@ bool add_broker_notes(const Report& report, std::vector<std::string>& notes) {
         "The requests to {} are missing. `odradek report` reads all brokers that are running.",
         named(not_read)));
   }
-  return !not_read.empty() || (!off.empty() && off.size() < report.brokers.size());
 }
 
 void add_limit_notes(const Report& report, std::vector<std::string>& notes) {
@@ -203,6 +201,15 @@ bool uses_records_or_group(wire::ApiKey api) {
   return std::ranges::find(kApis, api) != kApis.end();
 }
 
+bool lacks_broker(const Report& report) {
+  const auto has_any = [&report](Broker::State state) {
+    return std::ranges::any_of(report.brokers,
+                               [state](const auto& entry) { return entry.second.state == state; });
+  };
+  return has_any(Broker::State::kNotRead) ||
+         (has_any(Broker::State::kOff) && has_any(Broker::State::kRecording));
+}
+
 std::string describe_emulation(const Release* emulated) {
   return emulated == nullptr ? "without --as-version" : fmt::format("as Kafka {}", emulated->name);
 }
@@ -218,7 +225,7 @@ ClientVerdict judge_client(const Client& client, const Release* emulated) {
   ClientVerdict result;
   const auto add = [&result](Verdict verdict, std::string text) {
     result.verdict = std::max(result.verdict, verdict);
-    result.findings.push_back({verdict, std::move(text)});
+    result.reasons.push_back({verdict, std::move(text)});
   };
   for (const auto& [request, count] : client.requests) {
     const Verdict verdict = judge_request(request, emulated);
@@ -260,11 +267,14 @@ ReportVerdict judge_report(const Report& report) {
     result.summary += fmt::format(" {} more sent nothing beyond Metadata, and {} not judged.", idle,
                                   idle == 1 ? "is" : "are");
   }
-  const bool lacks_broker = add_broker_notes(report, result.notes);
-  if (lacks_broker) result.summary += " The report does not cover all brokers.";
+  add_broker_notes(report, result.notes);
+  if (lacks_broker(report)) result.summary += " The report does not cover all brokers.";
   if (report.is_partial) result.summary += " The report is incomplete: see its notes.";
   add_limit_notes(report, result.notes);
-  if (unknown > 0 || lacks_broker || report.is_partial || report.clients().empty())
+  if (report.findings)
+    result.notes.insert(result.notes.end(), report.findings->notes.begin(),
+                        report.findings->notes.end());
+  if (unknown > 0 || lacks_broker(report) || report.is_partial || report.clients().empty())
     result.verdict = Verdict::kUnknown;
   if (refused > 0) {
     result.verdict = Verdict::kRefused;

@@ -19,14 +19,14 @@ enum class Verdict : uint8_t { kOk, kUnknown, kRefused };
 std::string_view verdict_name(Verdict verdict);
 
 // The texts below contain nothing that a client has chosen.
-struct Finding {
+struct Reason {
   Verdict verdict = Verdict::kUnknown;
   std::string text;
 };
 
 struct ClientVerdict {
   Verdict verdict = Verdict::kOk;
-  std::vector<Finding> findings;
+  std::vector<Reason> reasons;
 };
 
 struct ReportVerdict {
@@ -43,6 +43,9 @@ bool has_worked(const Client& client);
 // True for what a producer or consumer sends to write, to read, or as a member of a group.  An admin
 // client that lists or describes groups sends none of these.
 bool uses_records_or_group(wire::ApiKey api);
+
+// Whether the report may lack all the traffic of a broker.
+bool lacks_broker(const Report& report);
 
 // "as Kafka 2.8", or for null "without --as-version".
 std::string describe_emulation(const cluster::config::Release* emulated);

@@ -36,6 +36,22 @@ TEST(ReportText, NamesAreNoCommandsOfACiSystem) {
   }
 }
 
+TEST(ReportText, HasTheFindingsAndTheirNotes) {
+  api::report::Report report;
+  report.findings = {{{.kind = api::report::Finding::Kind::kMemberNotLeft,
+                       .client_id = "<b>\x1b",
+                       .group_id = "##[error]"}},
+                     {"A limit was hit."}};
+  EXPECT_THAT(render_report(report, "markdown"),
+              testing::HasSubstr("### Findings\n\n- hint: Client `\\u003cb>\\u001b` disconnected"));
+  for (const char* format : {"text", "json", "markdown"}) {
+    const std::string text = render_report(report, format);
+    EXPECT_THAT(text, testing::HasSubstr("Close the consumer"));
+    EXPECT_THAT(text, testing::HasSubstr("A limit was hit."));
+    EXPECT_THAT(text, testing::Not(testing::ContainsRegex("\x1b|##\\[")));
+  }
+}
+
 TEST(ReportText, ShowsRefusedClientsFirstAndFoldsAFlood) {
   api::report::Report report;
   for (int i = 0; i < 100; ++i) add_reported_producer(report, std::to_string(i), 9);

@@ -1,9 +1,9 @@
 // What each client of this broker has sent and got, and whether Apache Kafka 4 would serve it.
 /** @import { Page, Resource } from '../page.js' */
-/** @import { Report, ReportedClient, Verdict } from '../types.js' */
+/** @import { Finding, Report, ReportedClient, Verdict } from '../types.js' */
 import { messageOf, post, remove } from '../api.js';
 import { openDialog } from '../dialog.js';
-import { count, text } from '../format.js';
+import { count, sentence, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
 import { badge, empty, failure, heading, list, loaded, muted, notice, pagedTable } from '../widgets.js';
@@ -29,12 +29,20 @@ const keyOf = (client) => JSON.stringify([client.client_id_pattern, client.softw
 /** The broker's notes have commands in backticks. @param {string} note */
 const noteView = (note) => html`<p class="muted">${note.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>`;
 
+/** @param {Page} page @param {Finding[]} findings */
+const findingsView = (page, findings) => html`
+    <h2>Findings</h2>
+    ${pagedTable(page, 'Findings', findings, (row) => row.text, [
+        { title: 'Level', cell: (row) => (row.certain_loss ? badge('certain loss', 'bad') : badge('hint', 'warn')) },
+        { title: 'Finding', cell: (row) => html`${sentence(row.text)} ${muted(row.remedy)}` },
+    ])}`;
+
 /** @param {Page} page @param {Report} report */
-function overview(page, { clients, verdict, summary, notes, as_version: release }) {
+function overview(page, { clients, verdict, summary, notes, findings, as_version: release }) {
     const sorted = [...clients].sort((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict));
     return html`
         <p class="lead muted">
-            The APIs that each client of this broker used, the errors that it got, and whether Apache Kafka 4 would serve it.
+            The APIs that each client of this broker used, the errors that it got, the bugs that its requests show, and whether Apache Kafka 4 would serve it.
             ${release ? `The broker emulates Kafka ${release}.` : nothing}
         </p>
         ${clients.length ? html`${notice(TONES[verdict], summary)}${pagedTable(page, 'Clients', sorted, keyOf, [
@@ -44,6 +52,7 @@ function overview(page, { clients, verdict, summary, notes, as_version: release 
             { title: 'Errors', kind: 'number', cell: (row) => count(row.error_count) },
             { title: 'Kafka 4', cell: (row) => verdictBadge(row.verdict) },
         ])}` : empty('No client was recorded', 'Run your clients while recording is on. Odradek’s own commands are left out.')}
+        ${findings.length ? findingsView(page, findings) : nothing}
         ${notes.length ? html`<h2>Notes</h2>${notes.map(noteView)}` : nothing}`;
 }
 

@@ -1,0 +1,87 @@
+#include "cmd/broker/testing/intercept/findings/fingerprint.h"
+
+#include <algorithm>
+#include <cstddef>
+
+#include "absl/strings/ascii.h"
+#include "wire/base/crc32c.h"
+#include "wire/base/utf8.h"
+#include "wire/records/message_set.h"
+#include "wire/records/record.h"
+
+namespace api::findings {
+namespace {
+
+constexpr size_t kInflatedBytesMax = size_t{16} << 20;
+// Records that differ only further on are similar.
+constexpr size_t kSimilarBytesMax = 1'024;
+// A word with so many digits may be a time or a random id.
+constexpr ptrdiff_t kVolatileDigitsMin = 6;
+
+uint32_t checksum(std::string_view text, uint32_t previous = 0) {
+  return wire::crc32c({reinterpret_cast<const uint8_t*>(text.data()), text.size()}, previous);
+}
+
+bool is_text(std::string_view bytes) {
+  return wire::is_utf8(bytes) && std::ranges::none_of(bytes, [](unsigned char c) {
+           return absl::ascii_iscntrl(c) && !absl::ascii_isspace(c);
+         });
+}
+
+bool is_part_of_word(unsigned char c) {
+  return absl::ascii_isalnum(c) || c == '-' || c == ':' || c == '.';
+}
+
+uint32_t checksum_without_volatile_words(std::string_view text) {
+  uint32_t sum = 0;
+  // An id of another length must not move the end of the part that counts.
+  for (size_t counted = 0; !text.empty() && counted < kSimilarBytesMax;) {
+    const auto word_size = std::ranges::find_if_not(text, is_part_of_word) - text.begin();
+    const std::string_view part =
+        text.substr(0, std::max<size_t>(1, static_cast<size_t>(word_size)));
+    text.remove_prefix(part.size());
+    if (std::ranges::count_if(part, absl::ascii_isdigit) >= kVolatileDigitsMin) continue;
+    sum = checksum(part, sum);
+    counted += part.size();
+  }
+  return sum;
+}
+
+uint32_t similar_checksum(std::string_view key, std::string_view value) {
+  if (!key.empty()) return is_text(key) ? checksum_without_volatile_words(key) : checksum(key);
+  return is_text(value) ? checksum_without_volatile_words(value) : 0;
+}
+
+}  // namespace
+
+Fingerprint fingerprint_of(std::optional<std::string_view> key,
+                           std::optional<std::string_view> value) {
+  const std::string_view key_bytes = key.value_or("");
+  const std::string_view value_bytes = value.value_or("");
+  // The size of the key is the seed, so that it matters where the key ends.
+  return {checksum(value_bytes, checksum(key_bytes, static_cast<uint32_t>(key_bytes.size()))),
+          similar_checksum(key_bytes, value_bytes)};
+}
+
+std::vector<Fingerprint> fingerprints_of(const wire::Bytes& records) {
+  std::vector<Fingerprint> fingerprints;
+  const auto add = [&fingerprints](const auto& record) {
+    fingerprints.push_back(fingerprint_of(record.key, record.value));
+    return true;
+  };
+  if (const auto batch = wire::RecordBatchView::parse(records); batch.ok()) {
+    if (!batch->has_known_codec() ||
+        !wire::for_each_record_view(*batch, kInflatedBytesMax, add).ok())
+      return {};
+    return fingerprints;
+  }
+  wire::MessageSetIterator entries(records);
+  while (entries.next()) {
+    if (!wire::for_each_message(entries.entry(), kInflatedBytesMax, add).ok() ||
+        fingerprints.size() * sizeof(Fingerprint) > kInflatedBytesMax)
+      return {};
+  }
+  return fingerprints;
+}
+
+}  // namespace api::findings

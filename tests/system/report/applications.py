@@ -1,0 +1,260 @@
+"""applications.py NAME...: small applications with and without a bug, side by side, on $ODRADEK_BOOTSTRAP.
+
+The name of each is also its client id, its topic, its group and its transactional id. At the end the process dies, and closes nothing.
+"""
+import contextlib
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+import confluent_kafka
+import kafka
+from confluent_kafka.admin import AdminClient
+from waiting import poll
+
+SECONDS = 60
+BOOTSTRAP = os.environ['ODRADEK_BOOTSTRAP']
+APPLICATIONS: dict[str, Callable[[str], object]] = {}
+FIRE_AND_FORGET = {'retries': 0, 'enable_idempotence': False}
+
+
+def application(function: Callable[[str], object]) -> Callable[[str], object]:
+    """What the function returns stays open until the process dies."""
+    APPLICATIONS[function.__name__] = function
+    return function
+
+
+def odradek(*arguments: str, text: str = '') -> None:
+    subprocess.run([os.environ['ODRADEK'], *arguments], input=text, stdout=subprocess.DEVNULL, text=True, timeout=SECONDS, check=True)
+
+
+def fail_next_produce(name: str, *effect: str) -> None:
+    odradek('fault', 'add', 'produce', '--id', name, '--client', name, '--times', '1', *effect)
+
+
+def move(topic: str, broker: int) -> None:
+    with tempfile.NamedTemporaryFile('w') as plan:
+        json.dump({'version': 1, 'partitions': [{'topic': topic, 'partition': 0, 'replicas': [broker]}]}, plan)
+        plan.flush()
+        odradek('kafka-reassign-partitions', '--bootstrap-server', BOOTSTRAP, '--reassignment-json-file', plan.name, '--execute')
+    admins = [AdminClient({'bootstrap.servers': address, 'client.id': 'mover'}) for address in BOOTSTRAP.split(',')]
+    assert poll(lambda: all(admin.list_topics(topic, SECONDS).topics[topic].partitions[0].replicas == [broker] for admin in admins), SECONDS)
+
+
+def python_sender(name: str, **config: Any) -> Callable[[str], None]:
+    producer = kafka.KafkaProducer(bootstrap_servers=BOOTSTRAP, client_id=name, **config)
+
+    def send(value: str) -> None:
+        producer.send(name, value.encode())
+        producer.flush(SECONDS)
+    return send
+
+
+def rd_producer(name: str, config: dict[str, Any]) -> confluent_kafka.Producer:
+    return confluent_kafka.Producer({'bootstrap.servers': BOOTSTRAP, 'client.id': name, 'log_level': 0, **config})
+
+
+def rd_sender(name: str, config: dict[str, Any]) -> Callable[[str], None]:
+    producer = rd_producer(name, config)
+
+    def send(value: str) -> None:
+        producer.produce(name, value.encode())
+        assert producer.flush(SECONDS) == 0
+    return send
+
+
+def send_through_moves(name: str, send: Callable[[str], None]) -> None:
+    """Offset 1 is the first that the producer sends to a former leader."""
+    for phase, broker in enumerate((1, 2, 1)):
+        move(name, broker)
+        for number in range(10 if phase else 1):
+            time.sleep(0.005)  # the records need timestamps of their own
+            send(f'order {phase}.{number}')
+
+
+@application
+def python_without_retries(name: str) -> None:
+    send_through_moves(name, python_sender(name, **FIRE_AND_FORGET))
+
+
+@application
+def rd_without_retries(name: str) -> None:
+    send_through_moves(name, rd_sender(name, {'retries': 0, 'compression.type': 'lz4'}))
+
+
+@application
+def python_with_retries(name: str) -> None:
+    send_through_moves(name, python_sender(name))
+
+
+@application
+def rd_with_retries(name: str) -> None:
+    send_through_moves(name, rd_sender(name, {'compression.type': 'zstd'}))
+
+
+@application
+def retries_by_hand(name: str) -> None:
+    producer = kafka.KafkaProducer(bootstrap_servers=BOOTSTRAP, client_id=name, **FIRE_AND_FORGET)
+
+    def is_sent(value: str) -> bool:
+        with contextlib.suppress(kafka.errors.KafkaError):
+            return bool(producer.send(name, f'{value} at {time.time()}'.encode()).get(SECONDS))
+        return False
+
+    def send(value: str) -> None:
+        assert poll(lambda: is_sent(value), SECONDS)
+    send_through_moves(name, send)
+
+
+@application
+def dies_before_its_retry(name: str) -> object:
+    move(name, 1)
+    producer = rd_producer(name, {'retry.backoff.ms': 300_000, 'retry.backoff.max.ms': 300_000, 'message.timeout.ms': 0})
+    producer.produce(name, b'first')
+    assert producer.flush(SECONDS) == 0
+    move(name, 2)
+    producer.produce(name, b'second')
+    producer.flush(1)
+    return producer
+
+
+@application
+def provokes_errors(name: str) -> None:
+    odradek('config', 'set', 'topic', name, 'max.message.bytes=1000')
+    send = python_sender(name, **FIRE_AND_FORGET)
+    send('large' * 1000)
+    fail_next_produce(name, '--error', 'NOT_LEADER_OR_FOLLOWER')
+    for number in range(10):
+        time.sleep(0.005)
+        send(f'provoked {number}')
+
+
+def lose_an_acknowledgement(name: str, send: Callable[[str], None], *effect: str) -> None:
+    send('tea')
+    fail_next_produce(name, '--after-append', *effect)
+    send('coffee')
+    send('tea')
+
+
+@application
+def rd_not_idempotent(name: str) -> None:
+    lose_an_acknowledgement(name, rd_sender(name, {}), '--drop-connection')
+
+
+@application
+def python_not_idempotent(name: str) -> None:
+    lose_an_acknowledgement(name, python_sender(name, retries=5, enable_idempotence=False))
+
+
+@application
+def idempotent(name: str) -> None:
+    lose_an_acknowledgement(name, rd_sender(name, {'enable.idempotence': True}), '--drop-connection')
+
+
+def begin(name: str) -> confluent_kafka.Producer:
+    producer = rd_producer(name, {'transactional.id': name})
+    producer.init_transactions(SECONDS)
+    producer.begin_transaction()
+    producer.produce(name, b'tea')
+    assert producer.flush(SECONDS) == 0
+    return producer
+
+
+@application
+def never_commits(name: str) -> object:
+    return begin(name)
+
+
+@application
+def aborts(name: str) -> None:
+    producer = begin(name)
+    fail_next_produce(name, '--error', 'MESSAGE_TOO_LARGE')
+    producer.produce(name, b'refused')
+    producer.flush(SECONDS)
+    producer.abort_transaction(SECONDS)
+
+
+def rd_consumer(name: str, config: dict[str, Any]) -> confluent_kafka.Consumer:
+    consumer = confluent_kafka.Consumer({'bootstrap.servers': BOOTSTRAP, 'client.id': name, 'group.id': name, 'enable.auto.commit': False,
+                                         'auto.offset.reset': 'earliest', **config})
+    consumer.subscribe([name])
+    return consumer
+
+
+def consume(name: str, added: int, config: dict[str, Any]) -> confluent_kafka.Consumer:
+    """Commits the offset of each of three records plus `added`."""
+    odradek('produce', name, text='a\nb\nc\n')
+    consumer = rd_consumer(name, config)
+    for _ in range(3):
+        consumer.commit(offsets=[confluent_kafka.TopicPartition(name, 0, consumer.poll(SECONDS).offset() + added)], asynchronous=False)
+    return consumer
+
+
+@application
+def commits_too_low(name: str) -> None:
+    consume(name, 0, {}).close()
+
+
+@application
+def commits_too_high(name: str) -> None:
+    consume(name, 2, {'group.protocol': 'consumer'}).close()
+
+
+@application
+def never_closes(name: str) -> object:
+    return consume(name, 1, {})
+
+
+@application
+def static_member(name: str) -> None:
+    consume(name, 1, {'group.instance.id': name}).close()
+
+
+@application
+def reads_a_transaction(name: str) -> None:
+    begin(name).commit_transaction(SECONDS)
+    consumer = rd_consumer(name, {})
+    consumer.commit(consumer.poll(SECONDS), asynchronous=False)
+    consumer.close()
+
+
+def python_consumer(name: str, **config: Any) -> kafka.KafkaConsumer:
+    odradek('produce', name, text='a\nb\nc\n')
+    return kafka.KafkaConsumer(name, bootstrap_servers=BOOTSTRAP, client_id=name, group_id=name, **config)
+
+
+@application
+def starts_at_the_end(name: str) -> None:
+    consumer = python_consumer(name)
+    send = python_sender(name)
+
+    def has_record() -> bool:
+        if consumer.assignment():
+            consumer.position(*consumer.assignment())
+            send('late')
+        return bool(consumer.poll(100))
+    assert poll(has_record, SECONDS)
+    consumer.close()
+
+
+@application
+def old_consumer(name: str) -> None:
+    consumer = python_consumer(name, auto_offset_reset='earliest', api_version=(0, 10, 0))
+    assert [next(consumer).offset for _ in range(3)] == [0, 1, 2]
+    consumer.close()
+
+
+def run(name: str) -> object:
+    odradek('topic', 'create', name, '--partitions', '1', '--replication-factor', '1')
+    return APPLICATIONS[name](name)
+
+
+with ThreadPoolExecutor(len(sys.argv)) as threads:
+    still_open = list(threads.map(run, sys.argv[1:]))
+os._exit(0)
