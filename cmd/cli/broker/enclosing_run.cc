@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include "cmd/broker/testing/chaos/run_files.h"
 #include "cmd/broker/testing/intercept/report/report_journal.h"
 #include "cmd/platform/os/processes.h"
 
@@ -36,6 +37,12 @@ std::string find_enclosing_run() {
     ancestor = os::parent_of(ancestor).value_or(0);
   }
   return {};
+}
+
+bool is_within_chaos_run() {
+  const std::string folder = find_enclosing_run();
+  return !folder.empty() &&
+         ::access((std::filesystem::path(folder) / api::chaos::kPlanFile).c_str(), F_OK) == 0;
 }
 
 }  // namespace cli

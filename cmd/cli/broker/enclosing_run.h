@@ -14,5 +14,6 @@ inline constexpr std::string_view kRunDirectoryPrefix = "odradek-run-";
 // The folder of the innermost run; empty outside of one.  Tools such as tox drop the variable, so it
 // also looks among the ancestors of this process for a run, which keeps its folder open.
 std::string find_enclosing_run();
+bool is_within_chaos_run();
 
 }  // namespace cli

@@ -14,6 +14,7 @@
 
 #include "cluster/config/listeners.h"
 #include "cmd/cli/properties_text.h"
+#include "cmd/cli/terminal/escape.h"
 #include "cmd/platform/os/network_facts.h"
 #include "cmd/platform/os/text_file.h"
 #include "cmd/platform/tls/new_authority.h"
@@ -105,11 +106,6 @@ void set_controller_login(const std::string& login, cluster::config::Properties&
   node["listener.name.controller.sasl.enabled.mechanisms"] = "PLAIN";
   node["sasl.mechanism.controller.protocol"] = "PLAIN";
   node["listener.name.controller.plain.sasl.jaas.config"] = login;
-}
-
-// The packages' fixtures read this form.
-std::string shell_string(std::string_view text) {
-  return fmt::format("'{}'", wire::join(wire::split(text, '\''), R"('\'')"));
 }
 
 // JSON's escapes are Python's, too.

@@ -72,16 +72,12 @@ std::string tap_line(const Json& event, bool names_broker) {
     const Json& value = event.at(name);
     return value.is_string() ? value.get<std::string>() : wire::json_text(value);
   };
-  const auto time_ms = event.at("time").get<int64_t>();
-  const std::time_t seconds = time_ms / 1000;
-  std::tm local{};
-  ::localtime_r(&seconds, &local);
   const std::string direction = text("direction");
   std::string line = fmt::format(
-      "{:02}:{:02}:{:02}.{:03} {}{}:{} {} {} v{} #{}", local.tm_hour, local.tm_min, local.tm_sec,
-      time_ms % 1000, names_broker ? "broker-" + text("node_id") + " " : "",
-      api::tree::word(text("client_id")), text("port"), direction == "request" ? "->" : "<-",
-      text("api"), text("version"), text("correlation_id"));
+      "{} {}{}:{} {} {} v{} #{}", time_of_day(event.at("time").get<int64_t>()),
+      names_broker ? "broker-" + text("node_id") + " " : "", api::tree::word(text("client_id")),
+      text("port"), direction == "request" ? "->" : "<-", text("api"), text("version"),
+      text("correlation_id"));
   if (direction != "request")
     line += fmt::format(" {:.1f}ms", event.at("elapsed_ms").get<double>());
   if (direction == "closed") line += " CLOSED";

@@ -60,6 +60,12 @@ int become_command(std::vector<std::string> words, const CommandEnvironment& env
   return error == ENOENT ? kCommandNotFound : kNotExecutable;
 }
 
+// A repeat of a round shows no output, and must not wait for input.
+bool silence_standard_streams() {
+  return std::freopen("/dev/null", "r", stdin) && std::freopen("/dev/null", "w", stdout) &&
+         std::freopen("/dev/null", "w", stderr);
+}
+
 // Empty if nothing waits.  Closes the pipe at its end.
 std::string read_waiting(os::Descriptor& pipe) {
   std::string bytes(size_t{64} << 10, '\0');  // all that a pipe holds
@@ -198,7 +204,10 @@ wire::Status CommandRun::await_brokers() {
 }
 
 wire::Status CommandRun::run_command(const CommandEnvironment& environment) {
-  const auto child = fork_child([&] { return become_command(options_.command, environment); });
+  const auto child = fork_child([&] {
+    if (options_.is_quiet && !silence_standard_streams()) return int{kFailed};
+    return become_command(options_.command, environment);
+  });
   if (!child.ok()) return child.error();
   command_ = *child;
   while (command_ != 0 && !signals_.is_abandoned()) wait(-1);
@@ -234,7 +243,7 @@ RunOutcome CommandRun::outcome(const wire::Status& status) const {
   const int exit_code = shell_exit_code(*command_status_);
   if (has_lost_node_) return {exit_code == kDone ? kFailed : exit_code, "a broker died"};
   if (is_cancelled()) return {exit_code, "interrupted"};
-  return {exit_code, std::string(exit_code == kDone ? kPassed : "failed")};
+  return {exit_code, std::string(exit_code == kDone ? kPassed : kCommandFailed)};
 }
 
 std::vector<pid_t> CommandRun::leftovers() const {

@@ -8,10 +8,12 @@
 
 #include "cmd/broker/testing/intercept/report/report_file.h"
 #include "cmd/broker/testing/intercept/report/report_journal.h"
+#include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/run/client_count.h"
 #include "cmd/cli/run/run_folder.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/print.h"
+#include "storage/fs/posix_file_system.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -120,6 +122,27 @@ CountedOutcome run_in_folder(RunOptions options, const RunFolder& folder, Worker
   return outcome;
 }
 
+// A run within the command of another one passes that one's chaos on.
+wire::Status write_chaos_plan(const RunOptions& options, const RunFolder& folder) {
+  storage::PosixFileSystem files;
+  const auto plan = options.chaos ? wire::Result(options.chaos)
+                                  : api::chaos::read_plan(files, find_enclosing_run());
+  if (!plan.ok()) return plan.error();
+  return plan->has_value() ? api::chaos::write_plan(files, folder.path(), **plan) : wire::Status();
+}
+
+CountedOutcome run_with_chaos_plan(RunOptions options, const RunFolder& folder,
+                                   WorkerSignals& signals) {
+  if (const wire::Status written = write_chaos_plan(options, folder); !written.ok())
+    return {fail(written.error()), "not started"};
+  CountedOutcome outcome = run_in_folder(std::move(options), folder, signals);
+  if (signals.is_abandoned()) return outcome;
+  storage::PosixFileSystem files;
+  auto events = api::chaos::read_events(files, folder.path());
+  if (events.ok()) outcome.events = *std::move(events);
+  return events.ok() ? outcome : CountedOutcome{fail(events.error()), std::string(kNotCounted)};
+}
+
 }  // namespace
 
 CountedOutcome run_and_count(RunOptions options, const wire::Result<std::string>& run_directory,
@@ -129,7 +152,7 @@ CountedOutcome run_and_count(RunOptions options, const wire::Result<std::string>
   const wire::Result<RunFolder> folder = run_directory.ok()
                                              ? RunFolder::create(*run_directory, number, detail)
                                              : run_directory.error();
-  if (folder.ok()) return run_in_folder(std::move(options), *folder, signals);
+  if (folder.ok()) return run_with_chaos_plan(std::move(options), *folder, signals);
   if (needs_clients(options)) return {fail(folder.error().detail), "not started"};
   return without_count(run_with_brokers(options, signals), options, folder.error());
 }

@@ -20,6 +20,7 @@ struct CountedOutcome {
   // Empty unless the options want findings or a report.  The certain losses come first.
   std::vector<api::report::Finding> findings = {};
   std::vector<std::string> finding_notes = {};  // the limits that were hit, and missing evidence
+  std::vector<api::chaos::Event> events = {};
 };
 
 // `run_directory` is that of make_run_directory(), and `number` is new in it.  Without the directory

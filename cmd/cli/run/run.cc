@@ -1,6 +1,7 @@
 // `odradek run`: a command with brokers of its own, once for each release.
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "cmd/cli/broker/broker_options.h"
 #include "cmd/cli/command_words.h"
 #include "cmd/cli/commands.h"
+#include "cmd/cli/run/chaos_run.h"
 #include "cmd/cli/run/client_count.h"
 #include "cmd/cli/run/counted_run.h"
 #include "cmd/cli/run/guard.h"
@@ -33,6 +35,12 @@ releases, that of the first which failed.
 The run counts the clients of its brokers, and of those that the command starts with fixtures or
 with the scripts of `odradek shims`. If no client was served a produce, fetch or group request, the
 release is "not tested" or "only administered", and the exit code is 1.
+
+With --chaos, the brokers do to their clients what a production cluster does. The kinds of event
+are lost-ack, leader-change, rebalance, expelled-member, lost-commit, coordinator-move,
+transaction-timeout, restart, late-effect and uneven-reads. After a failure the run repeats the
+command to find the kinds that it needs. It also fails if the wire shows a lost record, or if no
+event has struck.
 
 The command gets these variables. With --env it gets the same values under any other name.
   {bootstrap}      ODRADEK_BOOTSTRAP, KAFKA_BOOTSTRAP_SERVERS
@@ -68,16 +76,38 @@ wire::Result<std::vector<std::string>> releases_of_matrix(const std::string& lis
   return releases;
 }
 
-int run_once(const RunOptions& options, const wire::Result<std::string>& directory,
-             WorkerSignals& signals) {
-  const CountedOutcome outcome = run_and_count(options, directory, 1, signals);
+// Runs the command for one release: once, or in rounds of chaos.
+class ReleaseRunner {
+ public:
+  // REQUIRES: all of them outlive this.
+  ReleaseRunner(const std::optional<ChaosOptions>& chaos,
+                const wire::Result<std::string>& directory, WorkerSignals& signals)
+      : chaos_(chaos), directory_(directory), signals_(signals) {}
+
+  CountedOutcome run(const RunOptions& options) {
+    const auto run_command = [this](const RunOptions& one) {
+      return run_and_count(one, directory_, ++runs_, signals_);
+    };
+    return chaos_ ? run_chaos_rounds(options, *chaos_, run_command, signals_)
+                  : run_command(options);
+  }
+
+ private:
+  const std::optional<ChaosOptions>& chaos_;
+  const wire::Result<std::string>& directory_;
+  WorkerSignals& signals_;
+  size_t runs_ = 0;
+};
+
+int run_once(const RunOptions& options, ReleaseRunner& runner) {
+  const CountedOutcome outcome = runner.run(options);
   if (outcome.needs_causes) print_error("{}", kCausesOfNoClient);
   return outcome.exit_code;
 }
 
 // It prints to the standard error, because the standard output is the command's.
 int run_matrix(const RunOptions& options, const std::vector<std::string>& releases,
-               const wire::Result<std::string>& directory, WorkerSignals& signals) {
+               ReleaseRunner& runner, const WorkerSignals& signals) {
   Table table({"RELEASE", "RESULT", "EXIT CODE", "TIME", "CLIENTS"});
   bool needs_causes = false;
   int exit_code = kDone;
@@ -92,7 +122,7 @@ int run_matrix(const RunOptions& options, const std::vector<std::string>& releas
     one.cluster.broker.as_version = release;
     one.cluster.broker.data += "/" + release;
     const auto started = std::chrono::steady_clock::now();
-    const CountedOutcome outcome = run_and_count(one, directory, i + 1, signals);
+    const CountedOutcome outcome = runner.run(one);
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - started;
     if (signals.is_abandoned()) return outcome.exit_code;
     table.add({release, outcome.result, std::to_string(outcome.exit_code),
@@ -134,6 +164,8 @@ int run_parsed(const CLI::App& command, RunOptions options) {
   const auto releases = command.count("--as-version") > 0 ? releases_of_matrix(broker.as_version)
                                                           : std::vector<std::string>();
   if (!releases.ok()) return fail(releases.error());
+  const auto chaos = chaos_options_of(command);
+  if (!chaos.ok()) return fail(chaos.error());
   wire::Status status = set_log_level(broker.log_level);
   settle_first_node_id(options.cluster);
   if (status.ok()) status = settle_ports(options.cluster);
@@ -146,8 +178,9 @@ int run_parsed(const CLI::App& command, RunOptions options) {
     return exit_code;
   };
   return clean_up(run_guarded(broker.parents, [&](WorkerSignals& signals) {
-    return clean_up(releases->size() > 1 ? run_matrix(options, *releases, directory, signals)
-                                         : run_once(options, directory, signals));
+    ReleaseRunner runner(*chaos, directory, signals);
+    return clean_up(releases->size() > 1 ? run_matrix(options, *releases, runner, signals)
+                                         : run_once(options, runner));
   }));
 }
 
@@ -187,6 +220,7 @@ void add_run(CLI::App& app, int& exit_code) {
   command->get_option("--log-level")
       ->description("Show the brokers' log as it comes: trace, debug, info, warn, error or off")
       ->default_str("");
+  add_chaos_options(*command);
   command->callback([command, options, &exit_code] { exit_code = run_parsed(*command, *options); });
 }
 

@@ -1,6 +1,7 @@
 #include "cmd/cli/terminal/output.h"
 
 #include <algorithm>
+#include <ctime>
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -53,6 +54,14 @@ std::string Table::text() const {
 void Table::print(std::FILE* to) const {
   const std::string all = text();
   std::fwrite(all.data(), 1, all.size(), to);
+}
+
+std::string time_of_day(int64_t unix_ms) {
+  const std::time_t seconds = unix_ms / 1000;
+  std::tm local{};
+  ::localtime_r(&seconds, &local);
+  return fmt::format("{:02}:{:02}:{:02}.{:03}", local.tm_hour, local.tm_min, local.tm_sec,
+                     unix_ms % 1000);
 }
 
 void print_json(const nlohmann::ordered_json& document) {

@@ -1,6 +1,7 @@
 // What the verbs print: a table for people, JSON for programs.
 #pragma once
 
+#include <cstdint>
 #include <cstdio>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@ class Table {
  private:
   std::vector<std::vector<std::string>> rows_;
 };
+
+// The local time with milliseconds, such as 12:00:00.120.
+std::string time_of_day(int64_t unix_ms);
 
 // One document, indented.  What is no UTF-8 is replaced.
 void print_json(const nlohmann::ordered_json& document);

@@ -13,6 +13,7 @@
 #include "cluster/config/sources/java_options.h"
 #include "cmd/broker/server/runtime/signals.h"
 #include "cmd/cli/broker/broker_options.h"
+#include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/commands.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/kafka_home/release.h"
@@ -160,6 +161,8 @@ int serve_as_kafka(BrokerOptions options) {
     settings.insert(settings.begin(), fmt::format("{}={}", cluster::config::kAsVersion, version));
     add_kafkas_internal_replicas(options);
   }
+  // Chaos needs the test controls, and Kafka's properties cannot ask for them.
+  if (is_within_chaos_run()) settings.emplace_back("odradek.test.faults=true");
   if (!container::is_in_image()) add_kafkas_replication_defaults(options);
   if (const auto given = preview_config(options)) {
     const auto joined = join_zookeeper(*given);

@@ -68,7 +68,9 @@ bool Chaos::is_target(const Intercepted& request) const {
   const auto spares = [&request](const std::string& pattern) {
     return ::fnmatch(pattern.c_str(), request.client_id.c_str(), 0) == 0;
   };
-  return request.is_of_admitted_client() && !request.is_internal() &&
+  // The fixtures for the JVM send and await records with clients of their own.
+  const bool is_of_fixture = request.client_id.starts_with("odradek-fixture-");
+  return request.is_of_admitted_client() && !request.is_internal() && !is_of_fixture &&
          !request.is_of_own_command() && std::ranges::none_of(plan_.spared, spares);
 }
 
