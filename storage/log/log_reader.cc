@@ -30,8 +30,10 @@ constexpr int64_t kColdBytesMax = 256 << 10;
 constexpr int kColdIndexesMax = 64;
 // For so long after a read beyond the tail, appends stay in the page cache.  A follower fetches without
 // a pause, but a consumer may take minutes between two polls (max.poll.interval.ms).
-constexpr wire::DurationMs kLaggingFollowerMs = 1'000;
+constexpr wire::DurationMs kBrieflyBehindMs = 1'000;
 constexpr wire::DurationMs kLaggingConsumerMs = 300'000;
+// A consumer that is no further behind has just started or stumbled, and one read of the disk serves it.
+constexpr int64_t kBrieflyBehindBytes = 2 << 20;
 
 // The part of `bytes` that is whole entries below `upper_bound`, and where the next one begins.
 struct WholeEntries {
@@ -338,8 +340,15 @@ wire::Result<FetchedRecords> LogReader::try_read(const ReadRequest& request) {
 void LogReader::note_reader(const ReadRequest& request) {
   if (request.offset >= segments_.end_offset) return;
   if (request.offset >= tail_.first_offset()) return tail_.want();
+  // The average size of the active segment's records spares a look into its index.
+  const Segment& active = segments_.active();
+  const wire::Offset behind = segments_.end_offset - request.offset;
+  const wire::Offset records = segments_.end_offset - active.base_offset();
+  const bool is_near =
+      behind <= records && behind * (active.size() / records) <= kBrieflyBehindBytes;
+  const bool is_brief = request.is_for_replica || is_near;
   tail_.expect_misses(folder_.clock().monotonic_ms() +
-                      (request.is_for_replica ? kLaggingFollowerMs : kLaggingConsumerMs));
+                      (is_brief ? kBrieflyBehindMs : kLaggingConsumerMs));
 }
 
 wire::Result<FetchedRecords> LogReader::read(const ReadRequest& request) {

@@ -157,11 +157,22 @@ TEST_F(DeferredWritesTest, WhoWaitsOnlyForTheWriteGetsItThroughThePageCache) {
 }
 
 TEST_F(DeferredWritesTest, AppendsStayInThePageCacheWhileAConsumerLags) {
-  EXPECT_THAT(tags(), ElementsAre("first"));
+  for (int i = 0; i < 30; ++i) commit("backlog");
+  const auto before = files_.uncached_writes();
+  EXPECT_THAT(tags(), SizeIs(31));
   node_->clock.advance(200'000);
   commit("a");
-  EXPECT_EQ(files_.uncached_writes(), 0);
+  EXPECT_EQ(files_.uncached_writes(), before);
   node_->clock.advance(200'000);
+  commit("b");
+  EXPECT_EQ(files_.uncached_writes(), before + 1);
+}
+
+TEST_F(DeferredWritesTest, AConsumerThatStartsNearTheEndKeepsThePageCacheForASecond) {
+  EXPECT_THAT(tags(), ElementsAre("first"));
+  commit("a");
+  EXPECT_EQ(files_.uncached_writes(), 0);
+  node_->clock.advance(1'000);
   commit("b");
   EXPECT_EQ(files_.uncached_writes(), 1);
 }
