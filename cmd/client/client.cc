@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cmd/client/errors.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/api/find_coordinator.h"
 
@@ -129,10 +130,7 @@ wire::Result<std::unique_ptr<BrokerConnection>> Client::open_active_controller(
   const auto response = controller.call<wire::DescribeClusterResponse>(request);
   if (!response.ok()) return response.error();
   has_answered_ = true;
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
+  if (response->error_code != wire::ErrorCode::kNone) return error_in(*response);
   cluster_id_ = response->cluster_id;
   for (const auto& node : response->brokers) addresses_[node.broker_id] = {node.host, node.port};
   const auto active = addresses_.find(response->controller_id);
@@ -315,12 +313,8 @@ wire::Result<wire::NodeId> Client::find_coordinator(const std::string& key, Coor
   request.key = key;
   request.key_type = static_cast<int8_t>(type);
   return retry([&]() -> wire::Result<wire::NodeId> {
-    const auto response = call<wire::FindCoordinatorResponse>(request, 3);
+    const auto response = checked(call<wire::FindCoordinatorResponse>(request, 3));
     if (!response.ok()) return response.error();
-    if (response->error_code != wire::ErrorCode::kNone) {
-      return wire::Error{response->error_code,
-                         describe(response->error_code, response->error_message)};
-    }
     addresses_[response->node_id] = {response->host, response->port};
     coordinators_[{type, key}] = response->node_id;
     return response->node_id;

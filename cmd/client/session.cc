@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 #include <fmt/format.h>
 
+#include "cmd/client/response_error.h"
 #include "wire/api/sasl_authenticate.h"
 #include "wire/api/sasl_handshake.h"
 #include "wire/base/text.h"
@@ -122,8 +123,7 @@ wire::Status ClientSession::authenticate(security::SaslClient& client) {
     if (response->error_code != wire::ErrorCode::kNone) {
       was_rejected_ = true;
       login_->note_rejection(host_);
-      return wire::Error{response->error_code,
-                         describe(response->error_code, response->error_message)};
+      return error_in(*response);
     }
     auto next = client.respond(response->auth_bytes.view());
     if (!next.ok()) return next.error();

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/describe_cluster.h"
 
 namespace client {
@@ -21,12 +22,8 @@ wire::Result<ClusterDescription> describe_nodes(Client& client,
           {broker.node_id, broker.host, broker.port, broker.rack.value_or(""), false});
     }
   } else {
-    auto response = client.call<wire::DescribeClusterResponse>(request);
+    auto response = checked(client.call<wire::DescribeClusterResponse>(request));
     if (!response.ok()) return response.error();
-    if (response->error_code != wire::ErrorCode::kNone) {
-      return wire::Error{response->error_code,
-                         describe(response->error_code, response->error_message)};
-    }
     description.id = response->cluster_id;
     description.controller = response->controller_id;
     for (const auto& broker : response->brokers) {
@@ -62,12 +59,7 @@ wire::Result<wire::ApiVersionsResponse> api_versions(Client& client,
   wire::ApiVersionsRequest request;
   request.client_software_name = "odradek-cli";
   request.client_software_version = "1";
-  auto response = client.call_node<wire::ApiVersionsResponse>(node, request);
-  if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code, describe(response->error_code)};
-  }
-  return response;
+  return checked(client.call_node<wire::ApiVersionsResponse>(node, request));
 }
 
 wire::Result<Quorum> describe_quorum(Client& client) {
@@ -75,18 +67,11 @@ wire::Result<Quorum> describe_quorum(Client& client) {
   auto& topic = request.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = 0;
-  auto response = client.call<wire::DescribeQuorumResponse>(request);
+  auto response = checked(client.call<wire::DescribeQuorumResponse>(request));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
   for (const auto& answered : response->topics) {
     for (const auto& partition : answered.partitions) {
-      if (partition.error_code != wire::ErrorCode::kNone) {
-        return wire::Error{partition.error_code,
-                           describe(partition.error_code, partition.error_message)};
-      }
+      if (partition.error_code != wire::ErrorCode::kNone) return error_in(partition);
       return Quorum{partition, response->nodes};
     }
   }
@@ -118,10 +103,8 @@ wire::Result<LogDirectories> describe_log_dirs(Client& client, std::vector<wire:
   for (const wire::NodeId id : brokers) {
     auto node = client.node(id);
     if (!node.ok()) return node.error();
-    auto response = (*node)->call<wire::DescribeLogDirsResponse>(request);
+    auto response = checked((*node)->call<wire::DescribeLogDirsResponse>(request));
     if (!response.ok()) return response.error();
-    if (response->error_code != wire::ErrorCode::kNone)
-      return wire::Error{response->error_code, describe(response->error_code)};
     directories[id] = std::move(*response);
   }
   return directories;

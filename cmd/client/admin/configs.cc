@@ -4,6 +4,7 @@
 #include <array>
 
 #include "cluster/config/config_def.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/describe_configs.h"
 #include "wire/api/incremental_alter_configs.h"
 #include "wire/api/list_config_resources.h"
@@ -60,9 +61,7 @@ wire::Result<std::vector<ConfigEntry>> describe_configs(Client& client, ConfigRe
   if (!response.ok()) return response.error();
   std::vector<ConfigEntry> entries;
   for (const auto& result : response->results) {
-    if (result.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{result.error_code, describe(result.error_code, result.error_message)};
-    }
+    if (result.error_code != wire::ErrorCode::kNone) return error_in(result);
     for (const auto& config : result.configs) {
       ConfigEntry& entry = entries.emplace_back();
       entry.name = config.name;
@@ -109,9 +108,7 @@ wire::Status alter_configs(Client& client, ConfigResourceType type, const std::s
   const auto response = client.call_node<wire::IncrementalAlterConfigsResponse>(*node, request);
   if (!response.ok()) return response.error();
   for (const auto& result : response->responses) {
-    if (result.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{result.error_code, describe(result.error_code, result.error_message)};
-    }
+    if (result.error_code != wire::ErrorCode::kNone) return error_in(result);
   }
   return {};
 }
@@ -120,11 +117,8 @@ wire::Result<std::vector<std::string>> list_config_resources(Client& client,
                                                              ConfigResourceType type) {
   wire::ListConfigResourcesRequest request;
   request.resource_types.push_back(static_cast<int8_t>(type));
-  auto response = client.call<wire::ListConfigResourcesResponse>(request);
+  auto response = checked(client.call<wire::ListConfigResourcesResponse>(request));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code, describe(response->error_code)};
-  }
   std::vector<std::string> names;
   for (const auto& resource : response->config_resources) names.push_back(resource.resource_name);
   std::sort(names.begin(), names.end());

@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cmd/client/admin/active_controller.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_replica_log_dirs.h"
 #include "wire/base/text.h"
 
@@ -50,9 +51,7 @@ void survey_reports(Client& probe, Survey& survey, const std::set<TopicPartition
     if (broker.fenced || survey.directory_errors.contains(broker.id) ||
         survey.report_errors.contains(broker.id))
       continue;
-    auto response = probe.call_node<wire::DescribeLogDirsResponse>(broker.id, request);
-    if (response.ok() && response->error_code != wire::ErrorCode::kNone)
-      response = wire::Error{response->error_code, describe(response->error_code)};
+    auto response = checked(probe.call_node<wire::DescribeLogDirsResponse>(broker.id, request));
     if (!response.ok()) {
       survey.report_errors.emplace(broker.id, response.error());
     } else if (response->odradek_reports) {

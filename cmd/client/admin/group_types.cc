@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "cmd/client/admin/groups.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_share_group_offsets.h"
 #include "wire/api/describe_share_group_offsets.h"
 #include "wire/api/share_group_describe.h"
@@ -26,7 +27,7 @@ wire::Result<Response> ask_about_group(Client& client, const std::string& id,
     return wire::Error{wire::ErrorCode::kUnknownServerError, "the response has no group"};
   const auto& group = response->groups.front();
   if (group.error_code == wire::ErrorCode::kNone) return response;
-  return wire::Error{group.error_code, describe(group.error_code, group.error_message)};
+  return error_in(group);
 }
 
 void add_assignment(const ShareGroup&, const wire::ShareGroupDescribeResponse::Member& member,
@@ -145,13 +146,10 @@ wire::Result<std::map<TopicPartition, wire::ErrorCode>> set_offsets(
       request.topics.emplace_back().topic_name = partition.topic;
     request.topics.back().partitions.push_back({partition.partition, offset});
   }
-  const auto response = client.call_coordinator<wire::AlterShareGroupOffsetsResponse>(
+  const auto response = checked(client.call_coordinator<wire::AlterShareGroupOffsetsResponse>(
       group.id, Client::CoordinatorType::kGroup, request,
-      [](const auto& answer) { return answer.error_code; });
+      [](const auto& answer) { return answer.error_code; }));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone)
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
   std::map<TopicPartition, wire::ErrorCode> results;
   for (const auto& topic : response->responses) {
     for (const auto& partition : topic.partitions)

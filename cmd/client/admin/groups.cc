@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/response_error.h"
 #include "cmd/client/wait.h"
 #include "wire/api/consumer_group_describe.h"
 #include "wire/api/delete_groups.h"
@@ -117,10 +118,8 @@ wire::Result<Response> ask_coordinator(Client& client, const std::string& group,
 
 wire::Result<wire::OffsetFetchResponse> fetch_offsets(Client& client,
                                                       const wire::OffsetFetchRequest& request) {
-  auto response = ask_coordinator<wire::OffsetFetchResponse>(
-      client, request.group_id, request, [](const auto& answer) { return answer.error_code; }, 7);
-  if (!response.ok() || response->error_code == wire::ErrorCode::kNone) return response;
-  return wire::Error{response->error_code, describe(response->error_code)};
+  return checked(ask_coordinator<wire::OffsetFetchResponse>(
+      client, request.group_id, request, [](const auto& answer) { return answer.error_code; }, 7));
 }
 
 template <typename Topics>
@@ -128,9 +127,7 @@ wire::Result<CommittedOffsets> offsets_in(const Topics& topics) {
   CommittedOffsets offsets;
   for (const auto& topic : topics) {
     for (const auto& partition : topic.partitions) {
-      if (partition.error_code != wire::ErrorCode::kNone) {
-        return wire::Error{partition.error_code, describe(partition.error_code)};
-      }
+      if (partition.error_code != wire::ErrorCode::kNone) return error_in(partition);
       if (partition.committed_offset < 0) continue;
       CommittedOffset& committed = offsets[{topic.name, partition.partition_index}];
       committed.offset = partition.committed_offset;
@@ -173,9 +170,7 @@ wire::Result<GroupDescription> describe_classic(Client& client, const std::strin
       client, id, request, [](const auto& answer) { return only_code(answer.groups); });
   if (!response.ok()) return response.error();
   for (const auto& group : response->groups) {
-    if (group.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{group.error_code, describe(group.error_code, group.error_message)};
-    }
+    if (group.error_code != wire::ErrorCode::kNone) return error_in(group);
     if (group.group_state == "Dead") {  // before version 6
       return wire::Error{wire::ErrorCode::kGroupIdNotFound, fmt::format("Group {} not found.", id)};
     }

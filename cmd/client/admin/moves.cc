@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_partition_reassignments.h"
 #include "wire/api/elect_leaders.h"
 
@@ -31,13 +32,9 @@ wire::Result<Outcomes> reassign(Client& client, const Targets& targets,
       request.topics.emplace_back().name = partition.topic;
     request.topics.back().partitions.push_back({partition.partition, replicas});
   }
-  const auto response = client.call_controller<wire::AlterPartitionReassignmentsResponse>(
-      request, [](const auto& each) { return each.error_code; });
+  const auto response = checked(client.call_controller<wire::AlterPartitionReassignmentsResponse>(
+      request, [](const auto& each) { return each.error_code; }));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
   for (const auto& topic : response->responses) {
     for (const auto& result : topic.partitions) {
       add_outcome({topic.name, result.partition_index}, result, outcomes);
@@ -72,15 +69,13 @@ wire::Result<std::map<TopicPartition, Outcome>> elect_leaders(
     }
   }
   const auto response =
-      client.call_controller<wire::ElectLeadersResponse>(request, [](const auto& each) {
+      checked(client.call_controller<wire::ElectLeadersResponse>(request, [](const auto& each) {
         const auto& topics = each.replica_election_results;
         return topics.empty() || each.error_code != wire::ErrorCode::kNone
                    ? each.error_code
                    : first_error_code(topics.front().partition_result);
-      });
+      }));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone)
-    return wire::Error{response->error_code, describe(response->error_code)};
   Outcomes outcomes;
   for (const auto& topic : response->replica_election_results) {
     for (const auto& result : topic.partition_result) {

@@ -1,5 +1,6 @@
 #include "cmd/client/admin/quotas.h"
 
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_client_quotas.h"
 #include "wire/api/describe_client_quotas.h"
 
@@ -23,9 +24,7 @@ wire::Status alter_quotas(Client& client, const std::vector<QuotaEntity>& entity
   auto response = client.call<wire::AlterClientQuotasResponse>(request);
   if (!response.ok()) return response.error();
   for (const auto& result : response->entries) {
-    if (result.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{result.error_code, describe(result.error_code, result.error_message)};
-    }
+    if (result.error_code != wire::ErrorCode::kNone) return error_in(result);
   }
   return {};
 }
@@ -42,12 +41,8 @@ wire::Result<std::vector<QuotaEntry>> describe_quotas(Client& client,
     component.match = std::nullopt;
     if (filter.match == QuotaFilter::Match::kExact) component.match = filter.name;
   }
-  auto response = client.call<wire::DescribeClientQuotasResponse>(request);
+  auto response = checked(client.call<wire::DescribeClientQuotasResponse>(request));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
   std::vector<QuotaEntry> entries;
   if (!response->entries) return entries;
   for (const auto& described : *response->entries) {

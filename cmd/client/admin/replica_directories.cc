@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_replica_log_dirs.h"
 #include "wire/api/describe_log_dirs.h"
 
@@ -33,10 +34,8 @@ wire::Result<std::map<PartitionReplica, ReplicaDirectory>> find_replica_director
     const auto connection = client.node(broker);
     if (!connection.ok()) return connection.error();
     const auto response =
-        (*connection)->call<wire::DescribeLogDirsResponse>(question_for(partitions));
+        checked((*connection)->call<wire::DescribeLogDirsResponse>(question_for(partitions)));
     if (!response.ok()) return response.error();
-    if (response->error_code != wire::ErrorCode::kNone)
-      return wire::Error{response->error_code, describe(response->error_code)};
     for (const auto& directory : response->results) {
       for (const auto& topic : directory.topics) {
         for (const auto& partition : topic.partitions) {

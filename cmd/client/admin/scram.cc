@@ -2,6 +2,7 @@
 
 #include <openssl/rand.h>
 
+#include "cmd/client/response_error.h"
 #include "wire/api/alter_user_scram_credentials.h"
 #include "wire/api/describe_user_scram_credentials.h"
 
@@ -42,9 +43,7 @@ wire::Status alter_credentials(Client& client, const std::vector<ScramUpsert>& u
       request, [](const auto& each) { return first_error_code(each.results); });
   if (!response.ok()) return response.error();
   for (const auto& result : response->results) {
-    if (result.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{result.error_code, describe(result.error_code, result.error_message)};
-    }
+    if (result.error_code != wire::ErrorCode::kNone) return error_in(result);
   }
   return {};
 }
@@ -54,19 +53,13 @@ wire::Result<std::vector<ScramUser>> describe_credentials(Client& client,
   wire::DescribeUserScramCredentialsRequest request;
   if (users.empty()) request.users = std::nullopt;
   for (const std::string& user : users) request.users->emplace_back().name = user;
-  auto response = client.call<wire::DescribeUserScramCredentialsResponse>(request);
+  auto response = checked(client.call<wire::DescribeUserScramCredentialsResponse>(request));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
   std::vector<ScramUser> found;
   for (const auto& result : response->results) {
     // That a user has none is no news.
     if (result.error_code == wire::ErrorCode::kResourceNotFound) continue;
-    if (result.error_code != wire::ErrorCode::kNone) {
-      return wire::Error{result.error_code, describe(result.error_code, result.error_message)};
-    }
+    if (result.error_code != wire::ErrorCode::kNone) return error_in(result);
     ScramUser& user = found.emplace_back();
     user.name = result.user;
     for (const auto& info : result.credential_infos) {

@@ -9,6 +9,7 @@
 #include "cluster/share_state/state_batches.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/response_error.h"
 #include "wire/api/find_coordinator.h"
 #include "wire/api/read_share_group_state.h"
 
@@ -29,7 +30,7 @@ wire::Result<wire::NodeId> find_share_coordinator(Client& client, const std::str
     return wire::Error{wire::ErrorCode::kUnknownServerError, "the response has no coordinator"};
   const auto& found = response->coordinators.front();
   if (found.error_code == wire::ErrorCode::kNone) return found.node_id;
-  return wire::Error{found.error_code, describe(found.error_code, found.error_message)};
+  return error_in(found);
 }
 
 wire::Result<SharePosition> read_share_position(Client& client, const std::string& group,
@@ -50,8 +51,7 @@ wire::Result<SharePosition> read_share_position(Client& client, const std::strin
   if (response->results.empty() || response->results.front().partitions.empty())
     return wire::Error{wire::ErrorCode::kUnknownServerError, "the response has no partition"};
   const auto& state = response->results.front().partitions.front();
-  if (state.error_code != wire::ErrorCode::kNone)
-    return wire::Error{state.error_code, describe(state.error_code, state.error_message)};
+  if (state.error_code != wire::ErrorCode::kNone) return error_in(state);
   std::vector<cluster::share_state::StateBatch> batches;
   cluster::share_state::copy_batches(state.state_batches, batches);
   return share_position(state.start_offset,

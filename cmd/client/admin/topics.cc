@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/response_error.h"
 #include "cmd/client/wait.h"
 #include "wire/api/create_partitions.h"
 #include "wire/api/create_topics.h"
@@ -280,13 +281,9 @@ bool is_under_replicated(const std::string& topic, const PartitionState& partiti
 wire::Result<std::map<TopicPartition, Reassignment>> list_reassignments(Client& client) {
   wire::ListPartitionReassignmentsRequest request;
   request.topics = std::nullopt;
-  auto response = client.call_controller<wire::ListPartitionReassignmentsResponse>(
-      request, [](const auto& each) { return each.error_code; });
+  auto response = checked(client.call_controller<wire::ListPartitionReassignmentsResponse>(
+      request, [](const auto& each) { return each.error_code; }));
   if (!response.ok()) return response.error();
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code,
-                       describe(response->error_code, response->error_message)};
-  }
   std::map<TopicPartition, Reassignment> reassignments;
   for (const auto& topic : response->topics) {
     for (const auto& partition : topic.partitions) {

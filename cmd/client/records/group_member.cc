@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cmd/client/response_error.h"
 #include "wire/api/heartbeat.h"
 #include "wire/api/join_group.h"
 #include "wire/api/leave_group.h"
@@ -116,9 +117,7 @@ wire::Status GroupMembership::join_once() {
   if (!joined->member_id.empty()) member_id_ = joined->member_id;
   // The response repeats the id that the coordinator does not know.
   if (joined->error_code == wire::ErrorCode::kUnknownMemberId) member_id_.clear();
-  if (joined->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{joined->error_code, describe(joined->error_code)};
-  }
+  if (joined->error_code != wire::ErrorCode::kNone) return error_in(*joined);
   generation_id_ = joined->generation_id;
 
   wire::SyncGroupRequest sync;
@@ -149,11 +148,8 @@ wire::Status GroupMembership::join_once() {
       assigned.assignment = encode_versioned(assignment);
     }
   }
-  auto synced = ask<wire::SyncGroupResponse>(sync, kTopCode);
+  auto synced = checked(ask<wire::SyncGroupResponse>(sync, kTopCode));
   if (!synced.ok()) return synced.error();
-  if (synced->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{synced->error_code, describe(synced->error_code)};
-  }
   assignment_.clear();
   const auto assigned = decode_versioned<wire::ConsumerProtocolAssignment>(synced->assignment);
   for (const auto& topic : assigned.assigned_partitions) {
@@ -188,7 +184,7 @@ wire::Result<bool> GroupMembership::heartbeat() {
   if (!response.ok()) return response.error();
   if (response->error_code == wire::ErrorCode::kNone) return false;
   if (is_rebalance_error(response->error_code)) return true;
-  return wire::Error{response->error_code, describe(response->error_code)};
+  return error_in(*response);
 }
 
 wire::Status GroupMembership::commit(const CommittedOffsets& offsets) {

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/response_error.h"
 #include "wire/records/control_record.h"
 
 namespace client {
@@ -261,9 +262,7 @@ wire::Status RecordReader::fetch(wire::NodeId leader, const std::vector<TopicPar
                       ->call<wire::FetchResponse>(
                           request, has_ids ? kFirstFetchWithIds : kFirstFetchWithIds - 1);
   if (!response.ok()) return part_from(names, response.error());
-  if (response->error_code != wire::ErrorCode::kNone) {
-    return wire::Error{response->error_code, describe(response->error_code)};
-  }
+  if (response->error_code != wire::ErrorCode::kNone) return error_in(*response);
   for (const auto& topic : response->responses) {
     for (const auto& data : topic.partitions) {
       const TopicPartition name{topic.topic.empty() ? topic_names[topic.topic_id] : topic.topic,
