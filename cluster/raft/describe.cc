@@ -1,5 +1,6 @@
 // DescribeQuorum: who leads, who votes, who watches, and how far each of them is.
 #include "cluster/raft/core.h"
+#include "cluster/raft/endpoint_fields.h"
 
 namespace cluster::raft {
 namespace {
@@ -81,12 +82,7 @@ wire::DescribeQuorumResponse Core::describe(Instant now,
   for (const Voter& voter : voters()) {
     auto& node = response.nodes.emplace_back();
     node.node_id = voter.key.id;
-    for (const Endpoint& endpoint : voter.endpoints) {
-      auto& listener = node.listeners.emplace_back();
-      listener.name = endpoint.name;
-      listener.host = endpoint.host;
-      listener.port = endpoint.port;
-    }
+    copy_endpoints(voter.endpoints, node.listeners);
   }
   return response;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/raft/endpoint_fields.h"
 #include "cluster/raft/protocol.h"
 #include "cluster/raft/replication.h"
 #include "wire/base/log.h"
@@ -88,16 +89,21 @@ bool is_of_another_quorum(const State& state, wire::NodeId leader, wire::Epoch e
          epoch >= state.epoch;
 }
 
+// Returns why the request is not one for this cluster's metadata partition.
+template <typename Request>
+wire::ErrorCode addressing_error(const State& state, const Request& request) {
+  if (!has_valid_cluster_id(state, request.cluster_id))
+    return wire::ErrorCode::kInconsistentClusterId;
+  return names_only_metadata_partition(request.topics) ? wire::ErrorCode::kNone
+                                                       : wire::ErrorCode::kInvalidRequest;
+}
+
 }  // namespace
 
 void handle_vote(State& state, CallId call, const wire::VoteRequest& request) {
   using AnswerT = wire::VoteResponse;
-  if (!has_valid_cluster_id(state, request.cluster_id)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInconsistentClusterId));
-  }
-  if (!names_only_metadata_partition(request.topics)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInvalidRequest));
-  }
+  if (const auto error = addressing_error(state, request); error != wire::ErrorCode::kNone)
+    return state.answer(call, top_level_error<AnswerT>(error));
   const auto& asked = request.topics[0].partitions[0];
   const bool bad_epoch = asked.pre_vote ? asked.last_offset_epoch > asked.replica_epoch
                                         : asked.last_offset_epoch >= asked.replica_epoch;
@@ -131,21 +137,14 @@ void handle_vote(State& state, CallId call, const wire::VoteRequest& request) {
 void handle_begin_quorum_epoch(State& state, CallId call,
                                const wire::BeginQuorumEpochRequest& request) {
   using AnswerT = wire::BeginQuorumEpochResponse;
-  if (!has_valid_cluster_id(state, request.cluster_id)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInconsistentClusterId));
-  }
-  if (!names_only_metadata_partition(request.topics)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInvalidRequest));
-  }
+  if (const auto error = addressing_error(state, request); error != wire::ErrorCode::kNone)
+    return state.answer(call, top_level_error<AnswerT>(error));
   const auto& begun = request.topics[0].partitions[0];
   if (is_of_another_quorum(state, begun.leader_id, begun.leader_epoch))
     return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInconsistentVoterSet));
   wire::ErrorCode error = voter_request_error(state, begun.leader_id, begun.leader_epoch);
   if (error == wire::ErrorCode::kNone) {
-    LeaderHint hint{begun.leader_id, begun.leader_epoch, {}};
-    for (const auto& endpoint : request.leader_endpoints) {
-      hint.endpoints.push_back({endpoint.name, endpoint.host, endpoint.port});
-    }
+    LeaderHint hint{begun.leader_id, begun.leader_epoch, endpoints_from(request.leader_endpoints)};
     if (hint.endpoints.empty()) hint.endpoints = state.endpoints_of(begun.leader_id);
     // The leader of our own pre-vote's epoch is alive after all.
     if (state.as<Prospective>() != nullptr && state.epoch == begun.leader_epoch &&
@@ -164,21 +163,15 @@ void handle_begin_quorum_epoch(State& state, CallId call,
 void handle_end_quorum_epoch(State& state, CallId call,
                              const wire::EndQuorumEpochRequest& request) {
   using AnswerT = wire::EndQuorumEpochResponse;
-  if (!has_valid_cluster_id(state, request.cluster_id)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInconsistentClusterId));
-  }
-  if (!names_only_metadata_partition(request.topics)) {
-    return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInvalidRequest));
-  }
+  if (const auto error = addressing_error(state, request); error != wire::ErrorCode::kNone)
+    return state.answer(call, top_level_error<AnswerT>(error));
   const auto& ended = request.topics[0].partitions[0];
   if (is_of_another_quorum(state, ended.leader_id, ended.leader_epoch))
     return state.answer(call, top_level_error<AnswerT>(wire::ErrorCode::kInconsistentVoterSet));
   const wire::ErrorCode error = voter_request_error(state, ended.leader_id, ended.leader_epoch);
   if (error == wire::ErrorCode::kNone) {
-    LeaderHint hint{ended.leader_id, ended.leader_epoch, {}};
-    for (const auto& endpoint : request.leader_endpoints) {
-      hint.endpoints.push_back({endpoint.name, endpoint.host, endpoint.port});
-    }
+    const LeaderHint hint{ended.leader_id, ended.leader_epoch,
+                          endpoints_from(request.leader_endpoints)};
     follow_hint(state, hint);
     if (auto* follower = state.as<Follower>();
         follower != nullptr && state.leader == ended.leader_id) {
@@ -359,12 +352,7 @@ bool poll_resigned(State& state) {
       candidate.candidate_id = key.id;
       candidate.candidate_directory_id = key.directory_id;
     }
-    for (const Endpoint& endpoint : state.config.endpoints) {
-      auto& slot = request.leader_endpoints.emplace_back();
-      slot.name = endpoint.name;
-      slot.host = endpoint.host;
-      slot.port = endpoint.port;
-    }
+    copy_endpoints(state.config.endpoints, request.leader_endpoints);
     state.send(id, std::move(request));
   }
   return false;
@@ -381,12 +369,7 @@ void send_begin_quorum_epoch(State& state, const ReplicaKey& voter) {
   partition.voter_directory_id = voter.directory_id;
   partition.leader_id = state.config.node_id;
   partition.leader_epoch = state.epoch;
-  for (const Endpoint& endpoint : state.config.endpoints) {
-    auto& slot = request.leader_endpoints.emplace_back();
-    slot.name = endpoint.name;
-    slot.host = endpoint.host;
-    slot.port = endpoint.port;
-  }
+  copy_endpoints(state.config.endpoints, request.leader_endpoints);
   state.send(voter.id, std::move(request));
 }
 

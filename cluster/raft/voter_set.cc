@@ -4,6 +4,8 @@
 #include <iterator>
 #include <utility>
 
+#include "cluster/raft/endpoint_fields.h"
+
 namespace cluster::raft {
 namespace {
 
@@ -83,9 +85,7 @@ VoterSet VoterSet::from_record(const wire::VotersRecord& record) {
   for (const auto& from : record.voters) {
     Voter voter;
     voter.key = {from.voter_id, from.voter_directory_id};
-    for (const auto& endpoint : from.endpoints) {
-      voter.endpoints.push_back({endpoint.name, endpoint.host, endpoint.port});
-    }
+    voter.endpoints = endpoints_from(from.endpoints);
     voter.min_kraft_version = from.k_raft_version_feature.min_supported_version;
     voter.max_kraft_version = from.k_raft_version_feature.max_supported_version;
     voters.push_back(std::move(voter));
@@ -100,12 +100,7 @@ wire::VotersRecord VoterSet::to_record() const {
     auto& to = record.voters.emplace_back();
     to.voter_id = voter.key.id;
     to.voter_directory_id = voter.key.directory_id;
-    for (const Endpoint& endpoint : voter.endpoints) {
-      auto& slot = to.endpoints.emplace_back();
-      slot.name = endpoint.name;
-      slot.host = endpoint.host;
-      slot.port = endpoint.port;
-    }
+    copy_endpoints(voter.endpoints, to.endpoints);
     to.k_raft_version_feature.min_supported_version = voter.min_kraft_version;
     to.k_raft_version_feature.max_supported_version = voter.max_kraft_version;
   }

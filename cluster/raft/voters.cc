@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/raft/endpoint_fields.h"
 #include "cluster/raft/protocol.h"
 #include "cluster/raft/replication.h"
 #include "wire/base/log.h"
@@ -78,15 +79,6 @@ wire::UpdateRaftVoterResponse update_response(const State& state, wire::ErrorCod
   response.current_leader.leader_id = state.leader.value_or(wire::kNoNode);
   response.current_leader.leader_epoch = state.epoch;
   return response;
-}
-
-template <typename Listeners>
-std::vector<Endpoint> endpoints_from(const Listeners& listeners) {
-  std::vector<Endpoint> endpoints;
-  for (const auto& listener : listeners) {
-    endpoints.push_back({listener.name, listener.host, listener.port});
-  }
-  return endpoints;
 }
 
 // The peers reach a voter on the listener that is the default one here.
@@ -381,12 +373,7 @@ bool announce_ourselves(State& state) {
     request.current_leader_epoch = state.epoch;
     request.voter_id = state.config.node_id;
     request.voter_directory_id = state.config.directory_id;
-    for (const Endpoint& endpoint : ourselves.endpoints) {
-      auto& listener = request.listeners.emplace_back();
-      listener.name = endpoint.name;
-      listener.host = endpoint.host;
-      listener.port = endpoint.port;
-    }
+    copy_endpoints(ourselves.endpoints, request.listeners);
     request.k_raft_version_feature.min_supported_version = ourselves.min_kraft_version;
     request.k_raft_version_feature.max_supported_version = ourselves.max_kraft_version;
     return state.send(*state.leader, std::move(request)).has_value();
@@ -405,12 +392,7 @@ bool announce_ourselves(State& state) {
   request.timeout_ms = static_cast<int32_t>(state.config.request_timeout_ms);
   request.voter_id = state.config.node_id;
   request.voter_directory_id = state.config.directory_id;
-  for (const Endpoint& endpoint : ourselves.endpoints) {
-    auto& listener = request.listeners.emplace_back();
-    listener.name = endpoint.name;
-    listener.host = endpoint.host;
-    listener.port = endpoint.port;
-  }
+  copy_endpoints(ourselves.endpoints, request.listeners);
   request.ack_when_committed = false;
   return state.send(*state.leader, std::move(request)).has_value();
 }
