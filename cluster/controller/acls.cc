@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "cluster/controller/api_error.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/security/authorizer.h"
 #include "cluster/security/subnet.h"
 
 namespace cluster::controller {
 
 using metadata::AclImage;
-using metadata::MetadataRecord;
 using security::Operation;
 using security::PatternType;
 using security::Permission;
@@ -70,19 +70,6 @@ ApiError check(const AclImage& acl, metadata::MetadataVersion version) {
   if (kind_of<Permission>(acl.permission_type) == Permission::kUnknown)
     return invalid_acl("Invalid permissionType UNKNOWN");
   return check_host(acl.host, version);
-}
-
-MetadataRecord record_of(const wire::Uuid& id, const AclImage& acl) {
-  wire::AccessControlEntryRecord record;
-  record.id = id;
-  record.resource_type = acl.resource_type;
-  record.resource_name = acl.resource_name;
-  record.pattern_type = acl.pattern_type;
-  record.principal = acl.principal;
-  record.host = acl.host;
-  record.operation = acl.operation;
-  record.permission_type = acl.permission_type;
-  return {std::move(record), 0};
 }
 
 bool fits(const std::optional<std::string>& wanted, const std::string& value) {
@@ -164,7 +151,7 @@ Decision<wire::CreateAclsResponse> create_acls(const ControllerState& state,
     }
     // One that is there already is no mistake.
     if (state.image->acls().has_equal(acl) || !created.insert(acl).second) continue;
-    decision.records.push_back(record_of(wire::Uuid::random(state.random), acl));
+    decision.records.push_back(metadata::acl_record(wire::Uuid::random(state.random), acl));
   }
   return decision;
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cluster/controller/api_error.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/quota/quota_address.h"
 #include "wire/base/java_hash.h"
 #include "wire/base/text.h"
@@ -18,6 +19,7 @@
 namespace cluster::controller {
 
 using metadata::MetadataRecord;
+using metadata::quota_record;
 using wire::ErrorCode;
 
 namespace {
@@ -103,38 +105,25 @@ ApiError check_value(const Entity& entity, const std::string& key, double value)
   return {};
 }
 
-MetadataRecord record_of(const Entity& entity, const std::string& key,
-                         std::optional<double> value) {
-  wire::ClientQuotaRecord record;
-  for (const auto& [type, name] : entity) {
-    auto& part = record.entity.emplace_back();
-    part.entity_type = type;
-    part.entity_name = name;
-  }
-  record.key = key;
-  record.value = value.value_or(0);
-  record.remove = !value.has_value();
-  return {std::move(record), 0};
-}
-
 // Adds the records of one entity's changes; on failure none.
 ApiError alter_entity(const ControllerState& state, const Entity& entity, const Entry& entry,
                       std::vector<MetadataRecord>& records) {
   if (ApiError error = check_entity(entity); !error.ok()) return error;
   static const std::map<std::string, double> kNothing;
   const auto& quotas = state.image->client_quotas();
-  const auto* const found = quotas.find(metadata::QuotaEntity(entity.begin(), entity.end()));
+  const metadata::QuotaEntity stored(entity.begin(), entity.end());
+  const auto* const found = quotas.find(stored);
   const auto& present = found == nullptr ? kNothing : *found;
   std::vector<MetadataRecord> changes;
   for (const auto& op : entry.ops) {
     const auto current = present.find(op.key);
     if (op.remove) {
-      if (current != present.end()) changes.push_back(record_of(entity, op.key, std::nullopt));
+      if (current != present.end()) changes.push_back(quota_record(stored, op.key, std::nullopt));
       continue;
     }
     if (ApiError error = check_value(entity, op.key, op.value); !error.ok()) return error;
     if (current == present.end() || current->second != op.value) {
-      changes.push_back(record_of(entity, op.key, op.value));
+      changes.push_back(quota_record(stored, op.key, op.value));
     }
   }
   for (auto& record : changes) records.push_back(std::move(record));

@@ -6,6 +6,7 @@
 #include "cluster/controller/default_min_isr.h"
 #include "cluster/controller/min_isr_change.h"
 #include "cluster/controller/notes.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/notes.h"
 #include "wire/base/number.h"
 #include "wire/base/text.h"
@@ -132,27 +133,9 @@ ApiError check_and_write(const ControllerState& state, const ConfigResource& res
       records.push_back(cluster_min_isr_record(state));
       continue;
     }
-    wire::ConfigRecord record;
-    record.resource_type = static_cast<int8_t>(resource.type);
-    record.resource_name = resource.name;
-    record.name = name;
-    record.value = value;
-    records.push_back({std::move(record), 0});
+    records.push_back({metadata::config_record(resource, name, value), 0});
   }
   return {};
-}
-
-bool known_type(int8_t type) {
-  switch (static_cast<ConfigResourceType>(type)) {
-    case ConfigResourceType::kTopic:
-    case ConfigResourceType::kBroker:
-    case ConfigResourceType::kBrokerLogger:
-    case ConfigResourceType::kClientMetrics:
-    case ConfigResourceType::kGroup:
-      return true;
-    default:
-      return false;
-  }
 }
 
 // Walks the resources of either request: each once, of a known type.
@@ -167,7 +150,7 @@ Decision<Response> alter_each(const ControllerState& state, const Request& reque
     const ConfigResource key{static_cast<ConfigResourceType>(resource.resource_type),
                              resource.resource_name};
     ApiError error;
-    if (!known_type(resource.resource_type)) {
+    if (!is_config_resource_type(resource.resource_type)) {
       error = {ErrorCode::kUnsupportedVersion,
                "Unknown resource type " + std::to_string(resource.resource_type) + "."};
     } else if (int& count = times[key]; count != 1) {
@@ -192,6 +175,19 @@ Decision<Response> alter_each(const ControllerState& state, const Request& reque
 }
 
 }  // namespace
+
+bool is_config_resource_type(int8_t type) {
+  switch (static_cast<ConfigResourceType>(type)) {
+    case ConfigResourceType::kTopic:
+    case ConfigResourceType::kBroker:
+    case ConfigResourceType::kBrokerLogger:
+    case ConfigResourceType::kClientMetrics:
+    case ConfigResourceType::kGroup:
+      return true;
+    default:
+      return false;
+  }
+}
 
 ApiError alter_resource(const ControllerState& state, const ConfigResource& resource,
                         const std::vector<ConfigChange>& changes, bool new_resource,

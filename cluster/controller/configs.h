@@ -22,6 +22,8 @@ struct ConfigChange {
   std::optional<std::string> value;
 };
 
+bool is_config_resource_type(int8_t type);
+
 // The records of the changes of one resource; on failure the error and no records.  A topic about
 // to be created is a new_resource: that it does not exist is no error.
 ApiError alter_resource(const ControllerState& state, const metadata::ConfigResource& resource,

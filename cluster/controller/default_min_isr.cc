@@ -7,6 +7,7 @@
 
 #include "cluster/controller/min_isr_change.h"
 #include "cluster/controller/topic_growth.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/formerly_eligible.h"
 #include "wire/base/log.h"
 
@@ -27,11 +28,8 @@ ConfigResource cluster_resource() {
 
 wire::ConfigRecord min_isr_record(const ConfigResource& resource, std::optional<int32_t> value,
                                   ConfigOrigin origin) {
-  wire::ConfigRecord record;
-  record.resource_type = static_cast<int8_t>(resource.type);
-  record.resource_name = resource.name;
-  record.name = kMinIsrConfig;
-  record.value = value ? std::optional(std::to_string(*value)) : std::nullopt;
+  wire::ConfigRecord record = metadata::config_record(
+      resource, kMinIsrConfig, value ? std::optional(std::to_string(*value)) : std::nullopt);
   record.odradek_origin = static_cast<int8_t>(origin);
   return record;
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "cluster/metadata/entry_records.h"
 #include "cluster/security/delegation_tokens.h"
 #include "wire/base/log.h"
 
@@ -12,6 +13,7 @@ namespace cluster::controller {
 
 using metadata::DelegationTokenImage;
 using metadata::MetadataRecord;
+using metadata::token_record;
 using wire::ErrorCode;
 
 namespace {
@@ -54,18 +56,6 @@ bool has_expired(const DelegationTokenImage& token, wire::TimestampMs now_ms) {
 bool may_renew(const DelegationTokenImage& token, const std::string& principal) {
   return token.owner == principal ||
          std::find(token.renewers.begin(), token.renewers.end(), principal) != token.renewers.end();
-}
-
-MetadataRecord token_record(const Token& token, wire::TimestampMs expires_ms) {
-  wire::DelegationTokenRecord record;
-  record.token_id = token.first;
-  record.owner = token.second.owner;
-  record.requester = token.second.requester;
-  record.renewers = token.second.renewers;
-  record.issue_timestamp = token.second.issue_timestamp;
-  record.max_timestamp = token.second.max_timestamp;
-  record.expiration_timestamp = expires_ms;
-  return {std::move(record), 0};
 }
 
 MetadataRecord removal(const std::string& token_id) {

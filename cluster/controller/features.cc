@@ -7,6 +7,7 @@
 
 #include "cluster/controller/default_min_isr.h"
 #include "cluster/controller/notes.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/notes.h"
 
 namespace cluster::controller {
@@ -157,12 +158,8 @@ ApiError check_update(const ControllerState& state, const std::string& feature,
 }
 
 MetadataRecord min_isr_removal(const std::string& broker) {
-  wire::ConfigRecord record;
-  record.resource_type = static_cast<int8_t>(metadata::ConfigResourceType::kBroker);
-  record.resource_name = broker;
-  record.name = "min.insync.replicas";
-  record.value = std::nullopt;
-  return {std::move(record), 0};
+  const metadata::ConfigResource resource{metadata::ConfigResourceType::kBroker, broker};
+  return {metadata::config_record(resource, "min.insync.replicas", std::nullopt), 0};
 }
 
 // With ELR all brokers must agree on the default minimum of in-sync replicas (KIP-966).

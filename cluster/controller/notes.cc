@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cluster/controller/features.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/notes.h"
 #include "wire/base/log.h"
 #include "wire/base/number.h"
@@ -31,12 +32,9 @@ bool has_min_isr_of_one_broker(const ControllerState& state) {
 
 metadata::MetadataRecord note_record(std::string_view note, const std::string& key,
                                      std::optional<int32_t> value) {
-  wire::ConfigRecord record;
-  record.resource_type = static_cast<int8_t>(metadata::ConfigResourceType::kBroker);
-  record.resource_name = note;
-  record.name = key;
-  record.value = value ? std::optional(std::to_string(*value)) : std::nullopt;
-  return {std::move(record), 0};
+  const metadata::ConfigResource resource{metadata::ConfigResourceType::kBroker, std::string(note)};
+  const auto text = value ? std::optional(std::to_string(*value)) : std::nullopt;
+  return {metadata::config_record(resource, key, text), 0};
 }
 
 ApiError raise_schema_ids(const ControllerState& state, const std::vector<ConfigChange>& changes,

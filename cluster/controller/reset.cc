@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "cluster/controller/default_min_isr.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/notes.h"
 
 namespace cluster::controller {
@@ -32,25 +33,15 @@ void reset_configs(const ControllerState& state, bool keeps_schemas,
           records.push_back(std::move(first));
         continue;
       }
-      wire::ConfigRecord record;
-      record.resource_type = static_cast<int8_t>(resource.type);
-      record.resource_name = resource.name;
-      record.name = name;
-      record.value = std::nullopt;
-      records.push_back({std::move(record), 0});
+      records.push_back({metadata::config_record(resource, name, std::nullopt), 0});
     }
   }
 }
 
 void reset_quotas(const metadata::MetadataImage& image, std::vector<MetadataRecord>& records) {
   for (const auto& [entity, quotas] : image.client_quotas()) {
-    wire::ClientQuotaRecord record;
-    for (const auto& [type, name] : entity) record.entity.push_back({type, name});
-    record.remove = true;
-    for (const auto& [key, value] : quotas) {
-      record.key = key;
-      records.push_back({record, 0});
-    }
+    for (const auto& [key, value] : quotas)
+      records.push_back(metadata::quota_record(entity, key, std::nullopt));
   }
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/metadata/delta.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/formerly_eligible.h"
 #include "cluster/metadata/snapshot.h"
 
@@ -140,14 +141,20 @@ void MetadataDelta::erase_configs(const ConfigResource& resource) {
   changes_.configs.insert(resource);
 }
 
+wire::ConfigRecord config_record(const ConfigResource& resource, std::string_view name,
+                                 std::optional<std::string> value) {
+  wire::ConfigRecord record;
+  record.resource_type = static_cast<int8_t>(resource.type);
+  record.resource_name = resource.name;
+  record.name = name;
+  record.value = std::move(value);
+  return record;
+}
+
 void write_configs(const MetadataImage& image, std::vector<MetadataRecord>& records) {
   for (const auto& [resource, configs] : image.configs().all()) {
     for (const auto& [name, value] : *configs) {
-      wire::ConfigRecord record;
-      record.resource_type = static_cast<int8_t>(resource.type);
-      record.resource_name = resource.name;
-      record.name = name;
-      record.value = value;
+      wire::ConfigRecord record = config_record(resource, name, value);
       if (name == kMinIsrConfig)
         record.odradek_origin = static_cast<int8_t>(image.configs().min_isr_origin(resource));
       records.push_back({std::move(record), 0});

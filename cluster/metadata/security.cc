@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/metadata/delta.h"
+#include "cluster/metadata/entry_records.h"
 #include "cluster/metadata/snapshot.h"
 
 namespace cluster::metadata {
@@ -95,35 +96,37 @@ wire::Status MetadataDelta::apply(const wire::ClientQuotaRecord& record, wire::O
   return {};
 }
 
+MetadataRecord quota_record(const QuotaEntity& entity, const std::string& key,
+                            std::optional<double> value) {
+  wire::ClientQuotaRecord record;
+  for (const auto& [type, name] : entity) record.entity.push_back({type, name});
+  record.key = key;
+  record.value = value.value_or(0);
+  record.remove = !value.has_value();
+  return {std::move(record), 0};
+}
+
 void write_client_quotas(const MetadataImage& image, std::vector<MetadataRecord>& records) {
   for (const auto& [entity, quotas] : image.client_quotas()) {
-    for (const auto& [key, value] : quotas) {
-      wire::ClientQuotaRecord record;
-      for (const auto& [type, name] : entity) {
-        auto& part = record.entity.emplace_back();
-        part.entity_type = type;
-        part.entity_name = name;
-      }
-      record.key = key;
-      record.value = value;
-      records.push_back({std::move(record), 0});
-    }
+    for (const auto& [key, value] : quotas) records.push_back(quota_record(entity, key, value));
   }
 }
 
+MetadataRecord acl_record(const wire::Uuid& id, const AclImage& acl) {
+  wire::AccessControlEntryRecord record;
+  record.id = id;
+  record.resource_type = acl.resource_type;
+  record.resource_name = acl.resource_name;
+  record.pattern_type = acl.pattern_type;
+  record.principal = acl.principal;
+  record.host = acl.host;
+  record.operation = acl.operation;
+  record.permission_type = acl.permission_type;
+  return {std::move(record), 0};
+}
+
 void write_acls(const MetadataImage& image, std::vector<MetadataRecord>& records) {
-  for (const auto& [id, acl] : image.acls()) {
-    wire::AccessControlEntryRecord record;
-    record.id = id;
-    record.resource_type = acl.resource_type;
-    record.resource_name = acl.resource_name;
-    record.pattern_type = acl.pattern_type;
-    record.principal = acl.principal;
-    record.host = acl.host;
-    record.operation = acl.operation;
-    record.permission_type = acl.permission_type;
-    records.push_back({std::move(record), 0});
-  }
+  for (const auto& [id, acl] : image.acls()) records.push_back(acl_record(id, acl));
 }
 
 void write_scram(const MetadataImage& image, std::vector<MetadataRecord>& records) {
@@ -139,18 +142,22 @@ void write_scram(const MetadataImage& image, std::vector<MetadataRecord>& record
   }
 }
 
+MetadataRecord token_record(const DelegationTokensImage::value_type& token,
+                            wire::TimestampMs expires_ms) {
+  wire::DelegationTokenRecord record;
+  record.token_id = token.first;
+  record.owner = token.second.owner;
+  record.requester = token.second.requester;
+  record.renewers = token.second.renewers;
+  record.issue_timestamp = token.second.issue_timestamp;
+  record.max_timestamp = token.second.max_timestamp;
+  record.expiration_timestamp = expires_ms;
+  return {std::move(record), 0};
+}
+
 void write_delegation_tokens(const MetadataImage& image, std::vector<MetadataRecord>& records) {
-  for (const auto& [id, token] : image.delegation_tokens()) {
-    wire::DelegationTokenRecord record;
-    record.owner = token.owner;
-    record.requester = token.requester;
-    record.renewers = token.renewers;
-    record.issue_timestamp = token.issue_timestamp;
-    record.max_timestamp = token.max_timestamp;
-    record.expiration_timestamp = token.expiration_timestamp;
-    record.token_id = id;
-    records.push_back({std::move(record), 0});
-  }
+  for (const auto& token : image.delegation_tokens())
+    records.push_back(token_record(token, token.second.expiration_timestamp));
 }
 
 }  // namespace cluster::metadata

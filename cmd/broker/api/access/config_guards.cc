@@ -3,6 +3,7 @@
 #include <string>
 
 #include "cluster/config/broker_config.h"
+#include "cluster/controller/configs.h"
 #include "cluster/metadata/configs.h"
 #include "cluster/metadata/notes.h"
 #include "cmd/broker/api/authorized_operations.h"
@@ -36,16 +37,7 @@ Protected protected_by(int8_t resource_type) {
 // Of another type: the handler refuses it, whoever asks.
 template <typename Resource>
 bool is_unknown(const Resource& resource) {
-  switch (static_cast<ConfigResourceType>(resource.resource_type)) {
-    case ConfigResourceType::kTopic:
-    case ConfigResourceType::kBroker:
-    case ConfigResourceType::kBrokerLogger:
-    case ConfigResourceType::kClientMetrics:
-    case ConfigResourceType::kGroup:
-      return false;
-    default:
-      return true;
-  }
+  return !cluster::controller::is_config_resource_type(resource.resource_type);
 }
 
 template <typename Resource>

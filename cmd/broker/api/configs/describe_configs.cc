@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cluster/config/broker_config.h"
+#include "cluster/controller/configs.h"
 #include "cluster/metadata/image.h"
 #include "cluster/metadata/notes.h"
 #include "cmd/broker/api/configs/handlers.h"
@@ -16,22 +17,7 @@
 namespace api {
 namespace {
 
-using cluster::metadata::ConfigResourceType;
-
 constexpr Micros kResourceMicros = 10;
-
-bool is_described(int8_t type) {
-  switch (static_cast<ConfigResourceType>(type)) {
-    case ConfigResourceType::kTopic:
-    case ConfigResourceType::kBroker:
-    case ConfigResourceType::kBrokerLogger:
-    case ConfigResourceType::kClientMetrics:
-    case ConfigResourceType::kGroup:
-      return true;
-    default:
-      return false;
-  }
-}
 
 // Commands find the HTTP port by this config, also if the system has chosen it.
 void show_http_port(uint16_t port, wire::DescribeConfigsResponse& response) {
@@ -64,8 +50,9 @@ void handle_describe_configs(RequestContext& context, wire::DescribeConfigsReque
                                                  emulated_release(context) != nullptr};
   // As in Kafka, a resource of an unknown type fails the whole request.
   const bool all_known =
-      std::all_of(request.resources.begin(), request.resources.end(),
-                  [](const auto& resource) { return is_described(resource.resource_type); });
+      std::all_of(request.resources.begin(), request.resources.end(), [](const auto& resource) {
+        return cluster::controller::is_config_resource_type(resource.resource_type);
+      });
   auto describe = [&services, options, all_known](const auto& resource, auto& response) -> Micros {
     if (!all_known) {
       auto& refused = response.results.emplace_back();
