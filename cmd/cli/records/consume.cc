@@ -145,25 +145,6 @@ class Printer final : public RecordPrinter {
   int64_t printed_ = 0;
 };
 
-wire::Result<std::set<client::TopicPartition>> asked_partitions(client::Client& client,
-                                                                const ConsumeOptions& options) {
-  std::set<client::TopicPartition> partitions;
-  for (const std::string& topic : options.topics) {
-    const auto all = client::partitions_of(client, topic, client::Client::Leaders::kOptional);
-    if (!all.ok()) return all.error();
-    if (options.partition < 0) {
-      partitions.insert(all->begin(), all->end());
-    } else if (all->contains({topic, options.partition})) {
-      partitions.insert({topic, options.partition});
-    } else {
-      return wire::Error{
-          wire::ErrorCode::kUnknownTopicOrPartition,
-          "topic \"" + topic + "\" has no partition " + std::to_string(options.partition)};
-    }
-  }
-  return partitions;
-}
-
 // What the options and, below them, the properties say.
 struct ConsumePlan {
   std::string group;
@@ -248,7 +229,7 @@ int consume(client::Client& client, const ConsumeOptions& options,
   if (!printer.ok()) return fail(printer.error());
   const auto plan = plan_consume(options, properties);
   if (!plan.ok()) return fail(plan.error());
-  const auto partitions = asked_partitions(client, options);
+  const auto partitions = partitions_to_read(client, options.topics, options.partition);
   if (!partitions.ok()) return fail(partitions.error());
   const client::ReaderOptions& reading = plan->reading.reader;
   if (options.exit_at_end) {

@@ -3,9 +3,28 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/client/admin/offsets.h"
 #include "cmd/client/records/open_transactions.h"
 
 namespace cli {
+
+wire::Result<std::set<client::TopicPartition>> partitions_to_read(
+    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only) {
+  std::set<client::TopicPartition> partitions;
+  for (const std::string& topic : topics) {
+    const auto all = client::partitions_of(client, topic, client::Client::Leaders::kOptional);
+    if (!all.ok()) return all.error();
+    if (only < 0) {
+      partitions.insert(all->begin(), all->end());
+    } else if (all->contains({topic, only})) {
+      partitions.insert({topic, only});
+    } else {
+      return wire::Error{wire::ErrorCode::kUnknownTopicOrPartition,
+                         fmt::format("topic \"{}\" has no partition {}", topic, only)};
+    }
+  }
+  return partitions;
+}
 
 wire::Result<ReadEnds> find_read_ends(client::Client& client,
                                       const std::set<client::TopicPartition>& partitions,

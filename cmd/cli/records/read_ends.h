@@ -1,11 +1,17 @@
-// Where a read ends that is to print all that is there: `consume -e` and `kcat -e`.
+// Which partitions `consume` and `kcat` read, and where they end with -e.
 #pragma once
 
 #include <set>
+#include <string>
+#include <vector>
 
 #include "cmd/client/records/reader.h"
 
 namespace cli {
+
+// Returns the partition `only` of each topic, or all partitions if that is negative.
+wire::Result<std::set<client::TopicPartition>> partitions_to_read(
+    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only);
 
 struct ReadEnds {
   client::Positions offsets;

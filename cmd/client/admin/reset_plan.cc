@@ -15,13 +15,6 @@
 namespace client {
 namespace {
 
-template <typename Number>
-bool parse_number(const std::string& text, Number& number) {
-  const auto parsed = wire::parse_number<Number>(text);
-  if (parsed) number = *parsed;
-  return parsed.has_value();
-}
-
 wire::Result<ListedOffsets> listed(Client& client, const std::set<TopicPartition>& partitions,
                                    wire::TimestampMs time) {
   auto offsets = list_offsets(client, partitions, time);
@@ -138,12 +131,12 @@ wire::Result<std::set<TopicPartition>> parse_partitions(Client& client, const st
   }
   std::set<TopicPartition> partitions;
   for (const std::string& index_text : wire::split(parts[1], ',')) {
-    wire::PartitionIndex index = 0;
-    if (!parse_number(index_text, index)) {
+    const auto index = wire::parse_number<wire::PartitionIndex>(index_text);
+    if (!index) {
       return wrong(
           fmt::format("Invalid partition '{}' specified in topic arg '{}''", index_text, text));
     }
-    partitions.insert({parts[0], index});
+    partitions.insert({parts[0], *index});
   }
   return partitions;
 }

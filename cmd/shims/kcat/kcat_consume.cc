@@ -235,24 +235,6 @@ class KcatPrinter final : public RecordPrinter {
   bool failed_ = false;
 };
 
-wire::Result<std::set<client::TopicPartition>> partitions_asked(client::Client& client,
-                                                                const KcatOptions& options) {
-  std::set<client::TopicPartition> partitions;
-  for (const std::string& topic : options.topics) {
-    const auto all = client::partitions_of(client, topic, client::Client::Leaders::kOptional);
-    if (!all.ok()) return all.error();
-    if (options.partition < 0) {
-      partitions.insert(all->begin(), all->end());
-    } else if (all->contains({topic, options.partition})) {
-      partitions.insert({topic, options.partition});
-    } else {
-      return wire::Error{wire::ErrorCode::kUnknownTopicOrPartition,
-                         fmt::format("Topic {} has no partition {}", topic, options.partition)};
-    }
-  }
-  return partitions;
-}
-
 // The topics of -G; those that begin with ^ are regular expressions, as for librdkafka.
 wire::Result<std::vector<std::string>> subscribed_topics(client::Client& client,
                                                          const KcatOptions& options) {
@@ -333,7 +315,7 @@ wire::Result<bool> read_partitions(client::Client& client, const KcatOptions& op
                                    const KcatRange& range, const std::string& group,
                                    PartitionEnds& ends, KcatPrinter& printer) {
   const client::ReaderOptions& reading = settings.reader;
-  const auto partitions = partitions_asked(client, options);
+  const auto partitions = partitions_to_read(client, options.topics, options.partition);
   if (!partitions.ok()) return partitions.error();
   const auto positions = first_offsets(client, *partitions, range, reading, group);
   if (!positions.ok()) return positions.error();

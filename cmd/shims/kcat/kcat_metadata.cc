@@ -17,13 +17,6 @@ namespace {
 
 using KcatJson = nlohmann::ordered_json;
 
-template <typename Number>
-bool parse_whole(const std::string& text, Number& number) {
-  const auto parsed = wire::parse_number<Number>(text);
-  if (parsed) number = *parsed;
-  return parsed.has_value();
-}
-
 KcatJson ids_json(const std::vector<wire::NodeId>& ids) {
   KcatJson list = KcatJson::array();
   for (const wire::NodeId id : ids) list.push_back({{"id", id}});
@@ -135,14 +128,11 @@ int kcat_query(client::Client& client, const KcatOptions& options) {
   std::map<client::TopicPartition, wire::TimestampMs> times;
   for (const std::string& text : options.topics) {
     const auto parts = wire::split(text, ':');
-    client::TopicPartition partition;
-    wire::TimestampMs time = 0;
-    if (parts.size() != 3 || !parse_whole(parts[1], partition.partition) ||
-        !parse_whole(parts[2], time)) {
-      return kcat_failed("-Q takes -t topic:partition:timestamp");
-    }
-    partition.topic = parts[0];
-    times[partition] = time;
+    const bool has_all = parts.size() == 3;
+    const auto index = has_all ? wire::parse_number<wire::PartitionIndex>(parts[1]) : std::nullopt;
+    const auto time = has_all ? wire::parse_number<wire::TimestampMs>(parts[2]) : std::nullopt;
+    if (!index || !time) return kcat_failed("-Q takes -t topic:partition:timestamp");
+    times[{parts[0], *index}] = *time;
   }
   const auto listed = list_offsets(client, times);
   if (!listed.ok()) return kcat_failed("offsets_for_times failed: " + listed.error().detail);
