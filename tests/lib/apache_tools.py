@@ -1,6 +1,5 @@
 """Apache's own programs, against a broker of a story: tools that do one thing, and programs that stay."""
 import os
-import subprocess
 from collections.abc import Mapping
 
 import harness
@@ -10,9 +9,7 @@ JVM = [*harness.QUICK_JVM, '-Xmx384m', '-Dorg.slf4j.simpleLogger.defaultLogLevel
 
 def jars(name: str, *coordinates: str) -> str:
     """The folder of these jars and what they need, fetched once."""
-    done = subprocess.run([os.path.join(harness.ROOT, 'tests', 'lib', 'jars.sh'), name, *coordinates], check=True,
-                          stdout=subprocess.PIPE, text=True, timeout=900)
-    return done.stdout.strip()
+    return harness.run_program(os.path.join(harness.ROOT, 'tests', 'lib', 'jars.sh'), name, *coordinates, seconds=900).stdout.strip()
 
 
 def streams_jars() -> str:
@@ -21,13 +18,9 @@ def streams_jars() -> str:
                 'org.apache.kafka:kafka-streams-examples:4.3.1', 'org.slf4j:slf4j-simple:1.7.36')
 
 
-def tool(libs, name, *arguments, stdin=None, timeout=120):
+def tool(libs, name, *arguments, stdin=''):
     """Runs a class to its end; answers what it printed."""
-    done = subprocess.run([*JVM, '-cp', libs + '/*', name, *map(str, arguments)], input=stdin, stdout=subprocess.PIPE,
-                          stderr=subprocess.PIPE, text=True, timeout=timeout)
-    if done.returncode:
-        raise harness.BrokerError('%s ended with %d: %s' % (name, done.returncode, done.stderr[-2000:]))
-    return done.stdout
+    return harness.run_program(*JVM, '-cp', libs + '/*', name, *arguments, text=stdin, seconds=120).stdout
 
 
 def program(libs, home, name, *arguments):

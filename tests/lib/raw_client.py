@@ -2,6 +2,11 @@
 import socket
 import struct
 
+from waiting import poll
+
+TAGS = b'\0'  # of a flexible struct that has no tagged fields
+NOT_READY = (14, 15, 16)  # COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+
 
 def int16(value):
     return struct.pack('>h', value)
@@ -63,19 +68,63 @@ class Answer:
         return [item() for _ in range(self.int32())]
 
 
+def unsigned(value):
+    out = b''
+    while value >= 0x80:
+        out, value = out + bytes([value & 0x7f | 0x80]), value >> 7
+    return out + bytes([value])
+
+
+def compact(text):
+    return unsigned(0) if text is None else unsigned(len(text.encode()) + 1) + text.encode()
+
+
+def compact_array(items):
+    return unsigned(len(items) + 1) + b''.join(items)
+
+
+class Flexible:
+    """Takes fields off the front of a flexible response that begins with its throttle time."""
+
+    def __init__(self, answer):
+        self.answer = answer
+        self.int16, self.int32, self.int64 = answer.int16, answer.int32, answer.int64
+        self.tags()
+        self.throttle_ms = self.int32()
+
+    def unsigned(self):
+        value = shift = 0
+        while True:
+            byte = self.answer.take('>B')
+            value, shift = value | (byte & 0x7f) << shift, shift + 7
+            if byte < 0x80:
+                return value
+
+    def string(self):
+        return self.answer.slice(self.unsigned() - 1, lambda piece: piece.decode())
+
+    def tags(self):
+        for _ in range(self.unsigned()):
+            self.unsigned()
+            self.answer.slice(self.unsigned(), bytes)
+
+    def array(self, *fields):
+        """A tuple for each item. Items are structs with tagged fields, unless they are one int32 or one string."""
+        items = []
+        for _ in range(self.unsigned() - 1):
+            items.append(tuple(field() for field in fields))
+            if fields[0] not in (self.int32, self.string) or len(fields) > 1:
+                self.tags()
+        return items
+
+
 def frame(key: int, version: int, correlation_id: int, body: bytes, client_id: str = 'raw') -> bytes:
     message = struct.pack('>hhi', key, version, correlation_id) + string(client_id) + body
     return struct.pack('>i', len(message)) + message
 
 
 def varint(value: int) -> bytes:
-    value = (value << 1) ^ (value >> 63)
-    out = bytearray()
-    while value >= 0x80:
-        out.append(value & 0x7F | 0x80)
-        value >>= 7
-    out.append(value)
-    return bytes(out)
+    return unsigned((value << 1) ^ (value >> 63))
 
 
 CRC32C = []
@@ -93,16 +142,18 @@ def crc32c(data: bytes) -> int:
     return crc ^ 0xFFFFFFFF
 
 
-def record_batch(value: bytes) -> bytes:
+def record_batch(value: bytes, producer_id: int = -1, epoch: int = -1) -> bytes:
+    """With a producer id, it is the first batch of a transaction."""
+    attributes, sequence = (0, -1) if producer_id < 0 else (0x10, 0)
     record = b'\0' + varint(0) + varint(0) + varint(-1) + varint(len(value)) + value + varint(0)
     record = varint(len(record)) + record
-    checked = struct.pack('>hiqqqhii', 0, 0, 1_700_000_000_000, 1_700_000_000_000, -1, -1, -1, 1) + record
+    checked = struct.pack('>hiqqqhii', attributes, 0, 1_700_000_000_000, 1_700_000_000_000, producer_id, epoch, sequence, 1) + record
     return struct.pack('>qiibI', 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
 
 
-def produce_request(topic: str, records: bytes, partition: int = 0, correlation_id: int = 1) -> bytes:
+def produce_request(topic: str, records: bytes, partition: int = 0, correlation_id: int = 1, transactional_id: 'str | None' = None) -> bytes:
     """v3, acks=all."""
-    body = struct.pack('>hhii', -1, -1, 30000, 1) + string(topic) + struct.pack('>iii', 1, partition, len(records)) + records
+    body = string(transactional_id) + struct.pack('>hii', -1, 30000, 1) + string(topic) + struct.pack('>iii', 1, partition, len(records)) + records
     return frame(0, 3, correlation_id, body)
 
 
@@ -158,6 +209,10 @@ class RawClient:
             response.int32()
         return response
 
+    def flexible(self, key, version, body):
+        self.send_request(key, version, body + TAGS, flexible=True)
+        return Flexible(self.response())
+
     def api_versions(self):
         """The first thing that a broker answers."""
         self.call(frame(18, 0, 1, b''))
@@ -194,7 +249,7 @@ class RawClient:
         """None while the coordinator loads."""
         answer = self.call(frame(9, 5, 1, string(group) + struct.pack('>i', 1) + string(topic) + struct.pack('>ii', 1, partition)))
         code = struct.unpack_from('>h', answer, len(answer) - 2)[0]
-        if code in (14, 15, 16):
+        if code in NOT_READY:
             return None
         if code != 0:
             raise RefusedError('OffsetFetch', code)
@@ -203,6 +258,17 @@ class RawClient:
     def find_coordinator(self, key: str, kind: int = 0) -> int:
         """The error code."""
         return self.request(10, 2, string(key) + bytes([kind])).int16()
+
+    def init_producer(self, transactional_id: str) -> 'tuple[int, int]':
+        """Returns the producer id and the epoch, as soon as the coordinator is ready."""
+        def ask():
+            self.find_coordinator(transactional_id, 1)
+            answer = self.request(22, 0, string(transactional_id) + int32(900_000))
+            return answer.int16(), answer.int64(), answer.int16()
+        code, producer_id, epoch = poll(ask, 60, 0.02, lambda answer: answer[0] not in NOT_READY)
+        if code != 0:
+            raise RefusedError('InitProducerId', code)
+        return producer_id, epoch
 
     def fetch(self, topic, offset):
         """The value of the one record in the batch at `offset`."""

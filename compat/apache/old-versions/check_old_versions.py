@@ -185,6 +185,8 @@ def produce(note, one):
 
 
 def fetch(note, one):
+    for index in range(3):
+        one.produce(2, 'large', messages(1, 4, timestamp=TIME + index))
     for version in range(4):
         name = 'fetch v%d' % version
         note(name, one.fetch(version, 't', 0))
@@ -246,26 +248,11 @@ def configs(note, one):
     note('log dirs', one.log_dirs('t', 'none'))
 
 
-def wait_for_coordinator(one):
-    for _ in range(300):
-        if one.find_coordinator('g') == 0 and one.describe('g')[0] == 0:
-            return
-        time.sleep(0.1)
-    raise harness.BrokerError('no coordinator')
-
-
-def walk(port):
-    lines = []
-    note = lambda what, answer: lines.append('%s: %s' % (what, answer))
-    one = Old(port)
-    wait_for_coordinator(one)
-    for part in (topics, produce, fetch, offsets, groups, configs):
-        lines.append('# ' + part.__name__)
-        if part is fetch:
-            for index in range(3):
-                one.produce(2, 'large', messages(1, 4, timestamp=TIME + index))
-        part(note, one)
-    return lines
+def walk(note, broker):
+    one = Old(broker.port)
+    harness.wait_until('the coordinator', lambda: one.find_coordinator('g') == 0 and one.describe('g')[0] == 0)
+    for steps in (topics, produce, fetch, offsets, groups, configs):
+        note.part(steps, one)
 
 
 transcript.check(os.path.join(HERE, 'apache-3.9.2.txt'), '3.9.2', HOME,

@@ -3,6 +3,8 @@ import gzip
 import struct
 import zlib
 
+from raw_client import Answer
+
 TIME = 1700000000000
 LOG_APPEND_TIME = 8
 GZIP = 1
@@ -40,23 +42,11 @@ def read(data):
         offset, size = struct.unpack_from('>qi', data, at)
         if size > len(data) - at - 12:
             break
-        entry = data[at + 12:at + 12 + size]
+        entry = Answer(data[at + 12:at + 12 + size])
         at += 12 + size
-        crc, magic, attributes = struct.unpack_from('>IbB', entry)
-        assert crc == zlib.crc32(entry[4:]), 'a wrong checksum at offset %d' % offset
-        rest = 6
-        timestamp = None
-        if magic == 1:
-            timestamp = struct.unpack_from('>q', entry, rest)[0]
-            rest += 8
-        fields = []
-        for _ in range(2):
-            length = struct.unpack_from('>i', entry, rest)[0]
-            rest += 4
-            fields.append(None if length < 0 else entry[rest:rest + length])
-            rest += max(length, 0)
-        if attributes & 7 == GZIP:
-            found.append((offset, magic, attributes, timestamp, fields[0], read(gzip.decompress(fields[1]))))
-        else:
-            found.append((offset, magic, attributes, timestamp, *fields))
+        assert entry.take('>I') == zlib.crc32(entry.body[4:]), 'a wrong checksum at offset %d' % offset
+        magic, attributes = entry.take('>b'), entry.take('>B')
+        timestamp = entry.int64() if magic == 1 else None
+        key, value = entry.data(), entry.data()
+        found.append((offset, magic, attributes, timestamp, key, read(gzip.decompress(value)) if attributes & 7 == GZIP else value))
     return found

@@ -2,13 +2,8 @@
 
 Checks run in their order, since later ones use the topic `t` of the first.  Closing line: `N passed, N failed`.
 """
-import collections
-import functools
 import os
 import re
-import subprocess
-import sys
-import time
 
 import administration
 import harness
@@ -35,41 +30,24 @@ class Tools:
         return [TOOLS + tool, *(() if at_end else server), *map(str, arguments),
                 *(server if at_end else ())]
 
-    def command(self, *words, **where):
-        return harness.apache_java(*self.words(*words, **where))
-
-    def outcome(self, tool, *arguments, stdin, **where):
-        """(exit code, what it printed)"""
-        if tool in ALONE:
-            done = subprocess.run(self.command(tool, *arguments, **where), input=stdin, stdout=subprocess.PIPE,
-                                  stderr=subprocess.STDOUT, text=True, timeout=90)
-            return done.returncode, done.stdout
-        done = self.jvm.run(*self.words(tool, *arguments, **where), stdin=stdin)
-        return done.code, done.out + done.err
-
     def run(self, tool, *arguments, stdin='', code=0, **where):
         """What it printed; a failure unless it ended with `code` (None: however it ended)."""
-        ended, out = self.outcome(tool, *arguments, stdin=stdin, **where)
-        self.last = '%s %s\n%s' % (tool, ' '.join(map(str, arguments)), out)
-        if code is not None and ended != code:
-            raise harness.BrokerError('ended with %d' % ended)
-        return out
+        words = self.words(tool, *arguments, **where)
+        if tool in ALONE:
+            done = harness.run_program(*harness.apache_java(*words), text=stdin, code=None, seconds=90)
+            ended, out, err = done.returncode, done.stdout, done.stderr
+        else:
+            ended, out, err = self.jvm.run(*words, stdin=stdin)
+        print('$', *words, '\n' + (out + err)[-2000:], flush=True)
+        expect(code in (None, ended), 'ended with %d', ended)
+        return out + err
 
     def run_until(self, text, tool, *arguments, **where):
-        """For a tool that does not end by itself: what it printed until it said `text`, or for 30 seconds."""
-        path = os.path.join(HOME, tool + '.out')
-        if os.path.exists(path):
-            os.remove(path)
-        process = harness.start_program(self.command(tool, *arguments, **where), path, HOME)
-        deadline = time.monotonic() + 30
-        out = ''
-        while text not in out and process.poll() is None and time.monotonic() < deadline:
-            time.sleep(0.1)
-            with open(path) as file:
-                out = file.read()
+        """For a tool that does not end by itself, and must print the text."""
+        path = os.path.join(self.broker.home, tool + '.out')
+        process = harness.start_program(harness.apache_java(*self.words(tool, *arguments, **where)), path, HOME)
+        harness.wait_for_log(process, path, text, 30)
         harness.end_program(process)
-        self.last = '%s %s\n%s' % (tool, ' '.join(map(str, arguments)), out)
-        return out
 
 
 def api_versions(tools):
@@ -101,9 +79,7 @@ def more_partitions_and_delete(tools):
     expect('PartitionCount: 5' in tools.run(topic, '--describe', '--topic', 'short-lived'), 'has not 5 partitions')
     expect('not be an increase' in tools.run(topic, '--alter', '--topic', 'short-lived', '--partitions', 3, code=1), 'shrank')
     tools.run(topic, '--delete', '--topic', 'short-lived')
-    deadline = time.monotonic() + 20
-    while 'short-lived' in tools.run(topic, '--list').split():
-        expect(time.monotonic() < deadline, 'is still there')
+    harness.wait_until('the topic is gone', lambda: 'short-lived' not in tools.run(topic, '--list').split(), 20)
 
 
 LINES = ['key-%d:value %d \u2b50' % (n % 50, n) for n in range(1000)]
@@ -162,9 +138,7 @@ def configs(tools):
 
 
 def delete_records(tools):
-    path = os.path.join(HOME, 'delete.json')
-    with open(path, 'w') as file:
-        file.write('{"partitions":[{"topic":"t","partition":0,"offset":5}],"version":1}')
+    path = administration.write_json(tools, 'delete.json', {'partitions': [{'topic': 't', 'partition': 0, 'offset': 5}], 'version': 1})
     expect('low_watermark: 5' in tools.run('DeleteRecordsCommand', '--offset-json-file', path), 'the low watermark is not 5')
     expect('t:0:5' in tools.run('GetOffsetShell', '--topic', 't', '--time', -2), 'the log does not start at 5')
 
@@ -176,31 +150,16 @@ def cluster(tools):
     expect('"partition":"t-0"' in tools.run('LogDirsCommand', '--describe', '--topic-list', 't'), 'does not describe the log directories')
 
 
-CHECKS = collections.OrderedDict((check.__name__, check) for check in (
-    api_versions, topics, more_partitions_and_delete, console_producer, console_consumer, consumer_groups, configs, delete_records,
-    cluster))
-for check in administration.CHECKS + inspection.CHECKS:
-    CHECKS[check.__name__] = functools.partial(check, home=HOME)
+CHECKS = (api_versions, topics, more_partitions_and_delete, console_producer, console_consumer, consumer_groups, configs, delete_records, cluster,
+          *administration.CHECKS, *inspection.CHECKS)
 
 
 def main():
-    make_broker = harness.prepare_kind()
-    os.makedirs(HOME, exist_ok=True)
-    broker = make_broker(os.path.join(HOME, make_broker.name))
-    tools = Tools(broker)
-    tally = harness.Tally()
-    try:
-        broker.start()
-        for name in sys.argv[1:] or CHECKS:
-            tools.last = ''
-            if not tally.run(CHECKS[name], tools, name=name):
-                print(tools.last, flush=True)
-    finally:
-        tools.jvm.end()
-        if not broker.stop():
-            tally.fail('the broker did not end on SIGTERM')
-    sys.exit(tally.close())
+    kind = harness.prepare_kind()
+    broker = kind(os.path.join(HOME, kind.name))
+    with broker.started():
+        return harness.run_cases(CHECKS, Tools(broker))
 
 
 if __name__ == '__main__':
-    main()
+    harness.run(main)

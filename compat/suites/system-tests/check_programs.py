@@ -10,9 +10,6 @@ The closing line is `N passed, N failed`.
 import json
 import os
 import random
-import shutil
-import subprocess
-import sys
 import time
 
 import apache_tools
@@ -36,6 +33,10 @@ def lines_of(path):
                 continue
 
 
+def acknowledgements(path):
+    return [event for event in lines_of(path) if event.get('name') == 'producer_send_success']
+
+
 class Programs:
     def __init__(self, kind):
         self.libs = harness.apache_jars()
@@ -56,13 +57,8 @@ class Programs:
         time.sleep(self.chance.uniform(0, 0.5))
         self.broker.start()
 
-    def wait(self, process, path, seconds=180):
-        try:
-            code = process.wait(seconds)
-        except subprocess.TimeoutExpired:
-            harness.end_program(process)
-            raise harness.BrokerError('%s did not end in %d s' % (path, seconds)) from None
-        expect(code == 0, '%s ended with %d', path, code)
+    def wait(self, process, path):
+        harness.expect_equal('the exit code of ' + path, process.wait(180), 0)
 
 
 def client_compatibility(programs):
@@ -80,20 +76,15 @@ def verifiable_clients(programs):
     consumer, read = programs.start('verifiable-consumer.log', 'VerifiableConsumer', *bootstrap, '--group-id', 'verified', '--verbose',
                                     '--reset-policy', 'earliest', '--max-messages', MESSAGES)
     # Of itself it does not retry, and what is under way when the broker dies would fail.
-    retrying = os.path.join(programs.broker.home, 'retrying.properties')
-    with open(retrying, 'w') as file:
-        file.write('retries=%d\n' % 0x7fffffff)
+    retrying = apache_tools.write_properties(os.path.join(programs.broker.home, 'retrying.properties'), {'retries': 0x7fffffff})
     producer, sent = programs.start('verifiable-producer.log', 'VerifiableProducer', *bootstrap, '--max-messages', MESSAGES,
                                     '--throughput', MESSAGES // 8, '--acks', '-1', '--repeating-keys', 50, '--command-config', retrying)
-    for acknowledged in (MESSAGES // 8, MESSAGES // 2):
-        deadline = time.monotonic() + 60
-        while sum(e.get('name') == 'producer_send_success' for e in lines_of(sent)) < acknowledged:
-            expect(time.monotonic() < deadline, 'less than %d messages are acknowledged', acknowledged)
-            time.sleep(0.2)
+    for count in (MESSAGES // 8, MESSAGES // 2):
+        harness.wait_until(f'{count} acknowledgements', lambda count=count: len(acknowledgements(sent)) >= count)
         programs.kill_broker()
     programs.wait(producer, sent)
     programs.wait(consumer, read)
-    acked = {(e['partition'], e['offset']): e['value'] for e in lines_of(sent) if e.get('name') == 'producer_send_success'}
+    acked = {(e['partition'], e['offset']): e['value'] for e in acknowledgements(sent)}
     records = [e for e in lines_of(read) if e.get('name') == 'record_data']
     got = {(e['partition'], e['offset']): e['value'] for e in records}
     expect(len(acked) == MESSAGES, '%d of %d messages were acknowledged', len(acked), MESSAGES)
@@ -111,7 +102,7 @@ def transactional_copier(programs):
     producer, sent = programs.start('seed.log', 'VerifiableProducer', '--bootstrap-server', bootstrap, '--topic', 'original',
                                     '--max-messages', COPIED, '--throughput', -1, '--acks', '-1')
     programs.wait(producer, sent)
-    originals = {(e['partition'], e['value']) for e in lines_of(sent) if e.get('name') == 'producer_send_success'}
+    originals = {(e['partition'], e['value']) for e in acknowledgements(sent)}
     left = {partition: sum(at == partition for at, _ in originals) for partition in range(COPY_PARTITIONS)}
 
     def start(partition):
@@ -129,12 +120,8 @@ def transactional_copier(programs):
         elif copiers[victim][0].poll() is None:
             harness.end_program(copiers[victim][0])
             copiers[victim] = start(victim)
-    deadline = time.monotonic() + 180
-    while any(process.poll() is None for process, _ in copiers.values()):
-        expect(time.monotonic() < deadline, 'the copiers do not come to an end')
-        time.sleep(0.2)
-    for partition, (process, path) in copiers.items():
-        expect(process.returncode == 0, '%s ended with %d', path, process.returncode)
+    for copier in copiers.values():
+        programs.wait(*copier)
     out = apache_tools.tool(programs.libs, TOOLS + 'consumer.ConsoleConsumer', '--bootstrap-server', bootstrap, '--topic', 'copy',
                             '--from-beginning', '--isolation-level', 'read_committed', '--timeout-ms', 8000, '--formatter-property',
                             'print.partition=true')
@@ -145,24 +132,11 @@ def transactional_copier(programs):
          len(set(copies) - originals))
 
 
-CHECKS = {check.__name__: check for check in (client_compatibility, verifiable_clients, transactional_copier)}
-
-
 def main():
-    kind = harness.prepare_kind()
-    shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)
-    programs = Programs(kind)
-    tally = harness.Tally()
-    try:
-        programs.broker.start()
-        for name in sys.argv[1:] or CHECKS:
-            tally.run(CHECKS[name], programs, name=name)
-        if not programs.broker.stop():
-            tally.fail('the broker did not end on SIGTERM')
-    finally:
-        harness.end_all()
-    sys.exit(tally.close())
+    programs = Programs(harness.prepare_kind())
+    with programs.broker.started():
+        return harness.run_cases((client_compatibility, verifiable_clients, transactional_copier), programs)
 
 
 if __name__ == '__main__':
-    main()
+    harness.run(main)

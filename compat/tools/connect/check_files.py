@@ -4,9 +4,6 @@ Every line of the source file must come to the sink's file, in order of first ap
 promises at least once.  The closing line is `N passed, N failed`, a line each.
 """
 import os
-import shutil
-import sys
-import time
 
 import apache_tools
 import harness
@@ -31,11 +28,8 @@ def lines_of(path):
 
 
 def wait_for(path, count, worker):
-    deadline = time.monotonic() + 120
-    while len(set(lines_of(path))) < count and time.monotonic() < deadline:
-        if worker.poll() is not None:
-            raise harness.BrokerError('the worker ended with %d' % worker.returncode)
-        time.sleep(0.2)
+    harness.wait_until(f'{count} lines in {path}', lambda: len(set(lines_of(path))) >= count or worker.poll() is not None, 120)
+    harness.expect_equal('the exit code of the worker', worker.poll(), None)
 
 
 def start_worker(broker, libs, source, sink):
@@ -58,11 +52,9 @@ def main():
     kind = harness.prepare_kind()
     artifacts = ['org.apache.kafka:%s:%s' % (name, CONNECT_RELEASE) for name in ('connect-runtime', 'connect-file', 'kafka-tools')]
     libs = apache_tools.jars('connect-' + CONNECT_RELEASE, *artifacts, 'org.slf4j:slf4j-simple:1.7.36')
-    shutil.rmtree(os.path.join(HOME, kind.name), ignore_errors=True)
     broker = kind(os.path.join(HOME, kind.name))
     source, sink = os.path.join(broker.home, 'source.txt'), os.path.join(broker.home, 'sink.txt')
-    broker.start()
-    try:
+    with broker.started():
         apache_tools.create_topic(libs, broker.bootstrap, 'lines', 1)
         append(source, range(LINES // 2))
         worker = start_worker(broker, libs, source, sink)
@@ -72,13 +64,11 @@ def main():
         broker.start()
         wait_for(sink, LINES, worker)
         harness.end_program(worker)
-    finally:
-        broker.stop()
     first_seen = list(dict.fromkeys(lines_of(sink)))
     expected = lines_of(source)
     failed = sum(got != wanted for got, wanted in zip(first_seen, expected)) + abs(len(first_seen) - len(expected))
     print('%d passed, %d failed' % (len(expected) - failed, failed))
-    sys.exit(1 if failed else 0)
+    return 1 if failed else 0
 
 
-main()
+harness.run(main)

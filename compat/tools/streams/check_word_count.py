@@ -10,14 +10,12 @@ import argparse
 import collections
 import os
 import random
-import shutil
 import signal
-import sys
-import time
 
 import apache_tools
 import harness
 from streams_groups_tool import check_idle_group, check_running_group
+from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'streams')
 INPUT, OUTPUT = 'streams-plaintext-input', 'streams-wordcount-output'
@@ -68,18 +66,14 @@ class WordCount:
                                 self.broker.bootstrap, '--topic', OUTPUT, '--from-beginning', '--timeout-ms', self.patience_ms,
                                 '--isolation-level', 'read_committed', '--formatter-property', 'print.key=true', '--formatter-property',
                                 'value.deserializer=org.apache.kafka.common.serialization.LongDeserializer')
-        return {word: int(count) for word, count in (line.split('\t') for line in out.splitlines() if '\t' in line)}
+        counts = {word: int(count) for word, count in (line.split('\t') for line in out.splitlines() if '\t' in line)}
+        if not counts:  # nothing yet, or on a busy machine the reader gives up before it has begun
+            self.patience_ms = min(2 * self.patience_ms, 30000)
+        harness.expect_equal('the exit code of the demo', self.demo.poll(), None)
+        return counts
 
     def wait(self):
-        deadline = time.monotonic() + 240
-        while True:
-            counts = self.counts()
-            if not counts:  # nothing yet, or on a busy machine the reader gives up before it has begun
-                self.patience_ms = min(2 * self.patience_ms, 30000)
-            if counts == dict(self.expected) or time.monotonic() > deadline:
-                return counts
-            if self.demo.poll() is not None:
-                raise harness.BrokerError('the demo ended with %d; see %s' % (self.demo.returncode, self.broker.home))
+        return poll(self.counts, 240, fits=lambda counts: counts == dict(self.expected))
 
 
 def main():
@@ -89,12 +83,10 @@ def main():
     kind = harness.prepare_kind()
     libs = apache_tools.streams_jars()
     home = os.path.join(HOME + ('-group' if is_streams_group else ''), kind.name)
-    shutil.rmtree(home, ignore_errors=True)
     broker = kind(home)
-    broker.start()
     story = WordCount(broker, libs, STREAMS_GROUP if is_streams_group else {})
     checks = {}
-    try:
+    with broker.started():
         apache_tools.create_topic(libs, broker.bootstrap, INPUT, 3)
         apache_tools.create_topic(libs, broker.bootstrap, OUTPUT, 3, 'cleanup.policy=compact')
         story.write(1)
@@ -116,9 +108,6 @@ def main():
         story.stop()
         if is_streams_group:
             checks.update(check_idle_group(libs, broker.bootstrap, APPLICATION, INPUT))
-    finally:
-        harness.end_program(story.demo)
-        broker.stop()
     wrong = {word: (counts.get(word), count) for word, count in story.expected.items() if counts.get(word) != count}
     for word, (got, count) in wrong.items():
         print('%s: %s, and it was written %d times' % (word, got, count))
@@ -127,7 +116,7 @@ def main():
         print('not true: kafka-streams-groups %s' % what)
     failed = len(wrong) + len(untrue)
     print('%d passed, %d failed' % (len(story.expected) + len(checks) - failed, failed))
-    sys.exit(1 if failed else 0)
+    return 1 if failed else 0
 
 
-main()
+harness.run(main)

@@ -1,12 +1,13 @@
 """One node. Odradek and Apache Kafka start from the same server.properties."""
 import abc
+import contextlib
 import functools
 import os
 import shutil
 import socket
 import subprocess
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TypeVar
 
 from .processes import BrokerError, claim, end_program, free_ports, start_program
@@ -139,6 +140,17 @@ class Node(abc.ABC):
         except subprocess.TimeoutExpired:
             self.kill()
             return False
+
+    @contextlib.contextmanager
+    def started(self) -> Iterator[None]:
+        """Starts the node, which must stop cleanly at the end."""
+        self.start()
+        try:
+            yield
+        finally:
+            is_clean = self.stop()
+        if not is_clean:
+            raise BrokerError(f'the node did not stop cleanly; see {self.log}')
 
     def kill(self) -> None:
         """Sends SIGKILL, and waits for the end."""

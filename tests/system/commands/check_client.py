@@ -5,6 +5,7 @@ They talk to stand-ins that serve nothing but ApiVersions, and note who calls. F
 """
 import base64
 import concurrent.futures
+import contextlib
 import dataclasses
 import os
 import re
@@ -19,6 +20,7 @@ import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import harness
+from harness import expect
 
 PROGRAM = os.path.abspath(harness.Odradek.program)
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'commands', 'client')
@@ -140,11 +142,6 @@ class RegistryStandIn(StandIn):
             connection.sendall(b'HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n')
 
 
-def expect(holds: object, failure: object) -> None:
-    if not holds:
-        raise AssertionError(failure)
-
-
 def environment_with(variables: Mapping[str, str]) -> dict[str, str]:
     return {'PATH': os.environ['PATH'], 'HOME': HOME, **variables}
 
@@ -159,6 +156,13 @@ def saved(content: str, suffix: str = '', encoding: str = 'utf-8') -> str:
     with open(descriptor, 'wb') as file:
         file.write(content.encode(encoding))
     return path
+
+
+@contextlib.contextmanager
+def refusing_address() -> Iterator[str]:
+    with socket.socket() as refusing:
+        refusing.bind(('127.0.0.1', 0))
+        yield f'127.0.0.1:{refusing.getsockname()[1]}'
 
 
 def verbs(path: Sequence[str] = ()) -> Iterator[Command]:
@@ -242,9 +246,7 @@ def tells_and_ends(words: Sequence[str], address: str) -> None:
 
 
 def says_what_it_waits_for(command: Command) -> None:
-    with socket.socket() as refusing:
-        refusing.bind(('127.0.0.1', 0))
-        address = f'127.0.0.1:{refusing.getsockname()[1]}'
+    with refusing_address() as address:
         tells_and_ends(command.words(address, saved(''), waits=True), address)
 
 
@@ -262,9 +264,7 @@ def calls_the_named_registry(command: Command) -> None:
             named.headers.clear()
         done = run([*words, '-X', f'registry.hosts={named.address},127.0.0.1:99999'], variables)
         expect(done.returncode != 0 and not named.headers and not other.headers, f'99999 is not refused: {done}')
-    with socket.socket() as refusing:
-        refusing.bind(('127.0.0.1', 0))
-        address = f'127.0.0.1:{refusing.getsockname()[1]}'
+    with refusing_address() as address:
         tells_and_ends([*words, '-X', f'registry.hosts={address}'], address)
 
 
@@ -298,10 +298,9 @@ def passes_over_a_broker_that_hangs() -> None:
 
 
 def gives_a_starting_broker_a_moment() -> None:
-    with socket.socket() as refusing:
-        refusing.bind(('127.0.0.1', 0))
+    with refusing_address() as address:
         begun = time.monotonic()
-        done = run(['topic', 'list', '-b', f'127.0.0.1:{refusing.getsockname()[1]}'], {})
+        done = run(['topic', 'list', '-b', address], {})
     expect('Connection refused' in done.stderr and time.monotonic() - begun >= 0.25, done.stderr)
 
 

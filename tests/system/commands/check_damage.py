@@ -1,16 +1,12 @@
 """The commands that read records, on the damaged log of a single node."""
 import subprocess
-import tempfile
 from pathlib import Path
 
 import harness
+from harness import odradek
 
 PROGRAM = harness.Odradek.program
 SECONDS = 60
-
-
-def odradek(*words: str, text: str = '') -> subprocess.CompletedProcess[str]:
-    return subprocess.run([PROGRAM, *words], input=text, capture_output=True, text=True, timeout=SECONDS, check=False)
 
 
 def start(home: Path, log_name: str) -> tuple[subprocess.Popen[bytes], str]:
@@ -22,9 +18,9 @@ def start(home: Path, log_name: str) -> tuple[subprocess.Popen[bytes], str]:
 
 def readers_stop_at_a_wrong_checksum(home: Path) -> None:
     broker, address = start(home, 'first.log')
-    odradek('topic', 'create', 'orders', '-p', '1', '-b', address).check_returncode()
+    odradek('topic', 'create', 'orders', '-p', '1', '-b', address)
     for value in ('first', 'second', 'third'):
-        odradek('produce', 'orders', '-b', address, text=value).check_returncode()
+        odradek('produce', 'orders', '-b', address, text=value)
     broker.terminate()
     assert broker.wait(SECONDS) == 0
     (segment,) = home.glob('**/orders-0/*.log')
@@ -33,20 +29,16 @@ def readers_stop_at_a_wrong_checksum(home: Path) -> None:
     _, address = start(home, 'second.log')
     for reader in (['consume', 'orders', '-o', 'start', '-e', '-b'],
                    ['kafka-console-consumer', '--topic', 'orders', '--from-beginning', '--max-messages', '3', '--bootstrap-server']):
-        done = odradek(*reader, address)
-        assert (done.returncode, done.stdout) == (1, 'first\n'), done
+        done = odradek(*reader, address, code=1)
+        assert done.stdout == 'first\n', done
         assert 'orders-0 is damaged at the offsets 1 to 1' in done.stderr, done
     assert odradek('consume', 'orders', '-o', '2', '-e', '-b', address).stdout == 'third\n'
 
 
 def main() -> int:
-    with tempfile.TemporaryDirectory(prefix='odradek-') as home:
-        try:
-            readers_stop_at_a_wrong_checksum(Path(home))
-        finally:
-            harness.end_all()
-    print('1 passed, 0 failed')
-    return 0
+    home = Path(harness.ROOT, 'build', 'compat', 'commands', 'damage')
+    harness.claim_empty(str(home))
+    return harness.run_cases([readers_stop_at_a_wrong_checksum], home)
 
 
 if __name__ == '__main__':

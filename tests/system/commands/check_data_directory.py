@@ -134,7 +134,7 @@ def main() -> int:
                a_disk_that_is_not_mounted_is_not_formatted, the_disk_is_missed_with_the_home_on_it_or_another_home_or_user,
                a_disk_of_fstab_is_missed_without_an_earlier_start, a_start_script_formats_no_empty_mount_point,
                another_node_id_starts_only_beside_a_running_node, kafkas_default_is_missed_after_a_cleaner_unless_it_is_named)
-    return machines.close(machines.run_all({story.__name__: story for story in stories}))
+    return harness.run_cases(stories, at_once=3)
 
 
 if __name__ == '__main__':

@@ -9,7 +9,6 @@ tests/system/image-start runs its examples with that of a package.
 import functools
 import os
 import re
-import subprocess
 import sys
 from collections.abc import Iterator
 
@@ -94,7 +93,7 @@ EFFECTS = [
 
 
 def examples(verbs: tuple[str, ...] = ()) -> Iterator[str]:
-    text = subprocess.run([harness.Odradek.program, *verbs, '--help'], check=True, stdout=subprocess.PIPE, text=True, timeout=machines.SECONDS).stdout
+    text = harness.odradek(*verbs, '--help').stdout
     for block in re.findall(r'(?m)^Examples?:\n((?:  .*\n)+)', text):
         yield from (line.strip() for line in block.replace('\\\n', '').splitlines())
     for block in re.findall(r'(?m)^Subcommands:\n((?:  .*\n)+)', text):
@@ -157,8 +156,7 @@ def open_transaction(machine: Machine) -> None:
     """payments-1, from offset 4711 of payments-0."""
     machine.run('seq 4711 | odradek produce payments')
     program = os.path.join(os.path.dirname(__file__), 'open_transaction.py')
-    subprocess.run(['nsenter', '--target', str(machine.pid), '--net', sys.executable, program, '9092', 'payments-1', 'payments'], check=True,
-                   timeout=machines.SECONDS)
+    harness.run_program('nsenter', '--target', machine.pid, '--net', sys.executable, program, 9092, 'payments-1', 'payments')
 
 
 def check(example: str, data: dict[str, bytes]) -> None:
@@ -196,7 +194,7 @@ def main() -> int:
         return 0
     chosen = [example for example in dict.fromkeys(examples()) if not sys.argv[1:] or any(text in example for text in sys.argv[1:])]
     data = {kind: data_of(kind) for kind in SERVERS}
-    return machines.close(machines.run_all({example: functools.partial(check, example, data) for example in chosen}))
+    return harness.run_cases({example: functools.partial(check, example, data) for example in chosen}, names=(), at_once=3)
 
 
 if __name__ == '__main__':

@@ -393,10 +393,11 @@ def main() -> int:
     stories = {story.__name__: on_network(story)
                for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, monitor, local_broker, security,
                              secured_cluster)}
-    results = machines.run_all({name: stories[name] for name in sys.argv[1:] or stories})
-    if all(results) and not sys.argv[1:]:
-        results += machines.run_all({'all blocks': all_blocks_were_run})
-    return machines.close(results)
+    tally = harness.Tally()
+    tally.run_all(stories, at_once=3)
+    if all(tally.results) and not sys.argv[1:]:
+        tally.run(all_blocks_were_run)
+    return tally.close()
 
 
 if __name__ == '__main__':

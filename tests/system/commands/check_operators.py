@@ -8,7 +8,6 @@ import json
 import os
 import socket
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable
@@ -16,17 +15,17 @@ from typing import Any, Self
 
 import harness
 from harness import expect
-from waiting import poll
 
 HOME = os.path.join(harness.ROOT, 'build', 'commands', 'operators')
 PATIENCE_SECONDS = 90
 LIST_OFFSETS = 2  # its API key
 WAIT = ('--wait', f'{PATIENCE_SECONDS}s')
+ACLS = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}
 Done = subprocess.CompletedProcess[str]
 
 
 def until(what: str, condition: Callable[[], object]) -> None:
-    expect(bool(poll(condition, PATIENCE_SECONDS)), f'not within {PATIENCE_SECONDS} s: {what}')
+    harness.wait_until(what, condition, PATIENCE_SECONDS)
 
 
 class Operated(harness.Cluster):  # checked without tests/lib
@@ -43,13 +42,11 @@ class Operated(harness.Cluster):  # checked without tests/lib
     def command(self, *words: str) -> list[str]:
         return [harness.Odradek.program, *words, '--brokers' if words[0] == 'rpk' else '--bootstrap-server', self.address]
 
-    def attempt(self, *words: str, text: str = '') -> Done:
-        return subprocess.run(self.command(*words), input=text, capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS, check=False)
+    def attempt(self, *words: str, text: str = '', code: int | None = None) -> Done:
+        return harness.run_program(*self.command(*words), text=text, code=code, seconds=2 * PATIENCE_SECONDS)
 
     def run(self, *words: str, text: str = '') -> str:
-        done = self.attempt(*words, text=text)
-        expect(done.returncode == 0, done)
-        return done.stdout
+        return self.attempt(*words, text=text, code=0).stdout
 
     def fails(self, *words: str, saying: str, code: int = 1) -> None:
         done = self.attempt(*words)
@@ -245,8 +242,7 @@ def unclean_elections() -> None:
 
 def acls() -> None:
     """The commands say what ACLs hide. Nodes and commands are all anonymous here, so the ACLs deny single operations."""
-    properties = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}
-    with Operated('acls', controllers=1, brokers=3, properties=properties) as cluster:
+    with Operated('acls', controllers=1, brokers=3, properties=ACLS) as cluster:
         for topic in 'open', 'secret':
             cluster.create(topic, '2:1')
         cluster.run('kafka-acls', '--add', '--deny-principal', 'User:*', '--operation', 'Describe', '--topic', 'secret')
@@ -267,8 +263,7 @@ def acls() -> None:
 
 
 def rights_on_the_cluster() -> None:
-    properties = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}
-    with Operated('rights', controllers=1, brokers=1, properties=properties) as cluster:
+    with Operated('rights', controllers=1, brokers=1, properties=ACLS) as cluster:
         for principal, *more in ['User:', '--topic', 't'], ['User:a', '--topic', 't', '--host', ''], ['User:a', '--topic', '', '--group', 'g']:
             cluster.fails('acl', 'add', principal, 'read', '--deny', *more, saying='is empty', code=2)
         cluster.create('secret', '1')
@@ -281,8 +276,7 @@ def rights_on_the_cluster() -> None:
         until('Delete on the cluster counts', lambda: cluster.attempt('topic', 'delete', 'secret').returncode == 0)
 
         def ask_controller() -> Done:
-            return subprocess.run([harness.Odradek.program, 'kafka-cluster', 'cluster-id', '--bootstrap-controller', cluster.nodes[11].bootstrap],
-                                  capture_output=True, text=True, timeout=PATIENCE_SECONDS, check=False)
+            return harness.odradek('kafka-cluster', 'cluster-id', '--bootstrap-controller', cluster.nodes[11].bootstrap, code=None, seconds=PATIENCE_SECONDS)
         expect(ask_controller().returncode == 0, 'the controller refuses an administrator')
         cluster.run('acl', 'remove', 'User:*', 'alter', '--cluster')
         until('the controller asks for Alter', lambda: 'needs the operation Alter' in ask_controller().stderr)
@@ -356,16 +350,7 @@ def topics() -> None:
         cluster.fails('topic', 'alter', 'one', saying='say what to alter', code=2)
 
 
-def run_stories(*all_stories: Callable[[], None]) -> int:
-    harness.end_all_on_signals()
-    harness.Odradek.prepare()
-    stories = {story.__name__: story for story in all_stories}
-    tally = harness.Tally(HOME)
-    for name in sys.argv[1:] or stories:
-        tally.run(stories[name])
-    return tally.close()
-
+STORIES = (quorum, moves, throttles, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader, trimming_during_writes, topics)
 
 if __name__ == '__main__':
-    sys.exit(run_stories(quorum, moves, throttles, unclean_elections, acls, rights_on_the_cluster, a_partition_without_a_leader,
-                         trimming_during_writes, topics))
+    harness.run(lambda: harness.run_cases(STORIES))

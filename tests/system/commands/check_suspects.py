@@ -4,17 +4,15 @@
 """
 import json
 import shutil
-import sys
 import urllib.request
 from pathlib import Path
 from typing import Any
 
 import harness
-from check_operators import PATIENCE_SECONDS, WAIT, Operated, run_stories, until
+from check_operators import ACLS, PATIENCE_SECONDS, WAIT, Operated, until
 from harness import expect
 
 VALUES = [f'record-{number}' for number in range(6)]
-ACLS = {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'}
 
 
 class Durable(Operated):
@@ -173,5 +171,5 @@ def the_only_replica_of_the_schemas_is_damaged() -> None:
 
 
 if __name__ == '__main__':
-    sys.exit(run_stories(all_replicas_are_suspect, an_empty_replica_is_not_elected_before_a_suspect_one, a_leader_waits_after_a_crash,
-                         the_last_in_sync_replica_gets_its_records_back, the_only_replica_of_the_schemas_is_damaged))
+    harness.run(lambda: harness.run_cases([all_replicas_are_suspect, an_empty_replica_is_not_elected_before_a_suspect_one, a_leader_waits_after_a_crash,
+                                           the_last_in_sync_replica_gets_its_records_back, the_only_replica_of_the_schemas_is_damaged]))

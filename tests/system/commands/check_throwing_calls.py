@@ -1,4 +1,5 @@
 """Input that makes a library throw ends a command with a message and exit code 1, never with a signal."""
+import functools
 import os
 import pathlib
 import shlex
@@ -29,7 +30,6 @@ CASES = (
 
 def main() -> int:
     harness.Odradek.prepare()
-    harness.end_all_on_signals()
     with tempfile.TemporaryDirectory(prefix='odradek-', ignore_cleanup_errors=True) as folder:
         home = pathlib.Path(folder)
         (home / 'loop').symlink_to('loop')
@@ -38,22 +38,14 @@ def main() -> int:
         node = harness.Odradek(str(home / 'broker'), {'odradek.durability': 'memory', 'offsets.topic.num.partitions': 1})
         environment = {'PATH': os.defpath, 'HOME': folder, 'ODRADEK_BOOTSTRAP': node.bootstrap, 'RPK_BROKERS': node.bootstrap}
 
-        def ends_with(code: int, line: str, says: str) -> bool:
+        def ends_with(code: int, line: str, says: str) -> None:
             done = subprocess.run(line.replace('odradek', 'exec ' + shlex.quote(PROGRAM), 1), shell=True, cwd=home, env=environment, text=True,
                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS, check=False)
-            is_right = done.returncode == code and says in done.stdout
-            if not is_right:
-                print(f'FAILED {line}: exit code {done.returncode}\n{done.stdout[:500]}', flush=True)
-            return is_right
+            assert done.returncode == code and says in done.stdout, f'exit code {done.returncode}\n{done.stdout[:500]}'
 
-        node.start()
-        try:
-            assert ends_with(0, 'odradek topic create tweets -p 200 --wait 60s', 'created')
-            results = [ends_with(1, line, says) for line, says in CASES]
-        finally:
-            node.stop()
-    print(f'{results.count(True)} passed, {results.count(False)} failed')
-    return 0 if all(results) else 1
+        with node.started():
+            ends_with(0, 'odradek topic create tweets -p 200 --wait 60s', 'created')
+            return harness.run_cases({line: functools.partial(ends_with, 1, line, says) for line, says in CASES})
 
 
 if __name__ == '__main__':

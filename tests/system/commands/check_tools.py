@@ -4,7 +4,6 @@ import os
 import pathlib
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 import time
@@ -113,8 +112,7 @@ def no_old_password_remains(_: str) -> None:
                        '-X', f'sasl.password={password}', code=0 if login in accepted else 1)
         eventually(lambda: [attempt(login) for login in ('256:old', '512:old', '256:new', '512:new')])
 
-    node.start()
-    try:
+    with node.started():
         admin('topic list --wait 60s')
         for change, deletion in (('user create anna --password new', 'user delete anna'),
                                  ('rpk security user update anna --new-password new', 'rpk security user delete anna'),
@@ -140,8 +138,6 @@ def no_old_password_remains(_: str) -> None:
         admin('user delete anna')
         assert 'does not exist' in admin('rpk security user update anna --new-password new', code=1)
         assert 'one username' in admin('rpk security user delete bert anna', code=1)
-    finally:
-        node.stop()
 
 
 def trimming_deletes_only_what_is_named(broker: str) -> None:
@@ -224,17 +220,10 @@ def consumers_wait_for_stable_offsets(broker: str) -> None:
     client = RawClient(int(broker.rpartition(':')[2]))
     for group, line in (('till', 'consume paid -g till -o start -n 1 --isolation-level read_committed'),
                         ('safe', 'kcat -C -t paid -o stored -X group.id=safe -X auto.offset.reset=earliest -c 1')):
-        deadline = time.monotonic() + SECONDS
-        while True:
-            client.find_coordinator(group, 1)
-            client.find_coordinator(group)
-            response = client.request(22, 0, string(group) + int32(900_000))  # InitProducerId
-            if response.int16() == 0:
-                break
-            assert time.monotonic() < deadline, 'no coordinator'
-            time.sleep(0.05)
+        client.find_coordinator(group)
+        producer_id, epoch = client.init_producer(group)
         run('group', 'reset-offsets', group, '--to', 'start', '-t', 'paid', '-b', broker)
-        producer = int64(response.int64()) + int16(response.int16())
+        producer = int64(producer_id) + int16(epoch)
         assert client.request(25, 0, string(group) + producer + string(group)).int16() == 0  # AddOffsetsToTxn
         offsets = array([string('paid') + array([int32(0) + int64(1) + string('')])])
         client.request(28, 0, string(group) + string(group) + producer + offsets)  # TxnOffsetCommit
@@ -373,24 +362,18 @@ def secured_brokers_find_their_controller(_: str) -> None:
 def main() -> int:
     harness.Odradek.prepare()
     harness.end_all_on_signals()
-    shutil.rmtree(HOME, ignore_errors=True)
-    (HOME / 'bin').mkdir(parents=True)
+    harness.claim_empty(str(HOME))
+    (HOME / 'bin').mkdir()
     (HOME / 'bin' / 'odradek').symlink_to(PROGRAM)
     node = harness.Odradek(str(HOME / 'broker'), {
         'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS',
         'odradek.durability': 'relaxed', 'offsets.topic.num.partitions': 1})
-    node.start()
     checks = (rpk_acls, no_old_password_remains, trimming_deletes_only_what_is_named, mistakes_change_nothing, consumers_wait_for_stable_offsets,
               forced_end_of_a_transaction, rpk_cluster_config, rpk_version,
               streams_reset_of_a_running_application, secured_brokers_find_their_controller)
-    tally = harness.Tally(HOME)
-    try:
+    with node.started():
         run('topic', 'list', '-b', node.bootstrap, '--wait', '60s')
-        for check in checks:
-            tally.run(check, node.bootstrap)
-    finally:
-        node.stop()
-    return tally.close()
+        return harness.run_cases(checks, node.bootstrap)
 
 
 if __name__ == '__main__':

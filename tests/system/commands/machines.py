@@ -3,12 +3,11 @@
 A machine has its own network, processes and files (Linux namespaces). So port 9092, 10.0.0.1 and /var/lib/odradek are the test's own, and nothing
 that a command does reaches the host. Its root is in memory, with the host's /usr and the program, both read-only. Needs root and iproute2.
 """
-import concurrent.futures
 import os
 import shutil
 import subprocess
 import tempfile
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import IO
 
 import harness
@@ -171,22 +170,3 @@ class Network:
                         'type', 'veth', 'peer', 'name', 'eth0', 'address', f'02:00:00:00:00:{number:02x}', 'netns', str(machine.pid)], check=True, env=ENVIRONMENT)
         machine.run(f'ip address add 10.0.0.{number}/24 dev eth0; ip link set eth0 up')
         return machine
-
-
-def run_all(checks: Mapping[str, Callable[[], None]]) -> list[bool]:
-    """Runs three at a time, and prints the failures. Returns whether each passed."""
-    def passes(name: str) -> bool:
-        try:
-            checks[name]()
-        except Failed as failure:
-            print(f'FAILED {name}:\n{failure}\n', flush=True)
-            return False
-        return True
-    with concurrent.futures.ThreadPoolExecutor(3) as pool:
-        return list(pool.map(passes, checks))
-
-
-def close(results: Sequence[bool]) -> int:
-    """Prints the closing line, and returns the exit code."""
-    print(f'{sum(results)} passed, {results.count(False)} failed')
-    return 0 if results and all(results) else 1

@@ -1,8 +1,8 @@
 """check_api.py HOME [--scale] [CHECK...]: what the console's JSON says of brokers that clients have used."""
 import base64
+import functools
 import os
 import re
-import struct
 import sys
 import time
 from typing import Any
@@ -14,7 +14,8 @@ import raw_client
 import resets
 import scale
 from confluent_kafka import Consumer, Producer, ShareConsumer, TopicPartition
-from console import Api, Broker, odradek, until
+from console import Api, Broker, odradek
+from harness import wait_until
 
 
 def offsets_of(step: Any) -> list[tuple[int, int]]:
@@ -59,7 +60,7 @@ def check_records(broker: Broker) -> None:
     assert (topic['records'], topic['partitions'][0]['start'], topic['bytes'] > len(binary)) == (211, 90, True), topic
     assert next(config for config in topic['configs'] if config['name'] == 'retention.ms')['documentation']
     api.post('produce', topic='orders', value='more')
-    until(lambda: api.get('topics', filter='ORD')['topics'][0]['records_per_s'], 'a rate')
+    wait_until('a rate', lambda: api.get('topics', filter='ORD')['topics'][0]['records_per_s'], 30)
 
 
 def finding_of(api: Api, group: str, wanted: str) -> Any:
@@ -93,9 +94,9 @@ def check_groups(broker: Broker) -> None:
             consumer.poll(0.01)
         return api.get('groups', filter=group)['total'] and finding_of(api, group, kind)
 
-    assert 'tweets-0' in until(lambda: finding('pair', 'idle_member'), 'a member without partitions')['text']
-    assert until(lambda: finding('slip', 'missing_topic'), 'a missing topic')['similar'].lower() == 'tweets'
-    assert until(lambda: finding('creator', 'empty_topic'), 'a topic that a slip has created')['similar'] == 'tweets'
+    assert 'tweets-0' in wait_until('a member without partitions', lambda: finding('pair', 'idle_member'), 30)['text']
+    assert wait_until('a missing topic', lambda: finding('slip', 'missing_topic'), 30)['similar'].lower() == 'tweets'
+    assert wait_until('a topic that a slip has created', lambda: finding('creator', 'empty_topic'), 30)['similar'] == 'tweets'
     api.post('group/reset', 409, id='pair', to='start', dry_run=False)
     seen = api.get('clients')
     first = next(client for client in seen['clients'] if client['client_id'] == 'first')
@@ -105,7 +106,7 @@ def check_groups(broker: Broker) -> None:
     assert missing == {('twets', 'slip', False), ('Tweets', 'creator', True)}, missing
     for consumer in consumers:
         consumer.close()
-    until(lambda: [point for point in api.get('group', id=late)['history'] if point['lag'] == 3], 'the lag in the history')
+    wait_until('the lag in the history', lambda: [point for point in api.get('group', id=late)['history'] if point['lag'] == 3], 30)
     api.delete('group', id=late)
     api.get('group', 404, id=late)
     for topic, is_finding in ('trimmed', True), ('app-counts-repartition', False):
@@ -124,11 +125,11 @@ def check_share_group(broker: Broker) -> None:
         consumer.poll(0.1)
         return bool(api.get('groups', filter='workers')['total']) and api.get('group', id='workers')['lag'] == 0
 
-    until(has_start_offset, 'the start offset of a share group')
+    wait_until('the start offset of a share group', has_start_offset, 30)
     group = api.get('group', id='workers')
     assert (group['type'], group['members'][0]['subscription']) == ('share', ['tweets']), group
     consumer.close()
-    until(lambda: finding_of(api, 'workers', 'no_members'), 'the member leaves')
+    wait_until('the member leaves', lambda: finding_of(api, 'workers', 'no_members'), 30)
     api.post('group/reset', id='workers', to='start', dry_run=False)
     assert api.get('group', id='workers')['lag'] == 5
 
@@ -136,23 +137,16 @@ def check_share_group(broker: Broker) -> None:
 def check_transactions(broker: Broker) -> None:
     api = broker.api
     api.post('topics', name='ledger')
-    producer = Producer({'bootstrap.servers': broker.bootstrap, 'transactional.id': 'alive'})
-    producer.init_transactions(30)
-    producer.begin_transaction()
-    producer.produce('ledger', 'open')
-    assert producer.flush(30) == 0
+    producer = guards.open_transaction(broker.bootstrap)
     # A transactional batch of a producer that no coordinator knows.
-    checked = struct.pack('>hiqqqhii', 0x10, 0, 1, 1, 4711, 0, 0, 1) + raw_client.record_batch(b'lost')[61:]
-    batch = struct.pack('>qiibI', 0, 9 + len(checked), -1, 2, raw_client.crc32c(checked)) + checked
-    body = raw_client.string('gone') + struct.pack('>hii', -1, 5000, 1) + raw_client.string('ledger') + struct.pack('>iii', 1, 0, len(batch))
-    raw_client.RawClient(broker.port).call(raw_client.frame(0, 3, 1, body + batch))
+    raw_client.RawClient(broker.port).call(raw_client.produce_request('ledger', raw_client.record_batch(b'lost', 4711, 0), transactional_id='gone'))
     hanging, alive = api.get('transactions')['transactions']
     assert (hanging['hanging'], hanging['producer_id'], hanging['partitions'][0]['first_offset']) == (True, 4711, 1), hanging
     assert (alive['hanging'], alive['transactional_id'], alive['partitions'][0]['held_back']) == (False, 'alive', 2), alive
     api.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
     api.post('transactions/abort', topic='ledger', partition=0, producer_id=4711)
     producer.commit_transaction(30)
-    until(lambda: not api.get('transactions')['transactions'], 'the end of both')
+    wait_until('the end of both', lambda: not api.get('transactions')['transactions'], 30)
     assert [record['value']['text'] for record in api.get('records', topic='ledger', isolation='read_committed')['records']] == ['open']
     reader = Consumer({'bootstrap.servers': broker.bootstrap, 'group.id': 'audit'})
     for offset, has_read_all in (0, False), (1, True):
@@ -183,9 +177,8 @@ def check_cluster(home: str) -> None:
         cluster = api.get('cluster')
         assert [node['leaders'] > 0 for node in cluster['brokers']] == [True] * 3 and len(cluster['quorum']['nodes']) == 3, cluster
         assert api.get('clients')['clients'] == []
-        harness.start_program([harness.Odradek.program, 'up', 'kill', '3', '--port', re.findall(r':(\d+)', broker.bootstrap)[0]],
-                              os.path.join(home, 'kill.log'), home).wait(30)
-        until(lambda: [partition['isr'] for partition in api.get('cluster')['unhealthy'] if 3 not in partition['isr']], 'the lost replicas')
+        harness.odradek('up', 'kill', '3', '--port', re.findall(r':(\d+)', broker.bootstrap)[0])
+        wait_until('the lost replicas', lambda: [partition['isr'] for partition in api.get('cluster')['unhealthy'] if 3 not in partition['isr']], 30)
         assert len(api.get('records', topic='spread')['records']) == 3
         assert 'broker 3 is fenced' in api.get('cluster')['problems'][0]
 
@@ -197,11 +190,7 @@ def main() -> int:
     if '--scale' in asked:
         asked.remove('--scale')
         checks = scale.CHECKS
-    checks = [check for check in checks if not asked or check.__name__.removeprefix('check_') in asked]
-    tally = harness.Tally()
-    for check in checks:
-        tally.run(check, os.path.join(home, check.__name__))
-    return tally.close()
+    return harness.run_cases({check.__name__.removeprefix('check_'): functools.partial(check, os.path.join(home, check.__name__)) for check in checks}, names=asked)
 
 
 if __name__ == '__main__':

@@ -4,27 +4,15 @@ import http.client
 import json
 import os
 import re
-import shutil
-import subprocess
 import urllib.parse
-from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from collections.abc import Iterator
+from typing import Any
 
 import harness
-from waiting import poll
-
-Found = TypeVar('Found')
-
-
-def until(look: Callable[[], Found | None], what: str, seconds: float = 30) -> Found:
-    found = poll(look, seconds)
-    assert found, f'not within {seconds} s: {what}'
-    return found
 
 
 def odradek(bootstrap: str, *arguments: str, environment: dict[str, str] | None = None) -> None:
-    subprocess.run([harness.Odradek.program, *arguments, '-b', bootstrap], check=True, timeout=60, stdout=subprocess.DEVNULL,
-                   env={**os.environ, **(environment or {})})
+    harness.run_program(harness.Odradek.program, *arguments, '-b', bootstrap, environment=environment)
 
 
 class Api:
@@ -73,8 +61,7 @@ class Broker:
     """`odradek dev` or `odradek up` on free ports, found by what it prints."""
 
     def __init__(self, home: str, *arguments: str) -> None:
-        shutil.rmtree(home, ignore_errors=True)
-        os.makedirs(home)
+        harness.claim_empty(home)
         log = os.path.join(home, 'broker.log')
         self.port, = harness.free_ports(1)
         is_cluster = arguments[0] == 'up'

@@ -5,13 +5,13 @@ import os
 import re
 import shutil
 import socket
-import subprocess
 import threading
 import time
 
 import harness
 from confluent_kafka import Producer
-from console import Api, Broker, odradek, until
+from console import Api, Broker, odradek
+from harness import wait_until
 
 JSON = 'application/json'
 PATHS = ('session', 'connect', 'clients', 'topics', 'topic', 'records', 'records/delete', 'record', 'produce', 'groups', 'group', 'group/reset',
@@ -143,6 +143,18 @@ def secrets_of(home: str) -> dict[str, str]:
         return {'ODRADEK_USER': 'dev', 'ODRADEK_PASSWORD': file.read(), 'ODRADEK_CA': os.path.join(home, 'data', 'secure', 'ca.pem')}
 
 
+def open_transaction(bootstrap: str, secrets: dict[str, str] | None = None) -> Producer:
+    """The transaction `alive` has one record in `ledger`."""
+    login = {'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'PLAIN', 'sasl.username': secrets['ODRADEK_USER'],
+             'sasl.password': secrets['ODRADEK_PASSWORD'], 'ssl.ca.location': secrets['ODRADEK_CA']} if secrets else {}
+    producer = Producer({'bootstrap.servers': bootstrap, 'transactional.id': 'alive', 'log_level': 0, **login})
+    producer.init_transactions(30)
+    producer.begin_transaction()
+    producer.produce('ledger', 'open')
+    assert producer.flush(30) == 0
+    return producer
+
+
 def check_logins(home: str) -> None:
     with Broker(home, 'up', '2', '--secure', '--data', 'data', '--set', AUTHORIZER, '--set', 'super.users=User:dev') as broker:
         as_dev = secrets_of(home)
@@ -161,7 +173,7 @@ def check_logins(home: str) -> None:
         odradek(broker.bootstrap, 'consume', 'secret', '-g', 'spies', '--from-beginning', '-n', '1', environment=as_dev)
         odradek(broker.bootstrap, 'user', 'create', 'anna', '--password', 'sé:cret', environment=as_dev)
         odradek(broker.bootstrap, 'acl', 'add', 'User:anna', 'read', '--topic', 'public', environment=as_dev)
-        until(lambda: anna.send('GET', '/api/v1/records?topic=public')[0].status == 200, "anna's rights on both brokers")
+        wait_until("anna's rights on both brokers", lambda: anna.send('GET', '/api/v1/records?topic=public')[0].status == 200, 30)
         assert [(topic['name'], topic['records'], topic['bytes']) for topic in anna.get('topics')['topics']] == [('public', 2, None)]
         assert anna.get('topic', name='public')['configs'] == [] and anna.get('groups')['total'] == 0
         assert anna.get('cluster')['quorum'] is None and lists_none_but_says_why(anna)
@@ -175,7 +187,7 @@ def check_logins(home: str) -> None:
         for path in ('clients', 'faults', 'tap'):
             anna.get(path, 403)
         dev.get('faults')
-        until(lambda: dev.get('group', id='spies')['history'], 'the history, with logins')
+        wait_until('the history, with logins', lambda: dev.get('group', id='spies')['history'], 30)
 
 
 def check_acls_with_hosts(home: str) -> None:
@@ -192,9 +204,9 @@ def check_acls_with_hosts(home: str) -> None:
             acl('add ' + words)
         for words in ('User:anna read --topic ledger --deny --host 127.0.0.2', 'User:* read --topic ledger --deny --host 127.0.0.2/32',
                       'User:anna write --topic ledger --host 127.0.0.1'):
-            until(lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 200, 'her rights from any host')
+            wait_until('her rights from any host', lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 200, 30)
             acl('add ' + words)
-            until(lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 403, 'the refusal', 5)
+            wait_until('the refusal', lambda: anna.send('GET', '/api/v1/records?topic=ledger')[0].status == 403, 5)
             for refusal in anna.post('produce', 403, topic='ledger', value='x'), anna.post('reset', 403):
                 assert refusal['error'] == 'ACL_WITH_HOST', refusal
             Api(anna.port, 'anna:wrong').get('session', 401)
@@ -225,26 +237,20 @@ def check_hidden_transaction(home: str) -> None:
         dev.post('topics', name='ledger')
         for command in 'user create anna --password secret', 'acl add User:anna read --topic ledger', 'acl add User:anna alter --cluster':
             odradek(broker.bootstrap, *command.split(), environment=as_dev)
-        producer = Producer({'bootstrap.servers': f'localhost:{broker.port}', 'transactional.id': 'alive', 'security.protocol': 'SASL_SSL',
-                             'sasl.mechanism': 'PLAIN', 'sasl.username': 'dev', 'sasl.password': as_dev['ODRADEK_PASSWORD'],
-                             'ssl.ca.location': as_dev['ODRADEK_CA']})
-        producer.init_transactions(30)
-        producer.begin_transaction()
-        producer.produce('ledger', 'open')
-        assert producer.flush(30) == 0
+        producer = open_transaction(f'localhost:{broker.port}', as_dev)
         alive, = dev.get('transactions')['transactions']
         anna.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
         assert lists_none_but_says_why(anna)
         odradek(broker.bootstrap, 'acl', 'add', 'User:anna', 'describe', '--transactional-id', '*', environment=as_dev)
         for hiding in ['alive'], ['al', '--prefixed']:
-            until(lambda: anna.get('transactions')['transactions'], 'her right for all ids')
+            wait_until('her right for all ids', lambda: anna.get('transactions')['transactions'], 30)
             denial = ['User:anna', 'describe', '--deny', '--transactional-id', *hiding]
             odradek(broker.bootstrap, 'acl', 'add', *denial, environment=as_dev)
-            until(lambda: not anna.get('transactions')['transactions'], 'the denial', 5)
+            wait_until('the denial', lambda: not anna.get('transactions')['transactions'], 5)
             anna.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
             odradek(broker.bootstrap, 'acl', 'remove', *denial, environment=as_dev)
         producer.commit_transaction(30)
-        until(lambda: anna.get('records', topic='ledger', isolation='read_committed')['records'], 'the committed record')
+        wait_until('the committed record', lambda: anna.get('records', topic='ledger', isolation='read_committed')['records'], 30)
 
 
 def check_coordinator_that_is_down(home: str) -> None:
@@ -257,20 +263,14 @@ def check_coordinator_that_is_down(home: str) -> None:
                         'acl add User:anna describe --transactional-id *'):
             odradek(broker.bootstrap, *command.split(), environment=as_dev)
         dev, anna = Api(broker.api.port, 'dev:' + as_dev['ODRADEK_PASSWORD']), Api(broker.api.port, 'anna:secret')
-        producer = Producer({'bootstrap.servers': broker.bootstrap, 'transactional.id': 'alive', 'security.protocol': 'SASL_SSL', 'log_level': 0,
-                             'sasl.mechanism': 'PLAIN', 'sasl.username': 'dev', 'sasl.password': as_dev['ODRADEK_PASSWORD'],
-                             'ssl.ca.location': as_dev['ODRADEK_CA']})
-        producer.init_transactions(30)
-        producer.begin_transaction()
-        producer.produce('ledger', 'open')
-        assert producer.flush(30) == 0
+        open_transaction(broker.bootstrap, as_dev)
         alive, = dev.get('transactions')['transactions']
         coordinator = dev.get('topic', name='__transaction_state')['partitions'][1]['leader']  # by the hash of its id
         ports = re.findall(r':(\d+)', broker.printed.partition('HTTP: ')[2].split()[0])
         anna.port = int(ports[coordinator % 3])
         first_port = broker.bootstrap.split(',')[0].rpartition(':')[2]
-        subprocess.run([harness.Odradek.program, 'up', 'stop', str(coordinator), '--port', first_port], check=True, timeout=60, stdout=subprocess.DEVNULL)
-        until(lambda: lists_none_but_says_why(anna), 'no transaction, and no hanging one')
+        harness.odradek('up', 'stop', coordinator, '--port', first_port)
+        wait_until('no transaction, and no hanging one', lambda: lists_none_but_says_why(anna), 30)
         abort = f'/api/v1/transactions/abort?topic=ledger&partition=0&producer_id={alive["producer_id"]}'
         assert anna.send('POST', abort, Content_Type=JSON)[0].status != 200
 
@@ -278,11 +278,7 @@ def check_coordinator_that_is_down(home: str) -> None:
 def check_coordinator_that_cannot_load(home: str) -> None:
     """It keeps trying, and may still commit its transactions. So they do not hang."""
     with Broker(home, 'dev', '--data', 'data', '--set', 'transaction.state.log.num.partitions=3', '--set', 'odradek.create.topics=ledger:1') as broker:
-        producer = Producer({'bootstrap.servers': broker.bootstrap, 'transactional.id': 'alive', 'log_level': 0})
-        producer.init_transactions(30)
-        producer.begin_transaction()
-        producer.produce('ledger', 'open')
-        assert producer.flush(30) == 0
+        open_transaction(broker.bootstrap)
         alive, = broker.api.get('transactions')['transactions']
     shutil.rmtree(f'{home}/data/state')
     with open(f'{home}/data/logs/__transaction_state-1/{0:020}.log', 'r+b') as segment:
@@ -290,7 +286,7 @@ def check_coordinator_that_cannot_load(home: str) -> None:
         segment.write(b'\x40')
     with Broker(f'{home}-again', 'dev', '--data', os.path.abspath(f'{home}/data')) as broker:
         harness.wait_for_log(broker.process, f'{broker.home}/broker.log', 'could not be loaded', 30)
-        until(lambda: lists_none_but_says_why(broker.api), 'no hanging transaction')
+        wait_until('no hanging transaction', lambda: lists_none_but_says_why(broker.api), 30)
         broker.api.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
 
 
@@ -312,11 +308,11 @@ def check_slips(home: str) -> None:
             assert api.send(method, f'/api/v1/{target}', body, Content_Type=JSON)[0].status == 400, (target, body)
         url = f'http://127.0.0.1:{api.port}'
         for *command, urls in ('reset', ''), ('clock', 'advance', '4d', f'{url},{url}'):
-            refused = subprocess.run([harness.Odradek.program, *command, '-b', broker.bootstrap, '--url', urls], capture_output=True, timeout=30, check=False)
-            assert refused.returncode != 0 and b'--url' in refused.stderr, refused
+            refused = harness.odradek(*command, '-b', broker.bootstrap, '--url', urls, code=None)
+            assert refused.returncode != 0 and '--url' in refused.stderr, refused
         api.delete('faults/', 404)
         for words in ['clear', ''], ['add', 'produce', '--drop-connection', '--times', 'null']:
-            refused = subprocess.run([harness.Odradek.program, 'fault', *words, '-b', broker.bootstrap], capture_output=True, timeout=30, check=False)
+            refused = harness.odradek('fault', *words, '-b', broker.bootstrap, code=None)
             assert refused.returncode != 0, refused
         assert len(api.get('records', topic='t')['records']) == 1 and len(api.get('faults')['faults']) == 1
 
@@ -346,7 +342,7 @@ def check_reset_forgets_lag(home: str) -> None:
             broker.api.post('produce', topic='t', value='v')
             odradek(broker.bootstrap, 'consume', 't', '-g', 'g', '--from-beginning', '-n', '1')
         read_one()
-        old = until(lambda: broker.api.get('group', id='g')['history'], 'the history')
+        old = wait_until('the history', lambda: broker.api.get('group', id='g')['history'], 30)
         broker.api.post('reset')
         read_one()
         assert old[0] not in broker.api.get('group', id='g')['history']

@@ -2,14 +2,14 @@
 import os
 import re
 import shutil
-import subprocess
 
 import harness
-from console import Broker, until
+from console import Broker
+from harness import wait_until
 
 
 def refusal_of(*arguments: str) -> str:
-    refused = subprocess.run([harness.Odradek.program, *arguments], capture_output=True, text=True, timeout=30, check=False)
+    refused = harness.odradek(*arguments, code=None)
     assert refused.returncode != 0, refused
     return refused.stderr
 
@@ -52,10 +52,9 @@ def check_controller_that_is_no_broker(home: str) -> None:
             response, said = broker.api.send('POST', '/api/v1/reset', Content_Type='application/json')
             if response.status == 200:  # node 1 is the active controller, and hands over when it stops
                 for verb in 'stop', 'start':
-                    subprocess.run([harness.Odradek.program, 'up', verb, '1', '--port', broker.bootstrap.rpartition(':')[2]], check=True, timeout=60,
-                                   stdout=subprocess.DEVNULL)
+                    harness.odradek('up', verb, '1', '--port', broker.bootstrap.rpartition(':')[2])
             return response.status == 409 and b'SEPARATE_CONTROLLER' in said
-        until(is_refused, 'another active controller')
+        wait_until('another active controller', is_refused, 30)
         assert re.search(r'the active controller, node [23], is not a broker', refusal_of('reset', '-b', broker.bootstrap))
         broker.api.post('clock', advance_ms=1)
 

@@ -17,14 +17,12 @@ HOME = os.path.join(harness.ROOT, 'build', 'compat', 'group-protocol')
 GENERATED_ID = re.compile(r"(\w+)-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}")
 
 
-class Transcript:
+class Transcript(transcript.Transcript):
     """Lines of answers; generated member ids by the order of their appearance, and lists in the order of what they hold."""
 
     def __init__(self):
-        self.lines, self.ids = [], {}
-
-    def __call__(self, what, answer):
-        self.lines.append('%s: %s' % (what, self.plain(answer)))
+        super().__init__()
+        self.ids = {}
 
     def plain(self, value):
         if isinstance(value, str):
@@ -36,14 +34,6 @@ class Transcript:
         if isinstance(value, tuple):
             return tuple(map(self.plain, value))
         return sorted(map(self.plain, value), key=str) if isinstance(value, list) else value
-
-
-def wait_for_coordinators(client):
-    for _ in range(300):
-        if client.find_coordinator('g') == 0 and all(client.describe(g)[0] == 0 for g in ('g', 'static', 'simple', 'expiring')):
-            return
-        time.sleep(0.1)
-    raise harness.BrokerError('no coordinator')
 
 
 def unknown_group(note, one):
@@ -66,9 +56,7 @@ def unknown_group(note, one):
 
 
 def one_member(note, one, two):
-    member = one.join('g')
-    note('first join', member)
-    member = member['member']
+    member = note('first join', one.join('g'))['member']
     time.sleep(0.5)  # a group is shown when its first record is committed
     note('describe while pending', one.describe('g'))
     note('second join', one.join('g', member))
@@ -112,8 +100,7 @@ def commits(note, one, member):
 
 
 def three_members(note, one, two, three, four, leader):
-    second = two.join('g')['member']
-    note('a second gets an id', second)
+    second = note('a second gets an id', two.join('g')['member'])
     two.send_join('g', second)
     time.sleep(0.5)
     note('heartbeat in a rebalance', one.heartbeat('g', 2, leader))
@@ -128,12 +115,10 @@ def three_members(note, one, two, three, four, leader):
     note('sync of the follower', two.synced())
     note('join of the follower, unchanged', two.join('g', second))
 
-    third = three.join('g')['member']
-    note('a third gets an id', third)
+    third = note('a third gets an id', three.join('g')['member'])
     three.send_join('g', third)
     time.sleep(0.3)
-    fourth = four.join('g')
-    note('a fourth gets an id', fourth)
+    fourth = note('a fourth gets an id', four.join('g'))
     one.send_join('g', leader)
     time.sleep(0.3)
     two.send_join('g', second)
@@ -166,15 +151,11 @@ def leaving(note, one, two, leader, second, third):
 
 
 def static_member(note, one, two):
-    old = one.join('static', instance='i')
-    note('join', old)
-    old = old['member']
+    old = note('join', one.join('static', instance='i'))['member']
     note('sync', one.sync('static', 1, old, 'i', [(old, b'A')]))
     note('heartbeat', one.heartbeat('static', 1, old, 'i'))
     note('heartbeat without its instance', one.heartbeat('static', 1, old))
-    new = two.join('static', instance='i')
-    note('it comes back', new)
-    new = new['member']
+    new = note('it comes back', two.join('static', instance='i'))['member']
     note('heartbeat of the old', one.heartbeat('static', 1, old, 'i'))
     note('commit of the old', one.commit('static', 1, old, 'i'))
     note('sync of the old', one.sync('static', 1, old, 'i'))
@@ -209,23 +190,17 @@ def expiry(note, one):
     note('coordinator of a share group', one.find_coordinator('x', 2))
 
 
-def walk(port):
-    note = Transcript()
-    one, two, three, four = (GroupClient(port) for _ in range(4))
+def walk(note, broker):
+    one, two, three, four = (GroupClient(broker.port) for _ in range(4))
     one.create_topic('t')
-    wait_for_coordinators(one)
-    for part, steps in (('unknown group', lambda: unknown_group(note, one)), ('one member', lambda: one_member(note, one, two))):
-        note.lines.append('# ' + part)
-        leader = steps()
-    note.lines.append('# three members')
-    second, third = three_members(note, one, two, three, four, leader)
-    note.lines.append('# leaving')
-    leaving(note, one, two, leader, second, third)
-    for part, steps in (('static member', lambda: static_member(note, one, two)), ('simple consumer', lambda: simple_consumer(note, one)),
-                        ('expiry', lambda: expiry(note, one))):
-        note.lines.append('# ' + part)
-        steps()
-    return note.lines
+    harness.wait_until('the coordinators', lambda: one.find_coordinator('g') == 0 and all(one.describe(g)[0] == 0 for g in ('g', 'static', 'simple', 'expiring')))
+    note.part(unknown_group, one)
+    leader = note.part(one_member, one, two)
+    second, third = note.part(three_members, one, two, three, four, leader)
+    note.part(leaving, one, two, leader, second, third)
+    note.part(static_member, one, two)
+    note.part(simple_consumer, one)
+    note.part(expiry, one)
 
 
-transcript.check(EXPECTED, '4.3.1', HOME, {'group.max.size': 3, 'offsets.topic.num.partitions': 3}, walk)
+transcript.check(EXPECTED, '4.3.1', HOME, {'group.max.size': 3, 'offsets.topic.num.partitions': 3}, walk, Transcript())

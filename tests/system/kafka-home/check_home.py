@@ -1,7 +1,6 @@
 """check_home.py [STORY...]: runs each story of stories.sh on a machine of its own, because Kafka's files have fixed ports and paths."""
 import functools
 import re
-import sys
 from pathlib import Path
 
 import harness
@@ -40,7 +39,7 @@ def main() -> int:
     if not machines.are_possible():
         return 0
     checks = {name: functools.partial(story, name) for name in re.findall(r'(?m)^story_(\w+)', STORIES)} | {'manual': manual, 'two_machines': two_machines}
-    return machines.close(machines.run_all({name: checks[name] for name in sys.argv[1:] or checks}))
+    return harness.run_cases(checks, at_once=3)
 
 
 if __name__ == '__main__':

@@ -6,6 +6,7 @@
 BROKER=odradek (default) or apache, by which the table was made.  Closing line: `N passed, N failed`, a limit each.
 """
 import collections
+import functools
 import os
 import sys
 import time
@@ -175,41 +176,18 @@ def prepare(port: int) -> None:
         client.until_ready(lambda kind=kind: client.call('FindCoordinator', {'key': 'notes', 'key_type': kind})['error_code'])
 
 
-def trouble(limit: Limit, port: int) -> str | None:
+def try_limit(limit: Limit, port: int) -> None:
     for amount, expected in (limit.reached, limit.beyond):
-        try:
-            found = limit.probe(port, amount)
-        except (OSError, EOFError, ValueError) as error:
-            found = repr(error)
-        if found != expected:
-            return '%s: %s, not %s' % (format(amount, ','), found, expected)
-    return None
+        harness.expect_equal(format(amount, ','), limit.probe(port, amount), expected)
 
 
-def main(names: list[str]) -> int:
-    if set(names) - {limit.config for limit in LIMITS}:
-        sys.exit('the limits are: ' + ' '.join(limit.config for limit in LIMITS))
+def main() -> int:
     kind = harness.prepare_kind()
-    passed = failed = 0
-    for number, properties in enumerate((PROPERTIES, FEW_CONNECTIONS)):
-        limits = [limit for limit in LIMITS if limit.broker is properties and limit.config in (names or [limit.config])]
-        if not limits:
-            continue
-        broker = kind(os.path.join(HOME, '%s-%d' % (kind.name, number)), properties)
-        broker.start()
-        if properties is PROPERTIES:
-            prepare(broker.port)
-        for limit in limits:
-            begun = time.monotonic()
-            wrong = trouble(limit, broker.port)
-            passed, failed = passed + (not wrong), failed + bool(wrong)
-            print('%-42s %s  %4.1f s%s' % (limit.config, 'FAILED' if wrong else 'passed', time.monotonic() - begun, '  ' + wrong if wrong else ''), flush=True)
-        if not broker.stop():
-            print('the broker did not stop cleanly; see ' + broker.log)
-            failed += 1
-    print('%d passed, %d failed' % (passed, failed))
-    return 1 if failed else 0
+    usual, few = kind(os.path.join(HOME, kind.name), PROPERTIES), kind(os.path.join(HOME, kind.name + '-few'), FEW_CONNECTIONS)
+    with usual.started(), few.started():
+        prepare(usual.port)
+        return harness.run_cases({limit.config: functools.partial(try_limit, limit, usual.port if limit.broker is PROPERTIES else few.port) for limit in LIMITS})
 
 
 if __name__ == '__main__':
-    harness.run(lambda: main(sys.argv[1:]))
+    harness.run(main)

@@ -7,22 +7,18 @@ of the failing disk says so.  Closing line: `N passed, N failed`.
 import os
 import struct
 import subprocess
-import sys
 import threading
 import time
 
 import harness
 import raw_client
-from harness import expect
+from harness import expect, wait_until
+from raw_client import array, int32, string
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'log-dirs')
 TOPIC, PARTITIONS = 'tweets', 4
 SMALL_DISK = '96m'  # four copies of over_a_kill's partition: deleted ones stay for a while
 UNKNOWN_TOPIC_OR_PARTITION, STORAGE_ERROR, LOG_DIR_NOT_FOUND = 3, 56, 57
-
-
-def strings(text):
-    return raw_client.string(text)
 
 
 class World:
@@ -49,16 +45,10 @@ class World:
         self.broker.kill()
         self.broker.start()
 
-    def close(self):
-        stopped = self.broker.stop()
-        self.unmount(self.second)
-        return stopped
-
 
 def describe(client):
     """(directory's error, {partition: (is future, lag)}) by directory.  DescribeLogDirs v1."""
-    answer = raw_client.Answer(client.call(raw_client.frame(35, 1, 1, struct.pack('>i', -1))))
-    answer.int32()
+    answer = client.request(35, 1, array(None))
     directories = {}
     for _ in range(answer.int32()):
         error, path, partitions = answer.int16(), answer.string(), {}
@@ -86,27 +76,14 @@ def places(client):
 
 def move(client, path, partitions, topic=TOPIC):
     """The error code of each.  AlterReplicaLogDirs v1."""
-    body = struct.pack('>i', 1) + strings(path) + struct.pack('>i', 1) + strings(topic)
-    body += struct.pack('>i', len(partitions)) + b''.join(struct.pack('>i', p) for p in partitions)
-    answer = raw_client.Answer(client.call(raw_client.frame(34, 1, 1, body)))
-    answer.int32()
-    codes = {}
-    for _ in range(answer.int32()):
-        answer.string()
-        for _ in range(answer.int32()):
-            index = answer.int32()
-            codes[index] = answer.int16()
-    return codes
+    answer = client.request(34, 1, array([string(path) + array([string(topic) + array([int32(index) for index in partitions])])]))
+    (_, codes), = answer.array(lambda: (answer.string(), answer.array(lambda: (answer.int32(), answer.int16()))))
+    return dict(codes)
 
 
-def wait_until_in(world, path, partitions=range(PARTITIONS), seconds=60):
-    client, deadline = world.client(), time.monotonic() + seconds
-    while True:
-        found, moving = places(client)
-        if not moving and all(found.get(p) == path for p in partitions):
-            return
-        expect(time.monotonic() < deadline, 'not all of %s is in %s: %s' % (list(partitions), path, found))
-        time.sleep(0.05)
+def wait_until_in(world, path, partitions=range(PARTITIONS)):
+    client = world.client()
+    wait_until(f'{list(partitions)} are in {path}', lambda: places(client), fits=lambda found: not found[1] and all(found[0].get(p) == path for p in partitions))
 
 
 def read_back(world, acknowledged):
@@ -118,7 +95,7 @@ def read_back(world, acknowledged):
 
 def fetch(client, partition, offset):
     """The bytes at and behind the offset; None with an error.  Fetch v4."""
-    body = struct.pack('>iiiibi', -1, 0, 1, 1 << 20, 0, 1) + strings(TOPIC) + struct.pack('>iiqi', 1, partition, offset, 1 << 12)
+    body = struct.pack('>iiiibi', -1, 0, 1, 1 << 20, 0, 1) + string(TOPIC) + struct.pack('>iiqi', 1, partition, offset, 1 << 12)
     answer = client.call(raw_client.frame(1, 4, 1, body))
     at = 4 + 4 + 2 + len(TOPIC) + 4 + 4
     code, _, _, _, size = struct.unpack_from('>hqqii', answer, at)
@@ -192,10 +169,7 @@ def over_a_kill(world):
         time.sleep(pause)
         world.restart()
         client = world.client()
-        deadline = time.monotonic() + 30
-        while places(client)[1]:
-            expect(time.monotonic() < deadline, 'the move did not end')
-            time.sleep(0.05)
+        wait_until('the move ends', lambda client=client: not places(client)[1], 30)
         read_back(world, acknowledged)
         expect(client.produce(TOPIC, b'goes on', 0) > 0, 'no record can be added')
 
@@ -210,13 +184,12 @@ def a_full_disk(world):
     move(client, world.second, [0])
     wait_until_in(world, world.first, [1, 2, 3])
     wait_until_in(world, world.second, [0])
-    acknowledged, code = {}, None
+    code = None
     try:
         for number in range(200):
-            filler = (b'filler %d ' % number).ljust(900000, b'x')
-            acknowledged[0, client.produce(TOPIC, filler, 0)] = filler[:100]
-    except ValueError as error:
-        code = int(str(error).split()[-1])
+            client.produce(TOPIC, (b'filler %d ' % number).ljust(900000, b'x'), 0)
+    except raw_client.RefusedError as error:
+        code = error.code
     expect(code == STORAGE_ERROR, 'a full disk was answered with %s' % code)
     time.sleep(0.5)
     for partition in (1, 2, 3):
@@ -226,24 +199,14 @@ def a_full_disk(world):
     world.broker.check_alive()
 
 
-CHECKS = (errors, under_load, over_a_kill, a_full_disk)
-
-
 def main():
-    make_broker = harness.prepare_kind()
-    os.makedirs(HOME, exist_ok=True)
-    world = World(make_broker)
-    tally = harness.Tally()
+    world = World(harness.prepare_kind())
     try:
-        world.broker.start()
-        for check in CHECKS:
-            if not sys.argv[1:] or check.__name__ in sys.argv[1:]:
-                tally.run(check, world)
+        with world.broker.started():
+            return harness.run_cases((errors, under_load, over_a_kill, a_full_disk), world)
     finally:
-        if not world.close():
-            tally.fail('the broker did not end on SIGTERM')
-    sys.exit(tally.close())
+        world.unmount(world.second)
 
 
 if __name__ == '__main__':
-    main()
+    harness.run(main)

@@ -1,22 +1,15 @@
 """Real clients push their metrics (KIP-714), and /metrics shows them in a form that promtool accepts."""
 import re
 import subprocess
-import time
 from collections.abc import Callable
 from typing import NamedTuple
 
 import harness
 from confluent_kafka import Consumer, Producer
+from harness import expect, odradek, run_program, wait_until
 
 SECONDS = 30
 RECORDS = 300
-
-
-def tool(*command: str, text: str | None = None) -> str:
-    done = subprocess.run(command, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60)
-    if done.returncode:
-        raise harness.BrokerError(f'{" ".join(command)[-300:]}: {done.stdout[-2000:]}')
-    return done.stdout
 
 
 class Broker(NamedTuple):
@@ -24,38 +17,27 @@ class Broker(NamedTuple):
     page: Callable[[], str]
     promtool: str
 
-    def wait_for(self, *patterns: str, meanwhile: Callable[[], object] = lambda: time.sleep(0.05)) -> str:
-        """The first page on which each pattern begins a line."""
-        deadline = time.monotonic() + SECONDS
-        while True:
-            page = self.page()
-            missing = [pattern for pattern in patterns if not re.search('^' + pattern, page, re.MULTILINE)]
-            if not missing:
-                return page
-            if time.monotonic() > deadline:
-                raise harness.BrokerError(f'/metrics lacks {missing}')
+    def wait_for(self, *patterns: str, meanwhile: Callable[[], object] = lambda: None) -> str:
+        """Returns a page, once each pattern begins a line."""
+        def missing() -> list[str]:
             meanwhile()
-
-    def wait_for_subscription(self, name: str) -> None:
-        """A client that connects before the broker has it would not push."""
-        deadline = time.monotonic() + SECONDS
-        while name not in tool(harness.Odradek.program, 'kafka-configs', '--bootstrap-server', self.bootstrap, '--describe', '--entity-type', 'client-metrics'):
-            if time.monotonic() > deadline:
-                raise harness.BrokerError(f'the broker lacks the subscription {name}')
-            time.sleep(0.05)
+            page = self.page()
+            return [pattern for pattern in patterns if not re.search('^' + pattern, page, re.MULTILINE)]
+        wait_until('/metrics lacks nothing', missing, SECONDS, lambda found: not found)
+        return self.page()
 
     def check_format(self, page: str) -> None:
         """promtool ends with 1 if the page does not parse, and with 3 if it only has advice. The units in the names are the clients' choice."""
-        done = subprocess.run([self.promtool, 'check', 'metrics'], input=page, capture_output=True, text=True, timeout=SECONDS)
+        done = run_program(self.promtool, 'check', 'metrics', text=page, code=None)
         findings = [line for line in done.stderr.splitlines() if not (line.startswith('kafka_client_') and 'unit' in line)]
-        if done.returncode not in (0, 3) or findings:
-            raise harness.BrokerError(f'promtool: {findings}')
+        expect(done.returncode in (0, 3) and not findings, f'promtool: {findings}')
 
 
 def check_librdkafka(broker: Broker) -> None:
-    tool(harness.Odradek.program, 'kafka-configs', '--bootstrap-server', broker.bootstrap, '--alter', '--entity-type', 'client-metrics',
-         '--entity-name', 'apps', '--add-config', 'metrics=*,interval.ms=100,match=[client_id=app.*,client_software_name=confluent.*]')
-    broker.wait_for_subscription('apps')
+    configs = ('kafka-configs', '--bootstrap-server', broker.bootstrap, '--entity-type', 'client-metrics')
+    odradek(*configs, '--alter', '--entity-name', 'apps', '--add-config', 'metrics=*,interval.ms=100,match=[client_id=app.*,client_software_name=confluent.*]')
+    # A client that connects before the broker has the subscription would not push.
+    wait_until('the subscription', lambda: 'apps' in odradek(*configs, '--describe').stdout, SECONDS)
     common = {'bootstrap.servers': broker.bootstrap, 'log_level': 4}
     producers = [Producer({**common, 'client.id': name}) for name in ('app "one"', 'unmatched')]
     consumer = Consumer({**common, 'client.id': 'app-reader', 'group.id': 'watched'})
@@ -80,8 +62,8 @@ def check_librdkafka(broker: Broker) -> None:
 
 def check_java(broker: Broker) -> None:
     """The deltas add up to the records that were sent."""
-    tool(*harness.apache_java('org.apache.kafka.tools.ClientMetricsCommand', '--bootstrap-server', broker.bootstrap, '--alter', '--name', 'java',
-                              '--metrics', 'org.apache.kafka.producer.', '--interval', 200, '--match', 'client_software_name=apache-kafka-java'))
+    run_program(*harness.apache_java('org.apache.kafka.tools.ClientMetricsCommand', '--bootstrap-server', broker.bootstrap, '--alter', '--name', 'java',
+                                     '--metrics', 'org.apache.kafka.producer.', '--interval', 200, '--match', 'client_software_name=apache-kafka-java'))
     producer = subprocess.Popen(harness.apache_java('org.apache.kafka.tools.ConsoleProducer', '--bootstrap-server', broker.bootstrap,
                                                     '--topic', 'tweets', '--command-property', 'enable.metrics.push=true'),
                                 stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True, start_new_session=True)

@@ -1,42 +1,28 @@
 """/readyz and /readyz/in-sync of real nodes, and `odradek healthcheck`, which asks them."""
 import os
 import signal
-import subprocess
-import time
 
 import harness
+from monitored import Monitored
 
 CONTROLLER, LEADER, FOLLOWER = 1, 2, 3
 THROTTLE = 'follower.replication.throttled.rate'
 
 
-class Cluster(harness.Cluster):
+class Cluster(Monitored):
     """A controller and two brokers."""
 
     def __init__(self, home: str) -> None:
-        self.http = harness.free_ports(3)
         properties = {'broker.session.timeout.ms': 2000, 'broker.heartbeat.interval.ms': 200, 'replica.fetch.max.bytes': 1024}
         super().__init__(harness.Odradek, os.path.join(home, 'probes'), properties, {CONTROLLER: 'controller', LEADER: 'broker', FOLLOWER: 'broker'})
 
-    def of_node(self, number: int, properties: dict[str, object]) -> dict[str, object]:
-        return {**properties, 'odradek.http.listener': f'127.0.0.1:{self.http[number - 1]}'}
-
     def run(self, *arguments: str, text: str = '') -> None:
-        done = subprocess.run([harness.Odradek.program, *arguments, '--bootstrap-server', self.nodes[LEADER].bootstrap],
-                              input=text, capture_output=True, text=True, timeout=60)
-        if done.returncode:
-            raise harness.BrokerError(f'{" ".join(arguments)}: {done.stderr}')
+        harness.odradek(*arguments, '--bootstrap-server', self.nodes[LEADER].bootstrap, text=text)
 
     def wait_for(self, number: int, flag: str, reason: str = '') -> None:
         """Until the health check fails with this reason, or passes."""
-        deadline = time.monotonic() + 20
-        while True:
-            done = subprocess.run([harness.Odradek.program, 'healthcheck', '-c', self.nodes[number].config, flag], capture_output=True, text=True, timeout=30)
-            if (done.returncode != 0 and reason in done.stderr) if reason else done.returncode == 0:
-                return
-            if time.monotonic() > deadline:
-                raise harness.BrokerError(f'healthcheck {flag} of node {number} says "{done.stderr.strip()}", not "{reason}"')
-            time.sleep(0.05)
+        harness.wait_until(f'node {number} says "{reason}"', lambda: harness.odradek('healthcheck', '-c', self.nodes[number].config, flag, code=None), 20,
+                           lambda done: (done.returncode != 0 and reason in done.stderr) if reason else done.returncode == 0)
 
 
 def check_catching_up(cluster: Cluster) -> None:

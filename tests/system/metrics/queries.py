@@ -1,28 +1,18 @@
 """The dashboard and the alerts of docs/operate: their queries are valid, and name only metrics and labels that a broker exports."""
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
 import harness
-from harness import expect
+from harness import expect, run_program
+from monitored import parse
 
 DASHBOARD = Path(harness.ROOT, 'docs/operate/grafana-dashboard.json')
 ALERTS = Path(harness.ROOT, 'docs/operate/prometheus-alerts.yml')
 ALERT_TESTS = Path(__file__).with_name('alerts_test.yml')
 LABELS_OF_PROMETHEUS = {'instance', 'job'}
 GROUPING = r'\b(?:by|without|on) \(([^)]*)\)'
-
-Sample = tuple[dict[str, str], float]
-
-
-def parse(page: str) -> dict[str, list[Sample]]:
-    """The samples of each metric."""
-    samples: dict[str, list[Sample]] = {}
-    for name, labels, value in re.findall(r'^(\w+)(?:\{(.*)\})? (\S+)$', page, re.M):
-        samples.setdefault(name, []).append((dict(re.findall(r'(\w+)="((?:[^"\\]|\\.)*)"', labels)), float(value)))
-    return samples
 
 
 def selectors(query: str) -> Iterator[tuple[str, str]]:
@@ -44,11 +34,6 @@ def check_exported(page: str, queries: list[tuple[str, str]]) -> None:
                    f'no {metric} with the labels {sorted(names)} is exported for {query}')
 
 
-def run_promtool(*command: str) -> None:
-    done = subprocess.run(command, capture_output=True, text=True, timeout=120)
-    expect(done.returncode == 0, done.stdout + done.stderr)
-
-
 def check_dashboard(page: str, promtool: str, home: str) -> None:
     dashboard = json.loads(DASHBOARD.read_text())
     panels = [(target['expr'], target['legendFormat']) for panel in dashboard['panels'] for target in panel['targets']]
@@ -58,12 +43,12 @@ def check_dashboard(page: str, promtool: str, home: str) -> None:
     rules = [{'record': f'panel:{index}', 'expr': query.replace('$__rate_interval', '1m')} for index, (query, _) in enumerate(panels)]
     path = Path(home, 'dashboard-rules.json')
     path.write_text(json.dumps({'groups': [{'name': 'dashboard', 'rules': rules}]}))
-    run_promtool(promtool, 'check', 'rules', str(path))
+    run_program(promtool, 'check', 'rules', path)
 
 
 def check_alerts(page: str, promtool: str) -> None:
-    run_promtool(promtool, 'check', 'rules', str(ALERTS))
-    run_promtool(promtool, 'test', 'rules', str(ALERT_TESTS))
+    run_program(promtool, 'check', 'rules', ALERTS)
+    run_program(promtool, 'test', 'rules', ALERT_TESTS)
     text = ALERTS.read_text()
     alerts = re.findall(r'- alert: (\w+)\s+expr: (.*?)\n +(?:for|labels):.*?summary: ([^\n]*)', text, re.S)
     expect(len(alerts) == text.count('alert:'), f'each alert in {ALERTS} must begin with expr, and have labels and a summary')

@@ -1,16 +1,12 @@
 """The metrics of a cluster with more brokers than replicas, whose brokers use TLS, logins and ACLs with each other."""
 import os
-import re
 import signal
 import subprocess
-import urllib.request
-from collections.abc import Callable
 from pathlib import Path
 
 import harness
-from harness import expect
-from queries import parse
-from waiting import poll
+from harness import expect, wait_until
+from monitored import Monitored
 
 CONTROLLER, COORDINATOR = 9, 1
 BROKERS = (COORDINATOR, 2, 3)
@@ -29,51 +25,32 @@ def security(home: str) -> dict[str, object]:
             'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS'}
 
 
-class Cluster(harness.Cluster):
+class Cluster(Monitored):
     def __init__(self, home: str) -> None:
         roles = {CONTROLLER: 'controller', **dict.fromkeys(BROKERS, 'broker')}
-        self.http = dict(zip(roles, harness.free_ports(len(roles))))
         # The long session keeps a paused broker the leader.
         properties = {**security(home), 'offsets.topic.num.partitions': 1, 'broker.session.timeout.ms': 60000, 'replica.lag.time.max.ms': 3000,
                       'replica.fetch.max.bytes': 1024, 'log.cleaner.backoff.ms': 100}
         super().__init__(harness.Odradek, os.path.join(home, 'wide'), properties, roles)
 
     def of_node(self, number: int, properties: dict[str, object]) -> dict[str, object]:
-        properties = {**properties, 'odradek.http.listener': f'127.0.0.1:{self.http[number]}'}
+        properties = super().of_node(number, properties)
         if number == CONTROLLER:
             return properties
         listeners = f'{properties["listeners"]},SASL_SSL://127.0.0.1:{harness.free_ports(1)[0]}'
         return {**properties, 'listeners': listeners, 'advertised.listeners': listeners, 'inter.broker.listener.name': 'SASL_SSL'}
 
     def run(self, command: str, *arguments: str, text: str = '') -> None:
-        done = subprocess.run([harness.Odradek.program, *command.split(), *arguments, '--bootstrap-server', self.nodes[COORDINATOR].bootstrap],
-                              input=text, capture_output=True, text=True, timeout=60)
-        expect(done.returncode == 0, f'{command}: {done.stdout}{done.stderr}')
+        harness.odradek(*command.split(), *arguments, '--bootstrap-server', self.nodes[COORDINATOR].bootstrap, text=text)
 
     def produce(self, partition: int, records: int) -> None:
         self.run(f'produce orders --partition {partition}', text=('x' * 2000 + '\n') * records)
 
-    def page(self, number: int) -> str:
-        """Within Prometheus' default timeout."""
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(f'http://127.0.0.1:{self.http[number]}/metrics', timeout=10) as response:
-            return response.read().decode()
-
-    def values(self, metric: str, *numbers: int, **labels: str) -> list[float]:
-        """Sorted, of these nodes or of all brokers."""
-        return sorted(value for number in numbers or BROKERS for found, value in parse(self.page(number)).get(metric, []) if labels.items() <= found.items())
-
     def wait_for(self, wanted: list[float], metric: str, *numbers: int, **labels: str) -> None:
-        wait_until(f'{metric} {labels}', lambda: self.values(metric, *numbers, **labels), wanted)
+        wait_until(f'{metric} {labels} is {wanted}', lambda: sorted(self.values(metric, *numbers, **labels)), 30, lambda found: found == wanted)
 
     def wait_for_warning(self, number: int, pattern: str) -> None:
-        log = Path(self.nodes[number].log)
-        wait_until(f'the warning "{pattern}" in {log}', lambda: bool(re.search('warning .*' + pattern, log.read_text())), True)
-
-
-def wait_until(what: str, read: Callable[[], object], wanted: object) -> None:
-    found = poll(read, 30, fits=lambda found: found == wanted)
-    expect(found == wanted, f'{what} is {found}, not {wanted}')
+        harness.wait_for_log(self.nodes[number].launched, self.nodes[number].log, 'warning .*' + pattern, 30)
 
 
 def check_lag_without_replicas(cluster: Cluster) -> None:
@@ -125,7 +102,7 @@ def check_move(cluster: Cluster) -> None:
 def check_disks_and_cleaner(cluster: Cluster) -> None:
     cluster.run('kafka-topics --create --topic prices --replica-assignment 2 --config cleanup.policy=compact --config max.compaction.lag.ms=100')
     cluster.run('kafka-console-producer --topic prices --property parse.key=true', text='tea\t1\ntea\t2\n')
-    wait_until('a compaction', lambda: sum(cluster.values('odradek_cleaner_compactions_total', 2)) > 0, True)
+    wait_until('a compaction', lambda: sum(cluster.values('odradek_cleaner_compactions_total', 2)) > 0, 30)
     for number, node in cluster.nodes.items():
         disk = os.statvfs(node.data)
         cluster.wait_for([disk.f_blocks * disk.f_frsize], 'odradek_log_directory_size_bytes', number, logdirectory=node.data)

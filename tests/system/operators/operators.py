@@ -7,6 +7,7 @@ that act after a while, many clients on slow links.
 BROKER=odradek (default) or apache, where every case passes.  Closing line: `N passed, N failed`, a case each.
 """
 import concurrent.futures
+import functools
 import glob
 import os
 import shutil
@@ -16,14 +17,14 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from pathlib import Path
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..'))
 sys.path[:0] = [os.path.join(ROOT, 'tests', 'lib'), os.path.join(ROOT, 'compat', 'apache', 'oracle')]
 import harness  # noqa: E402
 import records  # noqa: E402
 from client import Client, fetch, one_record, produce  # noqa: E402
-from harness import expect  # noqa: E402
-from waiting import poll  # noqa: E402
+from harness import expect, wait_until  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'compat', 'operators')
 KIND = harness.KINDS[os.environ.get('BROKER', 'odradek')]
@@ -35,20 +36,12 @@ Case = Callable[[harness.Node], None]
 CASES: dict[str, tuple[Case, dict[str, object]]] = {}
 
 
-class NotRunError(Exception):
-    """This machine cannot do it."""
-
-
 def case(**properties: object) -> Callable[[Case], Case]:
     """Names of configs have _ for their dots."""
     def register(function: Case) -> Case:
         CASES[function.__name__] = function, {name.replace('_', '.'): value for name, value in properties.items()}
         return function
     return register
-
-
-def wait_for(condition: Callable[[], object], seconds: float = RESULT_SECONDS) -> bool:
-    return bool(poll(condition, seconds))
 
 
 def at_once(count: int, work: Callable[[int], object]) -> list[object]:
@@ -108,9 +101,7 @@ def reset_clients(broker: harness.Node) -> None:
     for number, client in enumerate(clients):
         client.send(*[('Produce', produce('lines', one_record(), acks=0)), ('Produce', produce('lines', one_record())), ('Fetch', fetch('lines', 0))][number % 3])
         client.reset()
-    wait_for(lambda: len(os.listdir(folder)) <= before + 10, 8)
-    left = len(os.listdir(folder)) - before
-    expect(left <= 10, '%d file descriptors more than before', left)
+    wait_until('at most 10 file descriptors more than before', lambda: len(os.listdir(folder)) - before, 8, lambda more: more <= 10)
 
 
 # ---- configs that act after a while
@@ -136,9 +127,7 @@ def max_compaction_lag(broker: harness.Node) -> None:
             for batch in records.parse(client.fetch('prices', at, max_bytes=MB)):
                 at, found = batch['base_offset'] + batch['last_offset_delta'] + 1, found + batch['count']
         return found
-    wait_for(lambda: count() <= 2)
-    left = count()
-    expect(left <= 2, '%d values of one key are left', left)
+    wait_until('at most 2 values of the key', count, RESULT_SECONDS, lambda left: left <= 2)
 
 
 @case(producer_id_expiration_ms=4000, producer_id_expiration_check_interval_ms=500)
@@ -149,7 +138,7 @@ def producer_id_expiration(broker: harness.Node) -> None:
 
     def producers() -> list[object]:
         return client.call('DescribeProducers', {'topics': [{'name': 'lines', 'partition_indexes': [0]}]})['topics'][0]['partitions'][0]['active_producers']
-    expect(wait_for(lambda: not producers()), 'a producer is known %d s after its last record', RESULT_SECONDS)
+    wait_until('the producer is forgotten', lambda: not producers(), RESULT_SECONDS)
 
 
 @case()
@@ -161,13 +150,8 @@ def preallocated_segments(broker: harness.Node) -> None:
 
     def closed() -> list[str]:
         return sorted(glob.glob(os.path.join(broker.data, 'drops-0', '*.log')))[:-1]
-    expect(wait_for(lambda: len(closed()) >= 5), '%d segments were closed', len(closed()))
-    wait_for(lambda: room(closed()) < MB, 5)
-    expect(room(closed()) < MB, '%d closed segments of a record each take %d KiB', len(closed()), room(closed()) >> 10)
-
-
-def room(paths: list[str]) -> int:
-    return sum(os.stat(path).st_blocks * 512 for path in paths)
+    wait_until('5 closed segments', lambda: len(closed()) >= 5, RESULT_SECONDS)
+    wait_until('they take less than 1 MiB', lambda: sum(os.stat(path).st_blocks * 512 for path in closed()), 5, lambda room: room < MB)
 
 
 @case()
@@ -229,11 +213,10 @@ def full_disk(broker: harness.Node) -> None:
     expect_end(broker)
 
 
-def mount_small_disk(folder: str) -> None:
+def mount_small_disk(folder: str) -> bool:
     os.makedirs(folder)
     size = 24 if KIND is harness.Odradek else 200
-    if os.geteuid() or subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=%dm' % size, 'tmpfs', folder], stderr=subprocess.DEVNULL).returncode:
-        raise NotRunError('no right to mount a small disk')
+    return subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=%dm' % size, 'tmpfs', folder], stderr=subprocess.DEVNULL).returncode == 0
 
 
 def without(*names: str) -> Callable[[str], None]:
@@ -251,20 +234,17 @@ def only_topics(data: str) -> None:
 
 def replaced(old: str, new: str) -> Callable[[str], None]:
     def damage(data: str) -> None:
-        path = os.path.join(data, 'meta.properties')
-        with open(path) as file:
-            text = file.read()
+        path = Path(data, 'meta.properties')
+        text = path.read_text()
         expect(old in text, 'no %s in %s', old, text)
-        with open(path, 'w') as file:
-            file.write(text.replace(old, new))
+        path.write_text(text.replace(old, new))
     return damage
 
 
 def later_metadata_version(data: str) -> None:
     """metadata.version 99 in the first batch of the metadata log."""
-    path = sorted(glob.glob(os.path.join(data, '__cluster_metadata-0', '*.log')))[0]
-    with open(path, 'rb') as file:
-        log = bytearray(file.read())
+    path = min(Path(data, '__cluster_metadata-0').glob('*.log'))
+    log = bytearray(path.read_bytes())
     at = 0
     while at + 61 < len(log):
         end = at + 12 + struct.unpack_from('>i', log, at + 8)[0]
@@ -272,8 +252,7 @@ def later_metadata_version(data: str) -> None:
         if name > 0:
             struct.pack_into('>h', log, name + 17, 99)
             struct.pack_into('>I', log, at + 17, records.crc32c(log[at + 21:end]))
-            with open(path, 'wb') as file:
-                file.write(log)
+            path.write_bytes(log)
             return
         at = end
     raise AssertionError('no metadata.version in the metadata log')
@@ -305,7 +284,7 @@ def unknown_directories(broker: harness.Node) -> None:
         other.launch()
         try:
             if name == 'unchanged':
-                expect(wait_for(lambda: listens(other), END_SECONDS), 'a copy without damage does not start')
+                wait_until('a copy without damage starts', lambda: listens(other), END_SECONDS)
                 return None
             code = other.launched.wait(END_SECONDS)
         except subprocess.TimeoutExpired:
@@ -327,44 +306,25 @@ def listens(broker: harness.Node) -> bool:
         return False
 
 
-def run(name: str) -> str | None:
-    """None, or what went wrong."""
+def run(name: str) -> None:
     function, properties = CASES[name]
     broker = KIND(os.path.join(HOME, KIND.name, name), dict({'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1}, **properties))
+    if function is full_disk and not mount_small_disk(broker.data):
+        print('NOT RUN: no right to mount a small disk')
+        return
     try:
-        if function is full_disk:
-            mount_small_disk(broker.data)
         broker.start()
         function(broker)
-    except NotRunError as reason:
-        return 'NOT RUN: %s' % reason
-    except (AssertionError, OSError, EOFError, ValueError, harness.BrokerError) as error:
-        return str(error) or repr(error)
     finally:
         broker.kill()
         if function is full_disk:
             subprocess.run(['umount', '-l', broker.data], stderr=subprocess.DEVNULL)
-    return None
 
 
-def main(names: list[str]) -> int:
-    if set(names) - set(CASES):
-        sys.exit('the cases are: ' + ' '.join(CASES))
-    harness.end_all_on_signals()
+def main() -> int:
     KIND.prepare()
-    failed = passed = 0
-
-    def timed(name: str) -> tuple[str, str | None, float]:
-        begun = time.monotonic()
-        return name, run(name), time.monotonic() - begun
-    with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        for name, wrong, seconds in pool.map(timed, names or CASES):
-            skipped = (wrong or '').startswith('NOT RUN')
-            failed, passed = failed + bool(wrong and not skipped), passed + (not wrong)
-            print('%-26s %s  %4.1f s%s' % (name, 'skipped' if skipped else 'FAILED' if wrong else 'passed', seconds, '  ' + wrong if wrong else ''), flush=True)
-    print('%d passed, %d failed' % (passed, failed))
-    return 1 if failed else 0
+    return harness.run_cases({name: functools.partial(run, name) for name in CASES}, at_once=AT_ONCE)
 
 
 if __name__ == '__main__':
-    harness.run(lambda: main(sys.argv[1:]))
+    harness.run(main)

@@ -9,7 +9,7 @@ import time
 
 import harness
 import transcript
-from raw_client import RawClient, array, int16, int32, int64, record_batch, string
+from raw_client import TAGS, RawClient, array, compact, compact_array, int16, int32, int64, record_batch, string
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXPECTED = os.path.join(HERE, 'apache-4.3.1.txt')
@@ -22,10 +22,6 @@ CREATE_TOPICS, DELETE_TOPICS, CREATE_PARTITIONS = 19, 20, 37
 
 def half_seconds(seconds):
     return '%.1f s' % (round(seconds * 2) / 2)
-
-
-def compact(text):
-    return bytes([len(text) + 1]) + text.encode()
 
 
 class QuotaClient(RawClient):
@@ -65,27 +61,15 @@ class QuotaClient(RawClient):
 
     def change_topics(self, key, version, items, more=b''):
         """Of CreateTopics v6, DeleteTopics v5 or CreatePartitions v3: the wait that is told, and each error."""
-        self.send_request(key, version, bytes([len(items) + 1]) + b''.join(items) + int32(10000) + more + b'\0', flexible=True)
-        answer = self.response()
-        answer.take('b')
-        wait, results = answer.int32(), []
-        for _ in range(answer.take('B') - 1):
-            name = answer.slice(answer.take('B') - 1, lambda piece: piece.decode())
-            error = answer.int16()
-            answer.slice(answer.take('B') - 1, lambda piece: piece)  # the error in words
-            results.append((name, error))
-            if key == CREATE_TOPICS:
-                answer.take('>i'), answer.take('>h')
-                for _ in range(max(0, answer.take('B') - 1)):
-                    for _ in range(2):  # a name and a value
-                        answer.slice(answer.take('B') - 1, lambda piece: piece)
-                    answer.take('b'), answer.take('b'), answer.take('b'), answer.take('b')
-            answer.take('b')
-        return half_seconds(wait / 1000), results, self.wait()
+        answer = self.flexible(key, version, compact_array(items) + int32(10000) + more)
+        config = (answer.string, answer.string, lambda: answer.answer.take('3s'))
+        created = (answer.int32, answer.int16, lambda: answer.array(*config)) if key == CREATE_TOPICS else ()
+        results = answer.array(answer.string, answer.int16, answer.string, *created)
+        return half_seconds(answer.throttle_ms / 1000), [result[:2] for result in results], self.wait()
 
     def create_topics(self, *topics):
         return self.change_topics(CREATE_TOPICS, 6, [
-            compact(name) + int32(partitions) + int16(1) + b'\1\1\0' for name, partitions in topics], b'\0')
+            compact(name) + int32(partitions) + int16(1) + compact_array([]) * 2 + TAGS for name, partitions in topics], b'\0')
 
     def delete_topics(self, *names):
         return self.change_topics(DELETE_TOPICS, 5, [compact(name) for name in names])
@@ -198,14 +182,11 @@ def connections_made(note, admin, port):
     admin.alter_quota({'ip': '127.0.0.1'}, 'connection_creation_rate', None)
 
 
-def walk(port):
-    lines = []
-    admin = QuotaClient(port, 'admin')
+def walk(note, broker):
+    admin = QuotaClient(broker.port, 'admin')
     admin.create_topic('t')
-    for part in (bytes_produced, precedence, bytes_fetched, time_asked_for, topics_changed, connections_made):
-        lines.append('# ' + part.__name__.replace('_', ' '))
-        part(lambda what, answer: lines.append('%s: %s' % (what, answer)), admin, port)
-    return lines
+    for steps in (bytes_produced, precedence, bytes_fetched, time_asked_for, topics_changed, connections_made):
+        note.part(steps, admin, broker.port)
 
 
 transcript.check(EXPECTED, '4.3.1', HOME, PROPERTIES, walk)

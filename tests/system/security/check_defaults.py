@@ -3,12 +3,11 @@ import contextlib
 import os
 import pathlib
 import re
-import shutil
 import stat
-import subprocess
 from collections.abc import Iterator
 
 import harness
+from harness import expect, odradek
 
 HOME = pathlib.Path(harness.ROOT, 'build', 'compat', 'security-defaults')
 LOG = HOME / 'log'
@@ -17,15 +16,6 @@ LOGINS = ('security.inter.broker.protocol=SASL_PLAINTEXT', 'sasl.enabled.mechani
           'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required '
           'username="anna" password="secret" user_anna="secret";')
 AS_ANNA = ('-X', 'sasl.mechanism=PLAIN', '-X', 'sasl.username=anna', '-X', 'sasl.password=secret')
-
-
-def expect(condition: object, otherwise: str) -> None:
-    if not condition:
-        raise harness.BrokerError(f'{otherwise}; see {LOG}')
-
-
-def odradek(*arguments: str) -> 'subprocess.CompletedProcess[str]':
-    return subprocess.run([harness.Odradek.program, *arguments], capture_output=True, text=True, timeout=SECONDS, check=False)
 
 
 def options(*settings: str) -> list[str]:
@@ -51,11 +41,10 @@ def check_controller_ports(port: int, *command: str) -> None:
         addresses = re.findall(r'CONTROLLER://([^"]+)', quorum.stdout)
         expect(addresses, f'{command[0]}: the quorum has no address: {quorum.stdout}{quorum.stderr}')
         for address in addresses:
-            asked = odradek('kafka-cluster', 'cluster-id', '--bootstrap-controller', address, '--config', str(HOME / 'hasty.properties'))
+            asked = odradek('kafka-cluster', 'cluster-id', '--bootstrap-controller', address, '--config', str(HOME / 'hasty.properties'), code=None)
             expect(asked.returncode != 0 and address in asked.stdout + asked.stderr,
                    f'{command[0]}: the controller at {address} needs no login: {asked.stdout}{asked.stderr}')
-        created = odradek('topic', 'create', 'notes', '-b', f'127.0.0.1:{port}', *AS_ANNA)
-        expect(created.returncode == 0, f'{command[0]}: {created.stderr}')
+        odradek('topic', 'create', 'notes', '-b', f'127.0.0.1:{port}', *AS_ANNA)
 
 
 def check_controllers() -> None:
@@ -92,22 +81,13 @@ def check_pasted_login() -> None:
     [port] = harness.free_ports(1)
     with running('dev', '--secure', '--port', str(port), '--data', "anna's data", until='ODRADEK_CA=.*'):
         [export] = re.findall('export ODRADEK_USER.*', LOG.read_text())
-        pasted = subprocess.run(['sh', '-ec', f'{export}; "$0" topic list -b localhost:{port}', harness.Odradek.program],
-                                capture_output=True, text=True, timeout=SECONDS, check=False)
-        expect(pasted.returncode == 0, f'{export}: {pasted.stderr}')
+        harness.run_program('sh', '-ec', f'{export}; "$0" topic list -b localhost:{port}', harness.Odradek.program)
 
 
 def main() -> int:
-    harness.end_all_on_signals()
-    harness.Odradek.prepare()
-    shutil.rmtree(HOME, ignore_errors=True)
-    HOME.mkdir(parents=True)
+    harness.claim_empty(str(HOME))
     os.umask(0o022)
-    check_controllers()
-    check_modes()
-    check_pasted_login()
-    print('safe without options: passed')
-    return 0
+    return harness.run_cases((check_controllers, check_modes, check_pasted_login))
 
 
 if __name__ == '__main__':

@@ -1,23 +1,16 @@
 """Odradek's own tools log in at a real broker: with Kerberos tickets that expire and a KDC that goes away, and as a new SCRAM user."""
 import os
 import subprocess
-import sys
 import time
 
 import harness
 import kdc
+from harness import expect, odradek
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'own-logins')
 SERVICE = 'kafka/localhost'
 TICKET_SECONDS = 12
 SESSION_SECONDS = 1.5
-
-
-def odradek(*arguments: str) -> str:
-    done = subprocess.run([harness.Odradek.program, *arguments], capture_output=True, text=True, timeout=60, check=False)
-    if done.returncode != 0:
-        raise harness.BrokerError('odradek %s: %s' % (' '.join(arguments[:2]), done.stderr))
-    return done.stdout
 
 
 def service_tickets() -> int:
@@ -44,10 +37,8 @@ def check_kerberos(address: str, plaintext: str, kdc_process: 'subprocess.Popen[
             if kdc_process.poll() is None and service_tickets() == 2:
                 harness.end_program(kdc_process)
                 end = time.monotonic() + 2 * SESSION_SECONDS
-    arrived = len(odradek('kcat', '-b', plaintext, '-C', '-t', 'notes', '-e', '-q').splitlines())
-    if (producer.returncode, arrived, service_tickets()) != (0, lines, 2):
-        raise harness.BrokerError('the producer ended with %d, %d of %d lines arrived, and the KDC issued %d tickets instead of 2' % (
-            producer.returncode, arrived, lines, service_tickets()))
+    arrived = len(odradek('kcat', '-b', plaintext, '-C', '-t', 'notes', '-e', '-q').stdout.splitlines())
+    harness.expect_equal("the producer's exit code, its lines that arrived, and the KDC's tickets", (producer.returncode, arrived, service_tickets()), (0, lines, 2))
 
 
 def check_users(address: str, plaintext: str) -> None:
@@ -59,11 +50,9 @@ def check_users(address: str, plaintext: str) -> None:
         return ['topic', 'list', '-b', address, '-X', 'sasl.username=' + user, '-X', f'sasl.password={user}-secret']
 
     for command in listing('bert'), listing('cleo'), [*listing('dora'), '-X', 'sasl.mechanism=PLAIN']:
-        if 'notes' not in odradek(*command):
-            raise harness.BrokerError(f'{command} does not show the topic')
-    unnamed = subprocess.run([harness.Odradek.program, *listing('dora')], capture_output=True, text=True, timeout=60, check=False)
-    if unnamed.returncode == 0 or 'set sasl.mechanism=PLAIN' not in unnamed.stderr:
-        raise harness.BrokerError('a command fell back to PLAIN without TLS, or does not say how to choose it: ' + unnamed.stderr)
+        expect('notes' in odradek(*command).stdout, f'{command} does not show the topic')
+    unnamed = odradek(*listing('dora'), code=None)
+    expect(unnamed.returncode and 'set sasl.mechanism=PLAIN' in unnamed.stderr, f'it fell back to PLAIN without TLS, or does not say how to choose it: {unnamed}')
 
 
 def main() -> int:
@@ -81,13 +70,11 @@ def main() -> int:
         'listener.name.sasl_plaintext.plain.sasl.jaas.config':
             'org.apache.kafka.common.security.plain.PlainLoginModule required user_dora="dora-secret";',
     })
-    broker.start()
     address, plaintext = 'localhost:%d' % sasl, '127.0.0.1:%d' % clear
-    odradek('topic', 'create', 'notes', '-b', plaintext, '--wait', '30s')
-    check_users(address, plaintext)
-    check_kerberos(address, plaintext, kdc_process)
-    if not broker.stop():
-        sys.exit('the broker did not stop cleanly; see ' + broker.log)
+    with broker.started():
+        odradek('topic', 'create', 'notes', '-b', plaintext, '--wait', '30s')
+        check_users(address, plaintext)
+        check_kerberos(address, plaintext, kdc_process)
     print("the logins of odradek's tools: passed")
     return 0
 

@@ -6,13 +6,9 @@ cluster: it must serve ordinary users again, although no new record comes.
 import os
 import socket
 import struct
-import subprocess
-import sys
-import time
-from typing import Callable
 
 import harness
-from waiting import poll
+from harness import expect, wait_until
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'stale-log')
 JAAS = 'listener.name.controller.plain.sasl.jaas.config'
@@ -41,11 +37,6 @@ def session_of_eve(port: int) -> socket.socket | None:
     return None
 
 
-def wait_for(what: str, holds: Callable[[], object]) -> None:
-    if not poll(holds, SECONDS):
-        raise harness.BrokerError('waited %d s for %s' % (SECONDS, what))
-
-
 def controllers(name: str, count: int, more: dict[str, str]) -> list[harness.Node]:
     properties = {'inter.broker.listener.name': None, 'listener.security.protocol.map': 'CONTROLLER:SASL_PLAINTEXT',
                   'sasl.enabled.mechanisms': 'PLAIN', 'sasl.mechanism.controller.protocol': 'PLAIN', JAAS: CURRENT, **more}
@@ -57,18 +48,18 @@ def alter(through: harness.Node, node: int, *change: str) -> bool:
     settings = os.path.join(HOME, 'admin.properties')
     with open(settings, 'w') as file:
         file.write('security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=%s\n' % CURRENT)
-    command = [harness.Odradek.program, 'kafka-configs', '--bootstrap-controller', '127.0.0.1:%d' % through.port, '--command-config', settings,
-               '--alter', '--entity-type', 'brokers', '--entity-name', str(node), *change]
-    return subprocess.run(command, stdout=subprocess.DEVNULL, timeout=4 * SECONDS, check=False).returncode == 0
+    return harness.odradek('kafka-configs', '--bootstrap-controller', '127.0.0.1:%d' % through.port, '--command-config', settings,
+                           '--alter', '--entity-type', 'brokers', '--entity-name', node, *change, code=None, seconds=4 * SECONDS).returncode == 0
 
 
-def check(first: harness.Node, second: harness.Node, third: harness.Node) -> None:
+def check_stale_login() -> None:
+    first, second, third = controllers('stale', 3, {})
     for node in (first, second, third):
         node.start()
-    wait_for('the new config', lambda: alter(first, 3, '--add-config', '%s=[%s]' % (JAAS, STALE)))
-    wait_for('the login of eve', lambda: session_of_eve(third.port))
+    wait_until('the new config', lambda: alter(first, 3, '--add-config', '%s=[%s]' % (JAAS, STALE)), SECONDS)
+    wait_until('the login of eve', lambda: session_of_eve(third.port), SECONDS)
     third.stop()
-    wait_for('the deletion', lambda: alter(first, 3, '--delete-config', JAAS))
+    wait_until('the deletion', lambda: alter(first, 3, '--delete-config', JAAS), SECONDS)
     first.kill()
     second.kill()
     third.start()
@@ -81,36 +72,16 @@ def check(first: harness.Node, second: harness.Node, third: harness.Node) -> Non
         session.recv(1)
     except BlockingIOError:
         raise harness.BrokerError('the session of eve is still open after %d s' % SECONDS) from None
-    if session_of_eve(third.port):
-        raise harness.BrokerError('eve can still log in')
+    expect(not session_of_eve(third.port), 'eve can still log in')
 
 
-def check_idle(node: harness.Node) -> None:
+def check_idle_cluster() -> None:
+    node, = controllers('idle', 1, {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true'})
     for _ in range(2):
         node.start()
-        wait_for('a user who is no super user to be served', lambda: alter(node, 1, '--add-config', 'max.connections=1000'))
+        wait_until('a user who is no super user to be served', lambda: alter(node, 1, '--add-config', 'max.connections=1000'), SECONDS)
         node.stop()
 
 
-def main() -> int:
-    harness.end_all_on_signals()
-    harness.Odradek.prepare()
-    begun = time.monotonic()
-    nodes = controllers('stale', 3, {})
-    idle, = controllers('idle', 1, {'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-                                   'allow.everyone.if.no.acl.found': 'true'})
-    try:
-        check(*nodes)
-        check_idle(idle)
-    except harness.BrokerError as error:
-        print('    %s; see %s' % (error, os.path.relpath(HOME, harness.ROOT)), file=sys.stderr)
-        return 1
-    finally:
-        for node in [*nodes, idle]:
-            node.stop()
-    print('%-24s passed  %4.1f s' % ('a stale metadata log', time.monotonic() - begun))
-    return 0
-
-
 if __name__ == '__main__':
-    harness.run(main)
+    harness.run(lambda: harness.run_cases((check_stale_login, check_idle_cluster)))

@@ -1,6 +1,6 @@
 """The keys that sign OAuth tokens come from an https address, whose authority the login module names.  BROKER=odradek (default) or apache.
 
-A server on the loopback interface has them; it gets a new key, and then ends.  Prints what is wrong, and how long it took.
+A server on the loopback interface has them; it gets a new key, and then ends.
 """
 import base64
 import http.server
@@ -13,6 +13,7 @@ import time
 
 import client as oracle
 import harness
+from harness import expect
 
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'token-keys')
 oracle.VERSIONS.update({'SaslHandshake': 1, 'SaslAuthenticate': 1})
@@ -87,17 +88,8 @@ def log_in(port: int, token: str) -> bool:
     return not answer['error_code'] and not answer['auth_bytes']
 
 
-def log_in_soon(port: int, token: str) -> bool:
-    end = time.monotonic() + REFRESH_SECONDS
-    while not log_in(port, token):
-        if time.monotonic() > end:
-            return False
-    return True
-
-
-def start_broker(url: str, authority: str) -> tuple[harness.Node, int]:
-    kind = harness.KINDS[os.environ.get('BROKER', 'odradek')]
-    kind.prepare()
+def new_broker(url: str, authority: str) -> harness.Node:
+    kind = harness.prepare_kind()
     port, controller = harness.free_ports(2)
     listener = 'listener.name.sasl_plaintext.oauthbearer.sasl.'
     module = 'org.apache.kafka.common.security.oauthbearer.OAuthBearer'
@@ -113,13 +105,10 @@ def start_broker(url: str, authority: str) -> tuple[harness.Node, int]:
                                            'ssl.truststore.type="PEM" ssl.truststore.location="%s";' % authority,
     })
     broker.environment = {'JAVA_TOOL_OPTIONS': '-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=' + url}
-    broker.start()
-    return broker, port
+    return broker
 
 
-def main() -> int:
-    begun = time.monotonic()
-    harness.end_all_on_signals()
+def main() -> None:
     os.makedirs(HOME, exist_ok=True)
     authority = os.path.join(HOME, 'authority.pem')
     openssl('req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-keyout', authority + '.key', '-out', authority, '-days', '2',
@@ -127,24 +116,16 @@ def main() -> int:
     first, second, stranger = Key('first'), Key('second'), Key('stranger')
     server = KeyServer(authority)
     server.publish(first)
-    broker, port = start_broker(server.url, authority)
-    wrong = []
-
-    def expect(what: str, holds: bool) -> None:
-        if not holds:
-            wrong.append(what)
-    expect('a token by the first key is taken', log_in(port, first.token()))
-    server.publish(second)
-    expect('a key that was published later is fetched when somebody uses it', log_in_soon(port, second.token()))
-    expect('a key that is no longer published is refused', not log_in(port, first.token()))
-    server.close()
-    expect('the keys stay when their address is away', log_in(port, second.token()))
-    expect('a token by an unknown key is refused', not log_in(port, stranger.token()))
-    expect('the broker stops cleanly', broker.stop())
-    for line in wrong:
-        print('    not so: %s; see %s' % (line, os.path.relpath(broker.log, harness.ROOT)))
-    print('%-24s %s  %4.1f s' % ('keys over https', 'FAILED' if wrong else 'passed', time.monotonic() - begun))
-    return 1 if wrong else 0
+    broker = new_broker(server.url, authority)
+    with broker.started():
+        expect(log_in(broker.port, first.token()), 'a token by the first key is refused')
+        server.publish(second)
+        harness.wait_until('a key that was published later is fetched when somebody uses it', lambda: log_in(broker.port, second.token()), REFRESH_SECONDS)
+        expect(not log_in(broker.port, first.token()), 'a key that is no longer published is taken')
+        server.close()
+        expect(log_in(broker.port, second.token()), 'the keys are lost when their address is away')
+        expect(not log_in(broker.port, stranger.token()), 'a token by an unknown key is taken')
+    print('keys over https: passed')
 
 
 if __name__ == '__main__':

@@ -9,6 +9,7 @@ limit, for a fault may not show itself each time.  Closing line: `N passed, N fa
 """
 import argparse
 import os
+import statistics
 import subprocess
 import sys
 import time
@@ -17,6 +18,7 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..')
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'lib'))
 import harness  # noqa: E402
 from raw_client import RawClient  # noqa: E402
+from waiting import poll  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'startup')
 FIRST_PRODUCE_MS_MAX = 60
@@ -47,10 +49,6 @@ class Broker(harness.Odradek):
             raise harness.BrokerError('it did not stop cleanly; see ' + self.log)
 
 
-def median(times):
-    return sorted(times)[len(times) // 2]
-
-
 def first_produce(_):
     """An empty directory: process start, topic creation, acknowledged produce (fsync)."""
     times = []
@@ -74,8 +72,7 @@ def restart(_):
         client.create_topic(topic, PARTITIONS_OF_A_TOPIC)
         for partition in range(PARTITIONS_OF_A_TOPIC):
             client.produce(topic, b'v' * 1000, partition)
-    while client.find_coordinator('group') != 0:
-        time.sleep(0.05)
+    harness.wait_until('the coordinator', lambda: client.find_coordinator('group') == 0)
     times = {True: [], False: []}
     for cleanly in (True, False) * RESTARTS:
         for topic in topics:  # what a recovery has to look at
@@ -97,11 +94,8 @@ def offsets(count):
     client, _ = broker.timed_start()
     client.create_topic('tweets', PARTITIONS_OF_A_GROUP)
     groups = ['group-%d' % number for number in range(count // PARTITIONS_OF_A_GROUP)]
-    while client.find_coordinator(groups[0]) != 0:
-        time.sleep(0.05)
-    for group in groups[:50]:
-        while client.committed_offset(group, 'tweets', 0) is None:
-            time.sleep(0.05)
+    harness.wait_until('the coordinator', lambda: client.find_coordinator(groups[0]) == 0)
+    harness.wait_until('its partitions', lambda: all(client.committed_offset(group, 'tweets', 0) is not None for group in groups[:50]))
     begun = time.monotonic()
     for number, group in enumerate(groups):
         client.commit_offsets(group, 'tweets', {partition: number * 1000 + partition for partition in range(PARTITIONS_OF_A_GROUP)})
@@ -112,17 +106,11 @@ def offsets(count):
                 client.commit_offsets(group, 'tweets', {0: number * 1000})
         broker.end(cleanly)
         client, opening = broker.timed_start()
-        slowest = 0.0
         begun = time.monotonic()
         for number in (0, len(groups) // 2, len(groups) - 1):
-            while True:
-                found = client.committed_offset(groups[number], 'tweets', 0)
-                if found is not None:
-                    break
-                time.sleep(0.001)
-            if found != number * 1000:
-                raise ValueError('%s has committed %d, not %d' % (groups[number], found, number * 1000))
-            slowest = max(slowest, time.monotonic() - begun)
+            found = poll(lambda: client.committed_offset(groups[number], 'tweets', 0), 60, 0.001, lambda offset: offset is not None)  # noqa: B023
+            harness.expect_equal('the offset of ' + groups[number], found, number * 1000)
+        slowest = time.monotonic() - begun
         after = 'a clean stop' if cleanly else 'kill -9'
         print('the broker answers %.0f ms after its start, after %s' % (opening * 1000, after), flush=True)
         yield 'first answers of OffsetFetch with %d offsets after %s' % (count, after), [slowest], FIRST_OFFSET_FETCH_MS_MAX
@@ -156,7 +144,7 @@ def main():
     passed = failed = 0
     for name in options.measurements or MEASUREMENTS:
         for what, times, limit in MEASUREMENTS[name](options.offsets):
-            quickest, middle = min(times) * 1000, median(times) * 1000
+            quickest, middle = min(times) * 1000, statistics.median(times) * 1000
             good = quickest <= limit and middle <= 2 * limit
             passed, failed = passed + good, failed + (not good)
             print('%-75s %6.1f ms, quickest %6.1f, at most %d%s' % (what, middle, quickest, limit, '' if good else '  FAILED'), flush=True)
@@ -165,9 +153,4 @@ def main():
 
 
 if __name__ == '__main__':
-    try:
-        sys.exit(main())
-    except (harness.BrokerError, ValueError, EOFError) as error:
-        sys.exit(str(error))
-    finally:
-        harness.end_all()
+    harness.run(main)

@@ -67,6 +67,18 @@ class Cluster(harness.Cluster):
     def until_all_see(self, alive):
         self.until('brokers %s see each other' % alive, lambda: all(self.nodes[node].brokers() == alive for node in alive))
 
+    def bring_up(self):
+        """Starts all nodes, and waits until the brokers see each other."""
+        self.launch()
+        self.until_all_see(self.brokers)
+
+    def command(self, *words, text=''):
+        """What a command prints that is sent to the running brokers. It must succeed."""
+        return harness.odradek(*words, '--bootstrap-server', self.running(), text=text).stdout
+
+    def running(self):
+        return ','.join(self.nodes[number].bootstrap for number in self.brokers if self.nodes[number].is_running)
+
     def until_healthy(self):
         """All replicas are in sync."""
         self.until('all replicas are in sync', lambda: self.nodes[1].run('cluster', 'health', '-b', self.bootstrap) is not None)

@@ -20,8 +20,7 @@ def move_to_second_listener(quorum: str) -> None:
     cluster = Cluster('listeners-' + quorum, (BOTH, BOTH, BOTH, 'broker'), quorum, properties={
         'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SECURE:SASL_PLAINTEXT',
         'sasl.enabled.mechanisms': 'PLAIN', 'sasl.mechanism.controller.protocol': 'PLAIN', 'listener.name.secure.plain.sasl.jaas.config': LOGIN})
-    cluster.launch()
-    cluster.until_all_see(list(cluster.nodes))
+    cluster.bring_up()
     secure = {node: '127.0.0.1:%d' % port for node, port in zip(cluster.controllers, harness.free_ports(3))}
     for node, address in secure.items():
         listeners = cluster.nodes[node].properties['listeners']

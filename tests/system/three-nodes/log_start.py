@@ -1,17 +1,11 @@
 """Stories of a follower that would delete what its leader keeps. A short retention on that broker alone acts like a clock that is ahead."""
 import os
-import subprocess
 
 from cluster import Cluster, harness
 
 ROLES = (harness.BOTH, 'broker')
 PROPERTIES = {'log.initial.task.delay.ms': 0, 'log.retention.check.interval.ms': 100, 'log.segment.delete.delay.ms': 0}
 RECORDS = ''.join('%d\n' % number for number in range(100))
-
-
-def run_tool(cluster: Cluster, *command: str, lines: str = '') -> None:
-    subprocess.run([*command, '--bootstrap-server', cluster.nodes[1].bootstrap], executable=harness.Odradek.program, input=lines, text=True,
-                   stdout=subprocess.DEVNULL, check=True, timeout=60)
 
 
 def has_first_segment(cluster: Cluster, number: int, topic: str) -> bool:
@@ -21,11 +15,10 @@ def has_first_segment(cluster: Cluster, number: int, topic: str) -> bool:
 def fill(cluster: Cluster) -> None:
     """Broker 1 leads `kept`, and broker 2 leads `expired`. Returns when retention has run on broker 2."""
     cluster.nodes[2].configure({'log.retention.ms': 1})
-    cluster.launch()
-    cluster.until_all_see([1, 2])
+    cluster.bring_up()
     for topic, replicas in (('kept', '1:2'), ('expired', '2:1')):
-        run_tool(cluster, 'kafka-topics.sh', '--create', '--topic', topic, '--replica-assignment', replicas)
-        run_tool(cluster, 'odradek', 'produce', topic, lines=RECORDS)
+        cluster.command('kafka-topics', '--create', '--topic', topic, '--replica-assignment', replicas)
+        cluster.command('produce', topic, text=RECORDS)
     cluster.until('a follower deletes what its leader has deleted', lambda: not has_first_segment(cluster, 1, 'expired'))
 
 
@@ -38,7 +31,7 @@ def expect_copy_after_start(cluster: Cluster) -> None:
     plan = os.path.join(cluster.nodes[1].home, 'plan.json')
     with open(plan, 'w') as file:
         file.write('{"version": 1, "partitions": [{"topic": "kept", "partition": 0, "replicas": [2]}]}')
-    run_tool(cluster, 'kafka-reassign-partitions.sh', '--execute', '--reassignment-json-file', plan)
+    cluster.command('kafka-reassign-partitions', '--execute', '--reassignment-json-file', plan)
     cluster.until('broker 2 is the only replica', lambda: not has_first_segment(cluster, 1, 'kept'))
     served = cluster.nodes[2].run('consume', 'kept', '-o', 'start', '-e', '-b', cluster.bootstrap)
     if RECORDS not in (served or ''):

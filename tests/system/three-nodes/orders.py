@@ -1,15 +1,13 @@
 """A controller and three brokers with one partition of several segments, whose files a story damages."""
-import subprocess
 from pathlib import Path
 
-from cluster import Cluster, harness
+from cluster import Cluster
 from harness import expect_equal
 
 BROKERS = (1, 2, 3)
 TOPIC = 'orders'
 SEGMENTS = 4
 VALUE_BYTES = 600_000  # a segment has room for one record
-SECONDS = 60
 
 
 class Orders(Cluster):
@@ -19,20 +17,9 @@ class Orders(Cluster):
         super().__init__(name, ('broker', 'broker', 'broker', 'controller'), properties={'odradek.durability': 'fsync'})
         self.written: list[int] = []
 
-    def command(self, *words: str, text: str = '') -> str:
-        try:
-            done = subprocess.run([harness.Odradek.program, *words, '--bootstrap-server', self.bootstrap], input=text, capture_output=True, text=True,
-                                  timeout=SECONDS, check=False)
-        except subprocess.TimeoutExpired as error:
-            raise harness.BrokerError(f'odradek {" ".join(words)} did not end within {SECONDS} s; logs are in {self.home}') from error
-        if done.returncode:
-            raise harness.BrokerError(f'odradek {" ".join(words)}: {done.stdout[:500]}{done.stderr}')
-        return done.stdout
-
     def fill(self) -> None:
         """Starts the nodes, and writes the segments. Broker 1 leads."""
-        self.launch()
-        self.until_all_see(self.brokers)
+        self.bring_up()
         self.command('kafka-topics', '--create', '--topic', TOPIC, '--replica-assignment', '1:2:3', '--config', 'min.insync.replicas=2',
                      '--config', 'segment.bytes=1048576')
         for _ in range(SEGMENTS):

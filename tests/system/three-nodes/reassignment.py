@@ -9,16 +9,13 @@ acknowledged is lost, with acks=1 either.  A move that is throttled takes its ti
 Closing line: `N passed, N failed`.
 """
 import argparse
-import functools
-import socket
-import struct
-import sys
 import threading
 import time
 
 from cluster import Cluster, Node, harness
 from confluent_kafka import OFFSET_BEGINNING, Consumer, ElectionType, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, NewTopic, ResourceType
+from raw_client import TAGS, RawClient, compact, compact_array, int32
 
 PARTITIONS = 6
 RECORDS_A_SECOND = 2000
@@ -28,32 +25,14 @@ ALTER_PARTITION_REASSIGNMENTS = 45
 NO_REASSIGNMENT_IN_PROGRESS = 85
 
 
-def compact(items):
-    return bytes([len(items) + 1]) + b''.join(items)
-
-
-def reassign(address, topic, replicas):
+def reassign(node, topic, replicas):
     """AlterPartitionReassignments v0: partition -> brokers, or None to cancel.  Returns the error codes."""
-    partitions = [struct.pack('>i', partition) + (b'\0' if brokers is None else compact([struct.pack('>i', broker) for broker in brokers])) + b'\0'
+    partitions = [int32(partition) + (b'\0' if brokers is None else compact_array([int32(broker) for broker in brokers])) + TAGS
                   for partition, brokers in replicas.items()]
-    body = struct.pack('>i', 30000) + compact([compact([bytes([byte]) for byte in topic.encode()]) + compact(partitions) + b'\0']) + b'\0'
-    message = struct.pack('>hhih', ALTER_PARTITION_REASSIGNMENTS, 0, 1, -1) + b'\0' + body
-    host, port = address.rsplit(':', 1)
-    with socket.create_connection((host, int(port)), 30) as connection:
-        connection.sendall(struct.pack('>i', len(message)) + message)
-        answer = connection.makefile('rb')
-        size = struct.unpack('>i', answer.read(4))[0]
-        response = answer.read(size)
-    # Correlation id, tags, throttle time; then the request's error, its message, and a topic with its name.
-    code, message_size = struct.unpack_from('>hB', response, 9)
-    at = 12 + max(message_size - 1, 0) + 1 + 1 + len(topic)
-    codes = [code]
-    count, at = response[at] - 1, at + 1
-    for _ in range(count):
-        error, text = struct.unpack_from('>hB', response, at + 4)
-        codes.append(error)
-        at += 7 + max(text - 1, 0) + 1
-    return codes
+    answer = RawClient(node.port).flexible(ALTER_PARTITION_REASSIGNMENTS, 0, int32(30000) + compact_array([compact(topic) + compact_array(partitions) + TAGS]))
+    code, _ = answer.int16(), answer.string()
+    topics = answer.array(answer.string, lambda: answer.array(answer.int32, answer.int16, answer.string))
+    return [code, *(error for _, results in topics for _, error, _ in results)]
 
 
 class Load:
@@ -116,7 +95,7 @@ def lost_records(bootstrap, topic, acknowledged):
 
 
 def move(cluster, admin, topic, replicas):
-    codes = reassign(cluster.nodes[1].bootstrap, topic, replicas)
+    codes = reassign(cluster.nodes[1], topic, replicas)
     if any(codes):
         raise harness.BrokerError('AlterPartitionReassignments answered %s' % codes)
 
@@ -170,7 +149,7 @@ def set_configs(admin, resource_type, name, **configs):
         altered.result()
 
 
-def throttled_and_cancelled(cluster, _):
+def throttled_and_cancelled(cluster):
     """6 MB at 2 MB a second; cancelled after a second, and done at once without the throttle."""
     bootstrap, topic = cluster.nodes[1].bootstrap, 'slow'
     admin = AdminClient(dict(QUIET, **{'bootstrap.servers': bootstrap}))
@@ -186,15 +165,15 @@ def throttled_and_cancelled(cluster, _):
     set_configs(admin, ResourceType.TOPIC, topic, leader__replication__throttled__replicas='0:1')
     set_configs(admin, ResourceType.BROKER, '1', leader__replication__throttled__rate='2000000')
     problems = []
-    if any(reassign(cluster.nodes[2].bootstrap, topic, {0: [2]})):
+    if any(reassign(cluster.nodes[2], topic, {0: [2]})):
         problems.append('the move was refused')
     time.sleep(1)
     if sorted(replicas()) != [1, 2]:
         problems.append('the throttle has no effect: the replicas are %s' % replicas())
-    if any(reassign(cluster.nodes[3].bootstrap, topic, {0: None})):
+    if any(reassign(cluster.nodes[3], topic, {0: None})):
         problems.append('the move cannot be cancelled')
     cluster.until('the move is cancelled', lambda: replicas() == [1])
-    if reassign(cluster.nodes[3].bootstrap, topic, {0: None})[1:] != [NO_REASSIGNMENT_IN_PROGRESS]:
+    if reassign(cluster.nodes[3], topic, {0: None})[1:] != [NO_REASSIGNMENT_IN_PROGRESS]:
         problems.append('a move that is over was cancelled')
     set_configs(admin, ResourceType.BROKER, '1', leader__replication__throttled__rate=None)
     move(cluster, admin, topic, {0: [2]})
@@ -209,17 +188,13 @@ def main():
     harness.end_all_on_signals()
     Node.prepare()
     cluster, tally = Cluster('reassignment'), harness.Tally()
-    try:
-        cluster.launch()
-        cluster.until_all_see([1, 2, 3])
-        for acks in 'all', '1':
-            tally.run(functools.partial(reassigned_under_load, acks=acks), cluster, options.seconds_max, name=f'reassigned with acks={acks}')
-        tally.run(throttled_and_cancelled, cluster, options.seconds_max)
-        cluster.stop_cleanly()
-    finally:
-        harness.end_all()
+    cluster.bring_up()
+    for acks in 'all', '1':
+        tally.run(reassigned_under_load, cluster, options.seconds_max, acks, name=f'reassigned with acks={acks}')
+    tally.run(throttled_and_cancelled, cluster)
+    cluster.stop_cleanly()
     return tally.close()
 
 
 if __name__ == '__main__':
-    sys.exit(main())
+    harness.run(main)

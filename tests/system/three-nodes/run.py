@@ -30,8 +30,7 @@ MEASURED_RATE = 2000
 
 def failover(cluster):
     """kill -9 of the active controller leads to another; the node that was killed comes back."""
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     killed = cluster.leader()
     cluster.nodes[killed].kill()
     left = [node for node in cluster.nodes if node != killed]
@@ -69,12 +68,10 @@ def growing_quorum():
 def all_killed():
     """All at once, and started again on their data."""
     cluster = Cluster('killed')
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     for node in cluster.nodes.values():
         node.kill()
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     cluster.stop_cleanly()
 
 
@@ -97,8 +94,7 @@ def separate_roles():
 def working(name, libraries, rate, addresses=()):
     """A cluster, and a Traffic for each library."""
     cluster = Cluster(name, addresses=addresses)
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     clients = [Traffic(cluster, library, rate) for library in libraries]
     cluster.until('the clients are at work', lambda: all(client.is_at_work() for client in clients))
     cluster.until_healthy()

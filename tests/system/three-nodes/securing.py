@@ -12,8 +12,7 @@ def secured() -> None:
         'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_PLAINTEXT,SECURE:SASL_PLAINTEXT',
         'sasl.enabled.mechanisms': 'PLAIN', 'sasl.mechanism.controller.protocol': 'PLAIN', 'sasl.mechanism.inter.broker.protocol': 'PLAIN',
         'listener.name.secure.plain.sasl.jaas.config': LOGIN, 'listener.name.login.plain.sasl.jaas.config': LOGIN.replace(';', ' user_anna="hers";')})
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     cluster.create_topic('orders', 3)
     tool = cluster.nodes[1].run
     ports = iter(harness.free_ports(6))

@@ -8,7 +8,6 @@ It counts from the last "not coordinator" of the broker that is elected to its f
 import argparse
 import signal
 import struct
-import sys
 import time
 
 from cluster import HOME, PATIENCE_SECONDS, Cluster, harness  # first: it says where the next one is
@@ -17,10 +16,6 @@ from raw_client import RawClient, frame, string
 PARTITIONS_OF_A_GROUP = 100
 ANSWER_MS_MAX = 100
 LOADING, UNAVAILABLE, NOT_COORDINATOR = 14, 15, 16
-
-
-def connect(node):
-    return RawClient(int(node.bootstrap.rsplit(':', 1)[1]))
 
 
 def coordinator(client):
@@ -39,11 +34,11 @@ def committed(client, group, partition):
 
 def commit(cluster, groups):
     """Returns the coordinator."""
-    client = connect(cluster.nodes[1])
+    client = RawClient(cluster.nodes[1].port)
     client.create_topic('tweets', PARTITIONS_OF_A_GROUP)
     cluster.until('there is a coordinator', lambda: coordinator(client) is not None)
     leader = coordinator(client)
-    client = connect(cluster.nodes[leader])
+    client = RawClient(cluster.nodes[leader].port)
     cluster.until('it answers', lambda: committed(client, 'group-0', 0)[0] == 0)
     begun = time.monotonic()
     for group in range(groups):
@@ -54,7 +49,7 @@ def commit(cluster, groups):
 
 def take_over(cluster, killed, groups):
     """Kills the coordinator; the new one, and the seconds from its election to its first answer."""
-    others = {number: connect(node) for number, node in cluster.nodes.items() if number != killed}
+    others = {number: RawClient(node.port) for number, node in cluster.nodes.items() if number != killed}
     begun = time.monotonic()
     cluster.nodes[killed].process.send_signal(signal.SIGKILL)  # and not until it has given all its memory back
     refused = dict.fromkeys(others, begun)
@@ -84,8 +79,7 @@ def main():
     harness.Odradek.prepare()
     cluster = Cluster('takeover', properties={'offsets.topic.num.partitions': 1, 'offsets.topic.replication.factor': 3,
                                                   'odradek.durability': 'relaxed'})
-    cluster.launch()
-    cluster.until_all_see([1, 2, 3])
+    cluster.bring_up()
     leader, passed = commit(cluster, groups), 0
     for _ in range(options.kills):
         killed = leader
@@ -102,9 +96,4 @@ def main():
 
 
 if __name__ == '__main__':
-    try:
-        sys.exit(main())
-    except (harness.BrokerError, ValueError, EOFError, OSError) as error:
-        sys.exit(str(error))
-    finally:
-        harness.end_all()
+    harness.run(main)

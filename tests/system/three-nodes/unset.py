@@ -1,10 +1,9 @@
 """Stories of clusters whose properties say nothing about replication."""
 import os
 import signal
-import subprocess
 from collections.abc import Mapping, Sequence
 
-from cluster import BOTH, Cluster, harness
+from cluster import BOTH, Cluster
 from confluent_kafka import KafkaError, Producer
 from confluent_kafka.admin import AdminClient, ConfigResource, ConfigSource, ResourceType
 from harness import expect_equal
@@ -21,16 +20,6 @@ ONE_CONTROLLER = ('controller', 'broker', 'broker', 'broker')
 class Unset(Cluster):
     def __init__(self, name: str, roles: Sequence[str], properties: Mapping[str, object] = {}) -> None:
         super().__init__(name, roles, properties={**UNSET, **SMALL, **properties})
-
-    def running(self) -> str:
-        return ','.join(self.nodes[number].bootstrap for number in self.brokers if self.nodes[number].is_running)
-
-    def command(self, *words: str, text: str = '') -> str:
-        done = subprocess.run([harness.Odradek.program, *words, '--bootstrap-server', self.running()], input=text, capture_output=True, text=True,
-                              timeout=SECONDS, check=False)
-        if done.returncode:
-            raise harness.BrokerError(f'odradek {" ".join(words)}: {done.stderr}')
-        return done.stdout
 
     def admin(self, topic: str) -> AdminClient:
         """A client may ask any broker, so this waits until each one knows the topic."""
@@ -68,8 +57,7 @@ class Unset(Cluster):
 def three_copies() -> None:
     """A topic gets three replicas and needs two of them. A topic with two replicas needs one."""
     cluster = Unset('unset-copies', ONE_CONTROLLER)
-    cluster.launch()
-    cluster.until_all_see([2, 3, 4])
+    cluster.bring_up()
     cluster.command('produce', 'payments', text='first\n')
     cluster.command('kafka-topics', '--create', '--topic', 'pairs', '--replica-assignment', '2:3')
     expect_equal('the replicas', cluster.replicas('payments'), [2, 3, 4])
@@ -86,8 +74,7 @@ def kafkas_defaults() -> None:
     """With odradek.replicate.by.default=false, and as another release, a topic has one replica and needs one in sync."""
     for name, value in ('odradek.replicate.by.default', 'false'), ('odradek.as.version', '4.4'):
         cluster = Unset('unset-' + value, ONE_CONTROLLER, {name: value})
-        cluster.launch()
-        cluster.until_all_see([2, 3, 4])
+        cluster.bring_up()
         cluster.command('topic', 'create', 'plain')
         cluster.command('topic', 'create', 'triple', '-r', '3')
         expect_equal(f'the replicas with {name}', len(cluster.replicas('plain')), 1)
@@ -98,8 +85,7 @@ def kafkas_defaults() -> None:
 def edited_minimum() -> None:
     """The brokers' files set min.insync.replicas, until somebody sets it dynamically."""
     cluster = Unset('unset-edited', ONE_CONTROLLER, {MINIMUM: 1})
-    cluster.launch()
-    cluster.until_all_see([2, 3, 4])
+    cluster.bring_up()
     cluster.command('topic', 'create', 'payments')
     cluster.until('the minimum is 1', lambda: cluster.minimum('payments') == (1, False))
     cluster.restart_with({MINIMUM: 3}, 2)
@@ -137,8 +123,7 @@ def is_moving(client: RawClient) -> bool:
 def frozen_target() -> None:
     """A move to a broker that is frozen, but still in sync, keeps the other replicas until that broker runs again."""
     cluster = Unset('unset-frozen', ONE_CONTROLLER, {'broker.session.timeout.ms': 60_000})
-    cluster.launch()
-    cluster.until_all_see([2, 3, 4])
+    cluster.bring_up()
     cluster.command('kafka-topics', '--create', '--topic', 'payments', '--replica-assignment', '2:3:4')
     cluster.command('produce', 'payments', text='first\n')
     (frozen,) = cluster.nodes[4].pids

@@ -1,12 +1,12 @@
 """`odradek up`: a cluster for development, as its user types it."""
 import os
 import re
-import shutil
 import signal
 import subprocess
 import time
 
 from cluster import HOME, PATIENCE_SECONDS, harness, report
+from harness import expect_equal, wait_until
 
 TOPIC = 'greetings'
 
@@ -14,29 +14,19 @@ TOPIC = 'greetings'
 class LocalCluster:
     def __init__(self, name, nodes):
         self.home, self.nodes, self.runs = os.path.join(HOME, name), nodes, 0
-        shutil.rmtree(self.home, ignore_errors=True)
-        os.makedirs(self.home)
+        harness.claim_empty(self.home)
 
     def start(self):
         self.runs += 1
         log = os.path.join(self.home, '%d.log' % self.runs)
         self.process, self.bootstrap = harness.start_development_cluster([str(self.nodes)], log, self.home)
 
-    def run(self, *arguments, text=''):
-        done = subprocess.run([harness.Odradek.program, *arguments], input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              text=True, timeout=PATIENCE_SECONDS, check=False)
-        if done.returncode:
-            raise harness.BrokerError('%s: %s' % (' '.join(arguments), done.stdout))
-        return done.stdout
+    def run(self, *arguments, text='', code=0):
+        done = harness.odradek(*arguments, text=text, code=code, seconds=PATIENCE_SECONDS)
+        return done.stdout + done.stderr
 
-    def command(self, verb, node):
-        return self.run('up', verb, str(node), '--port', self.bootstrap.split(',', maxsplit=1)[0].rpartition(':')[2])
-
-    def is_obeyed(self, verb, node):
-        try:
-            return bool(self.command(verb, node))
-        except harness.BrokerError:
-            return False
+    def command(self, verb, node, code=0):
+        return self.run('up', verb, node, '--port', self.bootstrap.split(',', maxsplit=1)[0].rpartition(':')[2], code=code)
 
     def send(self, text):
         self.run('produce', TOPIC, '-b', self.bootstrap, text=text + '\n')
@@ -52,10 +42,7 @@ class LocalCluster:
         code = self.process.wait(PATIENCE_SECONDS)
         if code not in (0, -signal.SIGKILL):
             raise harness.BrokerError('`odradek up` ended with %d' % code)
-        while any(os.path.exists('/proc/%d' % node) for node in group):
-            if time.monotonic() - begun > PATIENCE_SECONDS:
-                raise harness.BrokerError('nodes outlive `odradek up`')
-            time.sleep(0.005)
+        wait_until('the nodes end with `odradek up`', lambda: not any(os.path.exists('/proc/%d' % node) for node in group), PATIENCE_SECONDS)
         return time.monotonic() - begun
 
     def run_ids(self):
@@ -73,14 +60,13 @@ def development_cluster():
     report('the first record with three copies', time.monotonic() - begun)
     for verb in ('kill', 'start', 'pause', 'start', 'stop'):
         print('  ' + cluster.command(verb, 2).strip(), flush=True)
-    if cluster.is_obeyed('start', 1) or cluster.is_obeyed('kill', 9):
-        raise harness.BrokerError('a node that runs was started, or one that is not there was killed')
+    cluster.command('start', 1, code=1)  # it runs
+    cluster.command('kill', 9, code=1)  # it is not there
     cluster.send('two')
     cluster.command('start', 2)
     report('Ctrl-C stops all', cluster.end(signal.SIGINT))
     cluster.start()
-    if cluster.records() != ['one', 'two']:
-        raise harness.BrokerError('the records are not those that were sent: %s' % cluster.records())
+    expect_equal('the records', cluster.records(), ['one', 'two'])
     report('kill -9 of `up` ends its nodes', cluster.end(signal.SIGKILL))
 
 
@@ -96,15 +82,12 @@ def moves():
     cluster.run('cluster', 'drain', '2', *where)
     expect(cluster, '0          1       1,4,3 ')
     cluster.run('cluster', 'elect', TOPIC, *where)
-    refused = subprocess.run([harness.Odradek.program, 'cluster', 'move', TOPIC, '--replicas', '5', *where], stdout=subprocess.PIPE,
-                             stderr=subprocess.STDOUT, text=True, timeout=PATIENCE_SECONDS, check=False)
-    if refused.returncode != 1 or '5 replicas need as many brokers, not 4' not in refused.stdout:
-        raise harness.BrokerError('five replicas on four brokers: %s' % refused.stdout)
+    refusal = cluster.run('cluster', 'move', TOPIC, '--replicas', '5', *where, code=1)
+    harness.expect('5 replicas need as many brokers, not 4' in refusal, refusal)
     cluster.command('kill', 4)
     expect(cluster, 'under-replicated')
     cluster.command('start', 4)
-    if cluster.records() != ['one']:
-        raise harness.BrokerError('the record is not there: %s' % cluster.records())
+    expect_equal('the records', cluster.records(), ['one'])
     cluster.end(signal.SIGINT)
 
 
@@ -154,8 +137,4 @@ def lost_broker():
 
 def expect(cluster, text):
     """In the description of the topic, soon."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while text not in (told := cluster.run('topic', 'describe', TOPIC, '-b', cluster.bootstrap)):
-        if time.monotonic() > deadline:
-            raise harness.BrokerError('no "%s" in %s' % (text, told))
-        time.sleep(0.05)
+    wait_until(text, lambda: cluster.run('topic', 'describe', TOPIC, '-b', cluster.bootstrap), PATIENCE_SECONDS, lambda told: text in told)

@@ -14,8 +14,8 @@ import time
 
 import harness
 import transcript
+from harness import wait_until
 from txn_wire import Pid, Producer
-from waiting import poll
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 EXPECTED = os.path.join(HERE, 'apache-4.3.1.txt')
@@ -23,17 +23,18 @@ HOME = os.path.join(harness.ROOT, 'build', 'compat', 'transactions')
 COMMIT, ABORT = True, False
 EXPIRATION = 'producer.id.expiration.ms'
 TOPIC, PARTITION = 'raw', [('raw', [0])]
+PROPERTIES = {
+    'transaction.state.log.num.partitions': 3, 'offsets.topic.num.partitions': 3, 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
+    # How often each log looks for producers to forget: we do it once a minute in logs at rest, and whenever retention is applied.
+    'producer.id.expiration.check.interval.ms': 200, 'log.retention.check.interval.ms': 200}
 
 
-class Transcript:
+class Transcript(transcript.Transcript):
     """Lines of answers; producer ids by the order of their appearance."""
 
     def __init__(self):
-        self.lines, self.pids = [], {}
-
-    def __call__(self, what, answer):
-        self.lines.append('%s: %s' % (what, self.plain(answer)))
-        return answer
+        super().__init__()
+        self.pids = {}
 
     def plain(self, value):
         if isinstance(value, Pid) and value >= 0:
@@ -43,24 +44,11 @@ class Transcript:
         return sorted(map(self.plain, value), key=str) if isinstance(value, list) else value
 
 
-def wait_for_coordinator(client):
-    for _ in range(300):
-        if client.find_coordinator('raw', 1) == 0 and client.describe_transaction('raw')[0] == 105:
-            if client.find_coordinator('group', 0) == 0:
-                return
-        time.sleep(0.1)
-    raise harness.BrokerError('no transaction coordinator')
-
-
 def until_complete(client, id):
     """The markers are written behind the answer."""
-    for _ in range(300):
-        if client.describe_transaction(id)[2].startswith('Complete'):
-            # An end that comes at once after another is taken for one that has overtaken its records.
-            time.sleep(0.05)
-            return
-        time.sleep(0.02)
-    raise harness.BrokerError('transaction %s does not end' % id)
+    wait_until('the end of transaction ' + id, lambda: client.describe_transaction(id)[2].startswith('Complete'), 6)
+    # An end that comes at once after another is taken for one that has overtaken its records.
+    time.sleep(0.05)
 
 
 def without_an_id(note, one):
@@ -189,18 +177,14 @@ def listing(note, one):
     one.end('raw-list', pid, epoch, ABORT)
 
 
-def raw_protocol(note, broker):
-    one = Producer(broker.port)
-    one.request(19, 4, topic_request('raw', 2))
-    wait_for_coordinator(one)
-    for part in (without_an_id, since_kip_890, fencing, before_kip_890, timeout, listing):
-        note.lines.append('# ' + part.__name__.replace('_', ' '))
-        before = part(note, one, *(before if part is fencing else ()))
-
-
-def topic_request(name, partitions):
-    from raw_client import array, int16, int32, string
-    return array([string(name) + int32(partitions) + int16(1) + array([]) + array([])]) + int32(10000) + b'\0'
+def raw_protocol(note, one):
+    one.create_topic(TOPIC, 2)
+    wait_until('the coordinators', lambda: one.find_coordinator('raw', 1) == 0 and one.describe_transaction('raw')[0] == 105 and one.find_coordinator('group') == 0)
+    note.part(without_an_id, one)
+    pid, epoch = note.part(since_kip_890, one)
+    note.part(fencing, one, pid, epoch)
+    for steps in (before_kip_890, timeout, listing):
+        note.part(steps, one)
 
 
 RECORD = re.compile(r'keySize: (\d+) valueSize: (-?\d+) .*?key: (.*) payload: (.*)$')
@@ -250,27 +234,20 @@ def kill(note, broker):
 def producers(note, broker, topic):
     """A24: what is known of each producer, once its markers, which are written behind the answer, are there, and readers see them."""
     one = Producer(broker.port)
-    until(lambda: (one.end_offset(topic, True), one.end_offset(topic, False)), lambda ends: ends[0] == ends[1])
-    note('A24 producers', until(lambda: one.describe_producers(topic), lambda known: all(start < 0 for *_, start in known)))
+    wait_until('a stable end', lambda: one.end_offset(topic, True) == one.end_offset(topic, False), 30)
+    note('A24 producers', wait_until('the markers', lambda: one.describe_producers(topic), 30, lambda known: all(start < 0 for *_, start in known)))
 
 
 def forget(note, broker, topic, left):
     """A24: no producer is remembered longer than a millisecond, until none but those with an open transaction are left."""
     one = Producer(broker.port)
     one.set_broker_config(EXPIRATION, '1')
-    note('A24 left', until(lambda: one.describe_producers(topic), lambda known: len(known) == int(left)))
+    note('A24 left', wait_until('the expiry', lambda: one.describe_producers(topic), 30, lambda known: len(known) == int(left)))
     one.set_broker_config(EXPIRATION, None)
-    until(lambda: one.broker_config(EXPIRATION), lambda value: value != '1')
+    wait_until('the old config', lambda: one.broker_config(EXPIRATION) != '1', 30)
 
 
 ASKED = {'KILL': kill, 'PRODUCERS': producers, 'FORGET': forget}
-
-
-def until(ask, fits):
-    answer = poll(ask, 30, 0.05, fits)
-    if not fits(answer):
-        raise harness.BrokerError('still %s' % (answer,))
-    return answer
 
 
 def life_with_client(note, broker, name, command):
@@ -298,26 +275,14 @@ def life_with_client(note, broker, name, command):
         client.kill()
 
 
-def main():
-    kind = harness.prepare_kind()
-    broker = kind(os.path.join(HOME, kind.name), {
-        'transaction.state.log.num.partitions': 3, 'offsets.topic.num.partitions': 3,
-        'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
-        # How often each log looks for producers to forget: we do it once a minute in logs at rest, and whenever retention is applied.
-        'producer.id.expiration.check.interval.ms': 200, 'log.retention.check.interval.ms': 200})
+def walk(note, broker):
     for _, command in CLIENTS:
         subprocess.run(command + ['setup'], check=True)
-    broker.start()
-    note = Transcript()
-    try:
-        raw_protocol(note, broker)
-        for name, command in CLIENTS:
-            life_with_client(note, broker, name, command)
-        broker.stop()
-        dump(note, broker)
-    finally:
-        broker.stop()
-    transcript.compare(note.lines, EXPECTED, '4.3.1', kind)
+    raw_protocol(note, Producer(broker.port))
+    for name, command in CLIENTS:
+        life_with_client(note, broker, name, command)
+    broker.stop()
+    dump(note, broker)
 
 
-main()
+transcript.check(EXPECTED, '4.3.1', HOME, PROPERTIES, walk, Transcript())

@@ -1,58 +1,6 @@
 """The requests of transactions over a plain socket: what a client library would not send."""
-import struct
-
 from group_client import GroupClient
-from raw_client import array, int16, int32, int64, string
-
-TAGS = b'\0'
-
-
-def unsigned(value):
-    out = b''
-    while value >= 0x80:
-        out, value = out + bytes([value & 0x7f | 0x80]), value >> 7
-    return out + bytes([value])
-
-
-def compact(text):
-    return unsigned(0) if text is None else unsigned(len(text.encode()) + 1) + text.encode()
-
-
-def compact_array(items):
-    return unsigned(len(items) + 1) + b''.join(items)
-
-
-class Flexible:
-    """Takes fields off the front of a flexible response."""
-
-    def __init__(self, answer):
-        self.answer = answer
-        self.int16, self.int32, self.int64 = answer.int16, answer.int32, answer.int64
-        self.tags()
-
-    def unsigned(self):
-        value = shift = 0
-        while True:
-            byte = self.answer.take('>B')
-            value, shift = value | (byte & 0x7f) << shift, shift + 7
-            if byte < 0x80:
-                return value
-
-    def string(self):
-        return self.answer.slice(self.unsigned() - 1, lambda piece: piece.decode())
-
-    def tags(self):
-        for _ in range(self.unsigned()):
-            self.unsigned()
-            self.answer.slice(self.unsigned(), bytes)
-
-    def array(self, *fields):
-        items = []
-        for _ in range(self.unsigned() - 1):
-            items.append(tuple(field() for field in fields))
-            if fields[0] not in (self.int32, self.string) or len(fields) > 1:
-                self.tags()
-        return items
+from raw_client import TAGS, array, compact, compact_array, int16, int32, int64, string
 
 
 def topics(added, text=string, many=array, end=b''):
@@ -61,12 +9,6 @@ def topics(added, text=string, many=array, end=b''):
 
 class Producer(GroupClient):
     """Speaks as clients did before KIP-890 (classic) and as they do since."""
-
-    def flexible(self, key, version, body):
-        self.send_request(key, version, body + TAGS, flexible=True)
-        answer = Flexible(self.response())
-        answer.int32()  # throttled
-        return answer
 
     def init(self, id, timeout=60000, pid=-1, epoch=-1, version=4):
         if version < 2:
@@ -109,7 +51,7 @@ class Producer(GroupClient):
         return error, id, state, timeout, 'started' if start > 0 else start, pid, epoch, partitions
 
     def list_transactions(self, states=(), pids=(), duration=-1, pattern=None):
-        answer = self.flexible(66, 2, compact_array(map_list(compact, states)) + compact_array(map_list(int64, pids)) +
+        answer = self.flexible(66, 2, compact_array([compact(state) for state in states]) + compact_array([int64(pid) for pid in pids]) +
                                int64(duration) + compact(pattern))
         error, unknown = answer.int16(), answer.array(answer.string)
         listed = answer.array(answer.string, lambda: Pid(answer.int64()), answer.string)
@@ -145,10 +87,6 @@ class Producer(GroupClient):
         head = answer.int16(), answer.string(), answer.take('>b'), answer.string()
         assert head[0] == 0 and answer.take('>i') == 1 and answer.string() == name
         return answer.string()
-
-
-def map_list(function, values):
-    return [function(value) for value in values]
 
 
 class Pid(int):
