@@ -1,0 +1,192 @@
+"""`odradek run --chaos` finds the bug of each service, and passes its correct version. The guide's example does what the guide says.
+
+  check_chaos.py [--long] [--seed N] [--rounds N] [TEXT...]     all cases, or those with one of these texts in their name
+
+--long gives the correct versions 50 rounds, and adds real projects: some that must pass, and old releases with a public bug.
+"""
+import argparse
+import dataclasses
+import functools
+import os
+import re
+import sys
+import tempfile
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import harness
+
+HERE = Path(__file__).resolve().parent
+HOME = Path(harness.ROOT, 'build', 'compat', 'run-chaos', 'cases')
+GUIDE = Path(harness.ROOT, 'docs', 'develop', 'chaos.md')
+ROUNDS_TO_FIND = 10
+SIDE_BY_SIDE = 12  # Rounds mostly wait.
+SECONDS_A_ROUND = 180
+TEST_FAILED = 3  # This is the exit code of suite.py.
+COMMIT_TOO_LOW = 'Commit the offset of the last processed record plus 1'
+
+Case = tuple[str, Callable[[], object]]
+
+
+@dataclasses.dataclass(frozen=True)
+class Service:
+    name: str
+    test: str  # This is a function of suite.py.
+    command: list[str]
+    symptom: str = ''  # This regular expression matches the output of a run that finds the bug.
+    topics: str = 'orders:3,invoices:3'
+
+
+def python(name: str, test: str, symptom: str, topics: str = Service.topics) -> Service:
+    return Service(name, test, [sys.executable, str(HERE / 'services' / f'{name}.py')], f'The test fails: {symptom}', topics)
+
+
+def jvm(*arguments: str) -> list[str]:
+    return [*os.environ['JVM'].split(), '-cp', os.environ['CLASSES'], *arguments]
+
+
+def java(name: str, test: str, symptom: str) -> Service:
+    return Service(name, test, jvm(name), f'The test fails: {symptom}')
+
+
+def services() -> list[Service]:
+    return [
+        # These use kafka-python.
+        python('unchecked_send', 'publishes_once', 'missing'),
+        python('stored_offset', 'handles_once', 'twice'),
+        python('dropped_buffer', 'handles_all', 'missing'),
+        python('one_poll', 'handles_once', 'missing'),
+        python('order_across_partitions', 'handles_in_order', 'out of order'),
+        # These use confluent-kafka.
+        python('no_idempotence', 'publishes_once', 'twice'),
+        python('no_deduplication', 'handles_once', 'twice'),
+        python('fatal_errors', 'handles_all', 'the service has died'),
+        python('no_rewind', 'invoices_once', 'missing'),
+        python('new_topic', 'publishes_once', 'the service has died', topics='invoices:3'),
+        java('RetryByHand', 'publishes_once', 'twice'),
+        java('FailedCommit', 'handles_all', 'the service has died'),
+        java('StartAtTheEnd', 'handles_new_orders', 'missing'),
+        java('ReadUncommitted', 'publishes_and_handles_once', 'twice'),
+    ]
+
+
+def correct_projects() -> list[Service]:
+    words = 'words:3,numbers:3,counts:3'
+    return [
+        Service('tweets', 'stores_and_shouts_tweets', [os.environ['KAFKA_PYTHON_1'], os.environ['KAFKA_PYTHON_2'], sys.executable],
+                topics='tweets:3,tweets-shouted:3'),
+        Service('Kafka Streams', 'counts_words', jvm('Repartition', 'streams.properties'), topics=words),
+        Service('Quix Streams', 'counts_words', [os.environ['QUIX'], str(HERE / 'projects/quix_repartition.py')], topics=words),
+    ]
+
+
+def public_bugs() -> Iterator[tuple[Service, Service]]:
+    """Yields the same program with an old release and with a fixed one."""
+    def releases(name: str, test: str, symptom: str, old: list[str], fixed: list[str], file: str, *arguments: str) -> tuple[Service, Service]:
+        program = [str(HERE / 'projects' / file), *arguments]
+        return Service(f'old {name}', test, old + program, symptom), Service(f'fixed {name}', test, fixed + program, symptom)
+
+    env = os.environ
+    yield releases('kafka-python', 'publishes_once', 'The test fails: missing', [env['KAFKA_PYTHON_2']], [sys.executable], 'send_and_flush.py')
+    yield releases('faust', 'handles_all', COMMIT_TOO_LOW, [env['OLD_FAUST']], [env['FIXED_FAUST']], 'faust_agent.py', 'worker')
+    yield releases('platformatic', 'handles_all', COMMIT_TOO_LOW, ['env', f'NODE_PATH={env["OLD_PLATFORMATIC"]}', 'node'],
+                   ['env', f'NODE_PATH={env["FIXED_PLATFORMATIC"]}', 'node'], 'platformatic_consumer.js')
+
+
+def folder_of(case: str) -> Path:
+    folder = HOME / re.sub(r'\W+', '-', case)
+    harness.claim_empty(str(folder))
+    return folder
+
+
+def execute(command: list[str], log: Path, rounds: int) -> tuple[int, str]:
+    process = harness.start_program(command, str(log), str(log.parent))
+    try:
+        return process.wait(rounds * SECONDS_A_ROUND), log.read_text(errors='replace')
+    finally:
+        harness.end_program(process)
+
+
+def run(case: str, service: Service, buggy: bool, rounds: int = 0, seed: int = 0) -> tuple[int, str]:
+    """Returns the exit code and the output. Without rounds, the broker is quiet."""
+    chaos = ['--chaos', '--chaos-rounds', str(rounds), '--chaos-seed', str(seed), '--chaos-spare', 'test', '--no-chaos-explain'] if rounds else []
+    return execute(['odradek', 'run', '--set', f'odradek.create.topics={service.topics}', *chaos, *(['--env', 'BUGGY=1'] if buggy else []), '--',
+                    sys.executable, str(HERE / 'suite.py'), service.test, *service.command], folder_of(case) / 'log', max(rounds, 1))
+
+
+def passes(case: str, service: Service, buggy: bool, rounds: int = 0, seed: int = 0) -> None:
+    code, output = run(case, service, buggy, rounds, seed)
+    harness.expect(code == 0, f'the run ends with {code}:\n{output[-4000:]}')
+    harness.expect(buggy or not service.symptom or not re.search(service.symptom, output), f'the run says "{service.symptom}":\n{output[-4000:]}')
+
+
+def is_found(case: str, service: Service, seed: int) -> None:
+    code, output = run(case, service, True, ROUNDS_TO_FIND, seed)
+    # A commit that is one too low loses nothing, so it is a finding that does not fail the run.
+    wanted = 0 if service.symptom == COMMIT_TOO_LOW else TEST_FAILED
+    harness.expect(code == wanted and re.search(service.symptom, output), f'the run ends with {code}; "{service.symptom}" is wanted:\n{output[-4000:]}')
+
+
+def follow_the_guide(case: str) -> None:
+    """Writes each file and runs each command, in the page's order. A text block has lines of the last command's output."""
+    folder, output = folder_of(case), ''
+    blocks = re.findall(r'(?ms)^```(\w+) ?(.*?)\n(.*?)^```', GUIDE.read_text(encoding='utf-8'))
+    harness.expect([label for language, label, _ in blocks if language == 'sh'] == ['passes', 'fails', 'passes'], f'{GUIDE} has other commands')
+    for number, (language, label, text) in enumerate(blocks):
+        if language == 'python':
+            (folder / label).write_text(text)
+        elif language == 'sh':
+            code, output = execute(['bash', '-ec', text], folder / f'log-{number}', ROUNDS_TO_FIND)
+            harness.expect_equal(f'the exit code of {text}{output[-4000:]}', code, {'passes': 0, 'fails': 1}[label])
+        else:
+            for line in text.splitlines():
+                # Numbers differ from run to run, and "..." stands for what the page leaves out.
+                pattern = '.*'.join(re.sub(r'\d+', r'\\d+', r'\s+'.join(map(re.escape, part.split()))) for part in line.split('...'))
+                harness.expect(re.search(pattern, output), f'the guide shows "{line}", and the output is:\n{output[-4000:]}')
+
+
+def cases(long: bool, rounds: int, seed: int) -> Iterator[Case]:
+    def case(name: str, function: Callable[..., object], *arguments: object) -> Case:
+        return name, functools.partial(function, name, *arguments)
+
+    def correct(service: Service, count: int) -> Iterator[Case]:
+        for first in range(seed, seed + count, ROUNDS_TO_FIND):
+            last = min(first + ROUNDS_TO_FIND, seed + count) - 1
+            yield case(f'{service.name} passes the seeds {first} to {last}', passes, service, False, last - first + 1, first)
+
+    def buggy(service: Service) -> Iterator[Case]:
+        yield case(f'{service.name} hides its bug from a quiet broker', passes, service, True)
+        yield case(f'{service.name} shows its bug under chaos', is_found, service, seed)
+
+    yield case('the guide', follow_the_guide)
+    for service in services():
+        yield from buggy(service)
+    for service in (correct_projects() if long else []) + services():
+        yield from correct(service, rounds)
+    for old, fixed in public_bugs() if long else []:
+        yield from buggy(old)
+        yield from correct(fixed, min(rounds, ROUNDS_TO_FIND))
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument('--long', action='store_true')
+    parser.add_argument('--seed', type=int, default=1, help='the seed of the first round (1)')
+    parser.add_argument('--rounds', type=int, help='the rounds of each correct version (3, or 50 with --long)')
+    parser.add_argument('texts', nargs='*', default=[''])
+    options = parser.parse_args()
+    harness.end_all_on_signals()
+    harness.Odradek.prepare()
+    tally = harness.Tally(HOME)
+    with tempfile.TemporaryDirectory() as programs, ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
+        Path(programs, 'odradek').symlink_to(os.path.abspath(harness.Odradek.program))
+        os.environ['PATH'] = os.pathsep.join([programs, os.path.dirname(sys.executable), os.environ['PATH']])
+        for name, case in cases(options.long, options.rounds or (50 if options.long else 3), options.seed):
+            if any(text in name for text in options.texts):
+                pool.submit(tally.run, case, name=name)
+    return tally.close()
+
+
+if __name__ == '__main__':
+    harness.run(main)

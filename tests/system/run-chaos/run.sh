@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# run.sh [--long] [OPTION...] [TEXT...]: `odradek run --chaos` around services with and without a bug. check_chaos.py has the options.
+# --long needs micromamba, for the Python 3.8 of an old Faust, and Node.js 20.19 or later.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+source tests/lib/venv.sh
+source tests/lib/jvm.sh
+here=tests/system/run-chaos
+
+release=$(<tests/lib/apache_release)
+libs=$(tests/lib/jars.sh "run-chaos-$release" "org.apache.kafka:kafka-streams:$release" org.slf4j:slf4j-simple:1.7.36)
+sources=("$PWD/$here"/services/*.java "$PWD/compat/tools/streams/Repartition.java")
+compile() { javac -J-XX:TieredStopAtLevel=1 -cp "$libs/*" -d classes "${sources[@]}" && jar cf services.jar -C classes .; }
+CLASSES="$(install_once run-chaos-classes "$release $(cat "${sources[@]}")" compile)/services.jar:$libs/*"
+export CLASSES JVM="${jvm[*]}"
+
+faust() {  # RELEASE
+  local packages=("faust-streaming==$1" kafka-python==2.0.2 aiohttp==3.8.6 yarl==1.9.4 croniter==1.4.1)
+  make_faust() { micromamba create -y -q -p ./env -c conda-forge python=3.8 pip && NO_CYTHON=1 env/bin/python -m pip install --quiet "${packages[@]}"; }
+  install_once faust "${packages[*]}" make_faust
+}
+
+platformatic() {  # RELEASE
+  install_once npm-platformatic "$1" npm install --silent --no-audit --no-fund --prefix . "@platformatic/kafka@$1"
+}
+
+if [[ " $* " == *" --long "* ]]; then
+  venv run-chaos kafka-python==1.4.7; KAFKA_PYTHON_1=$python
+  venv run-chaos kafka-python==2.0.2; KAFKA_PYTHON_2=$python
+  venv run-chaos quixstreams==3.28.1; QUIX=$python
+  OLD_FAUST=$(faust 0.2.1)/env/bin/python
+  FIXED_FAUST=$(faust 0.2.2)/env/bin/python
+  OLD_PLATFORMATIC=$(platformatic 1.22.0)/node_modules
+  FIXED_PLATFORMATIC=$(platformatic 1.27.0)/node_modules
+  export KAFKA_PYTHON_1 KAFKA_PYTHON_2 QUIX OLD_FAUST FIXED_FAUST OLD_PLATFORMATIC FIXED_PLATFORMATIC
+fi
+
+venv run-chaos kafka-python==3.0.12 confluent-kafka==2.16.1 pytest==8.4.2
+PYTHONPATH=$PWD/tests/lib exec "$python" "$here/check_chaos.py" "$@"
