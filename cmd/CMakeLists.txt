@@ -10,7 +10,7 @@ target_link_libraries(cmd PUBLIC cluster
 add_batch(cmd node broker/api/records broker/api/groups broker/api/discovery broker/api/transactions broker/api/access)
 add_batch(cmd small broker/testing/intercept/findings)
 add_batch(cmd small broker/api/cluster broker/api/configs broker/api/hints broker/api/quorum broker/api/security broker/api/telemetry
-  broker/api/topics broker/testing/intercept)
+  broker/api/races broker/api/topics broker/testing/intercept)
 add_batch(cmd node broker/api)
 add_batch(cmd small broker/server/node broker/server/listeners)
 add_batch(cmd node broker/server)

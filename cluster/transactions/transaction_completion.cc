@@ -13,7 +13,8 @@ constexpr wire::DurationMs kWriteRetryDelayMs = 100;
 
 }  // namespace
 
-ProducerIdAndEpoch TransactionCompletion::begin(Transaction& transaction) {
+ProducerIdAndEpoch TransactionCompletion::begin(Transaction& transaction,
+                                                wire::DurationMs markers_delay_ms) {
   TransactionMetadata complete = transaction.prepare_complete(parts_.clock.wall_ms());
   const TransactionMetadata& prepared = transaction.committed();
   const ProducerIdAndEpoch afterwards{complete.producer_id, complete.producer_epoch};
@@ -26,7 +27,8 @@ ProducerIdAndEpoch TransactionCompletion::begin(Transaction& transaction) {
                            .producer_epoch = prepared.producer_epoch,
                            .coordinator_epoch = coordinator_epoch_,
                            .committed = prepared.state == TransactionState::kPrepareCommit,
-                           .transaction_version = prepared.client_version};
+                           .transaction_version = prepared.client_version,
+                           .delay_ms = markers_delay_ms};
   parts_.markers.send(partition_, std::move(marker), prepared.partitions,
                       [this, id = transaction.id(), complete = std::move(complete)](
                           const TopicPartition& settled) { on_settled(id, settled, complete); });

@@ -34,7 +34,7 @@ class TransactionCompletion {
 
   // Returns who the producer is afterwards (with transaction.version 2 the client is told).
   // REQUIRES: the transaction is prepared and nothing is pending.
-  ProducerIdAndEpoch begin(Transaction& transaction);
+  ProducerIdAndEpoch begin(Transaction& transaction, wire::DurationMs markers_delay_ms = 0);
 
  private:
   void on_settled(const std::string& id, const TopicPartition& partition,

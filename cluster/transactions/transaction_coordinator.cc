@@ -212,7 +212,8 @@ void TransactionCoordinator::add_offsets(wire::AddOffsetsToTxnRequest request,
 }
 
 void TransactionCoordinator::end_transaction(wire::EndTxnRequest request, int16_t api_version,
-                                             wire::Reply<wire::EndTxnResponse> reply) {
+                                             wire::Reply<wire::EndTxnResponse> reply,
+                                             wire::DurationMs markers_delay_ms) {
   auto respond = [outbox = outbox_, reply = std::move(reply)](EndAnswer ended) mutable {
     wire::EndTxnResponse response;
     response.error_code = ended.error;
@@ -227,6 +228,7 @@ void TransactionCoordinator::end_transaction(wire::EndTxnRequest request, int16_
   end.producer = {request.producer_id, request.producer_epoch};
   end.commit = request.committed;
   end.client_version = api_version >= kEndBumpVersion ? kEpochBumpVersion : int16_t{0};
+  end.markers_delay_ms = markers_delay_ms;
   found.shard->end(id, end, std::move(respond));
 }
 

@@ -87,8 +87,10 @@ class TransactionCoordinator final : public coordinator::Leadership<TransactionS
   // `offsets_partition`: of `__consumer_offsets`, where the group lives.
   void add_offsets(wire::AddOffsetsToTxnRequest request, wire::PartitionIndex offsets_partition,
                    wire::Reply<wire::AddOffsetsToTxnResponse> reply);
+  // The markers are sent `markers_delay_ms` after the response.
   void end_transaction(wire::EndTxnRequest request, int16_t api_version,
-                       wire::Reply<wire::EndTxnResponse> reply);
+                       wire::Reply<wire::EndTxnResponse> reply,
+                       wire::DurationMs markers_delay_ms = 0);
   // ListTransactions, in steps between which anything may happen.
   std::unique_ptr<TransactionListing> begin_listing(const wire::ListTransactionsRequest& request);
   // Returns how many ids it has read.  REQUIRES: the listing is not done, and `ids_max` is positive.

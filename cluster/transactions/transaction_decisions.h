@@ -57,6 +57,7 @@ struct EndRequest {
   bool commit = false;
   bool from_client = true;     // else the coordinator aborts: fencing, or a timeout
   int16_t client_version = 0;  // 2: the epoch grows with each transaction
+  wire::DurationMs markers_delay_ms = 0;
 };
 // An answer; the producer is what the client goes on as.
 struct EndAnswer {

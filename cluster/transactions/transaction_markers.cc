@@ -40,9 +40,14 @@ void TransactionMarkers::send(wire::PartitionIndex coordinator_partition, Transa
                               wire::Callback<void(const TopicPartition&)> settled) {
   if (partitions.empty()) return;
   const JobId job = ++last_job_;
+  const wire::DurationMs delay_ms = marker.delay_ms;
   jobs_.try_emplace(
       job, Job{coordinator_partition, std::move(marker), partitions.size(), std::move(settled)});
-  route(job, {partitions.begin(), partitions.end()});
+  std::vector<TopicPartition> all(partitions.begin(), partitions.end());
+  if (delay_ms == 0) return route(job, all);
+  ports_.timers.schedule(delay_ms, lifetime_.guard([this, job, all = std::move(all)] {
+    if (jobs_.contains(job)) route(job, all);
+  }));
 }
 
 void TransactionMarkers::forget(wire::PartitionIndex coordinator_partition) {

@@ -39,6 +39,7 @@ struct TransactionMarker {
   wire::Epoch coordinator_epoch = wire::kNoEpoch;
   bool committed = false;
   int16_t transaction_version = 0;
+  wire::DurationMs delay_ms = 0;  // until it is sent for the first time
 };
 
 class TransactionMarkers {

@@ -270,28 +270,30 @@ void TransactionShard::end_with(const std::string& id, const EndRequest& request
     }
     return done(*answer);
   }
-  write_end(id, request.client_version, std::get<EndChange>(std::move(decision)), std::move(done));
+  write_end(id, request, std::get<EndChange>(std::move(decision)), std::move(done));
 }
 
-void TransactionShard::write_end(const std::string& id, int16_t client_version, EndChange change,
+void TransactionShard::write_end(const std::string& id, const EndRequest& request, EndChange change,
                                  EndDone done) {
   adoption_.on_ended(id);
+  const int16_t client_version = request.client_version;
   const bool keeps_epoch_if_failed = change.is_fence && client_version < kEpochBumpVersion;
-  writer_.write(id, std::move(change.next),
-                [this, id, client_version, keeps_epoch_if_failed,
-                 done = std::move(done)](ErrorCode error) mutable {
-                  Transaction* transaction = transactions_.find_in_use(id);
-                  if (error != ErrorCode::kNone || transaction == nullptr) {
-                    if (transaction != nullptr && keeps_epoch_if_failed) {
-                      transaction->note_failed_fence();
-                    }
-                    return done({error, {}});
-                  }
-                  // The outcome is durable: the client is told before the markers are written.
-                  const ProducerIdAndEpoch afterwards = completion_.begin(*transaction);
-                  done({ErrorCode::kNone,
-                        client_version >= kEpochBumpVersion ? afterwards : ProducerIdAndEpoch{}});
-                });
+  writer_.write(
+      id, std::move(change.next),
+      [this, id, client_version, keeps_epoch_if_failed, delay_ms = request.markers_delay_ms,
+       done = std::move(done)](ErrorCode error) mutable {
+        Transaction* transaction = transactions_.find_in_use(id);
+        if (error != ErrorCode::kNone || transaction == nullptr) {
+          if (transaction != nullptr && keeps_epoch_if_failed) {
+            transaction->note_failed_fence();
+          }
+          return done({error, {}});
+        }
+        // The outcome is durable: the client is told before the markers are written.
+        const ProducerIdAndEpoch afterwards = completion_.begin(*transaction, delay_ms);
+        done({ErrorCode::kNone,
+              client_version >= kEpochBumpVersion ? afterwards : ProducerIdAndEpoch{}});
+      });
 }
 
 void TransactionShard::on_time_skipped() {

@@ -85,7 +85,7 @@ class TransactionShard {
   void write_init(const std::string& id, TransactionMetadata next, InitDone done);
   void end_with(const std::string& id, const EndRequest& request,
                 std::optional<wire::ProducerId> fresh, EndDone done);
-  void write_end(const std::string& id, int16_t client_version, EndChange change, EndDone done);
+  void write_end(const std::string& id, const EndRequest& request, EndChange change, EndDone done);
   void abort_timed_out(const std::string& id);
   void fence_timed_out(const std::string& id, std::optional<wire::ProducerId> fresh);
   // Calls back with an id or why there is none: also that this shard is gone, so only an id may

@@ -20,6 +20,8 @@ constexpr int8_t kBatchMagic = 2;
 struct Outline {
   size_t entries = 0;
   CompressionType codec = CompressionType::kNone;
+
+  bool is_mixed() const { return codec != CompressionType::kNone && entries > 1; }
 };
 
 // UnifiedLog.analyzeAndValidateRecords.
@@ -129,6 +131,23 @@ class Conversion {
   int32_t index_ = 0;
 };
 
+ProducePlan convert_to_batch(const Bytes& records, CompressionType codec,
+                             const ValidationOptions& options) {
+  Conversion conversion(options, codec);
+  MessageSetIterator entries(records);
+  while (entries.next()) {
+    if (Status added = conversion.add(entries.entry()); !added.ok()) {
+      return refused_plan(added.error());
+    }
+    if (conversion.refused()) {
+      ProducePlan plan;
+      plan.refused = conversion.refusal();
+      return plan;
+    }
+  }
+  return accept_rebuilt(conversion.build(), options);
+}
+
 }  // namespace
 
 ProducePlan validate_produced_message_set(Bytes records, const ValidationOptions& options) {
@@ -143,22 +162,23 @@ ProducePlan validate_produced_message_set(Bytes records, const ValidationOptions
     nothing.accepted.emplace();
     return nothing;
   }
-  if (outline->codec != CompressionType::kNone && outline->entries > 1) {
+  if (outline->is_mixed()) {
     return refused_plan(invalid_record("Compressed outer record has more than one batch"));
   }
-  Conversion conversion(options, outline->codec);
-  MessageSetIterator entries(records);
-  while (entries.next()) {
-    if (Status added = conversion.add(entries.entry()); !added.ok()) {
-      return refused_plan(added.error());
-    }
-    if (conversion.refused()) {
-      ProducePlan plan;
-      plan.refused = conversion.refusal();
-      return plan;
-    }
-  }
-  return accept_rebuilt(conversion.build(), options);
+  return convert_to_batch(records, outline->codec, options);
+}
+
+Bytes merge_mixed_message_set(Bytes records, size_t inflate_limit) {
+  if (is_batch(records.span())) return records;
+  // The topic's rules apply to the batch.
+  ValidationOptions options;
+  options.max_message_bytes = INT32_MAX;
+  options.timestamp_after_max_ms = INT64_MAX;
+  options.inflate_limit = inflate_limit;
+  const Result<Outline> outline = outline_of(records, options);
+  if (!outline.ok() || !outline->is_mixed()) return records;
+  ProducePlan plan = convert_to_batch(records, outline->codec, options);
+  return plan.ok() ? std::move(plan.accepted->batch) : std::move(records);
 }
 
 }  // namespace wire

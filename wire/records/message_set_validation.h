@@ -19,4 +19,8 @@ inline constexpr int16_t kFirstProduceVersionOfBatches = 3;
 // What is behind the last whole message is cut off.
 ProducePlan validate_produced_message_set(Bytes records, const ValidationOptions& options);
 
+// Before Kafka 2.4 a compressed message need not be the only one of its set.  Returns such a set as one
+// batch v2.  Other records, and a set that is damaged, come back as they are.
+Bytes merge_mixed_message_set(Bytes records, size_t inflate_limit);
+
 }  // namespace wire

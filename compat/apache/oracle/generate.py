@@ -66,7 +66,10 @@ class Generator:
             {'name': Scoped('appended'), 'num_partitions': 1, 'replication_factor': 1, 'configs': [{'name': 'message.timestamp.type', 'value': 'LogAppendTime'},
                                                                                                   {'name': 'max.message.bytes', 'value': str(generate_data.BATCH_SIZE_MAX)}]}],
             'timeout_ms': 10000}
-        return self.step('CreateTopics', 5, value)
+        return self.step('CreateTopics', self.at_most('CreateTopics', 5), value)
+
+    def at_most(self, name, version):
+        return min(version, self.served[name][1])
 
     def step(self, name, version, value, **options):
         self.number += 1
@@ -133,7 +136,7 @@ class Generator:
             value = generate_groups.SyncGroup(self.world, 3)
             value.update(group_id=group, member_id=member.id(), generation_id=member.generation_now(), group_instance_id=member.instance,
                          assignments=[{'member_id': other.id(), 'assignment': b'of %d' % other.step} for other in members] if member.leader else [])
-            steps.append(self.step('SyncGroup', 3, value))
+            steps.append(self.step('SyncGroup', self.at_most('SyncGroup', 3), value))
         return Together(steps)
 
     def after_join(self):

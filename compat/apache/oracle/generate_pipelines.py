@@ -39,7 +39,8 @@ def unacknowledged(generator):
     value = {'transactional_id': None, 'acks': 0, 'timeout_ms': 5000, 'topic_data': [{'name': topic, 'topic_id': TopicId(topic), 'partition_data': [
         {'index': 0, 'records': Records([{'magic': 2, 'records': [(b'k', b'v')]}])}]}]}
     steps = [generator.step('Produce', generator.served['Produce'][1], value) for _ in range(generator.random.choice(LENGTHS))]
-    return steps + [generator.step('ListOffsets', 5, {'replica_id': -1, 'topics': [{'name': topic, 'partitions': [{'partition_index': 0, 'timestamp': -1}]}]})]
+    end = {'replica_id': -1, 'topics': [{'name': topic, 'partitions': [{'partition_index': 0, 'timestamp': -1}]}]}
+    return steps + [generator.step('ListOffsets', generator.at_most('ListOffsets', 5), end)]
 
 
 def pipelined(generator):

@@ -47,8 +47,8 @@ FLEETING_MAX = 1  # differences that no replay shows: a deadline of some millise
 PROPERTIES = {'odradek.durability': 'relaxed', 'log.retention.ms': -1, 'offsets.topic.num.partitions': 3,
               'transaction.state.log.num.partitions': 3, 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 3600000,
               'group.min.session.timeout.ms': 6000, 'log.cleaner.backoff.ms': 3600000}
-# The test's own questions need the topic ids of 2.8.
-RELEASES = [release for release in facts.BY_MINOR if facts.numbers(release) >= (2, 8)]
+# The test's own questions need the sources of configs, which came with 1.1.
+RELEASES = [release for release in facts.BY_MINOR if facts.numbers(release) >= (1, 1)]
 
 # What 4.4 has by default.
 OLD_PROPERTIES = {'log.message.timestamp.after.max.ms': 3600000, 'group.coordinator.new.enable': 'true'}

@@ -15,6 +15,7 @@ from world import GROUPS, REBALANCE_MS
 
 PIECE_SECONDS = 0.002
 ZOOKEEPER_SECONDS = 0.1  # DescribeConfigs reads ZooKeeper, and no request tells when the logs have the new configs
+ABORT_SECONDS = 0.2  # before 2.5 no request tells when the transaction of a fenced producer is aborted
 TOGETHER_SECONDS = 0.03  # between requests that are sent at once, so that they arrive in their order
 NOT_YET, NOT_YET_SECONDS = (14, 51), 0.5  # COORDINATOR_LOAD_IN_PROGRESS, CONCURRENT_TRANSACTIONS
 GROUP_APIS, GROUP_SECONDS = ('JoinGroup', 'SyncGroup', 'LeaveGroup'), 5 * REBALANCE_MS / 1000
@@ -217,6 +218,8 @@ class Pair:
 
     def settle(self, step, apache):
         name = step.api.name
+        if self.versions and name not in self.versions:
+            return
         if name in ('CreateTopics', 'DeleteTopics', 'CreatePartitions') or (
                 name == 'Metadata' and (step.version < 4 or step.value.get('allow_auto_topic_creation', True))):
             self.settle_topics(self.expected_topics(name, step, apache), 0.6 if name == 'Metadata' else 5.0)
@@ -270,7 +273,7 @@ class Pair:
     def settle_deletions(self, names):
         """ZooKeeper keeps the name of a deleted topic for a moment."""
         again = {'topics': [{'name': name, 'num_partitions': 1, 'replication_factor': 1} for name in names], 'timeout_ms': 10000, 'validate_only': True}
-        wait_until(lambda: all(topic['error_code'] != TOPIC_ALREADY_EXISTS for topic in self.sides[0].ask('CreateTopics', 4, again)['topics']))
+        wait_until(lambda: all(topic['error_code'] != TOPIC_ALREADY_EXISTS for answer in self.ask_both('CreateTopics', 4, again) for topic in answer['topics']))
 
     def settle_offsets(self):
         """Offsets of a deleted topic are forgotten some time after."""
@@ -345,11 +348,19 @@ class Pair:
             for state in answer['transaction_states']))
 
     def settle_undescribed_transaction(self, step, apache):
-        """Before 3.0.  InitProducerId with the id of another producer changes nothing, and returns CONCURRENT_TRANSACTIONS until the markers are written."""
-        if isinstance(apache, dict) and (step.api.name, apache.get('error_code')) in (('EndTxn', 0), ('InitProducerId', exceptions.CONCURRENT_TRANSACTIONS)) and not step.damage:
-            stranger = {'transactional_id': steps.resolve(step.value['transactional_id'], self.sides[0]), 'transaction_timeout_ms': 60000,
-                        'producer_id': 1 << 40, 'producer_epoch': 0}
-            wait_until(lambda: all(answer['error_code'] not in NOT_YET for answer in self.ask_both('InitProducerId', 3, stranger)))
+        """Before 3.0.  Both questions change nothing, and get CONCURRENT_TRANSACTIONS until the markers are written."""
+        outcome = step.api.name, apache.get('error_code') if isinstance(apache, dict) else None
+        if outcome == ('EndTxn', 0):
+            question = 'EndTxn', step.version, *(steps.resolve(step.value, each) for each in self.sides)
+        elif outcome != ('InitProducerId', exceptions.CONCURRENT_TRANSACTIONS):
+            return
+        elif self.versions['InitProducerId'][1] >= 3:
+            question = 'InitProducerId', 3, {'transactional_id': steps.resolve(step.value['transactional_id'], self.sides[0]), 'transaction_timeout_ms': 60000,
+                                             'producer_id': 1 << 40, 'producer_epoch': 0}
+        else:
+            time.sleep(ABORT_SECONDS)
+            return
+        wait_until(lambda: all(answer['error_code'] not in NOT_YET for answer in self.ask_both(*question)))
 
     def clean(self):
         """Takes away what the episode has made, as far as it costs either broker something."""

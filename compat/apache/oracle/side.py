@@ -178,7 +178,8 @@ class Side:
         found = {}
         for topic in answer['topics']:
             found[topic['name']] = len(topic['partitions'])
-            self.learn_topic(topic['name'], topic['topic_id'])
+            if 'topic_id' in topic:
+                self.learn_topic(topic['name'], topic['topic_id'])
         self.topic_ids = {name: topic_id for name, topic_id in self.topic_ids.items() if name in found}
         return found
 

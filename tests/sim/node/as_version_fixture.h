@@ -14,6 +14,7 @@
 #include "wire/api/api_versions.h"
 #include "wire/api/find_coordinator.h"
 #include "wire/api/incremental_alter_configs.h"
+#include "wire/control/response_header.h"
 
 namespace api {
 
@@ -47,6 +48,21 @@ class AsVersion : public ::testing::Test {
     const std::optional<Response> response = node_->call<Response>(request, version);
     EXPECT_TRUE(response.has_value()) << wire::api_name(Request::kApiKey);
     return response.value_or(Response());
+  }
+  template <typename Response, typename Request>
+  Response call_as(const char* client_id, const Request& request, int16_t version) {
+    wire::Writer frame = wire::begin_request_frame(Request::kApiKey, version, 1, client_id);
+    request.encode(frame, version);
+    const auto bytes = std::make_shared<wire::Bytes>();
+    node_->network().dispatch(
+        {}, frame.take_contiguous().slice(4),
+        [bytes](const std::optional<wire::Bytes>& came) { *bytes = came.value_or(wire::Bytes()); });
+    node_->settle();
+    wire::Reader reader(*bytes);
+    wire::ResponseHeader().decode(reader, wire::response_header_version(Request::kApiKey, version));
+    Response response;
+    response.decode(reader, version);
+    return response;
   }
   // Of the group or transactional id "g".  The first request creates the coordinator's topic.
   wire::FindCoordinatorResponse find_coordinator(int8_t key_type = 0) {

@@ -13,6 +13,7 @@
 #include "tests/sim/node/as_version_fixture.h"
 #include "wire/api/create_acls.h"
 #include "wire/api/delete_topics.h"
+#include "wire/api/describe_configs.h"
 #include "wire/api/describe_groups.h"
 #include "wire/api/fetch.h"
 #include "wire/api/init_producer_id.h"
@@ -25,7 +26,7 @@
 #include "wire/api/offset_fetch.h"
 #include "wire/api/produce.h"
 #include "wire/api/sync_group.h"
-#include "wire/control/response_header.h"
+#include "wire/records/message_set_builder.h"
 #include "wire/records/record.h"
 #include "wire/records/record_batch_builder.h"
 
@@ -48,21 +49,6 @@ class ReleaseRules : public AsVersion {
     wire::MetadataRequest request;
     request.topics.emplace().emplace_back().name = topic;
     return request;
-  }
-  template <typename Response, typename Request>
-  Response call_as_command(const Request& request, int16_t version) {
-    wire::Writer frame = wire::begin_request_frame(Request::kApiKey, version, 1, "odradek-cli");
-    request.encode(frame, version);
-    const auto bytes = std::make_shared<wire::Bytes>();
-    node_->network().dispatch(
-        {}, frame.take_contiguous().slice(4),
-        [bytes](const std::optional<wire::Bytes>& came) { *bytes = came.value_or(wire::Bytes()); });
-    node_->settle();
-    wire::Reader reader(*bytes);
-    wire::ResponseHeader().decode(reader, wire::response_header_version(Request::kApiKey, version));
-    Response response;
-    response.decode(reader, version);
-    return response;
   }
   wire::ProduceRequest produce_request(int16_t acks, std::optional<std::string_view> key,
                                        const std::vector<wire::RecordHeader>& headers,
@@ -300,6 +286,38 @@ TEST_F(ReleaseRules, ARecordWithoutKeyIsCorruptBeforeKafka24) {
   EXPECT_EQ(produce(1, std::nullopt), ErrorCode::kInvalidRecord);
 }
 
+TEST_F(ReleaseRules, ACompressedMessageMayHaveNeighboursBeforeKafka24) {
+  std::string set;
+  for (const auto codec : {wire::CompressionType::kNone, wire::CompressionType::kGzip}) {
+    wire::MessageSetOptions options;
+    options.codec = codec;
+    wire::MessageSetBuilder builder(options);
+    builder.append(0, clock_.wall_ms(), "key", "value");
+    set += builder.build().view();
+  }
+  auto request = produce_request(1, "key", {}, {});
+  request.topic_data[0].partition_data[0].records = wire::Bytes::copy(set);
+  for (const auto& [release, error] :
+       {std::pair("2.3", ErrorCode::kNone), std::pair("2.4", ErrorCode::kInvalidRecord)}) {
+    start_with_group(release);
+    const auto response = call<wire::ProduceResponse>(request, 2);
+    EXPECT_EQ(response.responses.at(0).partition_responses.at(0).error_code, error) << release;
+  }
+}
+
+TEST_F(ReleaseRules, SuccessHasANullMessageInEarlierReleases) {
+  wire::DescribeConfigsRequest request;
+  request.resources.emplace_back().resource_type = 2;
+  request.resources[0].resource_name = "topic";
+  const auto message = [&] {
+    return call<wire::DescribeConfigsResponse>(request, 1).results.at(0).error_message;
+  };
+  start_with_group("2.6");
+  EXPECT_EQ(message(), std::nullopt);
+  start_with_group("2.7");
+  EXPECT_EQ(message(), "");
+}
+
 TEST_F(ReleaseRules, AnOldMessageFormatHoldsNoHeadersAndProducerIdsBeforeKafka3) {
   const std::vector<wire::RecordHeader> headers = {{"trace", "7"}};
   wire::BatchOptions idempotent;
@@ -332,11 +350,11 @@ TEST_F(ReleaseRules, MinInsyncReplicasMayExceedTheReplicasBeforeKafka37) {
 
 TEST_F(ReleaseRules, OwnCommandsFillATopicThatApplicationsCannot) {
   start("2.8", {{"min.insync.replicas", "2"}, {"log.message.format.version", "0.10.2"}});
-  call_as_command<wire::MetadataResponse>(metadata_of("topic"), 9);
+  call_as<wire::MetadataResponse>("odradek-cli", metadata_of("topic"), 9);
   EXPECT_EQ(call<wire::MetadataResponse>(metadata_of("topic"), 9).topics.at(0).error_code,
             ErrorCode::kNone);
   const auto request = produce_request(-1, "key", {{"trace", "7"}}, {});
-  EXPECT_EQ(call_as_command<wire::ProduceResponse>(request, 9)
+  EXPECT_EQ(call_as<wire::ProduceResponse>("odradek-cli", request, 9)
                 .responses.at(0)
                 .partition_responses.at(0)
                 .error_code,

@@ -29,6 +29,7 @@
 #include "cmd/broker/api/listing.h"
 #include "cmd/broker/api/own_clients.h"
 #include "cmd/broker/api/partition_view.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/topics/image_watch.h"
 #include "cmd/broker/api/topics/topic_creator.h"
 #include "wire/base/limited_log.h"
@@ -39,6 +40,7 @@ namespace {
 using cluster::metadata::MetadataImage;
 using cluster::metadata::PartitionImage;
 using cluster::metadata::TopicImage;
+using cluster::metadata::TopicsImage;
 using wire::ErrorCode;
 using wire::MetadataResponse;
 
@@ -55,12 +57,24 @@ struct PendingMetadata {
   bool all_topics = false;
   // Sorted: those that this request creates, and that its response does not describe yet.
   std::vector<std::string> withheld = {};
+  std::unique_ptr<const RacedTopics> raced = nullptr;
 
   bool withholds(const std::string& name) const {
-    return std::binary_search(withheld.begin(), withheld.end(), name) ||
-           (release != nullptr && services.topic_creator->is_just_created(name));
+    return std::binary_search(withheld.begin(), withheld.end(), name);
+  }
+  bool is_in_window(const std::string& name) const {
+    return raced != nullptr && raced->names_in_windows.contains(name);
+  }
+  const TopicsImage& topics_seen_in(const MetadataImage& image) const {
+    return raced == nullptr ? image.topics() : raced->topics;
   }
 };
+
+bool may_create(const PendingMetadata& pending) {
+  const Services& services = pending.services;
+  return pending.request.allow_auto_topic_creation && services.topic_creator != nullptr &&
+         services.config->get_bool("auto.create.topics.enable");
+}
 
 // The latest of kafkajs, and of kafka-go's Conn, whose tests expect no partitions of a new topic.
 constexpr int16_t kVersionOfKafkajs = 6;
@@ -141,7 +155,7 @@ MetadataResponse::MetadataResponseTopic missing_topic(const PendingMetadata& pen
     const bool is_shown =
         error->second.code == ErrorCode::kLeaderNotAvailable || has_zookeeper(pending.release);
     described.error_code = is_shown ? error->second.code : ErrorCode::kUnknownTopicOrPartition;
-  } else if (pending.withholds(name)) {
+  } else if (pending.withholds(name) || (pending.is_in_window(name) && may_create(pending))) {
     described.error_code = error_of_new_topic(pending);
   } else {
     described.error_code = cluster::metadata::invalid_topic_name(name)
@@ -193,9 +207,12 @@ class Listing {
  public:
   // REQUIRES: both outlive this.
   Listing(const PendingMetadata& pending, const TopicCreator::Failures& errors)
-      : pending_(pending), errors_(errors), image_(pending.services.image) {
+      : pending_(pending),
+        errors_(errors),
+        image_(pending.services.image),
+        topics_(pending.topics_seen_in(*image_)) {
     add_cluster(pending, *image_, response_);
-    if (pending.all_topics) next_of_all_.emplace(image_->topics().by_id().begin());
+    if (pending.all_topics) next_of_all_.emplace(topics_.by_id().begin());
   }
 
   // Adds so many topics and partitions.  False: the response is complete.
@@ -231,7 +248,7 @@ class Listing {
     }
     if (next_name_ == pending_.names.size()) return false;
     const std::string& name = pending_.names[next_name_++];
-    topic_ = pending_.withholds(name) ? nullptr : image_->topic(name).get();
+    topic_ = pending_.withholds(name) ? nullptr : topics_.find(name).get();
     response_.topics.push_back(topic_ != nullptr ? describe_topic(pending_, *topic_)
                                                  : missing_topic(pending_, name, errors_));
     return true;
@@ -249,6 +266,7 @@ class Listing {
   const PendingMetadata& pending_;
   const TopicCreator::Failures& errors_;
   const cluster::metadata::ImagePtr image_;
+  const TopicsImage& topics_;
   MetadataResponse response_;
   std::optional<Topics::Iterator> next_of_all_;
   size_t next_name_ = 0;
@@ -293,7 +311,7 @@ ErrorCode read_topics(PendingMetadata& pending) {
   // As in Apache, names do not count if there is an id.
   pending.names.clear();
   for (const wire::Uuid& id : ids) {
-    if (const auto topic = pending.services.image->topic(id)) {
+    if (const auto topic = pending.topics_seen_in(*pending.services.image).find(id)) {
       pending.names.push_back(topic->name);
     } else {
       pending.unknown_ids.push_back(id);
@@ -302,16 +320,10 @@ ErrorCode read_topics(PendingMetadata& pending) {
   return ErrorCode::kNone;
 }
 
-bool may_create(const PendingMetadata& pending) {
-  const Services& services = pending.services;
-  return pending.request.allow_auto_topic_creation && services.topic_creator != nullptr &&
-         services.config->get_bool("auto.create.topics.enable");
-}
-
 std::vector<std::string> missing_names(const PendingMetadata& pending) {
   std::vector<std::string> missing;
   for (const std::string& name : pending.names) {
-    if (pending.services.image->topic(name) != nullptr) continue;
+    if (pending.services.image->topic(name) != nullptr || pending.is_in_window(name)) continue;
     if (!cluster::metadata::invalid_topic_name(name)) missing.push_back(name);
   }
   return missing;
@@ -368,6 +380,7 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
                                                         .request = std::move(request),
                                                         .names = {},
                                                         .unknown_ids = {}});
+  if (context.services.topic_races != nullptr) pending->raced = raced_topics(context);
   const ErrorCode refused = read_topics(*pending);
   if (refused != ErrorCode::kNone) {
     // As in Kafka, the response has the error for each topic and nothing else.
@@ -389,7 +402,8 @@ void handle_metadata(RequestContext& context, wire::MetadataRequest request,
   if (registry && !missing.empty()) registry->note_missing(context, missing, creates);
   if (wire::log::wants_hints()) hint_at_uncreated_topics(context, *pending);
   if (!creates) return respond(std::move(pending), {}, std::move(reply));
-  if (pending->release != nullptr || !needs_new_topic_at_once(context)) {
+  if (pending->release != nullptr || windows_for(context).new_topic_ms > 0 ||
+      pending->raced != nullptr || !needs_new_topic_at_once(context)) {
     pending->withheld = missing;
     std::sort(pending->withheld.begin(), pending->withheld.end());
   }

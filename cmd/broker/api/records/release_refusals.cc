@@ -8,6 +8,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/replica/leader/leader.h"
 #include "wire/base/text.h"
+#include "wire/records/message_set_validation.h"
 #include "wire/records/record.h"
 #include "wire/records/record_batch.h"
 
@@ -56,10 +57,12 @@ bool has_too_few_replicas(const Services& services, const cluster::replica::Part
 wire::ErrorCode refusal_of_release(const cluster::config::Release& release,
                                    const RequestContext& context, int16_t acks,
                                    const cluster::replica::Partition& partition,
-                                   const wire::Bytes& records) {
+                                   wire::Bytes& records) {
   if (!is_before(release, "3.7")) return wire::ErrorCode::kNone;
   if (acks == -1 && has_too_few_replicas(context.services, partition))
     return wire::ErrorCode::kNotEnoughReplicas;
+  if (is_before(release, "2.4") && context.api_version < wire::kFirstProduceVersionOfBatches)
+    records = wire::merge_mixed_message_set(std::move(records), partition.options().inflate_limit);
   if (!is_before(release, "3.0") || !wire::is_batch(records.span())) return wire::ErrorCode::kNone;
   return check_message_format(context.services, partition.name().topic, records);
 }

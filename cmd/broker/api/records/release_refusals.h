@@ -1,4 +1,4 @@
-// What an emulated release refuses to append, and Kafka 4.4 accepts.
+// What an emulated release refuses to append and Kafka 4.4 accepts, and the reverse.
 #pragma once
 
 #include <cstdint>
@@ -11,10 +11,11 @@
 
 namespace api {
 
-// Odradek's own commands do not see the release, so a seed can fill any topic.
+// Odradek's own commands do not see the release, so a seed can fill any topic.  Records that only
+// the release accepts get a form that the partition's leader accepts, too.
 wire::ErrorCode refusal_of_release(const cluster::config::Release& release,
                                    const RequestContext& context, int16_t acks,
                                    const cluster::replica::Partition& partition,
-                                   const wire::Bytes& records);
+                                   wire::Bytes& records);
 
 }  // namespace api

@@ -8,6 +8,7 @@
 
 #include <utility>
 
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/topics/handlers.h"
 #include "cmd/broker/api/topics/topic_creator.h"
 
@@ -15,6 +16,7 @@ namespace api {
 
 void handle_create_topics(RequestContext& context, wire::CreateTopicsRequest request,
                           wire::Reply<wire::CreateTopicsResponse> reply) {
+  race_creation(context, Creation::kExplicit, request, reply);
   context.services.topic_creator->create_topics(context, std::move(request), std::move(reply));
 }
 

@@ -8,6 +8,7 @@
 #include "cluster/metadata/image.h"
 #include "cmd/broker/api/controller_call.h"
 #include "cmd/broker/api/emulated_release.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/topics/handlers.h"
 #include "cmd/broker/api/topics/zookeeper_timeout.h"
 
@@ -38,6 +39,7 @@ void handle_delete_topics(RequestContext& context, wire::DeleteTopicsRequest req
                                               : wire::ErrorCode::kTopicDeletionDisabled;
     return reply(cluster::controller::refused(request, code));
   }
+  race_deletion(context, request, reply);
   apply_zookeeper_timeout(config, request, &wire::DeleteTopicsResponse::responses, reply);
   ask_controller(context, &cluster::controller::Controller::delete_topics, std::move(request),
                  std::move(reply));

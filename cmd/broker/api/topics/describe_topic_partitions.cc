@@ -12,6 +12,7 @@
 #include "cmd/broker/api/authorized_operations.h"
 #include "cmd/broker/api/internal_topics.h"
 #include "cmd/broker/api/partition_view.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/topic_page.h"
 #include "cmd/broker/api/topics/handlers.h"
 
@@ -40,9 +41,12 @@ DescribeTopicPartitionsResponse::DescribeTopicPartitionsResponsePartition descri
 
 // Names asked for (or all there are), from the cursor's on, in order.
 std::vector<std::string> topics_from(const wire::DescribeTopicPartitionsRequest& request,
-                                     const MetadataImage& image) {
-  if (request.topics.empty())
-    return topics_of_page(request, image, [](const std::string&) { return true; });
+                                     const MetadataImage& image,
+                                     const cluster::metadata::TopicsImage& seen) {
+  if (request.topics.empty()) {
+    return topics_of_page(request, image,
+                          [&seen](const std::string& name) { return seen.find(name) != nullptr; });
+  }
   std::vector<std::string> names;
   for (const auto& topic : request.topics) names.push_back(topic.name);
   std::sort(names.begin(), names.end());
@@ -85,7 +89,9 @@ void handle_describe_topic_partitions(RequestContext& context,
                                       wire::Reply<wire::DescribeTopicPartitionsResponse> reply) {
   const MetadataImage& image = *context.services.image;
   const std::string& listener = context.connection.view->listener;
-  const std::vector<std::string> names = topics_from(request, image);
+  const auto raced = raced_topics(context);
+  const cluster::metadata::TopicsImage& seen = raced == nullptr ? image.topics() : raced->topics;
+  const std::vector<std::string> names = topics_from(request, image, seen);
   if (const ErrorCode error = why_refused(request, names); error != ErrorCode::kNone) {
     return reply(refused(request, error));
   }
@@ -102,7 +108,7 @@ void handle_describe_topic_partitions(RequestContext& context,
     described.name = name;
     described.is_internal = is_internal_topic(name);
     described.topic_authorized_operations = kTopicOperations;
-    const auto topic = image.topic(name);
+    const auto topic = seen.find(name);
     if (topic == nullptr) {
       described.error_code = cluster::metadata::invalid_topic_name(name)
                                  ? ErrorCode::kInvalidTopicException

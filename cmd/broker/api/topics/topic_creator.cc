@@ -10,6 +10,7 @@
 #include "cmd/broker/api/controller_call.h"
 #include "cmd/broker/api/emulated_release.h"
 #include "cmd/broker/api/internal_topics.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/topics/image_watch.h"
 #include "cmd/broker/api/topics/zookeeper_sizes.h"
 #include "cmd/broker/api/topics/zookeeper_timeout.h"
@@ -27,8 +28,6 @@ constexpr wire::DurationMs kLogIntervalMs = 60'000;
 constexpr size_t kLoggedFailuresMax = 100;  // in that interval
 // Further topics are tried at each heartbeat.
 constexpr size_t kStreamsAttemptsMax = 1'000;
-// Less than the 100 ms after which clients retry.
-constexpr wire::DurationMs kJustCreatedMs = 50;
 
 void add_config(TopicCreator::Topic& topic, std::string name, std::string value) {
   auto& config = topic.configs.emplace_back();
@@ -234,30 +233,13 @@ void TopicCreator::create_automatic(RequestContext& context, const std::vector<s
   topics.reserve(names.size());
   for (const std::string& name : names) topics.push_back(configured_topic(name));
   wire::CreateTopicsRequest request = request_for(std::move(topics));
-  // Odradek's own commands write to the topic at once, and then it must not look new.
-  if (emulated_release(context) != nullptr) done = note_creations(names, std::move(done));
   auto reply = await_topics(request, log_failures(std::move(done)));
+  race_creation(context, Creation::kAutomatic, request, reply);
   // As if the client had sent CreateTopics.
   RequestContext creation = context;
   creation.api_key = wire::CreateTopicsRequest::kApiKey;
   creation.api_version = wire::CreateTopicsRequest::kMaxVersion;
   create_topics(creation, std::move(request), std::move(reply));
-}
-
-TopicCreator::Done TopicCreator::note_creations(std::vector<std::string> names, Done done) {
-  return [this, names = std::move(names), done = std::move(done)](Failures failures) mutable {
-    const wire::DurationMs now_ms = services_.clock->monotonic_ms();
-    std::erase_if(just_created_, [now_ms](const auto& topic) { return topic.second <= now_ms; });
-    for (const std::string& name : names) {
-      if (!failures.contains(name)) just_created_.emplace(name, now_ms + kJustCreatedMs);
-    }
-    done(std::move(failures));
-  };
-}
-
-bool TopicCreator::is_just_created(const std::string& name) const {
-  const auto found = just_created_.find(name);
-  return found != just_created_.end() && services_.clock->monotonic_ms() < found->second;
 }
 
 void TopicCreator::create_for_streams(RequestContext& context, std::vector<Topic> topics,

@@ -50,9 +50,6 @@ class TopicCreator {
                          wire::Reply<wire::CreatePartitionsResponse> reply);
   // The caller checks auto.create.topics.enable.  Failures are logged.
   void create_automatic(RequestContext& context, const std::vector<std::string>& names, Done done);
-  // Apache Kafka needs some tens of milliseconds for a topic, so a client that asks again at once does not
-  // find it either.  Whether create_automatic() has created the topic within that time, in an emulated release.
-  bool is_just_created(const std::string& name) const;
   // The internal topics of a streams group. Leaves out a topic whose creation is pending, or has
   // failed in the last `retry_ms`. The caller checks the client's rights. Failures are logged.
   void create_for_streams(RequestContext& context, std::vector<Topic> topics,
@@ -73,7 +70,6 @@ class TopicCreator {
   wire::Reply<wire::CreateTopicsResponse> await_topics(const wire::CreateTopicsRequest& request,
                                                        Done done);
   Done log_failures(Done done);
-  Done note_creations(std::vector<std::string> names, Done done);
 
   Services& services_;
   // Clients ask again and again: a failure is logged once a minute.
@@ -84,7 +80,6 @@ class TopicCreator {
     wire::DurationMs until_ms = 0;
   };
   std::map<std::string, StreamsAttempt> streams_attempts_;
-  std::map<std::string, wire::DurationMs> just_created_;  // until when, monotonic
 };
 
 // What an operator can do about a failure, as a sentence; empty if the error says it all.

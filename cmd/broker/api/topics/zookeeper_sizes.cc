@@ -1,14 +1,12 @@
 #include "cmd/broker/api/topics/zookeeper_sizes.h"
 
 #include <algorithm>
-#include <optional>
-#include <utility>
-#include <vector>
 
 #include <fmt/core.h>
 
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
+#include "cmd/broker/api/topics/refused_topics.h"
 #include "wire/base/result.h"
 
 namespace api {
@@ -51,24 +49,8 @@ int32_t count_live_brokers(const Services& services) {
 void refuse_zookeeper_sizes(const cluster::config::Release& release, const Services& services,
                             wire::CreateTopicsRequest& request,
                             wire::Reply<wire::CreateTopicsResponse>& reply) {
-  std::vector<wire::CreateTopicsResponse::CreatableTopicResult> refused;
-  std::erase_if(request.topics, [&](const auto& topic) {
-    const wire::Status checked = check_zookeeper_size(release, services, topic);
-    if (checked.ok()) return false;
-    auto& result = refused.emplace_back();
-    result.name = topic.name;
-    result.error_code = checked.error().code;
-    result.error_message = checked.error().detail;
-    return true;
-  });
-  if (refused.empty()) return;
-  reply = wire::Reply<wire::CreateTopicsResponse>(
-      [refused = std::move(refused),
-       inner = std::move(reply)](std::optional<wire::CreateTopicsResponse> response) mutable {
-        if (!response) return;
-        response->topics.insert(response->topics.end(), refused.begin(), refused.end());
-        inner(*std::move(response));
-      });
+  refuse_topics(request, reply,
+                [&](const auto& topic) { return check_zookeeper_size(release, services, topic); });
 }
 
 }  // namespace api

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/transactions/transaction_coordinator.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/transactions/coordinator_errors.h"
 #include "cmd/broker/api/transactions/handlers.h"
 
@@ -13,7 +14,8 @@ void handle_end_txn(RequestContext& context, wire::EndTxnRequest request,
   const int16_t version = context.api_version;
   context.services.coordinators.transactions->end_transaction(
       std::move(request), version,
-      with_known_errors(context.services, std::move(reply), version, kFencedVersion));
+      with_known_errors(context.services, std::move(reply), version, kFencedVersion),
+      windows_for(context).markers_ms);
 }
 
 }  // namespace api

@@ -19,6 +19,7 @@
 #include "cluster/share/share_sessions.h"
 #include "cluster/transactions/transaction_coordinator.h"
 #include "cmd/broker/api/client_registry.h"
+#include "cmd/broker/api/races/races.h"
 #include "cmd/broker/api/test_clock.h"
 #include "cmd/broker/api/topics/topic_creator.h"
 #include "cmd/broker/http/console/json.h"
@@ -101,6 +102,7 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
     if (services_.clients.faults != nullptr) services_.clients.faults->clear();
     if (services_.clients.rest_proxy != nullptr) services_.clients.rest_proxy->abandon_consumers();
     services_.test_clock->forget_skips();
+    api::close_topic_windows(services_);
     reset_offset_ = offset.value_or(INT64_MAX);
     has_schemas_ = false;
     const uint64_t operation = operations_;

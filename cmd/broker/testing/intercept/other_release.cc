@@ -16,6 +16,7 @@
 #include "cmd/broker/api/api_dispatch.h"
 #include "cmd/broker/api/controller_call.h"
 #include "cmd/broker/api/emulated_release.h"
+#include "cmd/broker/api/races/window_table.h"
 #include "cmd/broker/api/security/login.h"
 #include "cmd/broker/api/topics/image_watch.h"
 #include "cmd/broker/testing/intercept/interceptor.h"
@@ -241,6 +242,7 @@ class OtherRelease final : public Interceptor {
 void emulate_release(Services& services) {
   const Release* const release = services.config->release();
   if (release == nullptr || !services.config->is_broker()) return;
+  services.race_windows = windows_of(*release);
   services.clients.other_release = std::make_shared<OtherRelease>(*release);
   set_interceptor(services, Interceptor::kVersions, services.clients.other_release.get());
 }

@@ -52,6 +52,18 @@ constexpr std::array kEarlierErrors = std::to_array<EarlierError>({
 });
 // clang-format on
 
+// Releases before `before` have a null message for success.  Today's is empty, or "NONE".
+struct NullMessage {
+  ApiKey api;
+  std::string_view before;
+};
+constexpr std::array kNullMessages = std::to_array<NullMessage>({
+    {ApiKey::kFindCoordinator, "2.3"},
+    {ApiKey::kDescribeAcls, "2.5"},
+    {ApiKey::kCreateAcls, "2.5"},
+    {ApiKey::kDescribeConfigs, "2.7"},
+});
+
 // What a response needs of its request, which is gone by then.
 struct ResponseHead {
   explicit ResponseHead(const Intercepted& request)
@@ -81,7 +93,8 @@ void change_and_deliver(const ResponseHead& head, Outcome outcome,
   outcome.deliver();
 }
 
-bool applies(const EarlierError& rule, const Release& release, ApiKey api) {
+template <typename Rule>
+bool applies(const Rule& rule, const Release& release, ApiKey api) {
   return rule.api == api && is_before(release, rule.before);
 }
 
@@ -107,6 +120,21 @@ ResponseSlot& with_earlier_errors(const Release& release, const Intercepted& req
       translate_errors(release, head.key, response);
     });
   });
+}
+
+void drop_messages_of_success(tree::Value& value) {
+  for (tree::Value& item : value.items) drop_messages_of_success(item);
+  tree::Value* const message = value.is_struct() ? value.find("error_message") : nullptr;
+  if (message == nullptr || value.find("error_code")->number != 0) return;
+  message->is_null = true;
+  message->bytes = {};
+}
+
+ResponseSlot& with_null_messages(const Release& release, const Intercepted& request,
+                                 ResponseSlot& slot) {
+  const auto is_for_api = [&](const auto& rule) { return applies(rule, release, request.key); };
+  if (std::ranges::none_of(kNullMessages, is_for_api)) return slot;
+  return change_response(request, slot, drop_messages_of_success);
 }
 
 void describe_groups_as(const Release& release, tree::Value& response) {
@@ -191,7 +219,8 @@ ResponseSlot& change_response(const Intercepted& request, ResponseSlot& slot,
 }
 
 ResponseSlot& translate_response(const Release& release, const Intercepted& request,
-                                 ResponseSlot& slot) {
+                                 ResponseSlot& outer) {
+  ResponseSlot& slot = with_null_messages(release, request, outer);
   switch (request.key) {
     case ApiKey::kDescribeGroups:
       if (!is_before(release, "4.0")) return slot;

@@ -18,9 +18,9 @@ void respond_with_error(const Intercepted& request, const tree::Value& asked, Re
 ResponseSlot& change_response(const Intercepted& request, ResponseSlot& slot,
                               std::function<void(tree::Value&)> change);
 
-// A slot for pass_on() that gives the response the error codes, the groups and the addresses that
-// `release` would return.  It is `slot` itself if the release has no other for this API.
+// A slot for pass_on() that gives the response the errors, the groups and the addresses that
+// `release` would return.  It is `outer` itself if the release has no other for this API.
 ResponseSlot& translate_response(const cluster::config::Release& release,
-                                 const Intercepted& request, ResponseSlot& slot);
+                                 const Intercepted& request, ResponseSlot& outer);
 
 }  // namespace api

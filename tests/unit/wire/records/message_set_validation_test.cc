@@ -146,6 +146,19 @@ TEST(ValidateMessageSet, RefusesAWrapperBesideOthers) {
   EXPECT_EQ(refusal(joined_messages(set_of(format(1), 1), wrapper)), ErrorCode::kInvalidRecord);
 }
 
+TEST(MergeMixedMessageSet, MakesOneBatchOfAWrapperAndItsNeighbours) {
+  const Bytes wrapper = set_of(format(1, CompressionType::kGzip));
+  const Bytes mixed = joined_messages(joined_messages(set_of(format(1), 1), wrapper), wrapper);
+  const Bytes merged = merge_mixed_message_set(mixed, kDefaultInflateLimit);
+  EXPECT_EQ(refusal(merged), ErrorCode::kNone);
+  const auto batch = RecordBatchView::parse(merged);
+  ASSERT_TRUE(batch.ok());
+  EXPECT_EQ(batch->compression(), CompressionType::kGzip);
+  EXPECT_EQ(read_records(*batch)->size(), 7U);
+  EXPECT_EQ(merge_mixed_message_set(wrapper, kDefaultInflateLimit).view(), wrapper.view());
+  EXPECT_EQ(merge_mixed_message_set(mixed, 10).view(), mixed.view());
+}
+
 TEST(ValidateMessageSet, ChecksTheChecksumOfEachMessage) {
   Bytes set = set_of(format(1));
   set.exclusive_data()[set.size() - 1] ^= 1;
