@@ -3,6 +3,7 @@
 const crypto = require('crypto')
 const http = require('http')
 const { UNITS, countOf, isObject, millisecondsOf, refuse, taking } = require('./arguments')
+const { groupOf } = require('./groups')
 const { recordsOf } = require('./records')
 
 // Taken now, because a test may replace the timers with fakes.
@@ -11,9 +12,11 @@ const now = Date.now
 
 const HTTP_SECONDS = 30
 const ELECTION_SECONDS = 15
+const SUMMARY_SECONDS = 3 // the broker gives up after 2 s, and responds with what it has
 const SEED_SECONDS = 600 // for a start or a reset that loads a seed
 
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms))
+const queryOf = parameters => Object.entries(parameters).map(([name, value], index) => `${index ? '&' : '?'}${name}=${encodeURIComponent(value)}`).join('')
 // The broker refuses names that it does not know.
 const inSnakeCase = options => Object.fromEntries(
   Object.entries(options).map(([name, value]) => [name.replace(/[A-Z]/g, letter => '_' + letter.toLowerCase()), value]))
@@ -40,9 +43,8 @@ function controlsOf (running, down, login, fixture) {
     for (const node of among.filter(each => down.has(each))) process.emitWarning(`node ${node} is down, so ${consequence}`, 'OdradekWarning')
   }
 
-  const call = (node, method, path, body) => new Promise((resolve, reject) => {
+  const call = (node, method, path, body, seconds = path === 'reset' ? SEED_SECONDS : HTTP_SECONDS) => new Promise((resolve, reject) => {
     const text = body ? JSON.stringify(body, checkedForJson) : ''
-    const seconds = path === 'reset' ? SEED_SECONDS : HTTP_SECONDS
     const request = http.request(`http://${running().get(node)}/api/v1/${path}`, {
       method,
       agent: false,
@@ -57,7 +59,7 @@ function controlsOf (running, down, login, fixture) {
         if (response.statusCode === 413 && !parsed.error) {
           parsed.message = `the request has ${text.length} bytes, which is more than the HTTP port takes: use a Kafka client`
         }
-        response.statusCode === 200 ? resolve(parsed) : reject(Object.assign(new Error(parsed.message), { code: parsed.error }))
+        response.statusCode === 200 ? resolve(parsed) : reject(Object.assign(new Error(parsed.message), { code: parsed.error, status: response.statusCode }))
       })
     })
     request.on('timeout', () => request.destroy(new Error(`timed out after ${seconds} s`)))
@@ -69,6 +71,24 @@ function controlsOf (running, down, login, fixture) {
   }
   // Resolves to undefined if the node does not run, or has forgotten what the path names.
   const callIfThere = async (node, method, path) => running().has(node) ? call(node, method, path).catch(unless(/NOT_FOUND$/)) : undefined
+
+  // Resolves to the broker's text, or to why there is none.  `focus` has a topic or a group that it must not leave out.
+  async function summary (focus = {}) {
+    const deadline = now() + SUMMARY_SECONDS * 1000
+    let whyNot = 'no broker with an HTTP port runs'
+    for (const node of running().keys()) {
+      const seconds = (deadline - now()) / 1000
+      if (seconds <= 0) break
+      try {
+        return (await call(node, 'GET', `summary${queryOf(focus)}`, undefined, seconds)).text.trimEnd()
+      } catch (error) {
+        whyNot = error.message
+      }
+    }
+    return `There is no summary: ${whyNot}`
+  }
+  // Resolves to the error of a wait.
+  const timedOut = async (message, focus) => new Error(`${message}\n${await summary(focus)}`)
 
   async function fail (api, given = {}) {
     if (!isObject(given) || 'id' in given || 'api' in given) refuse('fail', "an API and options such as { error: 'NOT_COORDINATOR' }", given)
@@ -104,7 +124,7 @@ function controlsOf (running, down, login, fixture) {
       async wait (times = 1, timeout = 10000) {
         countOf('wait', times)
         for (const deadline = now() + millisecondsOf(timeout); await knownCount() < times; await sleep(10)) {
-          if (now() > deadline) throw new Error(`the fault has struck ${await fault.struck()} times, not ${times}`)
+          if (now() > deadline) throw await timedOut(`the fault has struck ${await fault.struck()} times, not ${times}`)
         }
       },
       // Resolves to how often it has struck; undefined if that is not known.
@@ -197,7 +217,9 @@ function controlsOf (running, down, login, fixture) {
   }
 
   return {
-    ...recordsOf(async (path, body) => call(nodes()[0], 'POST', path, body)),
+    ...recordsOf(async (path, body) => call(nodes()[0], 'POST', path, body), timedOut),
+    group: id => groupOf(id, { nodes, call, queryOf, timedOut }),
+    summary: taking(0, 'summary', summary),
     faults: { fail: taking(2, 'fail', fail), clear: taking(0, 'faults.clear', clear) },
     clock: { advance: taking(1, 'advance', advance) },
     reset: taking(0, 'reset', reset),

@@ -107,6 +107,32 @@ export interface StoredRecord extends Sent {
   headers: Array<[string, Bytes | null]>
 }
 
+export interface Partition {
+  topic: string
+  partition: number
+}
+export interface Member {
+  id: string
+  clientId: string
+  host: string
+  assignment: Partition[]
+}
+/** A consumer group. Its waits take up to 30 s by default. */
+export interface Group {
+  readonly id: string
+  /** The committed offsets. Rejects if there is no such group, as does `members`. */
+  offsets (): Promise<Array<Partition & { offset: number }>>
+  members (): Promise<Member[]>
+  /** Resolves when the group has at least so many members (1), and they get a record that is sent now. */
+  awaitAssigned (members?: number, timeout?: Duration): Promise<void>
+  /** Resolves when the group has committed all records of its topics. */
+  awaitCaughtUp (timeout?: Duration): Promise<void>
+  /** Starts a rebalance, and resolves when the group is assigned again. */
+  rebalance (timeout?: Duration): Promise<void>
+  /** Moves the offsets back by so many records (1) in each partition, as if commits were lost. Resolves when the members have joined again. */
+  redeliver (records?: number, timeout?: Duration): Promise<void>
+}
+
 export interface Controls {
   readonly bootstrap: string
   readonly brokers: string[]
@@ -126,6 +152,10 @@ export interface Controls {
   send (topic: string, value: Data, options?: SendOptions): Promise<Sent>
   /** All committed records of the topic, once there are at least `count` (1); by partition and offset. Waits up to 10 s by default. */
   awaitRecords (topic: string, count?: number, timeout?: Duration): Promise<StoredRecord[]>
+  /** The group need not exist yet. */
+  group (id: string): Group
+  /** The topics, the groups with the reasons why they may read nothing, and the open transactions; or, within 3 s, why these are not known. */
+  summary (): Promise<string>
   /** Everything is as at the start, with the seed. */
   reset (): Promise<void>
   /** Deletes only records and faults. Topics, offsets and the members of groups stay. */
@@ -162,7 +192,7 @@ export interface Cluster extends Started {
 
 export function startBroker (options?: BrokerOptions): Promise<Broker>
 export function startCluster (options?: ClusterOptions): Promise<Cluster>
-/** The error of a test that fails gets the broker's log. */
+/** The error of a test that fails gets the broker's log and its summary. */
 export function withBroker<T> (test: (broker: Broker) => T | Promise<T>): Promise<T>
 export function withBroker<T> (options: BrokerOptions, test: (broker: Broker) => T | Promise<T>): Promise<T>
 export function withCluster<T> (test: (cluster: Cluster) => T | Promise<T>): Promise<T>

@@ -17,6 +17,7 @@
 //   await broker.reset()
 //   await broker.send('orders', 'a')
 //   await broker.awaitRecords('invoices', 1)
+//   await broker.group('billing').awaitCaughtUp()
 //
 // Where the program cannot run, each broker gets a container.  ODRADEK_FIXTURES chooses: auto, program, container or attach.
 'use strict'
@@ -427,16 +428,19 @@ function attach (bootstrap, ...httpUrls) {
   return attached
 }
 
-// withBroker([options], test): the log goes into the error of a test that fails, because test runners have no common hook for it.
+// withBroker([options], test): the log and the summary go into the error of a test that fails, because test runners have no common hook for them.
 const around = start => async (options, test) => {
   if (typeof (test || options) !== 'function') refuse('the last argument', 'the function of a test', test || options)
   const running = await start(test ? options : {})
   try {
     return await (test || options)(running)
   } catch (error) {
-    const log = `\n--- log of Odradek on ${running.bootstrap} ---\n${lastLines(running.log())}`
     // Some runners print the message, others the stack.  Either may be missing, or read-only.
     const { message, stack } = Object(error)
+    const summary = await running.summary()
+    const isTold = typeof message === 'string' && message.includes(summary) // by a wait that has timed out
+    const log = `\n--- log of Odradek on ${running.bootstrap} ---\n${lastLines(running.log())}` +
+      (isTold ? '' : `\n--- topics, groups and transactions ---\n${summary}`)
     if (typeof stack !== 'string' || !Reflect.set(error, 'stack', stack + log)) throw new Error(`${error}${log}`, { cause: error })
     Reflect.set(error, 'message', message + log)
     throw error

@@ -41,8 +41,8 @@ function oneAtATime (request) {
 
 const pause = () => new Promise(resolve => setTimeout(resolve, 20))
 
-// `post` takes a path of the JSON API and a body.
-function recordsOf (post) {
+// `post` takes a path of the JSON API and a body.  `timedOut` resolves to the error of a wait.
+function recordsOf (post, timedOut) {
   const produce = oneAtATime(record => post('produce', record))
   const read = oneAtATime(query => post('records', query))
 
@@ -59,9 +59,10 @@ function recordsOf (post) {
     const deadline = now() + millisecondsOf(timeout)
     const records = []
     for (let position = { from: 'start' }; ;) {
-      const step = await read({ topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(error => {
+      const step = await read({ topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(async error => {
         // The application may be about to create it.
-        if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION' || now() > deadline) throw error
+        if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
+        if (now() > deadline) throw Object.assign(await timedOut(error.message), { code: error.code })
         return pause()
       })
       if (!step) continue
@@ -69,7 +70,7 @@ function recordsOf (post) {
       if (records.length >= count && step.remaining === 0) return records.sort((one, other) => one.partition - other.partition || one.offset - other.offset)
       if (now() > deadline) {
         const unread = step.remaining > 0 ? `, and up to ${step.remaining} that are not read yet: raise the timeout` : ''
-        throw new Error(`${topic} has ${records.length} of ${count} records after ${millisecondsOf(timeout)} ms${unread}`)
+        throw await timedOut(`${topic} has ${records.length} of ${count} records after ${millisecondsOf(timeout)} ms${unread}`, { topic })
       }
       position = { after: step.after }
       // A wait in the broker would hold up the other calls.

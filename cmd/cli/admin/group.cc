@@ -7,6 +7,7 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include "cmd/broker/http/console/api/group_facts.h"
 #include "cmd/cli/admin/offsets_file.h"
 #include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
@@ -20,6 +21,7 @@
 #include "cmd/client/admin/share_positions.h"
 #include "cmd/client/records/reader.h"
 #include "cmd/platform/os/text_file.h"
+#include "wire/base/ci_commands.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_text.h"
@@ -92,26 +94,24 @@ std::vector<client::MemberWait> waits_or_warning(client::Client& client,
 }
 
 int describe_members(client::Client& client, const GroupOptions& options) {
-  const auto group = describe_group(client, options.group);
-  if (!group.ok()) return fail(group.error());
-  const auto committed = offsets_of(client, *group);
-  if (!committed.ok()) return fail(committed.error());
-  const auto partitions = partitions_of_group(*group, *committed);
-  const auto ends = list_offsets(client, partitions, client::kLatestTime);
-  if (!ends.ok()) return fail(ends.error());
+  const auto view = console::view_group(client, options.group);
+  if (!view.ok()) return fail(view.error());
+  const client::GroupDescription& group = view->facts.description;
+  const client::CommittedOffsets& committed = view->facts.committed;
   Table table(
-      {"TOPIC", "PARTITION", group->is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER"});
+      {"TOPIC", "PARTITION", group.is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER"});
   Json rows = Json::array();
-  for (const client::TopicPartition& partition : partitions) {
-    const client::ListedOffset& end = ends->at(partition);
-    const auto found = committed->find(partition);
-    const bool has_end = end.error == wire::ErrorCode::kNone;
-    const bool has_offset = found != committed->end();
-    const std::string member = holder_of(*group, partition);
+  for (const client::TopicPartition& partition : partitions_of_group(group, committed)) {
+    const auto extent = view->extents.find(partition);
+    const wire::Offset end = extent == view->extents.end() ? wire::kNoOffset : extent->second.end;
+    const auto found = committed.find(partition);
+    const bool has_end = end >= 0;
+    const bool has_offset = found != committed.end();
+    const std::string member = holder_of(group, partition);
     Json row = {{"topic", partition.topic}, {"partition", partition.partition}};
     row["committed"] = has_offset ? Json(found->second.offset) : Json(nullptr);
-    row["end"] = has_end ? Json(end.offset) : Json(nullptr);
-    row["lag"] = has_end && has_offset ? Json(found->second.lag_to(end.offset)) : Json(nullptr);
+    row["end"] = has_end ? Json(end) : Json(nullptr);
+    row["lag"] = has_end && has_offset ? Json(found->second.lag_to(end)) : Json(nullptr);
     row["member"] = member.empty() ? Json(nullptr) : Json(member);
     const auto cell = [&](const char* name) {
       return row[name].is_null() ? std::string("-") : wire::json_text(row[name]);
@@ -120,30 +120,40 @@ int describe_members(client::Client& client, const GroupOptions& options) {
                cell("lag"), member.empty() ? "-" : member});
     rows.push_back(std::move(row));
   }
-  const auto waits = waits_or_warning(client, *group);
+  const auto waits = waits_or_warning(client, group);
+  const auto findings = console::findings_of(client, *view);
   if (options.surface.json()) {
     Json awaited = Json::array();
     for (const client::MemberWait& wait : waits)
       awaited.push_back({{"member", wait.member_id}, {"text", wait.text}});
-    print_json({{"group", group->id},
-                {"type", group->type},
-                {"state", group->state},
-                {"assignor", group->assignor},
-                {"coordinator", group->coordinator},
-                {"members", group->members.size()},
+    Json reasons = Json::array();
+    for (const console::Finding& finding : findings)
+      reasons.push_back({{"kind", finding.kind}, {"text", finding.text}});
+    print_json({{"group", group.id},
+                {"type", group.type},
+                {"state", group.state},
+                {"assignor", group.assignor},
+                {"coordinator", group.coordinator},
+                {"members", group.members.size()},
                 {"waits_for", std::move(awaited)},
+                {"findings", std::move(reasons)},
                 {"offsets", std::move(rows)}});
     return kDone;
   }
   print_output("{}  {}, coordinator {}, assignor {}, {} member{}, type {}\n",
-               wire::escape_controls(group->id), group->state, group->coordinator,
-               group->assignor.empty() ? "none" : wire::escape_controls(group->assignor),
-               group->members.size(), group->members.size() == 1 ? "" : "s",
-               wire::escape_controls(group->type));
+               wire::escape_controls(group.id), group.state, group.coordinator,
+               group.assignor.empty() ? "none" : wire::escape_controls(group.assignor),
+               group.members.size(), group.members.size() == 1 ? "" : "s",
+               wire::escape_controls(group.type));
   table.print();
   for (const client::MemberWait& wait : waits)
     print_output("\n{}", wire::escape_controls(wait.text));
   if (!waits.empty()) print_output("\n`odradek group remove-member GROUP MEMBER` ends the wait.\n");
+  if (!findings.empty() && waits.empty()) print_output("\n");
+  for (const console::Finding& finding : findings) {
+    if (finding.kind != "awaited_member")
+      print_output("{}\n", wire::escape_ci_commands(wire::escape_controls(finding.text)));
+  }
   return kDone;
 }
 
@@ -416,7 +426,7 @@ Examples:
   GroupOptions& options = verbs.options();
   verbs.add("list", "List groups with their states",
             "  odradek group list\n  odradek group list -o json\n", print_groups);
-  add_name(*verbs.add("describe", "Show committed offsets, lag and who holds each partition",
+  add_name(*verbs.add("describe", "Show committed offsets, lag, who holds each partition, and why the group may read nothing",
                       "  odradek group describe analytics\n", describe_members),
            options);
   add_name(*verbs.add("members", "Show the members and what they hold",

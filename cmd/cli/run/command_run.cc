@@ -19,6 +19,7 @@
 #include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/run/client_count.h"
 #include "cmd/cli/run/command_environment.h"
+#include "cmd/cli/run/failure_summary.h"
 #include "cmd/cli/run/log_tail.h"
 #include "cmd/cli/run/run_plan.h"
 #include "cmd/cli/surface.h"
@@ -117,6 +118,8 @@ class CommandRun {
   void take_log_line(std::string_view line);
   void report_loss(std::string_view how);
   void show_log();
+  bool is_quiet() const { return options_.is_quiet && is_ready_; }
+  bool wants_summary() const;
   bool is_cancelled() const { return signals_.stop_signal() != 0 || signals_.is_abandoned(); }
 
   const RunOptions& options_;
@@ -143,10 +146,13 @@ RunOutcome CommandRun::run(const CommandEnvironment& environment) {
   wire::Status status = start_brokers();
   if (status.ok()) status = await_brokers();
   if (status.ok() && !is_cancelled()) status = run_command(environment);
+  // Before the consumers that the command has left running end, and leave their groups.
+  const std::string summary = wants_summary() ? failure_summary(plan_.facts()) : "";
   end_leftovers();
   stop_brokers();
   RunOutcome ended = outcome(status);
   if (ended.exit_code != kDone && !signals_.is_abandoned()) show_log();
+  print_error("{}", summary);
   if (!status.ok()) fail(status.error());
   return ended;
 }
@@ -345,6 +351,7 @@ void CommandRun::take_log_line(std::string_view line) {
   const size_t level = line.find(kLevel);
   const std::string_view text =
       level == std::string_view::npos ? "" : wire::trim(line.substr(level + kLevel.size()));
+  if (is_quiet()) return;
   if (shows_log_) {
     print_error("{}", line);
   } else if (text.starts_with("Seed: ")) {
@@ -365,8 +372,13 @@ void CommandRun::report_loss(std::string_view how) {
 }
 
 void CommandRun::show_log() {
-  if (const std::string lines = tail_.take(); !lines.empty())
+  if (const std::string lines = tail_.take(); !lines.empty() && !is_quiet())
     print_error("odradek run: the broker's warnings:\n{}", lines);
+}
+
+bool CommandRun::wants_summary() const {
+  return command_status_ && shell_exit_code(*command_status_) != kDone && supervisor_ != 0 &&
+         !is_quiet() && !signals_.is_abandoned();
 }
 
 }  // namespace

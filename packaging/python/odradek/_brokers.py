@@ -61,6 +61,7 @@ class Broker(Program):
     def close(self) -> None:
         """Ends it, and removes its data.  A later start begins afresh."""
         if not self._attached_as:
+            self._keep_summary()
             self.kill()  # a clean stop would first write to the disk what is about to be removed
         super().close()
 

@@ -27,6 +27,7 @@ class FreshBroker:
             self._broker.reset()
         else:
             self._broker._revive()
+        self._broker._begin_test_log()
         self._is_used = True
         self.has_failed = False
         return self._broker

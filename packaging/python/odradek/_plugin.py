@@ -2,7 +2,7 @@
 import contextlib
 import os
 import warnings
-from typing import Any, Dict, Generator, Iterator, List, Optional, Tuple
+from typing import Any, Dict, Generator, Iterator, Optional, Tuple
 
 import pytest
 
@@ -143,6 +143,7 @@ def _broker_for(request: Any, fixture: str, arguments: Dict[str, Any]) -> Progra
 def _started(request: Any, arguments: Dict[str, Any]) -> Program:
     broker = _broker_for(request, request.fixturename, arguments)
     broker._revive()
+    broker._begin_test_log()
     return broker
 
 
@@ -187,20 +188,25 @@ def odradek_fresh_broker(request: Any, _odradek_fresh: FreshBroker, odradek_sett
     yield _started(request, _arguments_for(request, odradek_settings, odradek_schema_registry, odradek_rest_proxy, marker.args[0], odradek_release))
 
 
-def _log_sections(fixtures: List[str]) -> Iterator[Tuple[str, str]]:
+def _sections(item: Any, error: str) -> Iterator[Tuple[str, str]]:
     """For the report of a failed test."""
-    for program, offset in (Program._of_this_test or {}).items():
+    attached = {value: 0 for value in (getattr(item, 'funcargs', None) or {}).values() if isinstance(value, Program)}
+    for program, offset in {**attached, **(Program._of_this_test or {})}.items():
         with contextlib.suppress(BrokerError):  # the report of a container that hangs has its log so far
             program._sync()
-        during = program._read_log(offset)
-        if program._fixture and program._fixture not in fixtures and not during:
+        log = program._read_log(offset)
+        if program._fixture and program._fixture not in getattr(item, 'fixturenames', []) and not log:
             continue  # of other tests
         if program._fixture and offset and program._home is None:
             continue  # of the previous release
-        text = program._read_log(0)
-        if len(text) > len(during):
-            text = '%s--- this test begins here ---\n%s' % (text[:len(text) - len(during)], during)
-        yield 'Captured log of Odradek on %s' % (program.bootstrap_servers or 'no port'), last_lines(text)
+        name = 'Odradek on %s' % (program.bootstrap_servers or 'no port')
+        if program._process and not program._runs():
+            log = log or program._read_log(0)  # it has died before this test
+        if log:
+            yield 'Captured log of ' + name, last_lines(log)
+        summary = program.summary() if program._runs() else program._last_summary
+        if summary not in error:  # a wait that has timed out has told it already
+            yield 'Topics, groups and transactions of ' + name, summary
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -212,12 +218,12 @@ def pytest_runtest_protocol() -> Iterator[None]:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(item: Any, call: Any) -> Generator[None, Any, None]:
     report = (yield).get_result()
     # A skip or an expected failure does not count: a suite that passes keeps its port, because its tests may share clients.
     if not report.failed:
         return
-    report.sections.extend(_log_sections(getattr(item, 'fixturenames', [])))
+    report.sections.extend(_sections(item, str(call.excinfo.value) if call.excinfo and call.excinfo.errisinstance(BrokerError) else ''))
     fresh = getattr(item, '_odradek_fresh', None)
     if fresh:
         fresh.has_failed = True

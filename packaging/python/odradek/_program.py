@@ -6,6 +6,7 @@ import re
 import shutil
 import ssl
 import subprocess
+import sys
 import tempfile
 import time
 import warnings
@@ -16,6 +17,7 @@ from typing import Any, Dict, Iterable, List, Mapping, NamedTuple, Optional, Set
 from odradek import _mode, _records, _releases, program
 from odradek._arguments import Folder, Topics, flag_of, http_url_of, seed_of, settings_of, text_of
 from odradek._container import MESSAGE, Container
+from odradek._groups import Group
 from odradek._records import Data, Headers, Record, Sent, Timestamp
 from odradek._scratch import Scratch, may_use_ram_disk, remove_home
 from odradek.controls import SEED_SECONDS, BrokerError, Clock, Duration, Faults, Ports, Tap, _wait, _wait_async
@@ -54,7 +56,7 @@ def last_lines(text: str) -> str:
 class Program:
     """`odradek` with some arguments, ended with this process."""
 
-    # The programs that the current test of pytest has run, each with the size of its log before the test.  None outside of tests.
+    # The programs that the current test of pytest has run or used, each with the size of its log before the test.  None outside of tests.
     _of_this_test: Optional[Dict['Program', int]] = None
     _prefers_ram_disk = False
     _attached: 'weakref.WeakSet[Program]' = weakref.WeakSet()  # but for the fixtures of pytest, which share a running broker
@@ -88,6 +90,7 @@ class Program:
         self._home: Optional[str] = None  # has the data and the log, from the first start until close()
         self._has_served = False  # since the home was made
         self._last_log = ''  # after close()
+        self._last_summary = ''  # after a close() that an exception in a test has caused
         self._fixture: Optional[str] = None
 
     def _runs(self) -> bool:
@@ -113,6 +116,8 @@ class Program:
             urls = self.http_urls if self._runs() else []
             return {node: url.split('/')[2] for node, url in enumerate(urls, 1) if node not in self._down}
 
+        if Program._of_this_test is not None and self not in Program._of_this_test and self._runs():
+            self._begin_test_log()  # the plugin knows only the programs that this process has started
         return Ports(running, lambda: self._down, lambda: self.http_login or (self.login[:2] if self.login else None))
 
     @property
@@ -153,6 +158,28 @@ class Program:
         reading = _records.Reading(self._http(), topic, count, timeout)
         await _wait_async(reading.step)
         return reading.records
+
+    def group(self, group_id: str) -> Group:
+        """Waits for a consumer group, and stages its events: group('billing').await_caught_up().  The group need not exist yet."""
+        if not isinstance(group_id, str) or not group_id:
+            raise TypeError('group takes the id of a group as a str, not %r' % (group_id,))
+        return Group(self._http(), group_id)
+
+    def summary(self) -> str:
+        """The topics, the groups with the reasons why they may read nothing, and the open transactions; or, within 3 s, why these are not known."""
+        return self._http().summary()
+
+    def _begin_test_log(self) -> None:
+        """The report of the current test shows the log from here on."""
+        if Program._of_this_test is not None:
+            Program._of_this_test[self] = self._log_size()
+
+    def _keep_summary(self) -> None:
+        """A `with` or a `finally` in a test closes the broker before pytest learns of the failure."""
+        error = sys.exc_info()[1]
+        is_failing = error is not None and not isinstance(error, (KeyboardInterrupt, SystemExit, GeneratorExit))
+        if Program._of_this_test is not None and self._runs():
+            self._last_summary = self.summary() if is_failing else ''
 
     def reset(self) -> None:
         """Topics, records, groups, configs, faults and the clock are as at the start, with the seed.  It starts what has ended or hangs."""
@@ -320,6 +347,7 @@ class Program:
 
     def close(self) -> None:
         """Stops it, and removes its data.  A later start begins afresh."""
+        self._keep_summary()
         if self._attached_as:
             self._close_taps()
             self._attached_as = None

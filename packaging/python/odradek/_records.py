@@ -101,8 +101,10 @@ class Reading:
             step = self._ports.call(self._ports.nodes()[0], 'POST', 'records', query)
         except _Refused as refusal:
             # The application may be about to create it.
-            if refusal.name != UNKNOWN_TOPIC or time.monotonic() > self._deadline:
+            if refusal.name != UNKNOWN_TOPIC:
                 raise
+            if time.monotonic() > self._deadline:
+                raise self._ports.timed_out(str(refusal)) from None
             time.sleep(0.02)
             return False
         self.records += map(_record_of, step['records'])
@@ -111,6 +113,7 @@ class Reading:
             return True
         if time.monotonic() > self._deadline:
             unread = ', and up to %d that are not read yet: raise the timeout' % step['remaining'] if step['remaining'] else ''
-            raise BrokerError('%s has %d of %d records after %d ms%s' % (self._topic, len(self.records), self._count, self._timeout_ms, unread))
+            raise self._ports.timed_out('%s has %d of %d records after %d ms%s' % (self._topic, len(self.records), self._count, self._timeout_ms, unread),
+                                        topic=self._topic)
         self._position = {'after': step['after'], 'wait_ms': 100}
         return False

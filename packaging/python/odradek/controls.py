@@ -5,6 +5,7 @@ import datetime
 import http.client
 import json
 import time
+import urllib.parse
 import uuid
 import warnings
 from typing import Any, Callable, Dict, Iterable, List, Optional, Set, Tuple, Union
@@ -12,6 +13,7 @@ from typing import Any, Callable, Dict, Iterable, List, Optional, Set, Tuple, Un
 HTTP_SECONDS = 30
 SEED_SECONDS = 600  # for a start or a reset that loads a seed
 ELECTION_SECONDS = 15
+SUMMARY_SECONDS = 3  # the broker gives up after 2 s, and responds with what it has
 
 Duration = Union[datetime.timedelta, float]  # a number is seconds
 
@@ -21,9 +23,14 @@ class BrokerError(Exception):
 
 
 class _Refused(BrokerError):
-    def __init__(self, name: str, message: str) -> None:
+    def __init__(self, status: int, name: str, message: str) -> None:
         super().__init__(message)
+        self.status = status
         self.name = name
+
+
+def _query(**parameters: object) -> str:
+    return '?' + urllib.parse.urlencode(parameters, quote_via=urllib.parse.quote) if parameters else ''
 
 
 def _milliseconds(duration: Duration) -> int:
@@ -39,7 +46,8 @@ def _wait(step: Callable[[], bool], name: str) -> None:
             pass
     except BrokerError as error:
         if asyncio._get_running_loop():
-            error.args = ('%s. %s() has blocked the event loop meanwhile: await %s_async() instead' % (str(error).rstrip('.'), name, name),)
+            first, newline, rest = str(error).partition('\n')
+            error.args = ('%s. %s() has blocked the event loop meanwhile: await %s_async() instead%s' % (first.rstrip('.'), name, name, newline + rest),)
         raise
 
 
@@ -73,14 +81,14 @@ class Ports:
             if among is None or node in among:
                 warnings.warn('node %d is down, so %s' % (node, consequence), RuntimeWarning, stacklevel=3)
 
-    def call(self, node: int, method: str, path: str, body: Optional[Dict[str, Any]] = None) -> Any:
+    def call(self, node: int, method: str, path: str, body: Optional[Dict[str, Any]] = None, seconds: float = HTTP_SECONDS) -> Any:
         headers = {'Content-Type': 'application/json'}
         login = self._login()
         if login:
             headers['Authorization'] = 'Basic ' + base64.b64encode(':'.join(login).encode()).decode()
         text = None if body is None else json.dumps(body).encode()
         # Not urllib, which would ask the proxy of the environment.
-        connection = http.client.HTTPConnection(self._running()[node], timeout=SEED_SECONDS if path == 'reset' else HTTP_SECONDS)
+        connection = http.client.HTTPConnection(self._running()[node], timeout=SEED_SECONDS if path == 'reset' else seconds)
         try:
             connection.request(method, '/api/v1/' + path, text, headers)
             response = connection.getresponse()
@@ -94,7 +102,7 @@ class Ports:
         if status == 413 and not content.startswith(b'{'):
             raise BrokerError('the request has %d bytes, which is more than the HTTP port takes: use a Kafka client' % len(text or b''))
         refusal = json.loads(content) if content.startswith(b'{') else {'error': '', 'message': content.decode(errors='replace')}
-        raise _Refused(refusal['error'], refusal['message'])
+        raise _Refused(status, refusal['error'], refusal['message'])
 
     def call_if_there(self, node: int, method: str, path: str) -> Any:
         """None if the node does not run, or has forgotten what `path` names."""
@@ -106,6 +114,24 @@ class Ports:
             if refusal.name.endswith('NOT_FOUND'):
                 return None
             raise
+
+    def summary(self, **focus: str) -> str:
+        """The broker's text, or why there is none.  focus: a topic or a group that it must not leave out."""
+        deadline = time.monotonic() + SUMMARY_SECONDS
+        why_not = 'no broker with an HTTP port runs'
+        for node in self._running():
+            seconds = deadline - time.monotonic()
+            if seconds <= 0:
+                break
+            try:
+                return self.call(node, 'GET', 'summary' + _query(**focus), seconds=seconds)['text'].rstrip('\n')
+            except Exception as error:  # a test may have blocked or replaced sockets, and its own failure must not be hidden
+                why_not = str(error)
+        return 'There is no summary: ' + why_not
+
+    def timed_out(self, message: str, **focus: str) -> BrokerError:
+        """The error of a wait."""
+        return BrokerError('%s\n%s' % (message, self.summary(**focus)))
 
     def reset(self, fixture: Optional[List[str]] = None) -> None:
         """The active controller changes the metadata, and then the others wait for them.
@@ -169,7 +195,7 @@ class Fault:
             if self._known_count() >= times:
                 return True
             if time.monotonic() > deadline:
-                raise BrokerError('the fault has struck %d times, not %d' % (self.struck, times))
+                raise self._ports.timed_out('the fault has struck %d times, not %d' % (self.struck, times))
             time.sleep(0.01)
             return False
 

@@ -131,6 +131,17 @@ def warnings_are_shown_after_a_failure() -> None:
 
 
 @check
+def a_failure_says_why_nothing_has_arrived() -> None:
+    Path('suite.sh').write_text(f'{CLIENT}; odradek consume orders -g billing -o end -e; exit "$1"')
+    for options in '', '--brokers 3 --secure', '--as-version 2.8':
+        output = sh(f'odradek run {options} -- sh -e suite.sh 7', 7)
+        assert re.search(r'(?s)odradek run: topics.*\ntopic orders: 1 record.*\ngroup billing.*has skipped 1 record', output), output
+    assert 'topic orders' not in sh('odradek run -- sh -e suite.sh 0')
+    assert 'topic orders' in sh('odradek run --brokers 3 -- sh -ec "odradek topic create orders; odradek up kill 1; exit 7"', 7)
+    assert 'no summary of topics and groups' in sh('odradek run -- sh -ec "odradek up pause 1; exit 7"', 7)
+
+
+@check
 def commands_reach_these_brokers() -> None:
     Path('seed').mkdir()
     Path('seed/orders.json').write_text('[{"id": 1}]')

@@ -38,6 +38,8 @@ constexpr ConsoleRoute kConsoleRoutes[] = {
     {"DELETE", "/api/v1/group", remove_group},
     {"DELETE", "/api/v1/group/member", remove_group_member},
     {"POST", "/api/v1/group/reset", post_reset},
+    {"GET", "/api/v1/group/wait", get_group_wait},
+    {"GET", "/api/v1/summary", get_summary},
     {"GET", "/api/v1/transactions", get_transactions},
     {"POST", "/api/v1/transactions/abort", post_abort},
     {"GET", "/api/v1/schemas", get_subjects},

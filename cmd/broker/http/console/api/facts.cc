@@ -145,6 +145,14 @@ std::string similar_topic(const std::string& name, const std::vector<std::string
   return wire::nearest(name, candidates).value_or("");
 }
 
+wire::Result<std::vector<client::TransactionListing>> list_open_transactions(
+    client::Client& client, std::vector<wire::ProducerId> producers) {
+  client::TransactionFilter filter;
+  filter.states = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
+  filter.producer_ids = std::move(producers);
+  return client::list_transactions(client, filter);
+}
+
 bool has_text(std::string_view text, std::string_view part) {
   const std::string folded = wire::to_lower(text);
   // Unlike find(), it takes linear time whatever the two are.

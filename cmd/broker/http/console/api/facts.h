@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/admin/transactions.h"
 #include "cmd/client/client.h"
 
 namespace console {
@@ -46,6 +47,10 @@ wire::Result<Partitions> find_partitions(client::Client& client, const std::stri
 std::vector<std::string> topic_names(client::Client& client);
 // The other topic that was probably meant; empty if there is none.
 std::string similar_topic(const std::string& name, const std::vector<std::string>& topics);
+
+// Of these producers, or of all.
+wire::Result<std::vector<client::TransactionListing>> list_open_transactions(
+    client::Client& client, std::vector<wire::ProducerId> producers);
 
 // Ignores the case of ASCII letters.  REQUIRES: `part` is in lower case.
 bool has_text(std::string_view text, std::string_view part);

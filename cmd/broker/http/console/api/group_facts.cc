@@ -8,6 +8,7 @@
 
 #include "cmd/broker/http/console/api/record_scan.h"
 #include "cmd/client/admin/group_members.h"
+#include "cmd/dataset/progress.h"
 
 namespace console {
 namespace {
@@ -36,17 +37,92 @@ Finding wrong_name(const GroupFacts& group, const client::TopicDescription& topi
   return finding;
 }
 
-void check_offsets(const GroupFacts& group, const client::TopicDescription& topic,
-                   const Extents& extents, std::vector<Finding>& findings) {
+// What a group has made of the records of one topic.
+struct TopicProgress {
   int64_t records = 0;
-  int64_t read = 0;
+  int64_t committed = 0;  // in partitions whose end is committed
   int64_t without_offset = 0;
-  bool is_known = true;
+  int64_t skipped = 0;
+  std::string first_skip;     // "offset 3 of orders-0"
+  bool is_from_start = true;  // it is known that the group has begun at the first records
+  bool is_known = true;       // all leaders have responded
+};
+
+TopicProgress progress_in(const GroupView& view, const client::TopicDescription& topic) {
+  TopicProgress progress;
   for (const client::PartitionState& partition : topic.partitions) {
     const client::TopicPartition name{topic.name, partition.index};
-    const Extent& extent = extents.at(name);
+    const Extent& extent = view.extents.at(name);
+    if (extent.start < 0 || extent.end < 0) progress.is_known = false;
+    if (extent.records() == 0) continue;
+    progress.records += extent.records();
+    const wire::Offset offset = committed_in(view.facts, name);
+    if (offset < 0) progress.without_offset += extent.records();
+    if (offset == extent.end) progress.committed += extent.records();
+    const auto start = view.reads ? view.reads->start_in(name) : std::nullopt;
+    if (!start || start->highest > extent.start) progress.is_from_start = false;
+    if (!start || start->lowest <= extent.start || start->lowest > extent.end) continue;
+    // Its offsets have been reset, so it gets those records after all.
+    if (offset >= 0 && offset < start->lowest) continue;
+    if (progress.skipped == 0)
+      progress.first_skip = fmt::format("offset {} of {}", start->lowest, name.to_string());
+    progress.skipped += start->lowest - extent.start;
+  }
+  return progress;
+}
+
+std::string at_end_text(const client::GroupDescription& group, const std::string& topic,
+                        const TopicProgress& progress) {
+  const char* const how =
+      progress.is_from_start ? "It has fetched the topic from the start."
+      : group.is_share()
+          ? "A new share group begins there, unless the group's share.auto.offset.reset says "
+            "otherwise."
+          : "It has read the records or has skipped them: a new group begins at the end, unless "
+            "auto.offset.reset is earliest.";
+  return fmt::format(
+      "The group's offsets are at the end of \"{}\", so it gets only new records. {} To read the "
+      "{} there, stop its consumers and reset the offsets.",
+      topic, how, dataset::counted(progress.records, "record"));
+}
+
+std::string no_offset_text(const client::GroupDescription& group, const std::string& topic,
+                           const TopicProgress& progress) {
+  const std::string fact =
+      fmt::format("The group has committed no offset for {} of the records of \"{}\"",
+                  progress.without_offset, topic);
+  if (progress.is_from_start) return fact + ", though it has begun to fetch from the start.";
+  return fmt::format("{}. There {}auto.offset.reset says where it begins; the default{}.", fact,
+                     group.is_share() ? "share." : "",
+                     group.type == "streams" ? " of Kafka Streams is earliest"
+                                             : ", latest, skips what is already written");
+}
+
+void check_progress(const GroupView& view, const client::TopicDescription& topic,
+                    std::vector<Finding>& findings) {
+  const client::GroupDescription& group = view.facts.description;
+  const TopicProgress progress = progress_in(view, topic);
+  if (progress.skipped > 0) {
+    findings.push_back(
+        {"skipped_records",
+         fmt::format("The group has skipped {} of \"{}\": it had no committed offset, and began at "
+                     "{}. With auto.offset.reset=latest, the default, a consumer gets only what is "
+                     "written after it has begun. Set it to earliest.",
+                     dataset::counted(progress.skipped, "record"), topic.name, progress.first_skip),
+         topic.name});
+  } else if (progress.without_offset > 0) {
+    findings.push_back({"no_offset", no_offset_text(group, topic.name, progress), topic.name});
+  } else if (progress.is_known && progress.records > 0 && progress.committed == progress.records) {
+    findings.push_back({"at_end", at_end_text(group, topic.name, progress), topic.name});
+  }
+}
+
+void check_partitions(const GroupView& view, const client::TopicDescription& topic,
+                      std::vector<Finding>& findings) {
+  for (const client::PartitionState& partition : topic.partitions) {
+    const client::TopicPartition name{topic.name, partition.index};
+    const Extent& extent = view.extents.at(name);
     if (extent.start < 0 || extent.end < 0) {
-      is_known = false;
       findings.push_back({"no_leader",
                           fmt::format("{} has no leader that responds. Nobody can read it, and its "
                                       "lag is not known.",
@@ -54,11 +130,7 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
                           topic.name});
       continue;
     }
-    records += extent.records();
-    const auto found = group.committed.find(name);
-    const wire::Offset offset = found == group.committed.end() ? -1 : found->second.offset;
-    if (offset < 0) without_offset += extent.records();
-    if (offset == extent.end) read += extent.records();
+    const wire::Offset offset = committed_in(view.facts, name);
     if (offset >= 0 && (offset < extent.start || offset > extent.end)) {
       findings.push_back({"out_of_range",
                           fmt::format("The group has committed offset {} of {}, which goes from {} "
@@ -73,31 +145,6 @@ void check_offsets(const GroupFacts& group, const client::TopicDescription& topi
                                       name.to_string(), extent.stable_end),
                           topic.name});
     }
-  }
-  if (is_known && records > 0 && read == records) {
-    findings.push_back(
-        {"at_end",
-         fmt::format("The group's offsets are at the end of \"{}\", so it gets only "
-                     "new records.{} To read the {} that are there, stop its consumers "
-                     "and reset the offsets.",
-                     topic.name,
-                     group.description.is_share()
-                         ? " A new share group begins there, unless the group's "
-                           "share.auto.offset.reset says otherwise."
-                         : "",
-                     records),
-         topic.name});
-  }
-  if (without_offset > 0) {
-    findings.push_back(
-        {"no_offset",
-         fmt::format("The group has committed no offset for {} of the records of \"{}\". There "
-                     "{}auto.offset.reset says where it begins; the default{}.",
-                     without_offset, topic.name, group.description.is_share() ? "share." : "",
-                     group.description.type == "streams"
-                         ? " of Kafka Streams is earliest"
-                         : ", latest, skips what is already written"),
-         topic.name});
   }
 }
 
@@ -137,15 +184,8 @@ void check_lag(client::Client& client, const GroupFacts& group, const Extents& e
     const int64_t lag = lag_in(group, name, extents);
     if (lag <= 0 || lag > kLagReadMax) continue;
     const Extent& extent = extents.at(name);
-    if (committed.offset < extent.start || extent.stable_end != extent.end) continue;
-    client::RecordReader reader(client, brief_reader(client::Isolation::kReadCommitted, 0));
-    reader.assign({{name, committed.offset}});
-    bool has_record = false;
-    const wire::Status read = reader.poll([&](const client::FetchedRecord&) {
-      has_record = true;
-      return false;
-    });
-    if (!read.ok() || has_record || reader.positions().at(name) < extent.end) continue;
+    if (committed.offset < extent.start || has_record_from(client, name, committed.offset, extent))
+      continue;
     findings.push_back({"nothing_committed",
                         fmt::format("The lag of {} in {} is only transaction markers and aborted "
                                     "records. Consumers with read_committed get none of them.",
@@ -156,8 +196,9 @@ void check_lag(client::Client& client, const GroupFacts& group, const Extents& e
 
 void check_members(const client::GroupDescription& group, std::vector<Finding>& findings) {
   if (group.members.empty()) {
-    findings.push_back(
-        {"no_members", "The group has no members: no consumer with this group.id has subscribed."});
+    findings.push_back({"no_members",
+                        "The group has no members: its consumers have ended, or none has "
+                        "subscribed with this group.id."});
     return;
   }
   if (group.state == "NotReady") {
@@ -194,6 +235,25 @@ void check_members(const client::GroupDescription& group, std::vector<Finding>& 
   }
 }
 
+// Asks only the leaders that have just responded.
+wire::Result<client::ReadMarks> fetches_of(client::Client& client, const GroupView& view) {
+  std::map<wire::NodeId, std::set<std::string>> by_leader;
+  for (const client::TopicDescription& topic : view.topics) {
+    for (const client::PartitionState& partition : topic.partitions) {
+      if (partition.leader != wire::kNoNode && view.extents.at({topic.name, partition.index}).end >= 0)
+        by_leader[partition.leader].insert(topic.name);
+    }
+  }
+  client::ReadMarks all;
+  for (const auto& [leader, topics] : by_leader) {
+    const auto marks = client::fetch_marks(client, leader, topics);
+    if (!marks.ok()) return marks.error();
+    for (const auto& [partition, of_one] : *marks)
+      all[partition].insert(all[partition].end(), of_one.begin(), of_one.end());
+  }
+  return all;
+}
+
 }  // namespace
 
 wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id) {
@@ -209,6 +269,34 @@ wire::Result<GroupFacts> read_group(client::Client& client, const std::string& i
       topics.insert(partition.topic);
   }
   return GroupFacts{*std::move(description), *std::move(committed), {topics.begin(), topics.end()}};
+}
+
+wire::Result<GroupView> view_group(client::Client& client, const std::string& id) {
+  auto facts = read_group(client, id);
+  if (!facts.ok()) return facts.error();
+  GroupView view{*std::move(facts)};
+  view.has_visitor = std::erase_if(view.facts.description.members, [](const auto& member) {
+                       return member.client_id == kVisitorClientId;
+                     }) > 0;
+  auto lookups = client::offset_lookups(client, view.facts.description.coordinator, id);
+  // Only the lookups are left of a consumer that has ended without a commit.
+  if (std::vector<std::string>& names = view.facts.topics; names.empty() && lookups.ok()) {
+    for (const auto& [partition, marks] : *lookups) {
+      if (names.empty() || names.back() != partition.topic) names.push_back(partition.topic);
+    }
+  }
+  auto topics = client::describe_topics(client, view.facts.topics);
+  if (!topics.ok()) return topics.error();
+  view.topics = *std::move(topics);
+  Partitions partitions;
+  for (const client::TopicDescription& topic : view.topics) add_partitions(topic, partitions);
+  auto extents = extents_of(client, partitions);
+  if (!extents.ok()) return extents.error();
+  view.extents = *std::move(extents);
+  if (!lookups.ok()) return view;
+  if (auto fetches = fetches_of(client, view); fetches.ok())
+    view.reads = GroupReads{*std::move(lookups), *std::move(fetches)};
+  return view;
 }
 
 std::vector<client::GroupDescription> groups_with_members(client::Client& client) {
@@ -228,6 +316,11 @@ std::string member_host(const client::GroupMember& member) {
   return member.host.substr(member.host.starts_with('/') ? 1 : 0);
 }
 
+wire::Offset committed_in(const GroupFacts& group, const client::TopicPartition& partition) {
+  const auto found = group.committed.find(partition);
+  return found == group.committed.end() ? wire::kNoOffset : found->second.offset;
+}
+
 int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents) {
   const auto committed = group.committed.find(partition);
@@ -237,26 +330,43 @@ int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
   return std::max<int64_t>(committed->second.lag_to(extent->second.end), 0);
 }
 
-std::vector<Finding> findings_of(client::Client& client, const GroupFacts& group,
-                                 const std::vector<client::TopicDescription>& topics,
-                                 const Extents& extents,
-                                 const std::vector<std::string>& all_topics) {
+std::vector<Finding> findings_of(client::Client& client, const GroupView& view) {
   std::vector<Finding> findings;
-  check_waits(client, group.description, findings);
-  check_members(group.description, findings);
-  for (const client::TopicDescription& topic : topics) {
+  check_waits(client, view.facts.description, findings);
+  check_members(view.facts.description, findings);
+  std::optional<std::vector<std::string>> all_topics;
+  for (const client::TopicDescription& topic : view.topics) {
     if (findings.size() >= kFindingsMax) break;
     if (topic.error == wire::ErrorCode::kTopicAuthorizationFailed) continue;
-    if (has_had_records(topic, extents)) {
-      check_deleted(topic, extents, findings);
+    if (has_had_records(topic, view.extents)) {
+      check_deleted(topic, view.extents, findings);
     } else {
-      findings.push_back(wrong_name(group, topic, all_topics));
+      if (!all_topics) all_topics = topic_names(client);
+      findings.push_back(wrong_name(view.facts, topic, *all_topics));
     }
-    check_offsets(group, topic, extents, findings);
+    check_partitions(view, topic, findings);
+    check_progress(view, topic, findings);
   }
-  check_lag(client, group, extents, findings);
+  check_lag(client, view.facts, view.extents, findings);
   if (findings.size() > kFindingsMax) findings.resize(kFindingsMax);
   return findings;
+}
+
+bool has_record_from(client::Client& client, const client::TopicPartition& partition,
+                     wire::Offset offset, const Extent& extent) {
+  if (extent.stable_end != extent.end) return true;
+  client::RecordReader reader(client, brief_reader(client::Isolation::kReadCommitted, 0));
+  reader.assign({{partition, std::max(offset, extent.start)}});
+  bool has_record = false;
+  for (const client::Wait budget(client.caller(), kGroupsBudgetMs); !budget.is_over();) {
+    const wire::Status read = reader.poll([&](const client::FetchedRecord&) {
+      has_record = true;
+      return false;
+    });
+    if (!read.ok() || has_record) return true;
+    if (reader.positions().at(partition) >= extent.end) return false;
+  }
+  return true;
 }
 
 }  // namespace console

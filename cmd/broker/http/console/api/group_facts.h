@@ -1,10 +1,12 @@
 // A group of any type with its offsets, and why it may read nothing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "cmd/broker/http/console/api/facts.h"
+#include "cmd/broker/http/console/api/group_reads.h"
 #include "cmd/client/admin/groups.h"
 
 namespace console {
@@ -12,19 +14,34 @@ namespace console {
 // How long a page that is about something else looks through the groups.
 inline constexpr wire::DurationMs kGroupsBudgetMs = 300;
 
+// Of the member that joins and leaves to stage a rebalance (cmd/broker/testing/events/group_events.h).
+inline constexpr std::string_view kVisitorClientId = "(chaos)";
+
 struct GroupFacts {
   client::GroupDescription description;
   client::CommittedOffsets committed;
   std::vector<std::string> topics;  // subscribed, assigned or committed; sorted
 };
 
-// These two block.
+// A group with the topics that it reads.
+struct GroupView {
+  GroupFacts facts;
+  std::vector<client::TopicDescription> topics = {};
+  Extents extents = {};                  // of all their partitions
+  std::optional<GroupReads> reads = {};  // nothing: a broker is down, or an ACL hides them
+  bool has_visitor = false;  // which is not among the members
+};
+
+// These three block.
 wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id);
+wire::Result<GroupView> view_group(client::Client& client, const std::string& id);
 // As many as can be described within the budget.
 std::vector<client::GroupDescription> groups_with_members(client::Client& client);
 
 // Without Java's slash.
 std::string member_host(const client::GroupMember& member);
+// Negative if there is none.
+wire::Offset committed_in(const GroupFacts& group, const client::TopicPartition& partition);
 // Negative if it is not known.
 int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents);
@@ -37,11 +54,11 @@ struct Finding {
   std::string similar = {};
 };
 
-// `topics` are the group's, and `extents` has their partitions.  `all_topics` are searched for the one that
-// was meant.  Blocks.
-std::vector<Finding> findings_of(client::Client& client, const GroupFacts& group,
-                                 const std::vector<client::TopicDescription>& topics,
-                                 const Extents& extents,
-                                 const std::vector<std::string>& all_topics);
+// Blocks.
+std::vector<Finding> findings_of(client::Client& client, const GroupView& view);
+
+// False only if all from `offset` on is known to be transaction markers and aborted records.  Blocks.
+bool has_record_from(client::Client& client, const client::TopicPartition& partition,
+                     wire::Offset offset, const Extent& extent);
 
 }  // namespace console

@@ -31,9 +31,8 @@ int64_t total_lag(const GroupFacts& group, const Extents& extents) {
 // Opens the object of a partition.
 JsonWriter& write_committed(const GroupFacts& group, const client::TopicPartition& partition,
                             JsonWriter& json) {
-  const auto found = group.committed.find(partition);
   json.object().field("topic", partition.topic).field("partition", partition.partition);
-  return json.known("committed", found == group.committed.end() ? -1 : found->second.offset);
+  return json.known("committed", committed_in(group, partition));
 }
 
 void write_members(const GroupFacts& group, const Extents& extents, JsonWriter& json) {
@@ -181,31 +180,23 @@ http::ServerResponse get_groups(Call& call, History&) {
 http::ServerResponse get_group(Call& call, History& history) {
   const std::string id = call.required("id");
   if (!call.status.ok()) return error_response(call.status.error());
-  const auto group = read_group(call.client, id);
-  if (!group.ok()) return error_response(group.error());
-  const auto topics = client::describe_topics(call.client, group->topics);
-  if (!topics.ok()) return error_response(topics.error());
-  Partitions partitions;
-  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
-  const auto extents = extents_of(call.client, partitions);
-  if (!extents.ok()) return error_response(extents.error());
+  const auto view = view_group(call.client, id);
+  if (!view.ok()) return error_response(view.error());
   std::vector<std::string> visible;
-  bool needs_names = false;
-  for (const client::TopicDescription& topic : *topics) {
+  for (const client::TopicDescription& topic : view->topics) {
     if (topic.error == wire::ErrorCode::kNone) visible.push_back(topic.id.to_string());
-    needs_names = needs_names || !has_had_records(topic, *extents);
   }
-  const client::GroupDescription& described = group->description;
+  const client::GroupDescription& described = view->facts.description;
   JsonWriter json;
   json.object().field("id", id).field("type", described.type).field("state", described.state);
   json.field("assignor", described.assignor).known("coordinator", described.coordinator);
-  write_members(*group, *extents, json.known("lag", total_lag(*group, *extents)));
+  write_members(view->facts, view->extents,
+ json.known("lag", total_lag(view->facts, view->extents)));
   json.array("history");
   for (const History::Point& point : history.lag_of(id, visible))
     json.object().field("time", point.time).field("lag", point.lag).end();
   json.end().array("findings");
-  const auto names = needs_names ? topic_names(call.client) : std::vector<std::string>();
-  for (const Finding& finding : findings_of(call.client, *group, *topics, *extents, names)) {
+  for (const Finding& finding : findings_of(call.client, *view)) {
     json.object().field("kind", finding.kind).field("text", finding.text);
     json.known("topic", finding.topic).known("member", finding.member);
     json.known("similar", finding.similar).end();

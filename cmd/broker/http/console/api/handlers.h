@@ -15,6 +15,8 @@ Handler change_topic_config;                                   // topics.cc
 Handler get_records, get_record, post_record, remove_records;  // records.cc
 Handler get_groups, get_group, post_reset, remove_group;       // groups.cc
 Handler remove_group_member;                                   // groups.cc
+Handler get_group_wait;                                        // group_wait.cc
+Handler get_summary;                                           // summary.cc
 Handler get_transactions, post_abort;                          // transactions.cc
 Handler get_subjects, get_subject;                             // schemas.cc
 Handler get_cluster;                                           // cluster.cc

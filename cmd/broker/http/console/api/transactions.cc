@@ -32,10 +32,7 @@ struct OpenPart {
 
 wire::Result<std::vector<client::TransactionDescription>> open_transactions(
     client::Client& client, std::vector<wire::ProducerId> producers) {
-  client::TransactionFilter filter;
-  filter.states = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
-  filter.producer_ids = std::move(producers);
-  const auto listed = client::list_transactions(client, filter);
+  const auto listed = list_open_transactions(client, std::move(producers));
   if (!listed.ok()) return listed.error();
   std::vector<client::TransactionDescription> open;
   for (size_t i = 0; i < std::min(listed->size(), kOpenShownMax); ++i) {

@@ -117,7 +117,7 @@ public final class Fault implements AutoCloseable {
 
     public void await(int times, Duration timeout) {
         if (!Waits.until(timeout, 10, () -> knownCount() >= times)) {
-            throw new OdradekException("the fault has struck " + struck() + " times, not " + times);
+            throw ports.timedOut("the fault has struck " + struck() + " times, not " + times, Map.of());
         }
     }
 

@@ -135,6 +135,16 @@ public class Odradek implements AutoCloseable {
         return new Records(this, null, Map.of());
     }
 
+    /** Waits for a consumer group, and stages its events: {@code group("billing").awaitCaughtUp()}. It need not exist yet. Needs kafka-clients on the class path. */
+    public Group group(String id) {
+        return new Group(ports, id, null);
+    }
+
+    /** The topics, the groups with the reasons why they may read nothing, and the open transactions; or, within 3 s, why these are not known. */
+    public String summary() {
+        return ports.summary(Map.of());
+    }
+
     /** Creates a topic with the default configs. */
     public void createTopic(String name, int partitions) {
         createTopic(name, partitions, Map.of());
@@ -225,17 +235,23 @@ public class Odradek implements AutoCloseable {
         return log().length();
     }
 
-    /** Adds the last 100 lines of the log to a failure, as a suppressed exception. */
+    /** Adds the last 100 lines of the log and the {@link #summary} to a failure, as a suppressed exception. */
     public void addLogTo(Throwable failure) {
-        String log = log();
-        if (!log.isEmpty()) failure.addSuppressed(new BrokerLog(log));
+        addTo(failure, log());
     }
 
     /** As {@link #addLogTo(Throwable)}, and marks the {@link #logPosition} at which the test began. */
     public void addLogTo(Throwable failure, int position) {
         StringBuilder log = new StringBuilder(log());
-        if (log.length() == 0) return;
-        failure.addSuppressed(new BrokerLog(log.insert(Math.min(position, log.length()), "--- this test begins here ---\n").toString()));
+        if (log.length() > 0) log.insert(Math.min(position, log.length()), "--- this test begins here ---\n");
+        addTo(failure, log.toString());
+    }
+
+    private void addTo(Throwable failure, String log) {
+        String summary = isClosed ? "" : summary();
+        // A wait that has timed out has told it already.
+        if (failure instanceof OdradekException && failure.getMessage().contains(summary)) summary = "";
+        if (!log.isEmpty() || !summary.isEmpty()) failure.addSuppressed(new BrokerLog(log, summary));
     }
 
     /** Ends the brokers that this has started, and removes their data. */

@@ -4,18 +4,21 @@ package io.odradek;
 public class OdradekException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
+    /** Of the broker's refusal, or 0. */
+    final int status;
     private final String error;
 
     OdradekException(String message) {
-        this("", message, null);
+        this(0, "", message, null);
     }
 
     OdradekException(String message, Throwable cause) {
-        this("", message, cause);
+        this(0, "", message, cause);
     }
 
-    OdradekException(String error, String message, Throwable cause) {
+    OdradekException(int status, String error, String message, Throwable cause) {
         super(message, cause);
+        this.status = status;
         this.error = error;
     }
 

@@ -6,7 +6,9 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -14,10 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
 
 /** The HTTP ports of the brokers, by node id. */
 final class Ports {
     private static final int TIMEOUT_MS = 30_000;
+    private static final Duration SUMMARY_TIMEOUT = Duration.ofSeconds(3); // the broker gives up after 2 s, and responds with what it has
 
     /** The nodes that the test has ended or paused. */
     final Set<Integer> down = new ConcurrentSkipListSet<>();
@@ -83,10 +87,41 @@ final class Ports {
         }
     }
 
+    /** The broker's text, or why there is none. {@code focus} has a topic or a group that it must not leave out. */
+    String summary(Map<String, ?> focus) {
+        Deadline deadline = new Deadline(SUMMARY_TIMEOUT);
+        String whyNot = "no broker with an HTTP port runs";
+        for (int node = firstNode; node - firstNode < urls.size(); node++) {
+            int leftMs = (int) deadline.left().toMillis();
+            if (leftMs == 0 || !runs(node)) continue;
+            try {
+                return ((String) call(node, "GET", "summary" + query(focus), null, leftMs).get("text")).stripTrailing();
+            } catch (RuntimeException failure) { // the test's own failure must not be hidden
+                whyNot = failure.getMessage();
+            }
+        }
+        return "There is no summary: " + whyNot;
+    }
+
+    /** The failure of a wait. */
+    OdradekException timedOut(String message, Map<String, ?> focus) {
+        return new OdradekException(message + "\n" + summary(focus));
+    }
+
+    static String query(Map<String, ?> parameters) {
+        if (parameters.isEmpty()) return "";
+        return parameters.entrySet().stream().map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue().toString(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&", "?", "")).replace("+", "%20");
+    }
+
     private Map<String, Object> call(int node, String method, String path, String body) {
+        return call(node, method, path, body, TIMEOUT_MS);
+    }
+
+    private Map<String, Object> call(int node, String method, String path, String body, int timeoutMs) {
         if (!runs(node)) throw new OdradekException("node " + node + " does not run; these do: " + running());
         try {
-            HttpURLConnection connection = send(URI.create(urls.get(node - firstNode) + "/api/v1/" + path), method, body);
+            HttpURLConnection connection = send(URI.create(urls.get(node - firstNode) + "/api/v1/" + path), method, body, timeoutMs);
             boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
             String text;
             try (InputStream content = isDone ? connection.getInputStream() : connection.getErrorStream()) {
@@ -94,17 +129,17 @@ final class Ports {
             }
             if (isDone) return Json.parseObject(text);
             Map<String, Object> refusal = text.startsWith("{") ? Json.parseObject(text) : Map.of("error", "", "message", text);
-            throw new OdradekException((String) refusal.get("error"), (String) refusal.get("message"), null);
+            throw new OdradekException(connection.getResponseCode(), (String) refusal.get("error"), (String) refusal.get("message"), null);
         } catch (IOException error) {
             throw new OdradekException("node " + node + " does not respond to " + method + " " + path + ": " + error, error);
         }
     }
 
-    private HttpURLConnection send(URI address, String method, String body) throws IOException {
+    private HttpURLConnection send(URI address, String method, String body, int timeoutMs) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
-        connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(address.getPath().endsWith("/reset") ? (int) Program.SEED_TIMEOUT.toMillis() : TIMEOUT_MS);
+        connection.setConnectTimeout(timeoutMs);
+        connection.setReadTimeout(address.getPath().endsWith("/reset") ? (int) Program.SEED_TIMEOUT.toMillis() : timeoutMs);
         // Java would send a request again whose kept connection has ended, also one that has taken effect.
         connection.setRequestProperty("Connection", "close");
         if (authorization != null) connection.setRequestProperty("Authorization", authorization);

@@ -38,7 +38,7 @@ final class TopicReader {
     }
 
     /** Reads until the topic exists and has {@code count} records. It stops reading a partition that has given {@code enough}. */
-    TopicReader await(int count, int enough, Duration wait) {
+    TopicReader await(int count, int enough, Duration wait, Ports ports) {
         Deadline patience = new Deadline(wait);
         boolean hasLooked = false;
         try {
@@ -55,9 +55,9 @@ final class TopicReader {
         } catch (TimeoutException late) {
             if (!hasLooked || size() >= Math.max(count, 1)) throw late;
         }
-        if (records.isEmpty()) throw new OdradekException("there is no topic " + topic + " after " + patience);
-        throw new OdradekException(topic + " has " + size() + " of " + count + (startOffsets.isEmpty() ? "" : " further") + " records after " + patience
-                + ", not counting those behind an open transaction");
+        if (records.isEmpty()) throw ports.timedOut("there is no topic " + topic + " after " + patience, Map.of());
+        throw ports.timedOut(topic + " has " + size() + " of " + count + (startOffsets.isEmpty() ? "" : " further") + " records after " + patience
+                + ", not counting those behind an open transaction", Map.of("topic", topic));
     }
 
     /** Reads each partition to its present end, or until it has given {@code enough} records. */

@@ -95,7 +95,7 @@ public class TypedRecords<K, V> {
     public List<ConsumerRecord<K, V>> await(String topic, int count, Duration timeout) {
         Deadline deadline = new Deadline(Collections.max(List.of(timeout, deadline(SHORTEST_RESPONSE_TIMEOUT).timeout())));
         return decode(call(topic + " was not read", deadline,
-                clients -> new TopicReader(clients, topic, Map.of(), deadline).await(count, Integer.MAX_VALUE, timeout).byPartition()));
+                clients -> new TopicReader(clients, topic, Map.of(), deadline).await(count, Integer.MAX_VALUE, timeout, odradek.ports).byPartition()));
     }
 
     /** Returns the oldest record that {@code next} has not returned since the last reset. All views of a broker's records share that position. */
@@ -160,7 +160,7 @@ public class TypedRecords<K, V> {
 
     private TopicReader read(String topic, Map<Integer, Long> startOffsets, int count, int enough, Deadline deadline) {
         return call(topic + " was not read", deadline,
-                clients -> new TopicReader(clients, topic, startOffsets, deadline).await(count, enough, deadline.timeout()));
+                clients -> new TopicReader(clients, topic, startOffsets, deadline).await(count, enough, deadline.timeout(), odradek.ports));
     }
 
     private <T> T call(String failure, Deadline deadline, Function<Clients, T> work) {

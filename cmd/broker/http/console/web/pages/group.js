@@ -24,6 +24,7 @@ const FINDINGS = new Map([
     ['open_transaction', { title: 'An open transaction holds records back', isCalm: false }],
     ['not_ready', { title: 'The topology is not ready', isCalm: false }],
     ['rebalancing', { title: 'The group is rebalancing', isCalm: false }],
+    ['skipped_records', { title: 'The group has skipped records', isCalm: true }],
     ['at_end', { title: 'The group is at the end', isCalm: true }],
     ['nothing_committed', { title: 'The lag has no committed record', isCalm: true }],
     ['no_members', { title: 'No consumer is running', isCalm: true }],
@@ -61,7 +62,7 @@ function findingsView({ findings }, reset, remove) {
         if (kind === 'awaited_member' && member) return html`<button @click=${() => remove(member)}>Remove member…</button>`;
         if (similar) return html`<a class="button" href=${href('topic', { name: similar })}>Open ${text(similar, 40)}</a>`;
         if (kind === 'open_transaction') return html`<a class="button" href="#/transactions">Show transactions</a>`;
-        if (['at_end', 'no_offset', 'out_of_range'].includes(kind)) return html`<button @click=${() => reset(topic ?? '')}>${kind === 'at_end' ? 'Read again…' : 'Set the offsets…'}</button>`;
+        if (['at_end', 'skipped_records', 'no_offset', 'out_of_range'].includes(kind)) return html`<button @click=${() => reset(topic ?? '')}>${kind === 'at_end' ? 'Read again…' : 'Set the offsets…'}</button>`;
         return nothing;
     }
     /** @param {Finding} finding */
