@@ -15,6 +15,7 @@
 
 namespace api {
 
+class ReadWatch;
 struct ConnectionInfo;
 struct RequestContext;
 
@@ -52,6 +53,9 @@ class ClientRegistry {
   const std::map<uint64_t, Connection>& connections() const { return connections_; }
   // The newest last.
   const std::vector<MissingTopic>& missing() const { return missing_; }
+
+  // Where consumers have begun to read. Only hints/read_watch.cc knows the type.
+  std::shared_ptr<ReadWatch> read_watch;
 
  private:
   std::map<uint64_t, Connection> connections_;

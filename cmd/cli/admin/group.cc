@@ -426,7 +426,9 @@ Examples:
   GroupOptions& options = verbs.options();
   verbs.add("list", "List groups with their states",
             "  odradek group list\n  odradek group list -o json\n", print_groups);
-  add_name(*verbs.add("describe", "Show committed offsets, lag, who holds each partition, and why the group may read nothing",
+  add_name(*verbs.add("describe",
+                      "Show committed offsets, lag, who holds each partition, and why the group "
+                      "may read nothing",
                       "  odradek group describe analytics\n", describe_members),
            options);
   add_name(*verbs.add("members", "Show the members and what they hold",

@@ -61,7 +61,8 @@ std::string failure_summary(const RunFacts& brokers) {
     const auto left = std::chrono::floor<std::chrono::milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) break;
     const auto text = fetch_summary(port, brokers, left);
-    if (text.ok()) return text->empty() ? "" : "odradek run: topics, groups and transactions:\n" + *text;
+    if (text.ok())
+      return text->empty() ? "" : "odradek run: topics, groups and transactions:\n" + *text;
     why_not = fmt::format("odradek run: no summary of topics and groups from {}: {}\n", port,
                           text.error().detail);
   }

@@ -13,6 +13,7 @@
 #include "cmd/broker/api/description.h"
 #include "cmd/broker/api/emulated_release.h"
 #include "cmd/broker/api/hints/describe_waits.h"
+#include "cmd/broker/api/hints/read_watch.h"
 
 namespace api {
 namespace {
@@ -70,6 +71,7 @@ void handle_describe_configs(RequestContext& context, wire::DescribeConfigsReque
     }
     show_http_port(services.http_port, response);
     if (asks_for_waits(resource)) describe_waits(services, response.results.back());
+    describe_reads(services, resource, response.results.back());
     return kResourceMicros + response.results.back().configs.size();
   };
   describe_each(services, std::move(request.resources), std::move(reply), describe);

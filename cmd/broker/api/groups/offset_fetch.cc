@@ -14,6 +14,7 @@
 #include "cmd/broker/api/groups/group_identity.h"
 #include "cmd/broker/api/groups/handlers.h"
 #include "cmd/broker/api/groups/zookeeper_offsets.h"
+#include "cmd/broker/api/hints/read_watch.h"
 
 namespace api {
 namespace {
@@ -175,10 +176,12 @@ void fetch_group(const std::shared_ptr<PendingOffsetFetch>& pending, size_t inde
                        : std::vector<OffsetFetchResponse::OffsetFetchResponseTopics>();
   // If the group fails and the version has no error of groups, each partition gets the error.
   auto asked = pending->version < kGroupErrorVersion ? group.topics : std::nullopt;
-  auto done = [pending, index, by_id, unknown = std::move(unknown),
+  auto done = [pending, index, by_id, unknown = std::move(unknown), client_id = identity.client_id,
                asked = std::move(asked)](std::optional<FetchedGroup> fetched) mutable {
     if (!fetched) return;
     if (fetched->error_code == ErrorCode::kNone) {
+      if (pending->services.clients.registry != nullptr)
+        watch_offset_lookup(pending->services, client_id, *fetched);
       if (by_id) add_ids(*fetched, *pending->services.image);
       std::move(unknown.begin(), unknown.end(), std::back_inserter(fetched->topics));
     } else if (asked) {

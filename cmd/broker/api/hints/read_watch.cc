@@ -70,7 +70,8 @@ void add_read_mark(const Services& services, const ReadWatch::Key& key,
 }  // namespace
 
 void watch_fetch(const RequestContext& context, const wire::FetchRequest& request) {
-  if (request.topics.empty() || is_internal_client(context.connection, context.client_id_or_empty()))
+  if (request.topics.empty() ||
+      is_internal_client(context.connection, context.client_id_or_empty()))
     return;
   const Services& services = context.services;
   ReadWatch& watch = ReadWatch::of(*services.clients.registry);

@@ -15,6 +15,7 @@
 #include "cluster/replica/replica_set.h"
 #include "cmd/broker/api/access/access.h"
 #include "cmd/broker/api/emulated_release.h"
+#include "cmd/broker/api/hints/read_watch.h"
 #include "cmd/broker/api/leader_hint.h"
 #include "cmd/broker/api/records/fetch_conversion.h"
 #include "cmd/broker/api/records/handlers.h"
@@ -523,6 +524,7 @@ void handle_fetch(RequestContext& context, wire::FetchRequest request,
     return context.services.quorum.raft->handle(std::move(request), std::move(reply),
                                                 context.connection.view->listener);
   }
+  if (context.services.clients.registry != nullptr) watch_fetch(context, request);
   FetchContext session =
       context.services.records.fetch_sessions->begin(request, context.api_version);
   if (session.error() != ErrorCode::kNone) return reply(session.respond({}));

@@ -240,7 +240,8 @@ wire::Result<client::ReadMarks> fetches_of(client::Client& client, const GroupVi
   std::map<wire::NodeId, std::set<std::string>> by_leader;
   for (const client::TopicDescription& topic : view.topics) {
     for (const client::PartitionState& partition : topic.partitions) {
-      if (partition.leader != wire::kNoNode && view.extents.at({topic.name, partition.index}).end >= 0)
+      if (partition.leader != wire::kNoNode &&
+          view.extents.at({topic.name, partition.index}).end >= 0)
         by_leader[partition.leader].insert(topic.name);
     }
   }

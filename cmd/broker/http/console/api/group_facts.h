@@ -29,7 +29,7 @@ struct GroupView {
   std::vector<client::TopicDescription> topics = {};
   Extents extents = {};                  // of all their partitions
   std::optional<GroupReads> reads = {};  // nothing: a broker is down, or an ACL hides them
-  bool has_visitor = false;  // which is not among the members
+  bool has_visitor = false;              // which is not among the members
 };
 
 // These three block.

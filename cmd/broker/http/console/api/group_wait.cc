@@ -78,16 +78,17 @@ http::ServerResponse get_group_wait(Call& call, History&) {
   const std::string id = call.required("id");
   const std::string until = call.required("until");
   const bool is_for_assignment = until == "assigned";
-  if (!is_for_assignment && until != "caught_up") call.reject("until must be assigned or caught_up");
+  if (!is_for_assignment && until != "caught_up")
+    call.reject("until must be assigned or caught_up");
   const int64_t members = call.integer("members", 1, 1, INT32_MAX);
   if (!is_for_assignment && call.find("members")) call.reject("members needs until=assigned");
   call.allow_only({"id", "until", "members"});
   if (!call.status.ok()) return error_response(call.status.error());
   const auto not_yet = [&](int status, const std::string& why) {
-    return error_response(status, "NOT_YET",
-                          fmt::format("the group \"{}\" {}: {}", wire::log::printable(id),
-                                      is_for_assignment ? "is not assigned" : "has not caught up",
-                                      why));
+    return error_response(
+        status, "NOT_YET",
+        fmt::format("the group \"{}\" {}: {}", wire::log::printable(id),
+                    is_for_assignment ? "is not assigned" : "has not caught up", why));
   };
   wire::TimestampMs now_ms = 0;
   if (!call.on_shard([&](api::Services& services) { now_ms = services.clock->wall_ms(); }))

@@ -191,7 +191,7 @@ http::ServerResponse get_group(Call& call, History& history) {
   json.object().field("id", id).field("type", described.type).field("state", described.state);
   json.field("assignor", described.assignor).known("coordinator", described.coordinator);
   write_members(view->facts, view->extents,
- json.known("lag", total_lag(view->facts, view->extents)));
+                json.known("lag", total_lag(view->facts, view->extents)));
   json.array("history");
   for (const History::Point& point : history.lag_of(id, visible))
     json.object().field("time", point.time).field("lag", point.lag).end();

@@ -84,7 +84,9 @@ class Summary {
 std::string Summary::write(const std::vector<api::ClientRegistry::MissingTopic>& asked_for) {
   if (auto topics = client::list_topics(client_); topics.ok()) {
     topics_ = *std::move(topics);
-    std::erase_if(topics_, [](const auto& topic) { return topic.internal || topic.name == registry::kSchemasTopic; });
+    std::erase_if(topics_, [](const auto& topic) {
+      return topic.internal || topic.name == registry::kSchemasTopic;
+    });
     for (const client::TopicDescription& topic : topics_) topic_names_.push_back(topic.name);
     write_topics();
     write_missing_topics(asked_for);
@@ -126,7 +128,8 @@ void Summary::write_topics() {
                                   counted(std::ssize(topic.partitions), "partition"));
     if (held_back > 0) row += fmt::format(", {} held back by an open transaction", held_back);
     if (deleted > 0) row += fmt::format("; {} deleted", counted(deleted, "earlier record"));
-    if (offline > 0) row += fmt::format("; no leader responds for {}", counted(offline, "partition"));
+    if (offline > 0)
+      row += fmt::format("; no leader responds for {}", counted(offline, "partition"));
     line(row);
   }
   left_out(dropped, "more topic");
@@ -323,7 +326,8 @@ http::ServerResponse get_summary(Call& call, History&) {
   if (!client.ok()) return error_response(client.error());
   const std::string text = Summary(**client, std::move(focus)).write(topics_asked_for(call));
   JsonWriter json;
-  json.object().field("text", text.empty() ? "There are no topics, groups or open transactions.\n" : text);
+  json.object().field("text",
+                      text.empty() ? "There are no topics, groups or open transactions.\n" : text);
   return json_response(json.field("empty", text.empty()).take());
 }
 
