@@ -67,7 +67,9 @@ class Races : public AsVersion {
     add.v3_and_below_transactional_id = "g";
     add.v3_and_below_producer_id = producer.producer_id;
     add.v3_and_below_producer_epoch = producer.producer_epoch;
-    add.v3_and_below_topics.push_back({.name = "topic", .partitions = {0}});
+    auto& topic = add.v3_and_below_topics.emplace_back();
+    topic.name = "topic";
+    topic.partitions = {0};
     call_and_wait<wire::AddPartitionsToTxnResponse>(add, 0);
     wire::EndTxnRequest end;
     end.transactional_id = "g";
