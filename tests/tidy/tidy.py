@@ -24,7 +24,7 @@ FOLDER_ORDERS = {
     'cmd/services': ['registry', 'rest'],
     'cmd/broker': ['api', 'metrics', 'http', 'testing', 'server'],
     'cmd/broker/http': ['', 'console'],
-    'cmd/broker/testing': ['intercept', 'seed', 'control'],
+    'cmd/broker/testing': ['events', 'intercept', 'chaos', 'seed', 'control'],
     'cmd/broker/server': ['runtime', 'net', 'connections', 'peers', 'listeners', 'node'],
     'cmd/cli': ['terminal', '', 'kafka_home', 'container', 'redpanda', 'admin', 'control', 'data', 'records', 'doctor', 'perf', 'broker', 'fixture', 'compose', 'run', 'program'],
     'cmd/shims': ['zookeeper', '', 'kafka', 'kcat', 'rpk'],
