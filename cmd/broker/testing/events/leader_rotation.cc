@@ -19,8 +19,10 @@ using RotatedTopics = std::vector<wire::ElectLeadersRequest::TopicPartitions>;
 
 // Another node checks the rights of a forwarded request, if the cluster has ACLs.
 ForwardedClient privileged_client(const Services& services) {
-  const std::string super_users = services.config->find("super.users").value_or("");
-  const std::vector<std::string_view> names = wire::split_words(super_users, ";");
+  const auto& given = services.config->given();
+  const auto super_users = given.find("super.users");
+  std::vector<std::string_view> names;
+  if (super_users != given.end()) names = wire::split_words(super_users->second, ";");
   return {.client_id = std::string(kControlClientId),
           .principal = std::string(names.empty() ? "User:ANONYMOUS" : wire::trim(names.front())),
           .host = "127.0.0.1",
