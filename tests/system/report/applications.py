@@ -15,6 +15,7 @@ from typing import Any
 
 import confluent_kafka
 import kafka
+from confluent_kafka import ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AdminClient
 from waiting import poll
 
@@ -157,6 +158,15 @@ def idempotent(name: str) -> None:
     lose_an_acknowledgement(name, rd_sender(name, {'enable.idempotence': True}), '--drop-connection')
 
 
+@application
+def repeats_itself(name: str) -> None:
+    send = python_sender(name, **FIRE_AND_FORGET)
+    fail_next_produce(name, '--after-append')
+    for _ in range(3):
+        time.sleep(0.005)
+        send('tick')
+
+
 def begin(name: str) -> confluent_kafka.Producer:
     producer = rd_producer(name, {'transactional.id': name})
     producer.init_transactions(SECONDS)
@@ -187,12 +197,12 @@ def rd_consumer(name: str, config: dict[str, Any]) -> confluent_kafka.Consumer:
     return consumer
 
 
-def consume(name: str, added: int, config: dict[str, Any]) -> confluent_kafka.Consumer:
-    """Commits the offset of each of three records plus `added`."""
+def consume(name: str, added: int, config: dict[str, Any], count: int = 3) -> confluent_kafka.Consumer:
+    """Commits the offset of each of the first `count` of three records plus `added`."""
     odradek('produce', name, text='a\nb\nc\n')
     consumer = rd_consumer(name, config)
-    for _ in range(3):
-        consumer.commit(offsets=[confluent_kafka.TopicPartition(name, 0, consumer.poll(SECONDS).offset() + added)], asynchronous=False)
+    for _ in range(count):
+        consumer.commit(offsets=[TopicPartition(name, 0, consumer.poll(SECONDS).offset() + added)], asynchronous=False)
     return consumer
 
 
@@ -224,6 +234,69 @@ def reads_a_transaction(name: str) -> None:
     consumer.close()
 
 
+@application
+def stops_early(name: str) -> None:
+    consume(name, 1, {}, count=2).close()
+
+
+@application
+def rd_stops_early(name: str) -> None:
+    odradek('produce', name, text='a\nb\nc\n')
+    consumer = rd_consumer(name, {'enable.auto.commit': True})
+    assert [consumer.poll(SECONDS).offset() for _ in range(2)] == [0, 1]
+    consumer.close()
+
+
+@application
+def is_reset_by_an_admin(name: str) -> None:
+    """Both clients have the same id, as they have by default."""
+    consume(name, 1, {}, count=1).close()
+    admin = AdminClient({'bootstrap.servers': BOOTSTRAP, 'client.id': name})
+    odradek('produce', name, text='d\ne\n')
+    for offset in 5, 2:
+        admin.alter_consumer_group_offsets([ConsumerGroupTopicPartitions(name, [TopicPartition(name, 0, offset)])])[name].result(SECONDS)
+
+
+@application
+def reads_before_an_abort(name: str) -> None:
+    odradek('produce', name, text='a\nb\n')
+    begin(name).abort_transaction(SECONDS)
+    consumer = rd_consumer(name, {'enable.partition.eof': True})
+    assert poll(lambda: consumer.get_watermark_offsets(TopicPartition(name, 0), SECONDS) == (0, 4), SECONDS)
+    assert [bool(consumer.poll(SECONDS).error()) for _ in range(3)] == [False, False, True]
+    consumer.commit(offsets=[TopicPartition(name, 0, 2)], asynchronous=False)
+    consumer.close()
+
+
+def start_at_the_end(name: str) -> None:
+    consumer = rd_consumer(name, {'auto.offset.reset': 'latest', 'enable.partition.eof': True})
+    assert consumer.poll(SECONDS).error().code() == confluent_kafka.KafkaError._PARTITION_EOF
+    consumer.close()
+
+
+@application
+def starts_behind_an_abort(name: str) -> None:
+    begin(name).abort_transaction(SECONDS)
+    start_at_the_end(name)
+
+
+@application
+def starts_behind_deleted_records(name: str) -> None:
+    odradek('produce', name, text='a\nb\nc\n')
+    admin = AdminClient({'bootstrap.servers': BOOTSTRAP, 'client.id': name})
+    for deletion in admin.delete_records([TopicPartition(name, 0, 3)]).values():
+        deletion.result(SECONDS)
+    start_at_the_end(name)
+
+
+@application
+def starts_in_a_new_topic(name: str) -> None:
+    odradek('produce', name, text='a\nb\nc\n')
+    odradek('topic', 'delete', name)
+    odradek('topic', 'create', name, '--partitions', '1')
+    start_at_the_end(name)
+
+
 def python_consumer(name: str, **config: Any) -> kafka.KafkaConsumer:
     odradek('produce', name, text='a\nb\nc\n')
     return kafka.KafkaConsumer(name, bootstrap_servers=BOOTSTRAP, client_id=name, group_id=name, **config)
@@ -244,10 +317,60 @@ def starts_at_the_end(name: str) -> None:
 
 
 @application
+def python_stops_early(name: str) -> None:
+    consumer = python_consumer(name, auto_offset_reset='earliest', max_poll_records=2, enable_auto_commit=False)
+    assert poll(lambda: consumer.poll(100), SECONDS)
+    consumer.commit()
+    consumer.close()
+
+
+@application
+def python_commits_too_low(name: str) -> None:
+    """It is no member, and commits only once."""
+    odradek('produce', name, text='a\nb\nc\n')
+    consumer = kafka.KafkaConsumer(bootstrap_servers=BOOTSTRAP, client_id=name, group_id=name, auto_offset_reset='earliest', enable_auto_commit=False)
+    partition = kafka.TopicPartition(name, 0)
+    consumer.assign([partition])
+    consumer.commit({partition: kafka.OffsetAndMetadata(max(next(consumer).offset for _ in range(3)), '', -1)})
+    consumer.close()
+
+
+@application
+def seeks_to_the_end(name: str) -> None:
+    consumer = python_consumer(name, auto_offset_reset='earliest', enable_auto_commit=False)
+    next(consumer)
+    partition, = consumer.assignment()
+    consumer.pause(partition)
+    # The fetch that is on its way may get the first of these.
+    for value in 'de':
+        odradek('produce', name, text=value)
+    consumer.seek_to_end()
+    assert consumer.position(partition) == 5
+    consumer.commit()
+    consumer.close()
+
+
+@application
 def old_consumer(name: str) -> None:
     consumer = python_consumer(name, auto_offset_reset='earliest', api_version=(0, 10, 0))
     assert [next(consumer).offset for _ in range(3)] == [0, 1, 2]
     consumer.close()
+
+
+def send_many(send: Callable[[str], None]) -> None:
+    for number in range(40):
+        time.sleep(0.02)
+        send(f'order {number}')
+
+
+@application
+def sends_many_without_retries(name: str) -> None:
+    send_many(rd_sender(name, {'retries': 0}))
+
+
+@application
+def sends_many(name: str) -> None:
+    send_many(rd_sender(name, {'enable.idempotence': True}))
 
 
 def run(name: str) -> object:

@@ -1,4 +1,4 @@
-"""The findings on unchanged clients: each bug gets its finding, and no correct application gets a certain loss."""
+"""The findings on unchanged clients: each bug gets its finding, and correct applications get none."""
 import json
 import os
 import shlex
@@ -21,21 +21,28 @@ HINTS_ON_ONE_BROKER: Found = {
     'starts_at_the_end': [('started_at_end', 0, 2)],
     'commits_too_high': [('commit_beyond_fetched', 3, 3)],
     'commits_too_low': [('commit_too_low', 2, 2)],
+    'python_commits_too_low': [('commit_too_low', 2, 2)],
     'never_commits': [('open_transaction', 0, 0)],
     'never_closes': [('member_not_left', None, None)],
     'provokes_errors': [('not_sent_again', 0, 0)] * 2,
 }
-CORRECT = ['idempotent', 'aborts', 'static_member', 'reads_a_transaction', 'old_consumer']
+CORRECT = ['idempotent', 'aborts', 'static_member', 'reads_a_transaction', 'old_consumer', 'repeats_itself', 'stops_early', 'rd_stops_early',
+           'python_stops_early', 'is_reset_by_an_admin', 'reads_before_an_abort', 'starts_behind_an_abort', 'starts_behind_deleted_records',
+           'starts_in_a_new_topic', 'seeks_to_the_end']
 
 
 def applications(*names: str) -> str:
     return shlex.join([sys.executable, str(HERE / 'applications.py'), *names])
 
 
+def execute(script: str, *options: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([harness.Odradek.program, 'run', *NO_DELAY, *options, '--', 'bash', '-ec', script], capture_output=True, text=True,
+                          env={**os.environ, 'ODRADEK': harness.Odradek.program}, timeout=SECONDS, check=False)
+
+
 def run(script: str, *options: str) -> dict[str, Any]:
     """Returns the report that the run or its script prints."""
-    done = subprocess.run([harness.Odradek.program, 'run', *NO_DELAY, *options, '--', 'bash', '-ec', script], capture_output=True, text=True,
-                          env={**os.environ, 'ODRADEK': harness.Odradek.program}, timeout=SECONDS, check=False)
+    done = execute(script, *options)
     expect(done.returncode == 0, '%s ends with %d: %s', script, done.returncode, done.stderr)
     return dict(json.loads(done.stdout))
 
@@ -63,6 +70,15 @@ def losses() -> None:
     report = run(script, '--brokers', '2', '--report=json')
     expect(set(found_in(report, certain=True)) == lossy and set(found_in(report)) - lossy <= doubtful and 'retries_by_hand' in found_in(report),
            'the findings are %s', json.dumps(report['findings'], indent=1))
+
+
+def a_loss_fails_chaos() -> None:
+    """Neither application asserts anything."""
+    chaos = ['--chaos', '--chaos-events', 'leader-change', '--chaos-seed', '1', '--chaos-rounds', '3', '--no-chaos-explain']
+    done = execute(applications('sends_many_without_retries'), *chaos)
+    expect(done.returncode == 1 and 'loss: Client sends_many_without_retries got NOT_LEADER' in done.stderr, 'it ends with %d: %s', done.returncode, done.stderr)
+    done = execute(applications('sends_many'), *chaos)
+    expect(done.returncode == 0 and 'hint:' not in done.stderr, 'the correct one ends with %d: %s', done.returncode, done.stderr)
 
 
 def findings_of_a_running_cluster() -> None:
@@ -94,4 +110,4 @@ def findings_in_java() -> None:
         'not_idempotent': [('written_twice', 1, 1)], 'commits_too_low': [('commit_too_low', 3, 3)], 'never_commits': [('open_transaction', 5, 5)]})
 
 
-STORIES = [hints, losses, findings_of_a_running_cluster, findings_of_a_killed_broker, findings_in_java]
+STORIES = [hints, losses, a_loss_fails_chaos, findings_of_a_running_cluster, findings_of_a_killed_broker, findings_in_java]

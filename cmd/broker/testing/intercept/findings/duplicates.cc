@@ -3,6 +3,7 @@
 // Equal records that were both acknowledged are the application's own choice.  A transaction that is
 // repeated after its abort has no duplicates either.
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string_view>
@@ -14,9 +15,11 @@
 namespace api::findings {
 namespace {
 
-const Produced* write_without_transaction(const Observation& observation) {
-  const auto* const batch = std::get_if<Produced>(&observation.event);
-  return batch != nullptr && batch->is_written() && batch->transaction.id.empty() ? batch : nullptr;
+// A record without a key may go to another partition, so this has only topic, client and fingerprint.
+using Content = std::tuple<wire::Uuid, std::string_view, uint32_t>;
+
+Content content_of(const Observation& write, const Fingerprint& record) {
+  return {batch_of(write).partition.topic_id, write.client_id, record.exact};
 }
 
 // The broker has recognized the retry of an idempotent producer, and responds with the old offset.
@@ -24,14 +27,64 @@ bool is_deduplicated(const Produced& batch) {
   return batch.base_offset < batch.end_offset;
 }
 
+// Leaves out transactions, and each write without acknowledgement whose offsets a later one has got:
+// either that is its idempotent retry, or a new leader has truncated it.
+std::vector<const Observation*> lasting_writes(Observations observations) {
+  std::map<Partition, std::map<wire::Offset, size_t>> unacknowledged;  // by their end offsets
+  std::vector<const Observation*> writes;
+  for (const Observation& observation : observations) {
+    const auto* const batch = std::get_if<Produced>(&observation.event);
+    if (batch == nullptr || !batch->is_written() || batch->records.empty()) continue;
+    const wire::Offset end_offset = batch->base_offset + std::ssize(batch->records);
+    auto& earlier = unacknowledged[batch->partition];
+    for (auto entry = earlier.upper_bound(batch->base_offset);
+         entry != earlier.end() && batch_of(*writes[entry->second]).base_offset < end_offset;
+         entry = earlier.erase(entry))
+      writes[entry->second] = nullptr;
+    if (!batch->transaction.id.empty()) continue;
+    if (!batch->is_acknowledged()) earlier[end_offset] = writes.size();
+    writes.push_back(&observation);
+  }
+  std::erase(writes, nullptr);
+  return writes;
+}
+
+// Of the records without acknowledgement, these are the ones that the application sends many times.
+std::set<Content> repeated_on_purpose(const std::vector<const Observation*>& writes) {
+  std::map<Content, int> acknowledgements;
+  for (const Observation* const write : writes) {
+    if (batch_of(*write).is_acknowledged()) continue;
+    for (const Fingerprint& record : batch_of(*write).records)
+      acknowledgements.try_emplace(content_of(*write, record));
+  }
+  std::set<Content> repeated;
+  for (const Observation* const write : writes) {
+    if (!batch_of(*write).is_acknowledged()) continue;
+    for (const Fingerprint& record : batch_of(*write).records) {
+      const auto count = acknowledgements.find(content_of(*write, record));
+      if (count != acknowledgements.end() && ++count->second > 1) repeated.insert(count->first);
+    }
+  }
+  return repeated;
+}
+
+bool may_be_retry(const Observation& first, const Observation& second, bool is_repeated) {
+  // The second was on its way when the connection closed.
+  if (batch_of(first).is_disconnected && first.connection == second.connection) return false;
+  // A client's own retry keeps the timestamps.
+  const wire::TimestampMs created_ms = batch_of(second).created_ms;
+  return !is_repeated || (created_ms >= 0 && created_ms <= batch_of(first).created_ms);
+}
+
 struct FirstCopy {
   const Observation* write = nullptr;
+  size_t number = 0;  // of the write
   wire::Offset offset = 0;
 };
 
-void add_duplicate(const FirstCopy& first, std::map<const Observation*, report::Finding>& found) {
-  const auto& batch = std::get<Produced>(first.write->event);
-  const auto [entry, is_new] = found.try_emplace(first.write);
+void add_duplicate(const FirstCopy& first, std::map<size_t, report::Finding>& found) {
+  const Produced& batch = batch_of(*first.write);
+  const auto [entry, is_new] = found.try_emplace(first.number);
   report::Finding& finding = entry->second;
   if (is_new) {
     finding = finding_at(report::Finding::Kind::kWrittenTwice, *first.write, batch.partition,
@@ -47,37 +100,29 @@ void add_duplicate(const FirstCopy& first, std::map<const Observation*, report::
 }  // namespace
 
 FindingList find_duplicates(Observations observations) {
-  std::set<std::pair<Partition, wire::Offset>> deduplicated;
-  for (const Observation& observation : observations) {
-    const Produced* const batch = write_without_transaction(observation);
-    if (batch != nullptr && batch->is_acknowledged() && is_deduplicated(*batch))
-      deduplicated.emplace(batch->partition, batch->base_offset);
-  }
-  // By topic, client and fingerprint, because a record without a key may go to another partition.
-  std::multimap<std::tuple<wire::Uuid, std::string_view, uint32_t>, FirstCopy> unacknowledged;
-  // The pointers are into one array, so they have its order.
-  std::map<const Observation*, report::Finding> by_write;
-  for (const Observation& observation : observations) {
-    const Produced* const batch = write_without_transaction(observation);
-    if (batch == nullptr || is_deduplicated(*batch)) continue;
-    const auto key_of = [&](const Fingerprint& record) {
-      return std::tuple(batch->partition.topic_id, std::string_view(observation.client_id),
-                        record.exact);
-    };
-    for (const Fingerprint& record : batch->records) {
-      const auto first = unacknowledged.lower_bound(key_of(record));
-      if (first == unacknowledged.end() || first->first != key_of(record)) continue;
+  const std::vector<const Observation*> writes = lasting_writes(observations);
+  const std::set<Content> repeated = repeated_on_purpose(writes);
+  std::multimap<Content, FirstCopy> unacknowledged;
+  std::map<size_t, report::Finding> by_write;
+  for (size_t number = 0; number < writes.size(); ++number) {
+    const Observation* const write = writes[number];
+    const Produced& batch = batch_of(*write);
+    for (const Fingerprint& record : batch.records) {
+      const Content content = content_of(*write, record);
+      const auto first = unacknowledged.lower_bound(content);
+      if (is_deduplicated(batch) || first == unacknowledged.end() || first->first != content ||
+          !may_be_retry(*first->second.write, *write, repeated.contains(content)))
+        continue;
       add_duplicate(first->second, by_write);
       unacknowledged.erase(first);
     }
-    if (batch->is_acknowledged() || deduplicated.contains({batch->partition, batch->base_offset}))
-      continue;
-    wire::Offset offset = batch->base_offset;
-    for (const Fingerprint& record : batch->records)
-      unacknowledged.emplace(key_of(record), FirstCopy{&observation, offset++});
+    if (batch.is_acknowledged()) continue;
+    wire::Offset offset = batch.base_offset;
+    for (const Fingerprint& record : batch.records)
+      unacknowledged.emplace(content_of(*write, record), FirstCopy{write, number, offset++});
   }
   FindingList found;
-  for (auto& [write, finding] : by_write) found.push_back(std::move(finding));
+  for (auto& [number, finding] : by_write) found.push_back(std::move(finding));
   return found;
 }
 

@@ -29,7 +29,8 @@ bool lacks_fingerprints(const Observation& observation) {
   return batch != nullptr && batch->is_written() && batch->records.empty();
 }
 
-FindingList apply_rules(Observations observations, Evidence::Scope scope, bool is_cut) {
+FindingList apply_rules(Observations observations, Evidence::Scope scope, bool is_cut,
+                        bool has_holes) {
   FindingList found = find_duplicates(observations);
   // The other rules conclude from requests that have not come.
   if (scope == Evidence::Scope::kOneOfSeveralBrokers) return found;
@@ -37,6 +38,8 @@ FindingList apply_rules(Observations observations, Evidence::Scope scope, bool i
     std::ranges::move(more, std::back_inserter(found));
   };
   add(find_unsent_records(observations));
+  // These findings cannot say that the request which they miss may have come unobserved.
+  if (has_holes) return found;
   add(find_wrong_offsets(observations));
   add(find_open_transactions(observations, scope == Evidence::Scope::kEndedBrokers && !is_cut));
   add(find_members_that_did_not_leave(observations));
@@ -72,6 +75,10 @@ report::Finding finding_at(report::Finding::Kind kind, const Observation& observ
           .partition = partition.index,
           .first_offset = offset,
           .last_offset = offset};
+}
+
+const Produced& batch_of(const Observation& observation) {
+  return std::get<Produced>(observation.event);
 }
 
 std::string error_of(const Produced& batch) {
@@ -119,15 +126,16 @@ report::Findings Evidence::judge(Scope scope) && {
   const auto end = std::ranges::find_if(observations_, is_final_gap);
   const bool is_cut = end != observations_.end();
   const Observations observations(observations_.begin(), end);
+  if (std::ranges::any_of(observations, is_gap)) add_missing_log("recording was off for a while");
+  const bool has_holes = !why_incomplete_.empty();
   if (is_cut) {
     add_missing_log(
         fmt::format("a broker has reached its limit of {} MiB, and later requests are "
                     "not judged",
                     EvidenceLog::kBytesMax >> 20));
   }
-  if (std::ranges::any_of(observations, is_gap)) add_missing_log("recording was off for a while");
 
-  FindingList found = apply_rules(observations, scope, is_cut);
+  FindingList found = apply_rules(observations, scope, is_cut, has_holes);
   report::Findings findings;
   if (scope == Scope::kOneOfSeveralBrokers) {
     findings.notes.emplace_back(
@@ -135,7 +143,8 @@ report::Findings Evidence::judge(Scope scope) && {
         "has all findings.");
   } else if (!why_incomplete_.empty()) {
     findings.notes.push_back(fmt::format(
-        "The evidence for findings is incomplete, so no loss is certain: {}.", why_incomplete_));
+        "The evidence for findings is incomplete, so no loss is certain{}: {}.",
+        has_holes ? ", and groups and transactions are not checked" : "", why_incomplete_));
     for (report::Finding& finding : found) {
       if (std::exchange(finding.is_certain_loss, false))
         finding.doubt = "the evidence is incomplete";

@@ -45,7 +45,7 @@ struct Transaction {
 
 // The first observation of each start of a broker.
 struct Started {
-  static constexpr int16_t kFormat = 1;
+  static constexpr int16_t kFormat = 2;
   int16_t format = kFormat;
 
   static auto fields(auto& self) { return std::tie(self.format); }
@@ -85,7 +85,8 @@ struct Produced {
 struct TransactionEnded {
   Transaction transaction = {};
   bool is_commit = false;
-  bool is_abort = false;  // neither: an InitProducerId, or a commit that has failed
+  // A new producer aborts, too.  Neither is set if a commit fails, or a producer raises its own epoch.
+  bool is_abort = false;
 
   static auto fields(auto& self) {
     return std::tie(self.transaction, self.is_commit, self.is_abort);
@@ -122,24 +123,28 @@ struct Positioned {
 // The records in the response to a Fetch.
 struct Fetched {
   Partition partition = {};
-  wire::Offset first_offset = 0;
+  wire::Offset first_offset = 0;               // as asked for, even if compaction has removed it
   wire::Offset end_offset = 0;                 // may be too high for a large response
-  wire::Offset last_record = wire::kNoOffset;  // but for transaction markers; not always known
+  wire::Offset last_record = wire::kNoOffset;  // that the application gets; not always known
 
   static auto fields(auto& self) {
     return std::tie(self.partition, self.first_offset, self.end_offset, self.last_record);
   }
 };
 
-// An offset that the coordinator has accepted.
+// An offset in an OffsetCommit or a TxnOffsetCommit.
 struct Committed {
   Partition partition = {};
   std::string group_id = {};
   wire::Offset offset = 0;
   Transaction transaction = {};
+  bool is_accepted = false;
+  bool is_of_member = false;
+  bool is_by_library = false;  // a client that is known to be right has computed the offset
 
   static auto fields(auto& self) {
-    return std::tie(self.partition, self.group_id, self.offset, self.transaction);
+    return std::tie(self.partition, self.group_id, self.offset, self.transaction, self.is_accepted,
+                    self.is_of_member, self.is_by_library);
   }
 };
 
@@ -153,7 +158,7 @@ struct Membership {
 };
 
 struct Disconnected {
-  bool is_by_client = true;
+  bool is_by_client = true;  // and not because its coordinator has moved
 
   static auto fields(auto& self) { return std::tie(self.is_by_client); }
 };

@@ -5,6 +5,7 @@
 #include <initializer_list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/functional/function_ref.h"
@@ -97,9 +98,9 @@ Transaction transaction_in(const Services& services, const tree::Value& body) {
           static_cast<wire::ProducerEpoch>(number_of(body, "producer_epoch"))};
 }
 
-// Other clients, such as KafkaJS, retry each call on its own while later calls go on.  kafka-python up
-// to 2.0 has its name only in its default client id.
-bool retries_in_order(std::string_view software, std::string_view client_id) {
+// These clients retry in order, and commit the right offsets.  Others, such as KafkaJS, retry each call
+// on its own while later calls go on.  kafka-python up to 2.0 has its name only in its default client id.
+bool is_known_client(std::string_view software, std::string_view client_id) {
   constexpr std::array<std::string_view, 4> kClients = {"apache-kafka-java", "librdkafka",
                                                         "confluent-kafka", "kafka-python"};
   const std::string_view name = software.empty() ? client_id : software;
@@ -113,17 +114,24 @@ std::optional<Fetched> fetched_in(const Partition& partition, const tree::Value&
   // The batches in a file are sent without being read.
   if (records.file_place() != nullptr)
     return Fetched{partition, position, number_of(entry, "high_watermark")};
-  std::optional<Fetched> fetched;
-  const auto add = [&](wire::Offset first, wire::Offset last, bool is_marker) {
-    if (!fetched) fetched = Fetched{partition, first};
-    fetched->end_offset = last + 1;
-    if (!is_marker) fetched->last_record = last;
-  };
-  for (wire::BatchIterator batches(records); batches.next();)
-    add(batches.batch().base_offset(), batches.batch().last_offset(), batches.batch().is_control());
-  for (wire::MessageSetIterator messages(records); messages.next();)
-    add(position, messages.entry().last_offset(), false);
-  return fetched;
+  std::set<std::pair<wire::ProducerId, wire::Offset>> aborted;
+  for (const tree::Value& each : field_of(entry, {"aborted_transactions"}).items)
+    aborted.emplace(number_of(each, "producer_id"), number_of(each, "first_offset"));
+  Fetched fetched{partition, position};
+  for (wire::BatchIterator batches(records); batches.next();) {
+    const auto& batch = batches.batch();
+    const auto first = aborted.lower_bound({batch.producer_id(), 0});
+    const bool is_aborted = first != aborted.end() && first->first == batch.producer_id() &&
+                            first->second <= batch.last_offset();
+    if (is_aborted && batch.is_control()) aborted.erase(first);
+    if (!is_aborted && !batch.is_control()) fetched.last_record = batch.last_offset();
+    fetched.end_offset = batch.last_offset() + 1;
+  }
+  for (wire::MessageSetIterator messages(records); messages.next();) {
+    fetched.last_record = messages.entry().last_offset();
+    fetched.end_offset = fetched.last_record + 1;
+  }
+  return fetched.end_offset > 0 ? std::optional(fetched) : std::nullopt;
 }
 
 Listed listed_in(const Services& services, const Partition& partition, const tree::Value& entry,
@@ -148,7 +156,8 @@ struct Observer::Exchange {
   bool expects_response = true;
   // What the response completes.
   std::map<Partition, Produced> batches = {};
-  std::map<Partition, int64_t> numbers = {};  // the offsets to commit, or the timestamps to list
+  std::map<Partition, Committed> commits = {};
+  std::map<Partition, int64_t> timestamps = {};  // of ListOffsets
   std::string group_id = {};
   std::string member_id = {};
   Transaction transaction = {};
@@ -211,11 +220,12 @@ void Observer::note_request(Exchange& exchange, const tree::Value& body,
     case ApiKey::kFetch:
       return note_positions(exchange, body);
     case ApiKey::kListOffsets:
+      return for_each_partition(services_, body, [&](const auto& partition, const auto& entry) {
+        exchange.timestamps[partition] = number_of(entry, "timestamp");
+      });
     case ApiKey::kOffsetCommit:
     case ApiKey::kTxnOffsetCommit:
-      return for_each_partition(services_, body, [&](const auto& partition, const auto& entry) {
-        exchange.numbers[partition] = field_of(entry, {"committed_offset", "timestamp"}).number;
-      });
+      return note_offsets(exchange, body, software);
     case ApiKey::kEndTxn:
       exchange.is_commit = number_of(body, "committed") != 0;
       return;
@@ -235,7 +245,7 @@ void Observer::note_batches(Exchange& exchange, const tree::Value& body,
     const wire::Bytes& records = field_of(entry, {"records"}).bytes;
     Produced batch{.partition = partition,
                    .end_offset = end_offset_of(services_, partition),
-                   .keeps_order = retries_in_order(software, exchange.client_id)};
+                   .keeps_order = is_known_client(software, exchange.client_id)};
     if (takes_fingerprints) batch.records = fingerprints_of(records);
     if (const auto header = wire::RecordBatchView::parse(records); header.ok()) {
       batch.created_ms = header->base_timestamp();
@@ -247,6 +257,21 @@ void Observer::note_batches(Exchange& exchange, const tree::Value& body,
       batch.created_ms = message->max_timestamp();
     }
     exchange.batches[partition] = std::move(batch);
+  });
+}
+
+// An application that computes an offset itself hardly ever adds the leader epoch (KIP-320).
+void Observer::note_offsets(Exchange& exchange, const tree::Value& body,
+                            std::string_view software) {
+  for_each_partition(services_, body, [&](const Partition& partition, const tree::Value& entry) {
+    exchange.commits[partition] = {
+        .partition = partition,
+        .group_id = exchange.group_id,
+        .offset = number_of(entry, "committed_offset"),
+        .transaction = exchange.transaction,
+        .is_of_member = !name_of(body, "member_id").empty(),
+        .is_by_library = number_of(entry, "committed_leader_epoch") >= 0 &&
+                         is_known_client(software, exchange.client_id)};
   });
 }
 
@@ -306,7 +331,11 @@ void Observer::note_outcome(Exchange& exchange, Outcome& outcome) {
   if (services_.image == nullptr) return;
   note_handling(exchange);
   const auto session = sessions_.find(exchange.connection_id);
-  if (session != sessions_.end()) session->second.has_failed |= outcome.has_failed;
+  if (session != sessions_.end()) {
+    session->second.has_failed |= outcome.has_failed;
+    session->second.has_lost_coordinator = outcome.errors.has(ErrorCode::kNotCoordinator) ||
+                                           outcome.errors.has(ErrorCode::kCoordinatorNotAvailable);
+  }
   const bool is_disconnected = session == sessions_.end() || session->second.has_failed;
   if (!exchange.member_id.empty() && outcome.errors.has(ErrorCode::kUnknownMemberId))
     observe(exchange, Membership{exchange.group_id, exchange.member_id, true});
@@ -317,6 +346,8 @@ void Observer::note_outcome(Exchange& exchange, Outcome& outcome) {
   if (exchange.key == ApiKey::kProduce) {
     note_appends(exchange, has_response ? &response : nullptr,
                  exchange.expects_response ? is_disconnected : outcome.has_failed);
+  } else if (!exchange.commits.empty()) {
+    note_commits(exchange, has_response ? &response : nullptr);
   } else if (has_response && (exchange.key != ApiKey::kFetch || !is_disconnected)) {
     note_response(exchange, response);
   }
@@ -340,6 +371,16 @@ void Observer::note_appends(Exchange& exchange, const tree::Value* response, boo
   }
 }
 
+void Observer::note_commits(Exchange& exchange, const tree::Value* response) {
+  const auto complete = [&exchange](const Partition& partition, const tree::Value& entry) {
+    const auto commit = exchange.commits.find(partition);
+    if (commit != exchange.commits.end())
+      commit->second.is_accepted = error_in(entry) == ErrorCode::kNone;
+  };
+  if (response != nullptr) for_each_partition(services_, *response, complete);
+  for (auto& [partition, commit] : exchange.commits) observe(exchange, std::move(commit));
+}
+
 void Observer::note_response(Exchange& exchange, const tree::Value& response) {
   const bool has_succeeded = error_in(response) == ErrorCode::kNone;
   if (exchange.key == ApiKey::kEndTxn) {
@@ -348,24 +389,24 @@ void Observer::note_response(Exchange& exchange, const tree::Value& response) {
                                     !exchange.is_commit});
   }
   if (!has_succeeded) return;
-  if (exchange.key == ApiKey::kInitProducerId && !exchange.transaction.id.empty())
-    return observe(exchange, TransactionEnded{exchange.transaction});
+  if (exchange.key == ApiKey::kInitProducerId && !exchange.transaction.id.empty()) {
+    return observe(exchange, TransactionEnded{.transaction = exchange.transaction,
+                                              .is_abort = exchange.transaction.producer_id < 0});
+  }
   if (exchange.key == ApiKey::kOffsetFetch) {
     for (const tree::Value& group : field_of(response, {"groups"}).items)
       note_missing_commits(exchange, name_of(group, "group_id"), group);
     return note_missing_commits(exchange, exchange.group_id, response);
   }
-  for_each_partition(
-      services_, response, [&](const Partition& partition, const tree::Value& entry) {
-        if (error_in(entry) != ErrorCode::kNone) return;
-        if (exchange.key == ApiKey::kFetch) return note_fetched(exchange, partition, entry);
-        const auto asked = exchange.numbers.find(partition);
-        if (asked == exchange.numbers.end()) return;
-        if (exchange.key == ApiKey::kListOffsets)
-          return observe(exchange, listed_in(services_, partition, entry, asked->second));
-        observe(exchange,
-                Committed{partition, exchange.group_id, asked->second, exchange.transaction});
-      });
+  for_each_partition(services_, response,
+                     [&](const Partition& partition, const tree::Value& entry) {
+                       if (error_in(entry) != ErrorCode::kNone) return;
+                       if (exchange.key == ApiKey::kFetch)
+                         return note_fetched(exchange, partition, entry);
+                       const auto asked = exchange.timestamps.find(partition);
+                       if (asked != exchange.timestamps.end())
+                         observe(exchange, listed_in(services_, partition, entry, asked->second));
+                     });
 }
 
 void Observer::note_fetched(const Exchange& exchange, const Partition& partition,
@@ -390,10 +431,12 @@ void Observer::note_missing_commits(const Exchange& exchange, const std::string&
 }
 
 void Observer::on_connection_closed(const ConnectionInfo& connection) {
-  if (sessions_.erase(connection.id) == 0) return;
+  const auto session = sessions_.extract(connection.id);
+  if (session.empty()) return;
   // A broker that stops closes its connections without a reason.
-  const bool is_by_client =
-      connection.close_reason.empty() && services_.image->cluster().is_active(services_.node_id);
+  const bool is_by_client = connection.close_reason.empty() &&
+                            !session.mapped().has_lost_coordinator &&
+                            services_.image->cluster().is_active(services_.node_id);
   observe(connection.id, "", Disconnected{is_by_client});
 }
 

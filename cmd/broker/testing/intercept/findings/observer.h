@@ -37,18 +37,21 @@ class Observer {
     std::map<Partition, wire::Offset> positions;
     std::string member_id;
     bool has_failed = false;  // so none of its later responses reaches the client
+    bool has_lost_coordinator = false;
   };
   struct Exchange;
 
   bool is_of_interest(const Intercepted& request) const;
   void note_request(Exchange& exchange, const tree::Value& body, std::string_view software);
   void note_batches(Exchange& exchange, const tree::Value& body, std::string_view software);
+  void note_offsets(Exchange& exchange, const tree::Value& body, std::string_view software);
   void note_positions(const Exchange& exchange, const tree::Value& body);
   void note_membership(Exchange& exchange, const tree::Value& body);
   void note_handling(Exchange& exchange) const;
   void note_outcome(Exchange& exchange, Outcome& outcome);
   void note_response(Exchange& exchange, const tree::Value& response);
   void note_appends(Exchange& exchange, const tree::Value* response, bool is_disconnected);
+  void note_commits(Exchange& exchange, const tree::Value* response);
   // REQUIRES: the connection is open.
   void note_fetched(const Exchange& exchange, const Partition& partition, const tree::Value& entry);
   void note_missing_commits(const Exchange& exchange, const std::string& group_id,

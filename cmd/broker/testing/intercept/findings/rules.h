@@ -26,6 +26,8 @@ FindingList find_members_that_did_not_leave(Observations observations);
 // For the rules.  A finding about one offset, until the rule sets the last.
 report::Finding finding_at(report::Finding::Kind kind, const Observation& observation,
                            const Partition& partition, wire::Offset offset);
+// REQUIRES: it is of a batch.
+const Produced& batch_of(const Observation& observation);
 // What the client has got in place of an acknowledgement.
 std::string error_of(const Produced& batch);
 // Whether the coordinator has ended the batch's transaction.

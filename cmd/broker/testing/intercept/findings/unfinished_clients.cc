@@ -24,16 +24,17 @@ class OpenTransactions {
   struct State {
     const Observation* first = nullptr;  // null: none is open
     const Observation* last = nullptr;
-    wire::TimestampMs ended_ms = wire::kNoTimestamp;
+    const Observation* end = nullptr;  // of the one before
   };
 
   void replay(const Observation& observation) {
     if (const auto* const end = std::get_if<TransactionEnded>(&observation.event)) {
       note_end(end->transaction, observation);
     } else if (const auto* const commit = std::get_if<Committed>(&observation.event)) {
-      note_use(commit->transaction, observation);
+      if (commit->is_accepted) note_use(commit->transaction, observation);
     } else if (const auto* const batch = std::get_if<Produced>(&observation.event)) {
-      if (batch->is_written()) note_use(batch->transaction, observation);
+      // A write for which the producer has not waited may end after the abort.
+      if (batch->is_acknowledged()) note_use(batch->transaction, observation);
       if (is_fenced(*batch)) note_end(batch->transaction, observation);
     }
   }
@@ -45,13 +46,15 @@ class OpenTransactions {
     if (transaction.id.empty()) return;
     State& state = states_[{transaction.id, transaction.log_id}];
     // In the same millisecond, another broker may have seen the end after this.
-    if (observation.time_ms == state.ended_ms) return;
+    if (state.end != nullptr && state.end->time_ms == observation.time_ms &&
+        state.end->connection.start != observation.connection.start)
+      return;
     if (state.first == nullptr) state.first = &observation;
     state.last = &observation;
   }
 
   void note_end(const Transaction& transaction, const Observation& observation) {
-    states_[{transaction.id, transaction.log_id}] = {.ended_ms = observation.time_ms};
+    states_[{transaction.id, transaction.log_id}] = {.end = &observation};
   }
 
   std::map<std::pair<std::string_view, wire::Uuid>, State> states_;
@@ -97,7 +100,9 @@ FindingList find_members_that_did_not_leave(Observations observations) {
   FindingList found;
   for (const auto& [key, last] : last_of_connection) {
     const auto& membership = std::get<Membership>(last->event);
-    if (membership.has_left || !closed.contains(last->connection) ||
+    // Kafka Streams stays in its group on purpose, so that a restart moves no state.
+    const bool is_streams = last->client_id.find("-StreamThread-") != std::string::npos;
+    if (membership.has_left || is_streams || !closed.contains(last->connection) ||
         last_of_member.at({membership.group_id, membership.member_id}) != last)
       continue;
     found.push_back({.kind = report::Finding::Kind::kMemberNotLeft,

@@ -19,10 +19,6 @@ constexpr int kSuccessiveBatchesMin = 3;
 // Of the batches behind a refused one, so many are looked at.
 constexpr size_t kLaterBatchesMax = 100;
 
-const Produced& batch_of(const Observation& observation) {
-  return std::get<Produced>(observation.event);
-}
-
 // Whether the batch may be in the log although no broker has said so.
 bool is_in_doubt(const Produced& batch) {
   using enum wire::ErrorCode;
@@ -84,7 +80,8 @@ class UnsentRecords {
  private:
   // Topics are told apart by name alone, because a retry may reach a cluster that was started anew.
   using TopicRecord = std::pair<std::string_view, uint32_t>;
-  using Writer = std::tuple<std::string_view, wire::PartitionIndex, std::string_view>;
+  // A client has not gone on if it writes to a topic that was created anew.
+  using Writer = std::tuple<wire::Uuid, wire::PartitionIndex, std::string_view>;
 
   // What has become of a record that has failed.
   struct Fate {
@@ -101,7 +98,7 @@ class UnsentRecords {
 
   static Writer writer_of(const Observation& observation) {
     const Partition& partition = batch_of(observation).partition;
-    return {partition.topic, partition.index, observation.client_id};
+    return {partition.topic_id, partition.index, observation.client_id};
   }
 
   void index(const Observation& observation) {

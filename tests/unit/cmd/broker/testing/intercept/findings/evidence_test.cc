@@ -64,7 +64,18 @@ class EvidenceTest : public testing::Test {
     see(Positioned{orders_, position});
   }
   void fetch(wire::Offset first, wire::Offset end) { see(Fetched{orders_, first, end, end - 1}); }
-  void commit(wire::Offset offset) { see(Committed{orders_, "billing", offset, transaction_}); }
+  Committed commit_of(wire::Offset offset) const {
+    return {orders_, "billing", offset, transaction_, true, true};
+  }
+  void commit(wire::Offset offset) { see(commit_of(offset)); }
+  // The group has fetched the three records of a new topic.
+  void read_new_topic() {
+    orders_.topic_id = {7, static_cast<uint64_t>(now_ms_)};
+    end_offset_ = 0;
+    go_on();
+    start_group(0);
+    fetch(0, 3);
+  }
 
   report::Findings judge(Evidence::Scope scope = Evidence::Scope::kEndedBrokers) const {
     Evidence evidence = further_;
@@ -166,6 +177,14 @@ TEST_F(EvidenceTest, AClientThatRetriesOutOfOrderMustOutliveItsRetry) {
   EXPECT_THAT(found(), ElementsAre(StartsWith("loss: ")));
 }
 
+TEST_F(EvidenceTest, AClientHasNotGoneOnIfItsTopicWasCreatedAnew) {
+  refuse(batch({"a"}));
+  now_ms_ += 10'000;
+  orders_.topic_id = {3, 3};
+  go_on();
+  EXPECT_THAT(found(), is_hint("may have ended"));
+}
+
 TEST_F(EvidenceTest, ErrorsThatATestMayProvokeAreHints) {
   for (const ErrorCode error : {ErrorCode::kMessageTooLarge, ErrorCode::kTopicAuthorizationFailed,
                                 ErrorCode::kNotEnoughReplicas, ErrorCode::kRequestTimedOut})
@@ -251,6 +270,17 @@ TEST_F(EvidenceTest, NoLossIsCertainWithoutAllEvidence) {
   EXPECT_THAT(judge().notes, ElementsAre(HasSubstr("recording was off")));
 }
 
+TEST_F(EvidenceTest, GroupsAndTransactionsAreNotCheckedWithoutAllEvidence) {
+  read_new_topic();
+  begin_transaction();
+  write("a");
+  commit(9);
+  EXPECT_THAT(found(), testing::SizeIs(2));
+  see(Gap());
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_THAT(judge().notes, ElementsAre(HasSubstr("groups and transactions are not checked")));
+}
+
 TEST_F(EvidenceTest, AFullLogEndsTheEvidenceOfAllBrokers) {
   refuse(batch({"a"}));
   go_on();
@@ -283,7 +313,6 @@ TEST_F(EvidenceTest, FindsRecordsThatWereWrittenTwice) {
   EXPECT_THAT(found(), IsEmpty());
   broker_ = 1;
   write(batch({"b", "c", "d"}));
-  write("b");
   EXPECT_THAT(found(),
               is_hint("Client shop got a closed connection in place of the acknowledgement "
                       "of offsets 2 to 3 of orders-0, and wrote 2 records twice."));
@@ -296,6 +325,30 @@ TEST_F(EvidenceTest, AnIdempotentRetryIsNoDuplicate) {
   see(retry);
   write("a");
   EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(EvidenceTest, ARetryAtTheOffsetsOfATruncatedBatchIsNoDuplicate) {
+  write_unacknowledged({"a", "b"});
+  broker_ = 1;
+  end_offset_ = 0;
+  write("x");
+  write(batch({"a", "b"}));
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(EvidenceTest, EqualRecordsAreDuplicatesOnlyIfTheirClientRetriesThem) {
+  const wire::TimestampMs created_ms = batch({}).created_ms;
+  write_unacknowledged({"tick"});
+  write_unacknowledged({"tick"});
+  EXPECT_THAT(found(), IsEmpty()) << "both were on their way";
+  connection_ = 2;
+  write("tick");
+  write("tick");
+  EXPECT_THAT(found(), IsEmpty());
+  Produced retry = batch({"tick"});
+  retry.created_ms = created_ms;
+  write(retry);
+  EXPECT_THAT(found(), is_hint("offset 0 of orders-0, and wrote 1 record twice"));
 }
 
 TEST_F(EvidenceTest, FindsANewGroupThatStartsAtTheEnd) {
@@ -323,6 +376,47 @@ TEST_F(EvidenceTest, AGroupSkipsNothingThatIsOlderDeletedOrRead) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
+TEST_F(EvidenceTest, AGroupSkipsNothingThatAnotherMemberHasRead) {
+  read_new_topic();
+  client_id_ = "successor";
+  start_group(3);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(EvidenceTest, AGroupSkipsNeitherMarkersNorAbortedRecords) {
+  begin_transaction();
+  write("aborted");
+  see(TransactionEnded{.transaction = transaction_, .is_abort = true});
+  ++end_offset_;
+  start_group(2);
+  EXPECT_THAT(found(), IsEmpty());
+  write("committed");
+  commit_transaction();
+  ++end_offset_;
+  start_group(4);
+  EXPECT_THAT(found(), is_hint("skipped offset 2 of"));
+}
+
+TEST_F(EvidenceTest, AnAdminClientMayHaveTheIdOfAConsumer) {
+  read_new_topic();
+  connection_ = 2;
+  for (const wire::Offset offset : {9, 2}) {
+    Committed reset = commit_of(offset);
+    reset.is_of_member = false;
+    see(reset);
+    EXPECT_THAT(found(), IsEmpty());
+  }
+}
+
+TEST_F(EvidenceTest, AConsumerMayCommitTheTargetOfASeekBeforeItFetches) {
+  read_new_topic();
+  commit(5);
+  see(Positioned{orders_, 5});
+  see(Listed{orders_, 0, 9});
+  commit(9);
+  EXPECT_THAT(found(), IsEmpty());
+}
+
 TEST_F(EvidenceTest, FindsACommitBeyondWhatWasFetched) {
   start_group(0);
   fetch(0, 3);
@@ -347,6 +441,7 @@ TEST_F(EvidenceTest, AnAdminClientAndASeekMayMoveAGroupOn) {
 TEST_F(EvidenceTest, FindsACommitThatIsOneTooLow) {
   start_group(0);
   fetch(0, 3);
+  commit(0);
   commit(1);
   EXPECT_THAT(found(), IsEmpty());
   commit(2);
@@ -355,6 +450,45 @@ TEST_F(EvidenceTest, FindsACommitThatIsOneTooLow) {
   fetch(3, 5);
   commit(4);
   EXPECT_THAT(found(), IsEmpty()) << "it has only stopped before the last record";
+}
+
+TEST_F(EvidenceTest, AConsumerMayStopBeforeTheLastRecord) {
+  read_new_topic();
+  commit(1);
+  commit(2);
+  EXPECT_THAT(found(), IsEmpty()) << "it commits each record";
+
+  read_new_topic();
+  Committed of_library = commit_of(2);
+  of_library.is_by_library = true;
+  see(of_library);
+  EXPECT_THAT(found(), IsEmpty());
+
+  read_new_topic();
+  see(Positioned{orders_, 2});
+  commit(2);
+  EXPECT_THAT(found(), IsEmpty()) << "it wants that record again";
+
+  read_new_topic();
+  commit(2);
+  Committed lost = commit_of(3);
+  lost.is_accepted = false;
+  see(lost);
+  EXPECT_THAT(found(), IsEmpty());
+
+  read_new_topic();
+  write("unread");
+  commit(2);
+  EXPECT_THAT(found(), IsEmpty()) << "it is in the middle of its work";
+
+  read_new_topic();
+  commit(2);
+  EXPECT_THAT(found(), is_hint("last committed offset 2"));
+  orders_.index = 1;
+  start_group(0);
+  fetch(0, 3);
+  commit(3);
+  EXPECT_THAT(found(), IsEmpty()) << "it is right on another partition";
 }
 
 TEST_F(EvidenceTest, ACommitBeforeAMarkerIsRight) {
@@ -380,6 +514,14 @@ TEST_F(EvidenceTest, FindsAnOpenTransaction) {
   EXPECT_THAT(found(), is_hint("holds back group billing at offset 5 of orders-0"));
 }
 
+TEST_F(EvidenceTest, OneBrokerKnowsTheOrderWithinAMillisecond) {
+  step_ms_ = 0;
+  begin_transaction();
+  commit_transaction();
+  write("a");
+  EXPECT_THAT(found(), is_hint("open at offset 0"));
+}
+
 TEST_F(EvidenceTest, FindsAMemberThatHasNotLeft) {
   see(Membership{"billing", "expelled"});
   see(Membership{"billing", "m"});
@@ -392,6 +534,10 @@ TEST_F(EvidenceTest, FindsAMemberThatHasNotLeft) {
   connection_ = 2;
   see(Membership{"billing", "outlives its broker"});
   see(Disconnected{.is_by_client = false});
+  connection_ = 3;
+  client_id_ = "counts-1f0c-StreamThread-1-consumer";
+  see(Membership{"counts", "stays on purpose"});
+  see(Disconnected());
   EXPECT_THAT(found(), IsEmpty());
 }
 
