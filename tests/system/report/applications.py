@@ -43,7 +43,7 @@ def move(topic: str, broker: int) -> None:
     with tempfile.NamedTemporaryFile('w') as plan:
         json.dump({'version': 1, 'partitions': [{'topic': topic, 'partition': 0, 'replicas': [broker]}]}, plan)
         plan.flush()
-        odradek('kafka-reassign-partitions', '--bootstrap-server', BOOTSTRAP, '--reassignment-json-file', plan.name, '--execute')
+        odradek('kafka-reassign-partitions', '--bootstrap-server', BOOTSTRAP, '--reassignment-json-file', plan.name, '--execute', '--additional')
     admins = [AdminClient({'bootstrap.servers': address, 'client.id': 'mover'}) for address in BOOTSTRAP.split(',')]
     assert poll(lambda: all(admin.list_topics(topic, SECONDS).topics[topic].partitions[0].replicas == [broker] for admin in admins), SECONDS)
 
@@ -76,7 +76,8 @@ def send_through_moves(name: str, send: Callable[[str], None]) -> None:
         move(name, broker)
         for number in range(10 if phase else 1):
             time.sleep(0.005)  # the records need timestamps of their own
-            send(f'order {phase}.{number}')
+            # An equal record in another application's topic would pass for a dead letter.
+            send(f'order {phase}.{number} of {name}')
 
 
 @application
@@ -86,6 +87,7 @@ def python_without_retries(name: str) -> None:
 
 @application
 def rd_without_retries(name: str) -> None:
+    """It loses nothing, because librdkafka does not count the retry after a change of the leader."""
     send_through_moves(name, rd_sender(name, {'retries': 0, 'compression.type': 'lz4'}))
 
 
@@ -365,7 +367,7 @@ def send_many(send: Callable[[str], None]) -> None:
 
 @application
 def sends_many_without_retries(name: str) -> None:
-    send_many(rd_sender(name, {'retries': 0}))
+    send_many(python_sender(name, **FIRE_AND_FORGET))
 
 
 @application

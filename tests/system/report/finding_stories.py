@@ -65,8 +65,8 @@ def hints() -> None:
 
 def losses() -> None:
     """Leaders move, so each retry goes to the other broker."""
-    lossy, doubtful = {'python_without_retries', 'rd_without_retries'}, {'retries_by_hand', 'dies_before_its_retry'}
-    script = applications(*lossy, *doubtful, 'python_with_retries', 'rd_with_retries')
+    lossy, doubtful = {'python_without_retries'}, {'retries_by_hand', 'dies_before_its_retry'}
+    script = applications(*lossy, *doubtful, 'python_with_retries', 'rd_with_retries', 'rd_without_retries')
     report = run(script, '--brokers', '2', '--report=json')
     expect(set(found_in(report, certain=True)) == lossy and set(found_in(report)) - lossy <= doubtful and 'retries_by_hand' in found_in(report),
            'the findings are %s', json.dumps(report['findings'], indent=1))

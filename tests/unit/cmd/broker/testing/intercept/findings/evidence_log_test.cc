@@ -10,9 +10,12 @@ namespace {
 
 class EvidenceLogTest : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(log_.save_in(files_, "/log").ok()); }
+  void SetUp() override {
+    ASSERT_TRUE(files_->make_directory("/run").ok());
+    ASSERT_TRUE(log_.save_in(files_, "/run/log").ok());
+  }
 
-  wire::Bytes saved() { return *storage::read_file(*files_, "/log"); }
+  wire::Bytes saved() { return *storage::read_file(*files_, "/run/log"); }
   std::vector<Observation> observations() { return decode_observations(saved())->observations; }
 
   wire::ManualClock clock_;
@@ -34,9 +37,10 @@ TEST_F(EvidenceLogTest, HasEachObservationAtOnceAndInOrder) {
 TEST_F(EvidenceLogTest, ARestartGoesOnBehindTheLastWholeObservation) {
   log_.add({.event = Gap()});
   log_.add({.event = Disconnected()});
-  ASSERT_TRUE(storage::replace_file(*files_, "/log", saved().slice(0, saved().size() - 1)).ok());
+  ASSERT_TRUE(
+      storage::replace_file(*files_, "/run/log", saved().slice(0, saved().size() - 1)).ok());
   EvidenceLog restarted(EvidenceLog::Memory::kCopy);
-  ASSERT_TRUE(restarted.save_in(files_, "/log").ok());
+  ASSERT_TRUE(restarted.save_in(files_, "/run/log").ok());
   restarted.add({.event = Listed()});
   EXPECT_EQ(saved().view(), restarted.bytes());
   ASSERT_EQ(observations().size(), 4U);
@@ -45,7 +49,7 @@ TEST_F(EvidenceLogTest, ARestartGoesOnBehindTheLastWholeObservation) {
 
 TEST_F(EvidenceLogTest, RefusesAnotherFormat) {
   log_.add({.event = Started{.format = Started::kFormat + 1}});
-  EXPECT_FALSE(EvidenceLog(EvidenceLog::Memory::kNone).save_in(files_, "/log").ok());
+  EXPECT_FALSE(EvidenceLog(EvidenceLog::Memory::kNone).save_in(files_, "/run/log").ok());
 }
 
 }  // namespace
