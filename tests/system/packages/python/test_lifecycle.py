@@ -110,7 +110,7 @@ def test_without_a_broker(): assert False
 
 def test_failed_test_shows_the_log(tmp_path: Path) -> None:
     _, with_fixture, with_its_own, without = re.split(r'_+ test_with\w+ _+\n', run_pytest(tmp_path, FAILING_TESTS).stdout)
-    assert re.search(r'Captured log of Odradek.*nodeId=1\] Kafka Server started.*this test begins here', with_fixture, re.DOTALL)
+    assert 'Topics, groups and transactions of Odradek' in with_fixture and 'Kafka Server started' not in with_fixture
     assert re.findall(r'nodeId=(\d)', with_its_own) == ['7']
     assert 'Odradek' not in without
 
