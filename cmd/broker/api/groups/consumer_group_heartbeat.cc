@@ -11,6 +11,7 @@
 #include "cmd/broker/api/groups/group_identity.h"
 #include "cmd/broker/api/groups/handlers.h"
 #include "cmd/broker/api/hints/member_watch.h"
+#include "cmd/broker/api/hints/read_watch.h"
 
 namespace api {
 namespace {
@@ -47,6 +48,8 @@ void handle_consumer_group_heartbeat(RequestContext& context,
   }
   if (const auto& watch = context.services.coordinators.member_watch)
     watch->on_group_heartbeat(context.connection, request, reply);
+  if (context.services.clients.registry != nullptr)
+    watch_assignment(context.services, request.group_id, reply);
   auto* protocol = groups.protocol_for<ConsumerProtocol>(
       request.group_id, GroupCoordinator::Access::kWrite, refusal.error_code);
   if (protocol == nullptr) return reply(std::move(refusal));

@@ -7,6 +7,7 @@
 #include "cmd/broker/api/groups/group_identity.h"
 #include "cmd/broker/api/groups/handlers.h"
 #include "cmd/broker/api/hints/member_watch.h"
+#include "cmd/broker/api/hints/read_watch.h"
 
 namespace api {
 
@@ -14,6 +15,8 @@ void handle_join_group(RequestContext& context, wire::JoinGroupRequest request,
                        wire::Reply<wire::JoinGroupResponse> reply) {
   if (const auto& watch = context.services.coordinators.member_watch)
     watch->on_join(context.connection, request.group_id, reply);
+  if (context.services.clients.registry != nullptr)
+    watch_assignment(context.services, request.group_id, reply);
   // v0 has one timeout for both.
   if (context.api_version == 0) request.rebalance_timeout_ms = request.session_timeout_ms;
   // v7: no protocol is null; before, the field could only be empty.
