@@ -12,7 +12,6 @@
 #include <fmt/core.h>
 
 #include "cluster/groups/group_coordinator.h"
-#include "cluster/groups/member_status.h"
 #include "cluster/metadata/image.h"
 #include "cmd/broker/api/own_clients.h"
 #include "cmd/broker/http/console/json.h"
@@ -117,12 +116,8 @@ wire::Result<wire::OffsetCommitRequest> plan_rewind(client::Client& client,
   return request;
 }
 
-// Both happen in one turn, so no member can commit or join in between.
-void expel_all_and_commit(api::Services& services, wire::OffsetCommitRequest request,
-                          std::promise<wire::ErrorCode> outcome) {
-  cluster::groups::GroupCoordinator& groups = *services.coordinators.groups;
-  for (const cluster::groups::MemberStatus& member : groups.member_statuses(request.group_id))
-    api::events::expel_member(services, request.group_id, member.id);
+void commit_rewind(api::Services& services, wire::OffsetCommitRequest request,
+                   std::promise<wire::ErrorCode> outcome) {
   for (auto& topic : request.topics) {
     if (const auto known = services.image->topic(topic.name)) topic.topic_id = known->id;
   }
@@ -135,7 +130,7 @@ void expel_all_and_commit(api::Services& services, wire::OffsetCommitRequest req
     }
     return wire::ErrorCode::kNone;
   };
-  groups.commit_offsets(
+  services.coordinators.groups->commit_offsets(
       std::move(request),
       {std::string(api::kControlClientId), "", wire::OffsetCommitRequest::kMaxVersion},
       wire::Reply<wire::OffsetCommitResponse>(
@@ -150,10 +145,13 @@ wire::Status redeliver(Call& call, const std::string& group_id, int64_t count) {
   std::promise<wire::ErrorCode> promise;
   std::future<wire::ErrorCode> outcome = promise.get_future();
   const wire::Status begun = run_on_shard(call, [&](api::Services& services) -> wire::Status {
-    for (const auto& member : services.coordinators.groups->member_statuses(group_id)) {
-      if (member.has_pending_request) return wire::Error{wire::ErrorCode::kRebalanceInProgress, ""};
-    }
-    expel_all_and_commit(services, *std::move(request), std::move(promise));
+    const std::string state = services.coordinators.groups->describe_group(group_id, 0).group_state;
+    if (state == "PreparingRebalance" || state == "CompletingRebalance")
+      return wire::Error{wire::ErrorCode::kRebalanceInProgress, "the group is still rebalancing"};
+    // Both happen in one turn, so no member can commit or join in between.
+    api::events::expel_all_members(services, group_id, [&] {
+      commit_rewind(services, *std::move(request), std::move(promise));
+    });
     return {};
   });
   if (!begun.ok()) return begun;

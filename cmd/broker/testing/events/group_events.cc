@@ -44,6 +44,17 @@ wire::Reply<Response> visitor_reply(Function on_response) {
       });
 }
 
+// If this fails, the group has moved to another broker, where the visitor's session ends.
+void leave_classic_group(Services& services, const std::string& group_id,
+                         const std::string& member_id) {
+  wire::LeaveGroupRequest leave;
+  leave.group_id = group_id;
+  leave.member_id = member_id;
+  services.coordinators.groups->leave_group(
+      std::move(leave), visitor_identity(0),
+      visitor_reply<wire::LeaveGroupResponse>([](const auto&) {}));
+}
+
 // A visitor lives as long as a request or a timer of it is pending.
 class ClassicVisitor : public std::enable_shared_from_this<ClassicVisitor> {
  public:
@@ -89,15 +100,7 @@ class ClassicVisitor : public std::enable_shared_from_this<ClassicVisitor> {
     services_.timers->schedule(kLeaveAfterErrorMs, [self = shared_from_this()] { self->leave(); });
   }
 
-  // If this fails, the group has moved to another broker, where the visitor's short session ends.
-  void leave() {
-    wire::LeaveGroupRequest leave;
-    leave.group_id = request_.group_id;
-    leave.member_id = request_.member_id;
-    services_.coordinators.groups->leave_group(
-        std::move(leave), visitor_identity(0),
-        visitor_reply<wire::LeaveGroupResponse>([](const auto&) {}));
-  }
+  void leave() { leave_classic_group(services_, request_.group_id, request_.member_id); }
 
   Services& services_;
   wire::JoinGroupRequest request_;
@@ -133,6 +136,43 @@ void visit_classic_group(Services& services, const ClassicDescription& group, Vi
   std::make_shared<ClassicVisitor>(services, std::move(request),
                                    subscription ? visit : Visit::kBrief)
       ->join();
+}
+
+// Ends when the visitor has left, or its session has ended.
+void leave_when_a_member_joins(Services& services, const std::string& group_id) {
+  constexpr wire::DurationMs kLookIntervalMs = 10;
+  std::string visitor;
+  bool has_joined = false;
+  for (const auto& member : services.coordinators.groups->member_statuses(group_id)) {
+    if (member.client_id == kVisitorClientId) {
+      visitor = member.id;
+    } else if (member.has_pending_request) {
+      has_joined = true;
+    }
+  }
+  if (visitor.empty()) return;
+  if (has_joined) return leave_classic_group(services, group_id, visitor);
+  services.timers->schedule(
+      kLookIntervalMs, [&services, group_id] { leave_when_a_member_joins(services, group_id); });
+}
+
+// An empty group accepts commits without a member id, and aiokafka sends one with its old positions
+// before it joins again.  So the visitor occupies the group until the first member is back.
+void occupy_classic_group(Services& services, const ClassicDescription& group) {
+  constexpr int32_t kOccupiedMs = 20'000;
+  constexpr int16_t kJoinVersion = 3;  // the last that makes a member with one request
+  GroupCoordinator& groups = *services.coordinators.groups;
+  wire::JoinGroupRequest request;
+  request.group_id = group.group_id;
+  request.session_timeout_ms =
+      std::max(std::min(kOccupiedMs, groups.options().group_max_session_timeout_ms),
+               groups.options().group_min_session_timeout_ms);
+  request.rebalance_timeout_ms = kOccupiedMs;
+  request.protocol_type = group.protocol_type;
+  request.protocols.push_back({group.protocol_data, group.members.front().member_metadata});
+  groups.join_group(std::move(request), visitor_identity(kJoinVersion),
+                    visitor_reply<wire::JoinGroupResponse>([](const auto&) {}));
+  leave_when_a_member_joins(services, group.group_id);
 }
 
 ConsumerDescription describe_consumer_group(GroupCoordinator& groups, const std::string& group_id) {
@@ -209,6 +249,18 @@ bool expel_member(Services& services, const std::string& group_id, const std::st
   if (!groups.has_session(group_id, member_id)) return false;
   groups.end_session(group_id, member_id);
   return true;
+}
+
+void expel_all_members(Services& services, const std::string& group_id,
+                       const std::function<void()>& while_empty) {
+  GroupCoordinator& groups = *services.coordinators.groups;
+  const ClassicDescription classic = groups.describe_group(group_id, 0);
+  for (const cluster::groups::MemberStatus& member : groups.member_statuses(group_id))
+    expel_member(services, group_id, member.id);
+  while_empty();
+  // Only a stable group is described with its protocol.
+  if (classic.group_state == kStableState && !classic.members.empty())
+    occupy_classic_group(services, classic);
 }
 
 wire::Status start_rebalance(Services& services, const std::string& group_id, Visit visit) {

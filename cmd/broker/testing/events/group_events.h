@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -21,6 +22,11 @@ inline constexpr std::string_view kVisitorClientId = "(chaos)";
 
 // Ends the member's session as its timeout would.  Returns false if it has none at this broker.
 bool expel_member(Services& services, const std::string& group_id, const std::string& member_id);
+
+// Removes all members, and calls `while_empty`, which may set the group's offsets.  The members
+// cannot commit again before they have joined.
+void expel_all_members(Services& services, const std::string& group_id,
+                       const std::function<void()>& while_empty);
 
 // How long the visitor stays in the group.
 enum class Visit : uint8_t {
