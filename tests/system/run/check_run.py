@@ -132,10 +132,12 @@ def warnings_are_shown_after_a_failure() -> None:
 
 @check
 def a_failure_says_why_nothing_has_arrived() -> None:
-    Path('suite.sh').write_text(f'{CLIENT}; odradek consume orders -g billing -o end -e; exit "$1"')
+    # The consumer still runs when the command ends, which it does once the consumer has fetched.
+    Path('suite.sh').write_text(f'{CLIENT}; odradek consume orders -g billing -o end & '
+                                'until odradek group describe billing 2>&1 | grep -q "has skipped 1 record"; do sleep 0.05; done; exit "$1"')
     for options in '', '--brokers 3 --secure', '--as-version 2.8':
         output = sh(f'odradek run {options} -- sh -e suite.sh 7', 7)
-        assert re.search(r'(?s)odradek run: topics.*\ntopic orders: 1 record.*\ngroup billing.*has skipped 1 record', output), output
+        assert re.search(r'(?s)odradek run: topics.*\ntopic orders: 1 record.*\ngroup billing: Stable, 1 member.*has skipped 1 record', output), output
     assert 'topic orders' not in sh('odradek run -- sh -e suite.sh 0')
     assert 'topic orders' in sh('odradek run --brokers 3 -- sh -ec "odradek topic create orders; odradek up kill 1; exit 7"', 7)
     assert 'no summary of topics and groups' in sh('odradek run -- sh -ec "odradek up pause 1; exit 7"', 7)
