@@ -1,16 +1,19 @@
 """`odradek run --chaos` finds the bug of each service, and passes its correct version. The guide's example does what the guide says.
 
-  check_chaos.py [--long] [--seed N] [--rounds N] [TEXT...]     all cases, or those with one of these texts in their name
+  check_chaos.py [--long] [--seed N] [--rounds N] [--brokers N] [--at-once N] [TEXT...]     all cases, or those with one of these texts in their name
 
---long gives the correct versions 50 rounds, and adds real projects: some that must pass, and old releases with a public bug.
+--long gives the correct versions 50 rounds, and adds real projects: some that must pass, and old releases with a public bug. It also
+measures the cost of a round.
 """
 import argparse
 import dataclasses
 import functools
 import os
 import re
+import shutil
 import sys
 import tempfile
+import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -21,10 +24,11 @@ HERE = Path(__file__).resolve().parent
 HOME = Path(harness.ROOT, 'build', 'compat', 'run-chaos', 'cases')
 GUIDE = Path(harness.ROOT, 'docs', 'develop', 'chaos.md')
 ROUNDS_TO_FIND = 10
-SIDE_BY_SIDE = 12  # Rounds mostly wait.
+COST_MAX = 3  # A round may take so many times as long as a quiet run.
 SECONDS_A_ROUND = 180
 TEST_FAILED = 3  # This is the exit code of suite.py.
 COMMIT_TOO_LOW = 'Commit the offset of the last processed record plus 1'
+WORD_TOPICS = 'words:3,numbers:3,counts:3'
 
 Case = tuple[str, Callable[[], object]]
 
@@ -36,14 +40,16 @@ class Service:
     command: list[str]
     symptom: str = ''  # This regular expression matches the output of a run that finds the bug.
     topics: str = 'orders:3,invoices:3'
+    brokers: int = 1
+    starter: str = 'run'  # Any other is a function of own_brokers.py.
 
 
 def python(name: str, test: str, symptom: str, topics: str = Service.topics) -> Service:
     return Service(name, test, [sys.executable, str(HERE / 'services' / f'{name}.py')], f'The test fails: {symptom}', topics)
 
 
-def jvm(*arguments: str) -> list[str]:
-    return [*os.environ['JVM'].split(), '-cp', os.environ['CLASSES'], *arguments]
+def jvm(*arguments: str, archive: str = 'SharedArchiveFile') -> list[str]:
+    return [*os.environ['JVM'].split(), f'-XX:{archive}={os.environ["CLASS_ARCHIVE"]}', '-cp', os.environ['CLASSES'], *arguments]
 
 
 def java(name: str, test: str, symptom: str) -> Service:
@@ -71,14 +77,26 @@ def services() -> list[Service]:
     ]
 
 
+def service_named(name: str) -> Service:
+    return next(service for service in services() if service.name == name)
+
+
+def kafka_streams(archive: str = 'SharedArchiveFile') -> Service:
+    return Service('Kafka Streams', 'counts_words', jvm('Repartition', 'streams.properties', archive=archive), topics=WORD_TOPICS)
+
+
 def correct_projects() -> list[Service]:
-    words = 'words:3,numbers:3,counts:3'
     return [
         Service('tweets', 'stores_and_shouts_tweets', [os.environ['KAFKA_PYTHON_1'], os.environ['KAFKA_PYTHON_2'], sys.executable],
                 topics='tweets:3,tweets-shouted:3'),
-        Service('Kafka Streams', 'counts_words', jvm('Repartition', 'streams.properties'), topics=words),
-        Service('Quix Streams', 'counts_words', [os.environ['QUIX'], str(HERE / 'projects/quix_repartition.py')], topics=words),
+        kafka_streams(),
+        Service('Quix Streams', 'counts_words', [os.environ['QUIX'], str(HERE / 'projects/quix_repartition.py')], topics=WORD_TOPICS),
     ]
+
+
+def on_other_brokers(name: str) -> Iterator[Service]:
+    for starter, count in ('run', 3), ('fixture', 1), ('fixture', 3), ('shims', 1), ('shims', 3):
+        yield dataclasses.replace(service_named(name), name=f'{name} on {count} of {starter}', brokers=count, starter=starter)
 
 
 def public_bugs() -> Iterator[tuple[Service, Service]]:
@@ -108,11 +126,28 @@ def execute(command: list[str], log: Path, rounds: int) -> tuple[int, str]:
         harness.end_program(process)
 
 
+def run_words(service: Service, buggy: bool, *options: str) -> list[str]:
+    if service.starter == 'run':
+        brokers = ['--brokers', str(service.brokers), '--set', f'odradek.create.topics={service.topics}', '--']
+    else:
+        brokers = ['--', sys.executable, str(HERE / 'own_brokers.py'), service.starter, str(service.brokers), service.topics]
+    return ['odradek', 'run', *options, *(['--env', 'BUGGY=1'] if buggy else []), *brokers, sys.executable, str(HERE / 'suite.py'), service.test,
+            *service.command]
+
+
 def run(case: str, service: Service, buggy: bool, rounds: int = 0, seed: int = 0) -> tuple[int, str]:
     """Returns the exit code and the output. Without rounds, the broker is quiet."""
     chaos = ['--chaos', '--chaos-rounds', str(rounds), '--chaos-seed', str(seed), '--chaos-spare', 'test', '--no-chaos-explain'] if rounds else []
-    return execute(['odradek', 'run', '--set', f'odradek.create.topics={service.topics}', *chaos, *(['--env', 'BUGGY=1'] if buggy else []), '--',
-                    sys.executable, str(HERE / 'suite.py'), service.test, *service.command], folder_of(case) / 'log', max(rounds, 1))
+    return execute(run_words(service, buggy, *chaos), folder_of(case) / 'log', max(rounds, 1))
+
+
+def expect_run(command: list[str], log: Path, code: int, *patterns: str) -> str:
+    """Returns the output, which has each of these regular expressions."""
+    seen, output = execute(command, log, ROUNDS_TO_FIND)
+    harness.expect_equal(f'the exit code after\n{output[-4000:]}', seen, code)
+    for pattern in patterns:
+        harness.expect(re.search(pattern, output), f'"{pattern}" is wanted:\n{output[-4000:]}')
+    return output
 
 
 def passes(case: str, service: Service, buggy: bool, rounds: int = 0, seed: int = 0) -> None:
@@ -126,6 +161,39 @@ def is_found(case: str, service: Service, seed: int) -> None:
     # A commit that is one too low loses nothing, so it is a finding that does not fail the run.
     wanted = 0 if service.symptom == COMMIT_TOO_LOW else TEST_FAILED
     harness.expect(code == wanted and re.search(service.symptom, output), f'the run ends with {code}; "{service.symptom}" is wanted:\n{output[-4000:]}')
+
+
+def is_explained(case: str, seed: int) -> None:
+    folder = folder_of(case)
+    output = expect_run(run_words(service_named('no_idempotence'), True, '--chaos-rounds', str(ROUNDS_TO_FIND), '--chaos-seed', str(seed)), folder / 'log',
+                        TEST_FAILED, 'The command fails under lost-ack, and passes without any event', r'\d:\d\d\.\d+ +lost-ack +rdkafka +Its batch for orders-',
+                        'Usual cause: The producer has no idempotence', 'Repeat it: odradek run ')
+    expect_run(['bash', '-c', output.partition('Repeat it: ')[2]], folder / 'log-repeat', TEST_FAILED, 'The test fails: twice')
+
+
+def is_not_blamed(case: str, seed: int) -> None:
+    words = run_words(service_named('no_deduplication'), False, '--chaos-seed', str(seed))
+    words[words.index('--') + 1:] = ['sh', '-c', '"$@"; exit 7', 'sh', *words[words.index('--') + 1:]]
+    expect_run(words, folder_of(case) / 'log', 7, 'The command also fails without any event')
+
+
+def is_not_tested(case: str) -> None:
+    folder, service = folder_of(case), service_named('no_idempotence')
+    for log, options in ('log-spared', ['--chaos-spare', '*']), ('log-unsuited', ['--chaos-events', 'transaction-timeout']):
+        expect_run(run_words(service, True, '--chaos-rounds', '2', *options), folder / log, 1, 'Chaos was not tested: no event has struck')
+
+
+def is_cheap(case: str, seed: int) -> None:
+    def seconds(log: Path, *options: str) -> float:
+        began = time.monotonic()
+        expect_run(['odradek', 'run', *options, '--', sys.executable, str(HERE / 'projects/quick_suite.py')], log, 0)
+        return time.monotonic() - began
+
+    folder = folder_of(case)
+    quiet = seconds(folder / 'log')
+    rounds = [seconds(folder / f'log-{each}', '--chaos-seed', str(each), '--no-chaos-explain') for each in range(seed, seed + 5)]
+    print(f'a quiet run takes {quiet:.1f} s, and a round {min(rounds):.1f} to {max(rounds):.1f} s')
+    harness.expect(max(rounds) <= COST_MAX * quiet, f'a round takes {max(rounds) / quiet:.1f} times as long as a quiet run')
 
 
 def follow_the_guide(case: str) -> None:
@@ -146,7 +214,7 @@ def follow_the_guide(case: str) -> None:
                 harness.expect(re.search(pattern, output), f'the guide shows "{line}", and the output is:\n{output[-4000:]}')
 
 
-def cases(long: bool, rounds: int, seed: int) -> Iterator[Case]:
+def cases(long: bool, rounds: int, seed: int, brokers: int) -> Iterator[Case]:
     def case(name: str, function: Callable[..., object], *arguments: object) -> Case:
         return name, functools.partial(function, name, *arguments)
 
@@ -159,14 +227,39 @@ def cases(long: bool, rounds: int, seed: int) -> Iterator[Case]:
         yield case(f'{service.name} hides its bug from a quiet broker', passes, service, True)
         yield case(f'{service.name} shows its bug under chaos', is_found, service, seed)
 
+    def sized(service: Service) -> Service:
+        return dataclasses.replace(service, brokers=brokers)
+
     yield case('the guide', follow_the_guide)
-    for service in services():
+    for service in map(sized, services()):
         yield from buggy(service)
-    for service in (correct_projects() if long else []) + services():
+    for service in map(sized, (correct_projects() if long else []) + services()):
         yield from correct(service, rounds)
+    for service in on_other_brokers('no_idempotence'):
+        yield case(f'{service.name} shows its bug under chaos', is_found, service, seed)
+    for service in on_other_brokers('no_rewind'):
+        yield from correct(service, min(rounds, ROUNDS_TO_FIND))
+    yield case('a failure is explained', is_explained, seed)
+    yield case('a failure without events is not blamed on them', is_not_blamed, seed)
+    yield case('a run without events is not tested', is_not_tested)
     for old, fixed in public_bugs() if long else []:
-        yield from buggy(old)
-        yield from correct(fixed, min(rounds, ROUNDS_TO_FIND))
+        yield from buggy(sized(old))
+        yield from correct(sized(fixed), min(rounds, ROUNDS_TO_FIND))
+
+
+def install_package(folder: str) -> None:
+    """Gives the cases the Python package with its fixtures, and the command `odradek`."""
+    package = Path(shutil.copytree(Path(harness.ROOT, 'packaging/python/odradek'), Path(folder, 'odradek')))
+    (package / 'bin').mkdir()
+    (package / 'bin/odradek').symlink_to(os.path.abspath(harness.Odradek.program))
+    os.environ['PATH'] = os.pathsep.join([str(package / 'bin'), os.path.dirname(sys.executable), os.environ['PATH']])
+    os.environ['PYTHONPATH'] += os.pathsep + folder
+
+
+def record_class_archive() -> None:
+    """The archive halves the start of a JVM. Kafka Streams loads the classes of all clients."""
+    if not os.path.exists(os.environ['CLASS_ARCHIVE']):
+        passes('class archive', kafka_streams('ArchiveClassesAtExit'), False)
 
 
 def main() -> int:
@@ -174,17 +267,26 @@ def main() -> int:
     parser.add_argument('--long', action='store_true')
     parser.add_argument('--seed', type=int, default=1, help='the seed of the first round (1)')
     parser.add_argument('--rounds', type=int, help='the rounds of each correct version (3, or 50 with --long)')
+    parser.add_argument('--brokers', type=int, default=1, help='the brokers of each service (1)')
+    parser.add_argument('--at-once', type=int, default=12, help='the cases that run side by side, since rounds mostly wait (12)')
     parser.add_argument('texts', nargs='*', default=[''])
     options = parser.parse_args()
     harness.end_all_on_signals()
     harness.Odradek.prepare()
     tally = harness.Tally(HOME)
-    with tempfile.TemporaryDirectory() as programs, ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
-        Path(programs, 'odradek').symlink_to(os.path.abspath(harness.Odradek.program))
-        os.environ['PATH'] = os.pathsep.join([programs, os.path.dirname(sys.executable), os.environ['PATH']])
-        for name, case in cases(options.long, options.rounds or (50 if options.long else 3), options.seed):
-            if any(text in name for text in options.texts):
-                pool.submit(tally.run, case, name=name)
+
+    def is_chosen(name: str) -> bool:
+        return any(text in name for text in options.texts)
+
+    with tempfile.TemporaryDirectory() as packages:
+        install_package(packages)
+        record_class_archive()
+        with ThreadPoolExecutor(options.at_once) as pool:
+            for name, case in cases(options.long, options.rounds or (50 if options.long else 3), options.seed, options.brokers):
+                if is_chosen(name):
+                    pool.submit(tally.run, case, name=name)
+        if options.long and is_chosen(name := 'a round is cheap'):
+            tally.run(is_cheap, name, options.seed, name=name)
     return tally.close()
 
 

@@ -11,8 +11,8 @@ release=$(<tests/lib/apache_release)
 libs=$(tests/lib/jars.sh "run-chaos-$release" "org.apache.kafka:kafka-streams:$release" org.slf4j:slf4j-simple:1.7.36)
 sources=("$PWD/$here"/services/*.java "$PWD/compat/tools/streams/Repartition.java")
 compile() { javac -J-XX:TieredStopAtLevel=1 -cp "$libs/*" -d classes "${sources[@]}" && jar cf services.jar -C classes .; }
-CLASSES="$(install_once run-chaos-classes "$release $(cat "${sources[@]}")" compile)/services.jar:$libs/*"
-export CLASSES JVM="${jvm[*]}"
+classes=$(install_once run-chaos-classes "$release $(cat "${sources[@]}")" compile)
+export CLASSES="$classes/services.jar:$libs/*" CLASS_ARCHIVE=$classes/classes.jsa JVM="${jvm[*]}"
 
 faust() {  # RELEASE
   local packages=("faust-streaming==$1" kafka-python==2.0.2 aiohttp==3.8.6 yarl==1.9.4 croniter==1.4.1)
