@@ -86,6 +86,8 @@ bool Chaos::take_by_api(Intercepted& request, ResponseSlot& slot) {
       return take_end_of_transaction(request, slot);
     case ApiKey::kFetch:
       return take_fetch(request, slot);
+    case ApiKey::kFindCoordinator:
+      return take_find_coordinator();
     case ApiKey::kJoinGroup:
       return take_join(request, slot);
     case ApiKey::kSyncGroup:

@@ -110,6 +110,7 @@ class Chaos final : public Interceptor {
   static void lose_response(Intercepted& request, ResponseSlot& slot);
 
   // --- chaos_readers.cc
+  bool take_find_coordinator();
   bool take_fetch(Intercepted& request, ResponseSlot& slot);
   void on_fetched(const Reader& reader, Outcome outcome);
   void deliver_records(const Reader& reader, const cluster::metadata::TopicImage& topic,
@@ -158,6 +159,7 @@ class Chaos final : public Interceptor {
   // With several shards, requests may still come on a connection that is being closed.
   std::set<uint64_t> dropped_connections_;
   UnevenReads uneven_reads_;
+  wire::DurationMs brief_fetches_until_ms_ = 0;              // monotonic
   std::map<std::string, wire::DurationMs> paused_until_ms_;  // by group; monotonic
   // A Fetch names no group.  This has the last one that each client id has joined with each topic.
   std::map<std::pair<std::string, std::string>, std::string> groups_;

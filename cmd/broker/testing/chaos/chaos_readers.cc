@@ -7,12 +7,16 @@
 #include "cmd/broker/testing/chaos/chaos.h"
 #include "cmd/broker/testing/events/leader_rotation.h"
 #include "cmd/broker/testing/intercept/message_tree.h"
+#include "wire/base/clock.h"
 
 namespace api::chaos {
 namespace {
 
 // A poll returns before the next part of an uneven read comes.
 constexpr wire::DurationMs kUnevenDelayMs = 20;
+// This is half of the time after which librdkafka repeats a commit.
+constexpr int64_t kBriefFetchWaitMs = 50;
+constexpr wire::DurationMs kBriefFetchesMs = 1'000;
 
 struct FetchedPartition {
   tree::Value* topic = nullptr;
@@ -38,12 +42,27 @@ bool needs_uneven_reads(const Plan& plan) {
 
 }  // namespace
 
+// If FindCoordinator waits behind a Fetch for longer than a commit waits for its retry, librdkafka
+// drops the coordinator as soon as it has found it, again and again until its session ends.  That is no
+// fault of the application, so fetches wait only briefly while a client looks for its coordinator.
+bool Chaos::take_find_coordinator() {
+  // In a cluster, another broker may have caused the event.
+  if (events_left_ < kEventsMax || services_.image->cluster().brokers.size() > 1)
+    brief_fetches_until_ms_ = services_.clock->monotonic_ms() + kBriefFetchesMs;
+  return false;
+}
+
 bool Chaos::take_fetch(Intercepted& request, ResponseSlot& slot) {
   tree::Value body;
-  const bool is_uneven = events_left_ > 0 && needs_uneven_reads(plan_) &&
-                         tree::decode_request(request.key, request.version, request.body(), body) &&
-                         uneven_reads_.limit(request.connection.id, body);
-  if (is_uneven) request.replace_body(body);
+  const bool may_change = events_left_ > 0 && needs_uneven_reads(plan_) &&
+                          tree::decode_request(request.key, request.version, request.body(), body);
+  const bool is_uneven = may_change && uneven_reads_.limit(request.connection.id, body);
+  const bool is_brief = may_change && services_.clock->monotonic_ms() < brief_fetches_until_ms_;
+  if (is_brief) {
+    int64_t& wait_ms = body.find("max_wait_ms")->number;
+    wait_ms = std::min(wait_ms, kBriefFetchWaitMs);
+  }
+  if (is_uneven || is_brief) request.replace_body(body);
   Reader reader{request.client_id, request.connection.id, request.correlation_id, request.version,
                 is_uneven};
   request.pass_on(catch_outcome(
