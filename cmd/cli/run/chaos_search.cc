@@ -8,7 +8,8 @@ namespace {
 using api::chaos::EventKind;
 
 // A command often ends soon after the event that breaks it.  Uneven reads come first all the same,
-// because other kinds bring them along, and would get the blame.
+// because other kinds bring them along, and would get the blame.  A restart comes last, because it also
+// loses acknowledgements and changes leaders, and those kinds name the cause better.
 std::vector<EventKind> latest_kinds_first(const std::vector<api::chaos::Event>& events) {
   std::vector<EventKind> kinds;
   for (auto event = events.rbegin(); event != events.rend(); ++event) {
@@ -16,6 +17,7 @@ std::vector<EventKind> latest_kinds_first(const std::vector<api::chaos::Event>& 
   }
   std::ranges::stable_partition(kinds,
                                 [](EventKind kind) { return kind == EventKind::kUnevenReads; });
+  std::ranges::stable_partition(kinds, [](EventKind kind) { return kind != EventKind::kRestart; });
   return kinds;
 }
 

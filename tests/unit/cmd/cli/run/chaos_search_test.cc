@@ -36,6 +36,13 @@ TEST_F(ChaosSearch, TriesTheLastEventFirst) {
   EXPECT_EQ(repeats_, 2);
 }
 
+TEST_F(ChaosSearch, BlamesARestartOnlyIfNoNarrowerKindFails) {
+  const auto repeat = [](const EventKinds& kinds) {
+    return std::optional(kinds.contains(kRestart) || kinds.contains(kLostAck));
+  };
+  EXPECT_EQ(find_failure_cause(events_, repeat).kinds, EventKinds{kLostAck});
+}
+
 TEST_F(ChaosSearch, FindsACombination) {
   for (const EventKinds& needed :
        {EventKinds{kLostAck, kLostCommit}, EventKinds{kRestart, kRebalance, kLostCommit}}) {
