@@ -7,8 +7,9 @@ import json
 import os
 import signal
 import threading
+import time
 
-from confluent_kafka import Consumer, KafkaException, Message, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Message, Producer, TopicPartition
 
 PER_TRANSACTION = 200
 
@@ -26,11 +27,28 @@ def transact(consumer: Consumer, producer: Producer, records: list[Message]) -> 
     producer.commit_transaction()
 
 
+def committed(consumer: Consumer) -> list[TopicPartition]:
+    """librdkafka does not repeat this request when the group's coordinator has moved."""
+    while True:
+        try:
+            return list(consumer.committed(consumer.assignment(), timeout=60))
+        except KafkaException as error:
+            if error.args[0].code() not in (KafkaError.NOT_COORDINATOR, KafkaError._TRANSPORT):
+                raise
+            time.sleep(0.1)
+
+
 def rewind(consumer: Consumer) -> None:
     """Goes back to the committed offsets, so that the records of an aborted transaction are read again."""
-    for partition in consumer.committed(consumer.assignment(), timeout=60):
+    for partition in committed(consumer):
         partition.offset = max(partition.offset, 0)
         consumer.seek(partition)
+
+
+def start_producer(common: dict[str, str]) -> Producer:
+    producer = Producer({**common, 'transactional.id': 'shout'})
+    producer.init_transactions()  # This aborts the transaction that a predecessor has left open.
+    return producer
 
 
 def main() -> None:
@@ -38,8 +56,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: stopped.set())
     # By default, librdkafka 2.16 bootstraps again when all brokers are down, and that can stall an open transaction for good.
     common = {'bootstrap.servers': os.environ['BOOTSTRAP_SERVERS'], 'client.id': 'shout', 'metadata.recovery.strategy': 'none'}
-    producer = Producer({**common, 'transactional.id': 'shout'})
-    producer.init_transactions()  # This aborts the transaction that a killed predecessor has left open.
+    producer = start_producer(common)
     consumer = Consumer({**common, 'group.id': 'shout', 'enable.auto.commit': False, 'auto.offset.reset': 'earliest',
                          'session.timeout.ms': 6000, 'heartbeat.interval.ms': 1000})
     consumer.subscribe(['tweets'])
@@ -54,10 +71,15 @@ def main() -> None:
             if records:
                 transact(consumer, producer, records)
         except KafkaException as error:
-            if not error.args[0].txn_requires_abort():
+            if error.args[0].txn_requires_abort():
+                print(f'{error.args[0].str()}: aborting the transaction')
+                producer.abort_transaction()
+            elif error.args[0].code() == KafkaError._FENCED:
+                # Only one shout runs, so its transaction has timed out.
+                print(f'{error.args[0].str()}: starting a new producer')
+                producer = start_producer(common)
+            else:
                 raise
-            print(f'{error.args[0].str()}: aborting the transaction')
-            producer.abort_transaction()
             rewind(consumer)
     consumer.close()
 
