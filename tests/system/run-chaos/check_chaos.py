@@ -107,7 +107,7 @@ def public_bugs() -> Iterator[tuple[Service, Service]]:
 
     env = os.environ
     yield releases('kafka-python', 'publishes_once', 'The test fails: missing', [env['KAFKA_PYTHON_2']], [sys.executable], 'send_and_flush.py')
-    yield releases('faust', 'handles_all', COMMIT_TOO_LOW, [env['OLD_FAUST']], [env['FIXED_FAUST']], 'faust_agent.py', 'worker')
+    yield releases('faust', 'handles_all', COMMIT_TOO_LOW, [env['OLD_FAUST']], [env['FIXED_FAUST']], 'faust_agent.py', 'worker', '--without-web')
     yield releases('platformatic', 'handles_all', COMMIT_TOO_LOW, ['env', f'NODE_PATH={env["OLD_PLATFORMATIC"]}', 'node'],
                    ['env', f'NODE_PATH={env["FIXED_PLATFORMATIC"]}', 'node'], 'platformatic_consumer.js')
 

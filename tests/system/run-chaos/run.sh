@@ -20,8 +20,10 @@ faust() {  # RELEASE
   install_once faust "${packages[*]}" make_faust
 }
 
+# Release 1.27.0 imports avsc, but does not install it.
 platformatic() {  # RELEASE
-  install_once npm-platformatic "$1" npm install --silent --no-audit --no-fund --prefix . "@platformatic/kafka@$1"
+  local packages=("@platformatic/kafka@$1" avsc@5.7.9)
+  install_once npm-platformatic "${packages[*]}" npm install --silent --no-audit --no-fund --prefix . "${packages[@]}"
 }
 
 if [[ " $* " == *" --long "* ]]; then

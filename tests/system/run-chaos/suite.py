@@ -167,8 +167,10 @@ def invoices_once(command: list[str]) -> None:
 
 def counts_words(command: list[str]) -> None:
     """The service copies each number once to `numbers`, and writes each word's count to `counts`."""
+    # A stream thread that is replaced does not leave its group, so its successor waits for the session timeout.
     Path('streams.properties').write_text(f'bootstrap.servers={CLIENT["bootstrap.servers"]}\napplication.id=repartition\n'
-                                          'processing.guarantee=exactly_once_v2\nstate.dir=state\n')
+                                          'processing.guarantee=exactly_once_v2\nstate.dir=state\nsession.timeout.ms=6000\n'
+                                          'heartbeat.interval.ms=1000\n')
     words: dict[str, str] = {}
     numbers, counts = Reader('numbers'), Reader('counts')
 

@@ -4,8 +4,7 @@ from typing import Any
 
 import faust
 
-app = faust.App('billing', broker=f'kafka://{os.environ["KAFKA_BOOTSTRAP_SERVERS"]}', value_serializer='raw', web_enabled=False,
-                worker_redirect_stdouts=False)
+app = faust.App('billing', broker=f'kafka://{os.environ["KAFKA_BOOTSTRAP_SERVERS"]}', value_serializer='raw', worker_redirect_stdouts=False)
 
 
 async def bill(orders: Any) -> None:

@@ -13,7 +13,7 @@ def count(_: object, state: State) -> str:
 
 def application() -> Any:
     app = Application(os.environ['KAFKA_BOOTSTRAP_SERVERS'], consumer_group='repartition', auto_offset_reset='earliest',
-                      processing_guarantee='exactly-once', commit_interval=1)
+                      processing_guarantee='exactly-once', commit_interval=1, consumer_extra_config={'heartbeat.interval.ms': 1000})
     words, numbers, counts = (app.topic(name, key_deserializer='str', value_deserializer='str', key_serializer='str', value_serializer='str')
                               for name in ('words', 'numbers', 'counts'))
     by_word = app.dataframe(words).apply(lambda word, number, *_: {'word': word, 'number': number}, metadata=True).group_by('word')

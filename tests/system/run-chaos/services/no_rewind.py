@@ -22,9 +22,15 @@ def abort(producer: Producer) -> Producer:
 
 
 def rewind() -> None:
-    for partition in consumer.committed(consumer.assignment()):
-        partition.offset = max(partition.offset, 0)
-        consumer.seek(partition)
+    while True:
+        try:
+            for partition in consumer.committed(consumer.assignment()):
+                partition.offset = max(partition.offset, 0)
+                consumer.seek(partition)
+            return
+        except KafkaException as error:
+            logging.warning(error)
+            time.sleep(0.1)
 
 
 producer = new_producer()
