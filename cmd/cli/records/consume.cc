@@ -229,7 +229,8 @@ int consume(client::Client& client, const ConsumeOptions& options,
   if (!printer.ok()) return fail(printer.error());
   const auto plan = plan_consume(options, properties);
   if (!plan.ok()) return fail(plan.error());
-  const auto partitions = partitions_to_read(client, options.topics, options.partition);
+  const auto partitions = partitions_to_read(client, options.topics, options.partition,
+                                             "topic \"{}\" has no partition {}");
   if (!partitions.ok()) return fail(partitions.error());
   const client::ReaderOptions& reading = plan->reading.reader;
   if (options.exit_at_end) {

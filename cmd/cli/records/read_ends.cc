@@ -9,7 +9,8 @@
 namespace cli {
 
 wire::Result<std::set<client::TopicPartition>> partitions_to_read(
-    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only) {
+    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only,
+    fmt::format_string<std::string_view, wire::PartitionIndex&> missing) {
   std::set<client::TopicPartition> partitions;
   for (const std::string& topic : topics) {
     const auto all = client::partitions_of(client, topic, client::Client::Leaders::kOptional);
@@ -20,7 +21,7 @@ wire::Result<std::set<client::TopicPartition>> partitions_to_read(
       partitions.insert({topic, only});
     } else {
       return wire::Error{wire::ErrorCode::kUnknownTopicOrPartition,
-                         fmt::format("topic \"{}\" has no partition {}", topic, only)};
+                         fmt::format(missing, std::string_view(topic), only)};
     }
   }
   return partitions;

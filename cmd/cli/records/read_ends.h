@@ -3,15 +3,20 @@
 
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include <fmt/core.h>
 
 #include "cmd/client/records/reader.h"
 
 namespace cli {
 
 // Returns the partition `only` of each topic, or all partitions if that is negative.
+// `missing` is the command's message for a topic that lacks the partition.
 wire::Result<std::set<client::TopicPartition>> partitions_to_read(
-    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only);
+    client::Client& client, const std::vector<std::string>& topics, wire::PartitionIndex only,
+    fmt::format_string<std::string_view, wire::PartitionIndex&> missing);
 
 struct ReadEnds {
   client::Positions offsets;

@@ -315,7 +315,8 @@ wire::Result<bool> read_partitions(client::Client& client, const KcatOptions& op
                                    const KcatRange& range, const std::string& group,
                                    PartitionEnds& ends, KcatPrinter& printer) {
   const client::ReaderOptions& reading = settings.reader;
-  const auto partitions = partitions_to_read(client, options.topics, options.partition);
+  const auto partitions =
+      partitions_to_read(client, options.topics, options.partition, "Topic {} has no partition {}");
   if (!partitions.ok()) return partitions.error();
   const auto positions = first_offsets(client, *partitions, range, reading, group);
   if (!positions.ok()) return positions.error();

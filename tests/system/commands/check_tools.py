@@ -195,6 +195,7 @@ def mistakes_change_nothing(broker: str) -> None:
             ('cluster drain ""', 2, 'broker is empty'),
             ('txn abort sold "" --start-offset 3', 2, 'partition is empty'),
             ('txn abort sold 0 --start-offset -1', 2, '0 or more'),
+            ('consume sold -p 9 -e', 4, 'topic "sold" has no partition 9'),
             ('topic alter sold --unset retention.m', 0, 'no topic config "retention.m"'),
             (f'kafka-topics --delete --topic sold --topic-id={other}', 1, "can't be used"),
             ('kafka-consumer-groups --delete --group shop --dry-run', 1, "can't be used"),
@@ -207,6 +208,7 @@ def mistakes_change_nothing(broker: str) -> None:
             ('rpk group seek shop --to-group shpo', 1, 'no offsets'),
             ('rpk group delete', 1, 'names of groups')):
         assert complaint in admin(line, code), line
+    assert 'ERROR: Topic sold has no partition 9' in run('kcat', '-C', '-t', 'sold', '-p', '9', '-e', '-b', broker, code=1)
     assert state() == before
     assert 'no such ACL for DELETE on sold' in admin('acl remove User:carl read delete --topic sold', code=4)
     admin('acl remove User:carl write --topic sold')
