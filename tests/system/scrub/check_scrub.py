@@ -41,15 +41,19 @@ class Brokers(Monitored):
     def set_rate(self, rate: int) -> None:
         self.tool('kafka-configs', '--alter', '--entity-type', 'brokers', '--entity-default', '--add-config', f'odradek.scrub.bytes.per.second={rate}')
 
-    def metric(self, number: int, name: str, **labels: str) -> float:
+    def samples(self, number: int, name: str, **labels: str) -> list[float]:
         values = self.values('odradek_' + name, number, **labels)
         expect(values, f'the metric odradek_{name} is missing')
-        return sum(values)
+        return values
+
+    def metric(self, number: int, name: str, **labels: str) -> float:
+        return sum(self.samples(number, name, **labels))
 
     def await_whole_pass(self) -> None:
-        before = self.values('odradek_scrub_passes_total')
-        expect(len(before) >= len(self.nodes), 'a broker counts no passes')
-        wait_until('a pass over each log directory', lambda: all(now >= then + 2 for now, then in zip(self.values('odradek_scrub_passes_total'), before)), SECONDS)
+        def passes() -> list[float]:
+            return [count for number in self.nodes for count in self.samples(number, 'scrub_passes_total')]
+        before = passes()
+        wait_until('a pass over each log directory', lambda: all(now >= then + 2 for now, then in zip(passes(), before, strict=True)), SECONDS)
 
     def await_repair(self, number: int, topic: str) -> None:
         def content(node: int) -> bytes:

@@ -144,7 +144,7 @@ def main():
     passed = failed = 0
     for name in options.measurements or MEASUREMENTS:
         for what, times, limit in MEASUREMENTS[name](options.offsets):
-            quickest, middle = min(times) * 1000, statistics.median(times) * 1000
+            quickest, middle = min(times) * 1000, statistics.median_high(times) * 1000
             good = quickest <= limit and middle <= 2 * limit
             passed, failed = passed + good, failed + (not good)
             print('%-75s %6.1f ms, quickest %6.1f, at most %d%s' % (what, middle, quickest, limit, '' if good else '  FAILED'), flush=True)
