@@ -2,6 +2,7 @@
 import contextlib
 import io
 import os
+import socket
 import tempfile
 import unittest
 
@@ -33,6 +34,13 @@ class Tally(unittest.TestCase):
             tally.run(harness.expect_equal, 'the count', 1, 2)
             self.assertEqual(tally.close(), 1)
         self.assertRegex(output.getvalue(), r'the count: 1, and not 2\s+1 passed, 1 failed\n$')
+
+    def test_a_skipped_case_is_not_counted(self) -> None:
+        tally = harness.Tally()
+        with contextlib.redirect_stdout(io.StringIO()) as output:
+            tally.run(self.skipTest, 'no disk', name='full')
+            tally.close()
+        self.assertEqual(output.getvalue(), 'NOT RUN: full: no disk\n0 passed, 0 failed\n')
 
 
 class Harness(unittest.TestCase):
@@ -68,6 +76,11 @@ class Harness(unittest.TestCase):
         harness.wait_for_log(node.process, node.log, 'ready', 30)
         self.assertFalse(node.stop())
         self.assertRaisesRegex(harness.BrokerError, 'ended with -15', harness.wait_for_log, node.process, node.log, 'stopped', 30)
+
+    def test_a_node_that_has_crashed_did_not_stop_cleanly(self) -> None:
+        node = Shell(self.home)
+        with socket.create_server((node.host, node.port)), self.assertRaisesRegex(harness.BrokerError, 'ended with -9'), node.started():
+            node.kill()
 
     def test_only_controllers_are_voters_and_only_brokers_serve_clients(self) -> None:
         cluster = harness.Cluster(Shell, self.home, roles={1: 'broker', 7: 'controller'})

@@ -6,6 +6,7 @@ import subprocess
 import sys
 import time
 import traceback
+import unittest
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import TypeVar
 
@@ -71,10 +72,13 @@ class Tally:
         self.results: list[bool] = []
 
     def run(self, case: Case, *arguments: object, name: str = '') -> bool:
-        """The case fails by any exception."""
+        """The case fails by any exception but SkipTest, with which ./dev check reports that it was not run."""
         name, began = name or case.__name__, time.monotonic()
         try:
             case(*arguments)
+        except unittest.SkipTest as reason:
+            print(f'NOT RUN: {name}: {reason}', flush=True)
+            return True
         except Exception:
             self.fail(f'{name}\n{traceback.format_exc()}')
             return False

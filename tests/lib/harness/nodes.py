@@ -17,6 +17,7 @@ with open(os.path.join(ROOT, 'tests', 'lib', 'apache_release')) as _file:
     RELEASE = _file.read().strip()  # of Apache Kafka, with which Odradek is compared
 CLUSTER_ID = 'odradekCompat000000000'
 STOP_TIMEOUT_SECONDS = 30
+CLEAN_EXIT_CODES = (0, 143)
 QUICK_JVM = ('java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto')  # for programs that live for seconds
 
 # The value None removes a property.
@@ -136,7 +137,7 @@ class Node(abc.ABC):
             return True
         self.process.terminate()
         try:
-            return self.process.wait(STOP_TIMEOUT_SECONDS) in (0, 143)
+            return self.process.wait(STOP_TIMEOUT_SECONDS) in CLEAN_EXIT_CODES
         except subprocess.TimeoutExpired:
             self.kill()
             return False
@@ -148,9 +149,9 @@ class Node(abc.ABC):
         try:
             yield
         finally:
-            is_clean = self.stop()
-        if not is_clean:
-            raise BrokerError(f'the node did not stop cleanly; see {self.log}')
+            self.stop()
+        if self.launched.returncode not in CLEAN_EXIT_CODES:
+            raise BrokerError(f'the node ended with {self.launched.returncode}; see {self.log}')
 
     def kill(self) -> None:
         """Sends SIGKILL, and waits for the end."""

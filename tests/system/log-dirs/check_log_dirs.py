@@ -9,6 +9,7 @@ import struct
 import subprocess
 import threading
 import time
+import unittest
 
 import harness
 import raw_client
@@ -176,8 +177,7 @@ def over_a_kill(world):
 
 def a_full_disk(world):
     if not world.is_small:
-        print('a_full_disk needs a file system of its own (root): not checked')
-        return
+        raise unittest.SkipTest('no right to mount a small disk')
     client = world.client()
     client.create_topic(TOPIC, PARTITIONS)
     move(client, world.first, [1, 2, 3])

@@ -16,6 +16,7 @@ import subprocess
 import sys
 import threading
 import time
+import unittest
 from collections.abc import Callable
 from pathlib import Path
 
@@ -310,8 +311,7 @@ def run(name: str) -> None:
     function, properties = CASES[name]
     broker = KIND(os.path.join(HOME, KIND.name, name), dict({'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1}, **properties))
     if function is full_disk and not mount_small_disk(broker.data):
-        print('NOT RUN: no right to mount a small disk')
-        return
+        raise unittest.SkipTest('no right to mount a small disk')
     try:
         broker.start()
         function(broker)
