@@ -10,6 +10,14 @@ SEGMENTS = 4
 VALUE_BYTES = 600_000  # a segment has room for one record
 
 
+def without_padding(log: bytes) -> bytes:
+    """Drops the zeros with which a running broker may fill up the page of the last batch."""
+    end = 0
+    while length := int.from_bytes(log[end + 8:end + 12], 'big'):
+        end += 12 + length
+    return log if any(log[end:]) else log[:end]
+
+
 class Orders(Cluster):
     """The value of each record is its number, which is also the offset of its segment."""
 
@@ -62,4 +70,5 @@ class Orders(Cluster):
                    lambda: not any(self.files(broker, '*.suspect', '*.kept', 'incomplete', '*.untrusted') for broker in BROKERS))
         self.produce()
         expect_equal('records', self.consume(), self.written)
-        expect_equal('brokers whose segments differ from those of broker 1', [broker for broker in BROKERS if self.batches(broker) != self.batches(1)], [])
+        logs = {broker: without_padding(self.batches(broker)) for broker in BROKERS}
+        expect_equal('brokers whose segments differ from those of broker 1', [broker for broker in BROKERS if logs[broker] != logs[1]], [])
