@@ -126,6 +126,16 @@ TEST_F(Races, WithZookeeperOnlyARequestWithoutTimeLeavesMetadataBehind) {
   EXPECT_EQ(look_up(), ErrorCode::kUnknownTopicOrPartition);
 }
 
+TEST_F(Races, WithZookeeperAWideWindowOutlastsTheWaitOfCreateTopics) {
+  start("2.8");
+  windows() = kWideWindows;
+  ASSERT_EQ(create({}), ErrorCode::kNone);
+  node_->advance(kWideWindows.new_topic_ms - 1);
+  EXPECT_EQ(look_up(), ErrorCode::kUnknownTopicOrPartition);
+  node_->advance(1);
+  EXPECT_EQ(look_up(), ErrorCode::kNone);
+}
+
 TEST_F(Races, WithKRaftANewTopicIsUnknownAtFirst) {
   start("3.9");
   ASSERT_EQ(create({}), ErrorCode::kNone);

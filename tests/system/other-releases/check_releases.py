@@ -170,6 +170,29 @@ def check_changes_are_visible() -> None:
         cluster.stop()
 
 
+def refuses_a_deleted_name(bootstrap: str) -> bool:
+    """In one of 20 rounds, since a busy machine may miss the window. The client id is that of the first AdminClient of a JVM."""
+    admin = AdminClient({'bootstrap.servers': bootstrap, 'client.id': 'adminclient-1', 'log_level': 0})
+    admin.create_topics([NewTopic('events', 1, 1)])['events'].result(SECONDS)
+    for _ in range(20):
+        admin.delete_topics(['events'])['events'].result(SECONDS)
+        if error := admin.create_topics([NewTopic('events', 1, 1)])['events'].exception(SECONDS):
+            expect(error.args[0].name() == 'TOPIC_ALREADY_EXISTS', 'CreateTopics fails with %s', error)
+            return True
+    return False
+
+
+def check_races() -> None:
+    """An application meets them, also in a release that is too old for the name of its software. Scripts and a plain broker have none."""
+    with started('--memory') as bootstrap:
+        expect(not refuses_a_deleted_name(bootstrap), 'a deleted name is taken without emulation')
+    for release in ('1.1', '2.8'):
+        with started('--memory', '--as-version', release) as bootstrap:
+            expect(refuses_a_deleted_name(bootstrap), 'a deleted name is free at once in %s', release)
+            for action in ('--create', '--delete') * 5:
+                odradek('kafka-topics', '--bootstrap-server', bootstrap, action, '--topic', 'scripted')
+
+
 def controller_of(node: harness.Node) -> int:
     return AdminClient({'bootstrap.servers': node.bootstrap, 'log_level': 0}).list_topics(timeout=SECONDS).controller_id
 
@@ -216,7 +239,7 @@ def check_controller() -> None:
 def main() -> int:
     harness.claim_empty(HOME)
     checks = [check for check in (check_probing_clients, check_java, check_later_start, check_small_segments, check_cluster_and_commands,
-                                  check_changes_are_visible, check_controller)
+                                  check_changes_are_visible, check_races, check_controller)
               if len(sys.argv) == 1 or check.__name__.removeprefix('check_') in sys.argv]
     tally = harness.Tally()
     for check in checks:

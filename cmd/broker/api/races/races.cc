@@ -2,7 +2,6 @@
 
 #include <map>
 #include <optional>
-#include <string_view>
 #include <utility>
 
 #include <fmt/core.h>
@@ -10,7 +9,8 @@
 #include "cluster/config/broker_config.h"
 #include "cluster/config/releases.h"
 #include "cluster/metadata/image.h"
-#include "cmd/broker/api/own_clients.h"
+#include "cmd/broker/api/races/applications.h"
+#include "cmd/broker/api/races/window_table.h"
 #include "cmd/broker/api/topics/refused_topics.h"
 #include "wire/base/clock.h"
 
@@ -46,13 +46,7 @@ class TopicRaces {
 namespace {
 
 bool meets_races(const RequestContext& context) {
-  const std::string_view client_id = context.client_id_or_empty();
-  // Scripts rely on the second that Apache's kafka-topics needs to start.  Odradek's has the same
-  // client id, and names no software.
-  const bool is_tool =
-      client_id == "adminclient-1" && context.connection.client_software_name.empty();
-  return !is_tool && !is_internal_client(context.connection, client_id) &&
-         !is_own_command(client_id) && !client_id.starts_with("odradek-fixture-");
+  return is_application(context.connection, context.client_id_or_empty());
 }
 
 // Null if this client sees no window.
@@ -128,7 +122,8 @@ void race_creation(const RequestContext& context, Creation creation,
   if (request.validate_only) return;
   const bool waits_for_leaders = creation == Creation::kExplicit && request.timeout_ms > 0 &&
                                  has_zookeeper(services.config->release());
-  if (waits_for_leaders) length_ms = 0;
+  // Under chaos this broker stands for another one, which the controller tells later.
+  if (waits_for_leaders && length_ms < kWideWindows.new_topic_ms) length_ms = 0;
   TopicRaces::Windows windows;
   for (const auto& topic : request.topics) windows.try_emplace(topic.name);
   open_on_response(services, std::move(windows), length_ms, &wire::CreateTopicsResponse::topics,

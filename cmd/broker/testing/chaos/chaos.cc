@@ -8,6 +8,7 @@
 
 #include "cluster/config/broker_config.h"
 #include "cluster/metadata/image.h"
+#include "cmd/broker/api/races/applications.h"
 #include "cmd/broker/api/races/window_table.h"
 #include "cmd/broker/testing/events/leader_rotation.h"
 #include "cmd/broker/testing/intercept/message_text.h"
@@ -68,10 +69,8 @@ bool Chaos::is_target(const Intercepted& request) const {
   const auto spares = [&request](const std::string& pattern) {
     return ::fnmatch(pattern.c_str(), request.client_id.c_str(), 0) == 0;
   };
-  // The fixtures for the JVM send and await records with clients of their own.
-  const bool is_of_fixture = request.client_id.starts_with("odradek-fixture-");
-  return request.is_of_admitted_client() && !request.is_internal() && !is_of_fixture &&
-         !request.is_of_own_command() && std::ranges::none_of(plan_.spared, spares);
+  return request.is_of_admitted_client() && is_application(request.connection, request.client_id) &&
+         std::ranges::none_of(plan_.spared, spares);
 }
 
 cluster::metadata::TopicPtr Chaos::topic_of(const std::string& name, const wire::Uuid& id) const {

@@ -16,6 +16,7 @@
 #include "cmd/broker/api/api_dispatch.h"
 #include "cmd/broker/api/controller_call.h"
 #include "cmd/broker/api/emulated_release.h"
+#include "cmd/broker/api/races/applications.h"
 #include "cmd/broker/api/races/window_table.h"
 #include "cmd/broker/api/security/login.h"
 #include "cmd/broker/api/topics/image_watch.h"
@@ -156,6 +157,8 @@ class OtherRelease final : public Interceptor {
   void take(Intercepted& request, ResponseSlot& slot) override {
     // Odradek's own commands manage the broker as it is.  The tools with Kafka's names do not.
     if (request.is_internal() || request.is_of_own_command()) return request.pass_on(slot);
+    if (request.key == wire::ApiKey::kApiVersions)
+      note_api_versions(request.connection, request.version);
     if (!versions_of(request.key).contains(request.version)) return refuse(request, slot);
     if (request.key == wire::ApiKey::kApiVersions) return pass_on_api_versions(request, slot);
     if (!has_passed_login(request)) return request.pass_on(slot);
