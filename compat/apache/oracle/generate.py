@@ -40,6 +40,7 @@ class Generator:
         self.names = [name for name in WEIGHTS if name in served]
         self.weights = [WEIGHTS[name][1] * (12 if only and name == only else 3 if name in self.wanted else 1) for name in self.names]
         self.release, self.number = release, 0
+        self.must_sync = release_draws.must_sync(release)
         self.first = [self.first_topics]
         self.joined = None  # a group whose members wait for their assignments, and how often it is looked at before
 
@@ -94,7 +95,7 @@ class Generator:
     def make(self, name):
         version, value = self.drawn(name)
         options = {}
-        if name == 'JoinGroup' and (version == 0 or self.random.random() < HASTY):
+        if name == 'JoinGroup' and (version == 0 or self.is_hasty()):
             value['rebalance_timeout_ms'], options['hasty'] = REBALANCE_MS, True
         elif self.random.random() < MUTATED:
             mutate(self.world, schema.APIS[name], value, version, KEPT.get(name, ()))
@@ -113,6 +114,9 @@ class Generator:
 
     # ---- groups, whose members wait for one another
 
+    def is_hasty(self):
+        return self.must_sync or self.random.random() < HASTY
+
     def together(self):
         group = self.random.choice(self.world.members).group
         may_join = release_draws.may_join_together(self.release, any(member.instance for member in self.world.members_of(group)))
@@ -127,7 +131,7 @@ class Generator:
             value.update(group_id=group, member_id=member.id() if member else '', group_instance_id=None, rebalance_timeout_ms=REBALANCE_MS,
                          protocol_type='consumer', protocols=[{'name': 'range', 'metadata': generate_groups.SUBSCRIPTION}])
             steps.append(self.step('JoinGroup', version, value))
-        return Together(steps, hasty=self.random.random() < HASTY)
+        return Together(steps, hasty=self.is_hasty())
 
     def sync_together(self, group):
         steps = []
@@ -144,13 +148,14 @@ class Generator:
         group, looks = self.joined
         if looks:
             self.joined = group, looks - 1
-            name = self.random.choice(('Heartbeat', 'OffsetCommit', 'DescribeGroups', 'TxnOffsetCommit'))
+            heartbeat = () if self.must_sync else ('Heartbeat',)
+            name = self.random.choice((*heartbeat, 'OffsetCommit', 'DescribeGroups', 'TxnOffsetCommit'))
             version = self.served[name][1]
             value = WEIGHTS[name][0](self.world, version)
             return self.after_join() if self.is_left_out(name, version, value) else self.step(name, version, value)
         self.joined = None
         members = self.world.members_of(group)
-        return self.sync_together(group) if len(members) > 1 or members and self.random.random() < 0.3 else self.make('SyncGroup')
+        return self.sync_together(group) if len(members) > 1 or members and (self.must_sync or self.random.random() < 0.3) else self.make('SyncGroup')
 
     def observe(self, step, answer, topics, scope, hasty):
         """topics: what is there now, with its scope.  hasty: another step must follow at once."""

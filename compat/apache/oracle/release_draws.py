@@ -14,6 +14,8 @@ Value = dict[str, Any]
 APIS_LEFT_OUT = {'UpdateFeatures': 'it acts on the real levels of the features'}
 CONFIG_APIS = ('CreateTopics', 'AlterConfigs', 'IncrementalAlterConfigs')
 DELETE, SUBTRACT = 1, 3  # operations on a config
+TOPIC, BROKER, LOGGERS = 2, 4, 8  # types of resources
+FAR_SEQUENCE = 50
 
 
 class LeftOut(NamedTuple):
@@ -101,6 +103,33 @@ def names_topic_twice(request: Request) -> bool:
     return len(set(names)) < len(names)
 
 
+def has_misshapen_records(request: Request) -> bool:
+    """From version 3 on, each partition must have one whole batch."""
+    def is_misshapen(data: Any) -> bool:
+        found = getattr(data, 'batches', ())
+        return not found or request.version >= 3 and (len(found) > 1 or found[0]['magic'] != 2 or found[0].get('fault') not in (None, 'crc', 'trailing'))
+    return any(map(is_misshapen, request.all('records')))
+
+
+def has_odd_acl_code(request: Request) -> bool:
+    """These are the codes that every release knows, in an ACL and in a filter."""
+    kinds = request.all('resource_type', 'resource_type_filter', 'operation', 'permission_type')
+    return not set(kinds) <= {2, 3} or not set(request.all('resource_pattern_type', 'pattern_type_filter')) <= {3, 4}
+
+
+def names_other_resource(*kinds: int) -> Callable[[Request], bool]:
+    return lambda request: not set(request.all('resource_type')) <= set(kinds)
+
+
+def names_later_partition(request: Request) -> bool:
+    """Only the first one exists in every topic."""
+    return any((entry['partition_index'] if isinstance(entry, dict) else entry) != 0 for entry in request.entries('partitions'))
+
+
+def has_assignment_with_gap(request: Request) -> bool:
+    return any([entry['partition_index'] for entry in entries] != [*range(len(entries))] for entries in request.all('assignments') if entries)
+
+
 BY_PARTITION = ('ListOffsets', 'OffsetCommit', 'OffsetFetch', 'TxnOffsetCommit', 'OffsetDelete')
 LEFT_OUT = [
     LeftOut('3.9', BY_PARTITION, 'releases drop or keep empty and repeated entries, and never respond to OffsetFetch without groups',
@@ -144,12 +173,37 @@ LEFT_OUT = [
     LeftOut('2.8', ('ElectLeaders',), 'an unknown type of election may get no response', lambda request: not set(request.all('election_type')) <= {0, 1}),
     LeftOut('2.8', ('AlterPartitionReassignments',), 'with ZooKeeper a reassignment to the same replicas raises the leader epoch',
             lambda request: [1] in request.all('replicas')),
+    LeftOut('2.4', ('OffsetForLeaderEpoch', 'DescribeGroups', 'DeleteRecords'), 'the release drops empty and repeated entries',
+            lambda request: has_empty_list(request) or has_repeated_entry(request)),
+    LeftOut('2.4', ('Produce',), 'the release closes the connection if it cannot find the batch of a partition', has_misshapen_records),
+    LeftOut('2.4', ('Produce',), 'a sequence far ahead mostly gets UNKNOWN_PRODUCER_ID, which would end the episode',
+            lambda request: any(batch.get('sequence', 0) >= FAR_SEQUENCE for batch in batches(request))),
+    LeftOut('2.4', ('CreateAcls', 'DescribeAcls', 'DeleteAcls'), 'releases close the connection for different unknown codes', has_odd_acl_code),
+    LeftOut('2.4', ('DescribeConfigs',), 'the release responds with type 0 for a type of resource that it lacks', names_other_resource(TOPIC, BROKER, LOGGERS)),
+    LeftOut('2.4', ('DescribeConfigs',), 'an empty list of names asks the release for no config, and today for all', lambda request: [] in request.all('configuration_keys')),
+    LeftOut('2.4', ('Fetch', 'ListOffsets', 'OffsetForLeaderEpoch'), 'the release takes a leader epoch below -1 for an old one',
+            lambda request: any(epoch < -1 for epoch in request.all('current_leader_epoch'))),
+    LeftOut('2.4', ('OffsetDelete',), 'the release repeats the partitions of a topic', lambda request: any(len(entries or ()) > 1 for entries in request.all('partitions'))),
+    LeftOut('2.4', ('EndTxn',), 'the release accepts an epoch above that of the producer',
+            lambda request: isinstance(request.value['producer_epoch'], int) and request.value['producer_epoch'] > 0),
+    LeftOut('2.4', CONFIG_APIS, 'with min.insync.replicas above the replicas, the release never writes the marker of a transaction',
+            lambda request: any((config['name'], config['value']) == ('min.insync.replicas', '2') for config in request.entries('configs'))),
+    LeftOut('2.4', ('AlterConfigs',), 'the release closes the connection for a null value', lambda request: None in request.all('value')),
+    LeftOut('1.1', ('DescribeConfigs',), 'the release has no configs of loggers', names_other_resource(TOPIC, BROKER)),
+    LeftOut('1.1', ('OffsetCommit', 'TxnOffsetCommit', 'AddPartitionsToTxn'), 'the release accepts a partition that its topic does not have', names_later_partition),
+    LeftOut('1.1', ('CreateTopics',), 'the release creates a topic whose partitions do not count from 0', has_assignment_with_gap),
+    LeftOut('1.1', ('FindCoordinator',), 'the release closes the connection for an unknown type of key', lambda request: not set(request.all('key_type')) <= {0, 1}),
 ]
 
 
 def may_join_together(release: str | None, has_static_member: bool) -> bool:
     """They join in a version without instance ids, and 2.8 then never responds to the leader."""
     return not (release and is_up_to(release, '2.8') and has_static_member)
+
+
+def must_sync(release: str | None) -> bool:
+    """Until a member has asked for its assignment, 2.4 refuses its heartbeats. But it keeps a member that never asks (KAFKA-12890)."""
+    return release is not None and is_up_to(release, '2.4')
 
 
 def is_left_out(release: str, name: str, version: int, value: Value) -> bool:

@@ -6,13 +6,15 @@ from collections.abc import Callable, Collection
 from typing import NamedTuple
 
 import exceptions
+import records
 import schema
 from canonical import at, Difference
-from release_draws import DELETE, is_up_to, Request, SUBTRACT
+from release_draws import batches, DELETE, is_up_to, Request, SUBTRACT
 from steps import From, Step
 from table import IGNORED
 
 Allows = Callable[[Step, Difference], bool]
+NOT_ASKED = -1 << 31  # authorized operations
 NO_ID = ('0' * 32, '<spoilt id>')  # the second: what canonical.py makes of it after a damaged Fetch
 # The test sets them, and not every release has them; or null has become a word for the same.
 OTHER_BROKER_CONFIGS = ('listeners', 'node.id', 'process.roles', 'share.coordinator.state.topic.', 'principal.builder.class', 'sasl.oauthbearer.expected.audience')
@@ -113,11 +115,28 @@ def repeats_or_cuts_converted_records(step: Step, difference: Difference) -> boo
     """Without the repeated ones and the cut one, the records of the release are the first of Odradek's."""
     if step.version >= 4 or difference.path[4:5] != ('records',):
         return False
-    apache, ours = ([(record['offset'], record.get('key'), record.get('value')) for record in partition['records'] if 'part' not in record]
+    apache, ours = ([(record['offset'], record.get('key'), record.get('value')) for record in partition['records'] if 'offset' in record]
                     for partition in difference.entries(4))
     once = [record for index, record in enumerate(apache) if record not in apache[:index]]
     is_cut = len(once) < len(ours) and any('part' in record for record in difference.entries(4)[0]['records'])
     return (once != apache or is_cut) and once == ours[:len(once)]
+
+
+def leaves_markers_unconverted(step: Step, difference: Difference) -> bool:
+    if step.version >= 4 or difference.path[4:5] != ('records',):
+        return False
+    apache, ours = ([record for record in partition['records'] if 'part' not in record] for partition in difference.entries(4))
+    return not ours and all(batch.get('attributes', 0) & records.CONTROL for batch in apache)
+
+
+def has_other_presence_of_message(step: Step, difference: Difference) -> bool:
+    """Clients' tests notice a message where the release has null for success, so Odradek must have null there, too."""
+    return difference.name() == 'error_message' and not (difference.apache is None and errors(difference) == ('NONE', 'NONE'))
+
+
+def closes_for_unknown_producer(step: Step, difference: Difference) -> bool:
+    return step.silent and (difference.apache, difference.ours) == ('closed', 'silence') and any(
+        batch.get('sequence', 0) > 0 for batch in batches(Request(step.api.name, step.version, step.value)))
 
 
 def has_failed_inside(step: Step, difference: Difference) -> bool:
@@ -153,8 +172,7 @@ RULES = [
     Rule('loggers without log4j', '3.9', ('DescribeConfigs',), 'the test starts the release without log4j, so it cannot describe loggers',
          lambda step, difference: errors(difference)[0] == 'UNKNOWN_SERVER_ERROR' and any(resource['resource_type'] == 8 for resource in step.value['resources'])),
     Rule('failures of the release', '2.8', schema.APIS, 'it returns UNKNOWN_SERVER_ERROR for a wrong request, Odradek the error that says what is wrong', has_failed_inside),
-    Rule('presence of error messages', '2.8', schema.APIS, 'the release has an empty message for success, and none for some errors',
-         lambda step, difference: difference.name() == 'error_message'),
+    Rule('presence of error messages', '2.8', schema.APIS, 'the release has an empty message for success, and none for some errors', has_other_presence_of_message),
     Rule('wrong instance ids', '2.8', ('SyncGroup', 'Heartbeat', 'OffsetCommit', 'TxnOffsetCommit', 'LeaveGroup'), 'the release ignores an instance id that no member has',
          ignores_instance_id, diverges=True),
     Rule('static members, old leader', '2.8', ('JoinGroup',), 'the release fails to tell a leader of version 4 or less about static members',
@@ -178,6 +196,27 @@ RULES = [
     Rule('refused credentials', '2.8', ('AlterUserScramCredentials',), FIRST, codes('UNSUPPORTED_SASL_MECHANISM UNACCEPTABLE_CREDENTIAL RESOURCE_NOT_FOUND DUPLICATE_RESOURCE')),
     Rule('refused filters of quotas', '2.8', ('DescribeClientQuotas',), FIRST, codes('UNSUPPORTED_VERSION INVALID_REQUEST')),
     Rule('producers of invalid topics', '2.8', ('DescribeProducers',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
+    Rule('unknown producers', '2.4', ('Produce',), 'the release refuses the first batch of a producer unless its sequence is 0',
+         codes('UNKNOWN_PRODUCER_ID', 'NONE OUT_OF_ORDER_SEQUENCE_NUMBER'), diverges=True),
+    Rule('unknown producers without acks', '2.4', ('Produce',), 'the same, which closes the connection', closes_for_unknown_producer, diverges=True),
+    Rule('operations not asked for', '2.4', ('Metadata', 'DescribeGroups'), 'the release has 0 for them',
+         lambda step, difference: difference.name().endswith('authorized_operations') and (difference.apache, difference.ours) == (0, NOT_ASKED)),
+    Rule('address of ZooKeeper', '2.4', ('DescribeConfigs',), 'the test sets it only for the release', lambda step, difference: config_of(difference) == 'zookeeper.connect'),
+    Rule('messages of refused records', '2.4', ('Produce',), 'the release has none',
+         lambda step, difference: difference.name() == 'batch_index_error_message' and difference.apache is None),
+    Rule('stable offset not asked for', '1.1', ('Fetch',), 'the release tells it only to read_committed',
+         lambda step, difference: difference.name() == 'last_stable_offset' and difference.apache == -1 and step.value['isolation_level'] == 0),
+    Rule('start of the log of a refused batch', '1.1', ('Produce',), 'the release tells it with other errors',
+         lambda step, difference: difference.name() == 'log_start_offset' and -1 in (difference.apache, difference.ours) and 'NONE' not in errors(difference)),
+    Rule('generation of a refused member', '1.1', ('JoinGroup',), '0 instead of -1', values('generation_id', (0, -1))),
+    Rule('end of an epoch without records', '1.1', ('OffsetForLeaderEpoch',), 'the release knows an epoch from its first record on', values('end_offset', (-1, 0))),
+    Rule('host name verification', '1.1', ('DescribeConfigs',), 'the release has it off by default (KIP-294)',
+         lambda step, difference: config_of(difference) == 'ssl.endpoint.identification.algorithm'),
+    Rule('refused deletions of records', '1.1', ('DeleteRecords',), FIRST, codes('OFFSET_OUT_OF_RANGE', 'POLICY_VIOLATION')),
+    Rule('invalid acks', '1.1', ('Produce',), FIRST, codes('INVALID_REQUIRED_ACKS', 'UNKNOWN_TOPIC_OR_PARTITION')),
+    Rule('groups without a name', '1.1', ('LeaveGroup', 'Heartbeat', 'SyncGroup'), FIRST, codes('UNKNOWN_MEMBER_ID', 'INVALID_GROUP_ID')),
+    Rule('invalid topics', '1.1', ('Metadata',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
+    Rule('unconverted markers', '1.1', ('Fetch',), 'the release sends an old consumer the batches of markers if no record follows', leaves_markers_unconverted),
 ]
 DIVERGING = {rule.name for rule in RULES if rule.diverges}
 

@@ -55,6 +55,12 @@ class ReleaseTest(unittest.TestCase):
             self.assertEqual(unexplained('2.8', 'DescribeConfigs', config(name, '1'), config(name, '2'), resources=[]), expected)
         self.assertEqual(unexplained('2.8', 'DescribeTransactions', 'closed', {'transaction_states': []}), [''])
 
+    def test_a_message_for_success_is_not_excused_where_the_release_has_null(self) -> None:
+        def found(code: int, message: str | None) -> Any:
+            return {'error_code': code, 'error_message': message}
+        self.assertEqual(unexplained('1.1', 'FindCoordinator', found(0, None), found(0, 'NONE'), key_type=0), ['error_message'])
+        self.assertEqual(unexplained('1.1', 'FindCoordinator', found(15, None), found(15, 'not yet'), key_type=0), [])
+
 
 if __name__ == '__main__':
     unittest.main()
