@@ -191,6 +191,10 @@ LEFT_OUT = [
     LeftOut('2.4', ('AlterConfigs',), 'the release closes the connection for a null value', lambda request: None in request.all('value')),
     LeftOut('1.1', ('DescribeConfigs',), 'the release has no configs of loggers', names_other_resource(TOPIC, BROKER)),
     LeftOut('1.1', ('OffsetCommit', 'TxnOffsetCommit', 'AddPartitionsToTxn'), 'the release accepts a partition that its topic does not have', names_later_partition),
+    LeftOut('1.1', ('DescribeConfigs',), 'the release drops a repeated resource', has_repeated_entry),
+    LeftOut('1.1', ('Fetch',), 'the release closes the connection for an unknown isolation level', lambda request: not set(request.all('isolation_level')) <= {0, 1}),
+    LeftOut('1.1', ('Produce',), 'an unknown codec fails its partition, in Odradek the whole request',
+            lambda request: any(batch.get('attributes', 0) & 7 > records.GZIP for batch in batches(request))),
     LeftOut('1.1', ('CreateTopics',), 'the release creates a topic whose partitions do not count from 0', has_assignment_with_gap),
     LeftOut('1.1', ('FindCoordinator',), 'the release closes the connection for an unknown type of key', lambda request: not set(request.all('key_type')) <= {0, 1}),
 ]

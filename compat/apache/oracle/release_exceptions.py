@@ -204,6 +204,9 @@ RULES = [
     Rule('address of ZooKeeper', '2.4', ('DescribeConfigs',), 'the test sets it only for the release', lambda step, difference: config_of(difference) == 'zookeeper.connect'),
     Rule('messages of refused records', '2.4', ('Produce',), 'the release has none',
          lambda step, difference: difference.name() == 'batch_index_error_message' and difference.apache is None),
+    Rule('further refused records', '2.4', ('Produce',), 'the release names only the first one',
+         lambda step, difference: difference.name() == 'record_errors' and isinstance(difference.apache, list) and isinstance(difference.ours, list) and
+         [record['batch_index'] for record in difference.apache] == [min(record['batch_index'] for record in difference.ours)]),
     Rule('stable offset not asked for', '1.1', ('Fetch',), 'the release tells it only to read_committed',
          lambda step, difference: difference.name() == 'last_stable_offset' and difference.apache == -1 and step.value['isolation_level'] == 0),
     Rule('start of the log of a refused batch', '1.1', ('Produce',), 'the release tells it with other errors',
@@ -215,7 +218,7 @@ RULES = [
     Rule('refused deletions of records', '1.1', ('DeleteRecords',), FIRST, codes('OFFSET_OUT_OF_RANGE', 'POLICY_VIOLATION')),
     Rule('invalid acks', '1.1', ('Produce',), FIRST, codes('INVALID_REQUIRED_ACKS', 'UNKNOWN_TOPIC_OR_PARTITION')),
     Rule('groups without a name', '1.1', ('LeaveGroup', 'Heartbeat', 'SyncGroup'), FIRST, codes('UNKNOWN_MEMBER_ID', 'INVALID_GROUP_ID')),
-    Rule('invalid topics', '1.1', ('Metadata',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
+    Rule('invalid topics', '2.4', ('Metadata',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
     Rule('unconverted markers', '1.1', ('Fetch',), 'the release sends an old consumer the batches of markers if no record follows', leaves_markers_unconverted),
 ]
 DIVERGING = {rule.name for rule in RULES if rule.diverges}
