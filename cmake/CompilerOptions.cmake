@@ -15,9 +15,11 @@ target_compile_options(odradek_options INTERFACE
 target_link_options(odradek_options INTERFACE -pthread LINKER:$<IF:$<PLATFORM_ID:Darwin>,-dead_strip_dylibs,--as-needed>)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ 12 reports these in its own standard library under -O2 and the sanitizers.
+  # These give false reports in the standard library under -O2 and the sanitizers.
   target_compile_options(odradek_options INTERFACE
     -Wno-restrict -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-array-bounds -Wno-dangling-pointer)
+  # Debian's Abseil includes <ciso646>, which has a #warning.
+  target_compile_options(odradek_options INTERFACE -Wno-cpp)
   # cc1plus collects its garbage from 512 MiB on, not from 128: a tenth of the time of a large source.
   target_compile_options(odradek_options INTERFACE --param=ggc-min-heapsize=524288)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
