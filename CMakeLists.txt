@@ -8,6 +8,11 @@ set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g" CACHE STRING "")
 
 project(odradek VERSION 0.4.0 LANGUAGES CXX)
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}, and the build needs GCC 16 or clang 22. "
+    "Delete ${CMAKE_BINARY_DIR}, and name another compiler in CXX or let ./dev install one.")
+endif()
+
 # The sources are found by patterns, in which brackets have a meaning.
 if(CMAKE_SOURCE_DIR MATCHES "[][]")
   message(FATAL_ERROR "The path ${CMAKE_SOURCE_DIR} has a square bracket. Move the sources to a path without one.")

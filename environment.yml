@@ -7,8 +7,8 @@ channels:
   - nodefaults
 dependencies:
   - binutils >=2.44,<2.47  # [linux] ar, for a system that has none
-  - cmake >=3.25,<4.5
-  - cxx-compiler 2.0.*  # GCC 15 on Linux, clang on macOS; version 1 needs activation scripts
+  - cmake 4.4.*
+  - gxx 16.*  # [linux] ./dev takes clang on macOS
   - make 4.*
   - ninja >=1.11,<1.14
   - pkg-config 0.29.*
@@ -38,6 +38,6 @@ dependencies:
   - clang-format-14 14.0.6
   - gmock >=1.15,<1.18
   - gtest >=1.15,<1.18
-  - python 3.11.*
+  - python 3.15.*
 variables:
   CMAKE_GENERATOR: Ninja  # it builds in parallel, with as many jobs as fit into the memory

@@ -1,4 +1,4 @@
-# Builds for another architecture with Debian's cross compiler. Set ODRADEK_ARCH to arm64 or amd64, and CMAKE_SYSROOT to the
+# Builds for another architecture with clang, because Debian has no GCC 16 for that. Set ODRADEK_ARCH to arm64 or amd64, and CMAKE_SYSROOT to the
 # libraries that packaging/sysroot.sh has unpacked. `./dev package --arch ARCH` does both.
 list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES ODRADEK_ARCH)
 
@@ -11,17 +11,14 @@ else()
   message(FATAL_ERROR "ODRADEK_ARCH is '${ODRADEK_ARCH}'; it must be arm64 or amd64")
 endif()
 set(CMAKE_LIBRARY_ARCHITECTURE ${CMAKE_SYSTEM_PROCESSOR}-linux-gnu)
-set(CMAKE_CXX_COMPILER ${CMAKE_LIBRARY_ARCHITECTURE}-g++)
+set(CMAKE_CXX_COMPILER clang++-22)
+set(CMAKE_CXX_COMPILER_TARGET ${CMAKE_LIBRARY_ARCHITECTURE})
 # Runs the generator of wire during the build.
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-${CMAKE_SYSTEM_PROCESSOR}-static -L "${CMAKE_SYSROOT}")
-
-set(sysroot_libraries "${CMAKE_SYSROOT}/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}")
-# The cross compiler prefers its own copy of glibc, which gets no security updates.
-set(CMAKE_EXE_LINKER_FLAGS_INIT "-B\"${sysroot_libraries}\"")
 
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_INCLUDE ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
 set(ENV{PKG_CONFIG_SYSROOT_DIR} "${CMAKE_SYSROOT}")
-set(ENV{PKG_CONFIG_LIBDIR} "${sysroot_libraries}/pkgconfig:${CMAKE_SYSROOT}/usr/share/pkgconfig")
+set(ENV{PKG_CONFIG_LIBDIR} "${CMAKE_SYSROOT}/usr/lib/${CMAKE_LIBRARY_ARCHITECTURE}/pkgconfig:${CMAKE_SYSROOT}/usr/share/pkgconfig")

@@ -1,5 +1,5 @@
 # Limits Ninja to as many compilers and linkers as fit into the memory.  Make runs one at a time unless told otherwise.
-cmake_minimum_required(VERSION 3.25)  # for the tests, which run this file alone
+cmake_minimum_required(VERSION 4.4)  # for the tests, which run this file alone
 set(job_mib 1792)  # the largest batch takes less
 
 # memory_limit_mib(VARIABLE ROOT): the machine's memory, or the lowest limit of this process's cgroup and its parents.  ROOT is empty

@@ -18,7 +18,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   return()
 endif()
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # read_head(VARIABLE): what HEAD points to, without git.  A docker build has neither the program nor the rest of .git (.dockerignore).
 function(read_head variable)

@@ -14,7 +14,7 @@ import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
-PROGRAM = os.environ.get('CLANG_TIDY', 'clang-tidy')
+PROGRAM = os.environ.get('CLANG_TIDY', 'clang-tidy-22')
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 PLACE = re.compile(r'^(/.+?):(\d+):\d+: (warning|error|note): ')
 # Any #undef makes readability-duplicate-include forget the includes above it.

@@ -24,7 +24,7 @@ jobs:
       - name: The tag is the version of CMakeLists.txt
         if: github.event_name == 'push'
         run: grep -F "project(odradek VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
-      - name: Install conda, which ./dev needs on macOS
+      - name: Install conda, which ./dev needs on macOS, and which Ubuntu's runner has
         if: runner.os == 'macOS'
         run: brew install --cask miniforge
       - name: ./dev run

@@ -27,6 +27,7 @@ conda_packages() {  # PLATFORM: the dependencies in environment.yml, one a line
   local other=osx
   [[ $1 != osx-* ]] || other=linux
   sed -n '/^dependencies:/,/^[a-z]/s/^  - //p' environment.yml | sed -e "/# \[$other\]/d" -e 's/ *#.*//'
+  [[ $1 != osx-* ]] || echo 'cxx-compiler 2.0.*'  # On Linux this package would bring an older GCC.
 }
 
 # The compiler's and pkg-config's files hold the environment's path without quotes, so it must be a plain one.

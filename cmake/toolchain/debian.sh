@@ -1,4 +1,4 @@
-# Installs the groups of .ci/packages with apt.
+# Installs the groups of .ci/packages with apt, and a compiler and a CMake in place of those that are too old.
 
 is_installed() { [[ $(dpkg-query -W -f='${db:Status-Status}' "$1" 2>/dev/null) == installed ]]; }
 
@@ -8,8 +8,14 @@ is_debian() { has_command apt-get && is_installed dpkg; }
 # glibc dates every derivative, and needs no package lists: Debian 12 has 2.36, Ubuntu 22.04 has 2.35.
 is_recent_debian() { is_debian && version_at_least "$(glibc_version)" 2 36; }
 
+is_ubuntu() { [[ $(dpkg-query -W base-files 2>/dev/null) == *ubuntu* ]]; }
+
+# Debian has no GCC 16, but it has clang 22.  A compiler that the user has named stays.
+needs_clang() { [[ ${CXX:-clang++-22} == clang++-22 ]] && ! has_recent_compiler; }
+
 missing_packages() {  # GROUP...: the packages of these groups that are not installed, each after a space
   local wanted group package
+  [[ " $* " != *" build "* ]] || ! needs_clang || set -- "$@" clang
   for wanted in "$@"; do
     [[ $wanted != node ]] || ! has_command npm || continue  # Node.js from elsewhere brings its own npm
     while read -r group package _; do
@@ -43,4 +49,16 @@ install_debian_packages() {  # GROUP...
   say "Installing the system's packages with apt: ${missing[*]}"
   "${root[@]}" apt-get update -q &&
     "${root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"
+}
+
+use_recent_compiler() { ! needs_clang || export CXX=clang++-22; }
+
+use_recent_cmake() {
+  has_recent_cmake && return
+  PATH=$PWD/build/cmake/cmake/data/bin:$PATH
+  has_recent_cmake && return
+  install_debian_packages cmake || return
+  say "This system has no CMake 4.4, so pip installs it in build/cmake."
+  python3 -m pip install --quiet --upgrade --root-user-action ignore --target build/cmake 'cmake==4.4.*' >&2 || return
+  hash -r
 }

@@ -39,7 +39,13 @@ uses_conda_compiler() {  # FOLDER
   compiler=$(command -v "$compiler") && [[ -d ${compiler%/*}/../conda-meta ]]
 }
 
-has_recent_cmake() { version_at_least "$(cmake --version 2>/dev/null)" 3 25; }
+has_recent_cmake() { version_at_least "$(cmake --version 2>/dev/null)" 4 4; }
+has_recent_compiler() { version_at_least "$(${CXX:-c++} -dumpversion 2>/dev/null)" 16; }
+has_python_for() { [[ " $* " != *" test "* ]] || version_at_least "$(python3 --version 2>/dev/null)" 3 15; }  # GROUP...
+
+apt_has_all() {  # GROUP...
+  is_recent_debian && has_python_for "$@" && { has_recent_compiler || ! is_ubuntu; }
+}
 
 # Only CMake knows what it will find, so this configures a folder for a trial.
 finds_libraries() {  # ON|OFF: with those of the tests
@@ -57,15 +63,15 @@ system_lacks() {  # FOLDER GROUP...: prints the first thing that is missing or t
   if [[ $groups == *" format "* ]] && ! has_command clang-format-14; then
     echo "clang-format 14"
   elif ! has_recent_cmake; then
-    echo "CMake 3.25 or later"
+    echo "CMake 4.4 or later"
   elif ! has_command ninja; then
     echo Ninja
-  elif [[ $tests == ON ]] && ! version_at_least "$(python3 --version 2>/dev/null)" 3 11; then
-    echo "Python 3.11 or later"
+  elif ! has_python_for "${@:2}"; then
+    echo "Python 3.15 or later"
   elif is_configured "$1" && [[ $tests == OFF || $(cmake_cache_value "$1" ODRADEK_BUILD_TESTS) == ON ]]; then
     return 0
-  elif ! version_at_least "$(${CXX:-c++} -dumpversion 2>/dev/null)" 12; then
-    echo "g++ 12 or later"
+  elif ! has_recent_compiler; then
+    echo "GCC 16 or later"
   elif ! finds_libraries "$tests"; then
     echo "some of the libraries"
   fi
@@ -86,7 +92,7 @@ choose_toolchain() {
     toolchain_reason="this is macOS"
   elif [[ $(conda_environment_of "$folder") ]]; then
     toolchain_reason="$folder was made that way (ODRADEK_TOOLCHAIN=system changes it)"
-  elif is_recent_debian && ! uses_conda_compiler "$folder" && { [[ -z $(missing_packages "$@") ]] || can_become_root "$password"; }; then
+  elif apt_has_all "$@" && ! uses_conda_compiler "$folder" && { [[ -z $(missing_packages "$@") ]] || can_become_root "$password"; }; then
     toolchain=apt
   else
     lacking=$(system_lacks "$folder" "$@")
@@ -94,8 +100,12 @@ choose_toolchain() {
       toolchain=installed
     elif uses_conda_compiler "$folder"; then
       toolchain_reason="your conda environment has its own compiler but lacks $lacking (deactivate it to use the system's packages)"
-    elif is_recent_debian; then
+    elif apt_has_all "$@"; then
       toolchain_reason="this system lacks $lacking, and apt needs root or sudo"
+    elif is_recent_debian && ! has_python_for "$@"; then
+      toolchain_reason="the tests need Python 3.15 or later, which apt does not have"
+    elif is_recent_debian; then
+      toolchain_reason="this system lacks GCC 16 or later, and so does apt"
     elif is_debian; then
       toolchain_reason="this system lacks $lacking, and its packages are older than those of Debian 12"
     else

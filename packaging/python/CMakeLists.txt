@@ -1,5 +1,5 @@
 # The program in the wheel: ODRADEK_PROGRAM, or else the one that the sources two folders above give.  Only Linux reads this file.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(odradek_wheel LANGUAGES NONE)
 set(ODRADEK_PROGRAM "" CACHE FILEPATH "A statically linked odradek; empty: build it")
 
@@ -30,7 +30,7 @@ endif()
 cmake_path(GET CMAKE_COMMAND PARENT_PATH cmake_folder)
 cmake_path(GET CMAKE_MAKE_PROGRAM PARENT_PATH ninja_folder)
 add_custom_target(program ALL
-  COMMAND "${CMAKE_COMMAND}" -E env --modify "PATH=path_list_append:${cmake_folder}" --modify "PATH=path_list_append:${ninja_folder}"
-    bash "${CMAKE_CURRENT_SOURCE_DIR}/build_program.sh" "${CMAKE_BINARY_DIR}/package"
+  COMMAND "${CMAKE_COMMAND}" -E env --modify "PATH=path_list_append:${ninja_folder}"
+    bash "${CMAKE_CURRENT_SOURCE_DIR}/build_program.sh" "${CMAKE_BINARY_DIR}/package" "${cmake_folder}"
   USES_TERMINAL VERBATIM)
 install(DIRECTORY "${CMAKE_BINARY_DIR}/package/" DESTINATION odradek USE_SOURCE_PERMISSIONS)

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# build_program.sh DIR: pip's build of the program, into DIR/bin.  It chooses the toolchain as ./dev does, but never runs apt.
+# build_program.sh DIR CMAKE_FOLDER: pip's build of the program, into DIR/bin.  It chooses the toolchain as ./dev does, but never runs apt.
 set -euo pipefail
 out=$1
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source cmake/toolchain/toolchain.sh
+has_recent_cmake || PATH=$2:$PATH
 
 # pip shows the output of a build only if it fails, so the decision also goes to the terminal, if there is one.
 say() {
@@ -35,6 +36,7 @@ if [[ $toolchain == conda ]]; then
   # CMake would pad a build's own search path with empty entries, which stand for the working directory.
   options+=(-DCMAKE_BUILD_WITH_INSTALL_RPATH=ON "-DCMAKE_INSTALL_RPATH=\$ORIGIN/../lib")
 fi
+[[ $toolchain != apt ]] || use_recent_compiler
 discard_build_of_other_toolchain "$build"
 cmake "${options[@]}" || die_of_configuration
 

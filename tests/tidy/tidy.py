@@ -393,7 +393,7 @@ def rule_threads(tree):
 
 
 def rule_coroutines(tree):
-    """g++ 12 miscompiles ordinary coroutines."""
+    """Asynchronous code has one form, which is callbacks."""
     return found(tree, 'coroutines', r'\bco_(?:await|yield|return)\b', 'no coroutines', ())
 
 

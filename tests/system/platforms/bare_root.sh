@@ -49,6 +49,12 @@ share_network() {
 
 add_packages() { as root "apt-get update -q && apt-get install -q -y --no-install-recommends $* && rm -r /var/lib/apt/lists/*"; }
 
+add_micromamba() {
+  local micromamba
+  micromamba=$(command -v micromamba) || { echo "micromamba is not in PATH: install it, because the roots get a copy of it" >&2; exit 1; }
+  install "$micromamba" "$root/usr/local/bin"
+}
+
 # new_root RELEASE NAME ACCOUNT: ACCOUNT is root, or the name of a user with sudo.
 new_root() {
   local release=$1 packages=()

@@ -99,7 +99,7 @@ class UsedMachine(unittest.TestCase):
 
     def test_a_copy_of_a_clone_builds_its_own_sources(self) -> None:
         self.write('first/.ci/packages')
-        self.write('first/CMakeLists.txt', 'cmake_minimum_required(VERSION 3.25)\nproject(a NONE)\n'
+        self.write('first/CMakeLists.txt', 'cmake_minimum_required(VERSION 4.4)\nproject(a NONE)\n'
                    'add_custom_target(odradek COMMAND touch "${CMAKE_SOURCE_DIR}/built")\n')
         for name in 'dev', 'CMakePresets.json':
             shutil.copy(ROOT / name, self.home / 'first')

@@ -30,7 +30,7 @@ LIBRARY_HEADERS = ('CLI absl boost com_err.h et fmt gmock google gssapi gtest kr
 LINUX_ONLY = re.compile(r'^tests/(chaos/|sim/cluster)|/linux/')
 # The OS layer, and the sources with intrinsics or assembler text.
 NEEDS_OBJECT = re.compile(r'^(cmd/platform/os|storage/fs|wire/base)/|/embedded_web_files')
-OPTIONS = ['-target', 'aarch64-macos.13.3', '-std=c++20', '-O0', '-g0', '-fno-sanitize=all', '-DNDEBUG',
+OPTIONS = ['-target', 'aarch64-macos.13.3', '-std=c++23', '-O0', '-g0', '-fno-sanitize=all', '-DNDEBUG',
            '-Wall', '-Wconversion', '-Wshadow', '-Werror', '-Wno-nullability-completeness',
            '-DFMT_SHARED', '-DSPDLOG_FMT_EXTERNAL', '-DODRADEK_SOURCE_DIR=""',
            # Debian 12's Boost and fmt are older than this compiler.

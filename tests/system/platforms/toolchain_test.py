@@ -24,11 +24,11 @@ FAKES = {
         [ ! -e "$FAKE/offline" ]''',
 }
 TOOLCHAIN = {
-    'c++': 'echo 12',
-    'python3': 'echo Python 3.11.2',
+    'c++': 'echo 16.2.0',
+    'python3': 'echo Python 3.15.1',
     'ninja': 'cp "$FAKE/odradek" "$2"',
     'cmake': '''case $1 in
-          --version) echo cmake version 3.25.1; exit ;;
+          --version) echo cmake version 4.4.4; exit ;;
           --build) touch "$2/odradek" "$2/odradek-kerberos"; exit ;;
           -D*) exit ;;
         esac
@@ -126,6 +126,40 @@ class Decision(FakeSystem):
         self.passes()
         self.assert_installations(apt=1)
 
+    def test_debian_with_an_old_compiler_takes_clang(self):
+        self.debian(sudo='free')
+        self.fake('c++', 'echo 12', 'toolchain')
+        self.passes()
+        self.assertIn(' clang-22', self.calls('apt-get install')[0])
+        self.assertIn('=clang++-22', (self.clone / 'build/release/CMakeCache.txt').read_text())
+
+    def test_debian_with_gcc_16_takes_no_clang(self):
+        self.debian(sudo='free')
+        self.install_tools()
+        self.passes()
+        self.assertNotIn('clang', self.calls('apt-get install')[0])
+
+    def test_debian_with_an_old_cmake_takes_one_from_pypi_once(self):
+        self.debian(sudo='free')
+        self.install_tools('packages', 'libraries')
+        self.fake('cmake', 'echo cmake version 3.25.1')
+        self.fake('python3', 'mkdir -p build/cmake/cmake/data/bin && cp "$FAKE/toolchain/cmake" build/cmake/cmake/data/bin')
+        self.passes()
+        self.passes()
+        self.assertEqual(len(self.calls('python3 -m pip install')), 1)
+
+    def test_debian_with_an_old_python_tests_with_conda_forge(self):
+        self.debian(sudo='free')
+        self.fake('python3', 'echo Python 3.11.2')
+        self.assertIn('the tests need Python 3.15', self.passes('./dev test'))
+        self.assert_installations(conda=1)
+
+    def test_ubuntu_24_04_has_no_recent_compiler(self):
+        self.debian('2.39', sudo='free')
+        self.fake('dpkg-query', 'case $* in *base-files) echo 13ubuntu10 ;; *dpkg) echo installed ;; esac')
+        self.assertIn('lacks GCC 16', self.passes())
+        self.assert_installations(conda=1)
+
     def test_debian_asks_for_the_password_of_sudo(self):
         self.debian(sudo='password')
         self.assertIn('apt needs sudo', self.passes())
@@ -152,7 +186,7 @@ class Decision(FakeSystem):
     def activate_conda_compiler(self):
         self.debian(sudo='free')
         (self.root / 'science/conda-meta').mkdir(parents=True)
-        self.fake('c++', 'echo 15', 'science/bin')
+        self.fake('c++', 'echo 16', 'science/bin')
         self.variables['PATH'] = f'{self.root}/science/bin:{self.root}/bin'
 
     def test_the_compiler_of_an_active_environment_gets_no_libraries_from_apt(self):
@@ -182,7 +216,7 @@ class Decision(FakeSystem):
     def test_ubuntu_22_04_is_left_alone(self):
         self.debian('2.35', sudo='free')
         self.fake('cmake', 'echo cmake version 3.22.1')
-        self.assertIn('lacks CMake 3.25 or later, and its packages are older', self.passes('./dev test'))
+        self.assertIn('lacks CMake 4.4 or later, and its packages are older', self.passes('./dev test'))
         self.assert_installations(conda=1)
         self.assertEqual(self.calls('sudo'), [])
 
@@ -199,8 +233,8 @@ class Decision(FakeSystem):
 
     def test_an_old_compiler(self):
         self.install_tools('libraries')
-        self.fake('c++', 'echo 11.4.1')
-        self.assertIn('lacks g++ 12', self.passes())
+        self.fake('c++', 'echo 15.2.0')
+        self.assertIn('lacks GCC 16', self.passes())
 
     def test_macos(self):
         self.macos()
@@ -210,7 +244,8 @@ class Decision(FakeSystem):
         [call] = self.calls('micromamba')
         self.assertEqual((self.root / 'platform').read_text(), 'osx-arm64\n')
         self.assertIn(' rocksdb >=', call)
-        self.assertNotIn('binutils', call)
+        self.assertIn(' cxx-compiler ', call)
+        self.assertNotRegex(call, 'binutils|gxx')
 
     def test_what_cannot_work_stops_before_it_installs(self):
         self.assertIn('must be system or conda', self.fails(ODRADEK_TOOLCHAIN='brew'))
@@ -333,13 +368,19 @@ class Environment(FakeSystem):
 
 
 class Pip(FakeSystem):
-    BUILD = 'packaging/python/build_program.sh out'
+    BUILD = 'packaging/python/build_program.sh out /pip/bin'
 
     def test_names_the_packages_of_debian(self):
         self.debian(sudo='free')
         self.install_tools()
         self.assertRegex(self.fails(self.BUILD), 'apt-get install .* librocksdb-dev')
         self.assert_installations()
+
+    def test_names_clang_in_place_of_an_old_compiler(self):
+        self.debian(sudo='free')
+        self.install_tools()
+        self.fake('c++', 'echo 12')
+        self.assertRegex(self.fails(self.BUILD), 'apt-get install .* clang-22')
 
     def test_packs_the_libraries_of_conda_forge(self):
         self.debian(sudo='refuses')
