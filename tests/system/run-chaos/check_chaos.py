@@ -171,6 +171,18 @@ def is_explained(case: str, seed: int) -> None:
     expect_run(['bash', '-c', output.partition('Repeat it: ')[2]], folder / 'log-repeat', TEST_FAILED, 'The test fails: twice')
 
 
+def is_repeated(case: str, seed: int) -> None:
+    """The service sends one order with each request, so the orders that it writes twice are the requests that an event has struck."""
+    def struck_orders(log: Path, seed: int) -> set[str]:
+        words = run_words(service_named('RetryByHand'), True, '--chaos-events', 'lost-ack', '--chaos-seed', str(seed), '--no-chaos-explain')
+        return set(expect_run(words, log, TEST_FAILED, 'The test fails: twice: ').partition('twice: ')[2].splitlines()[0].split())
+
+    folder = folder_of(case)
+    first = struck_orders(folder / 'log', seed)
+    harness.expect_equal('the orders that the same seed strikes', struck_orders(folder / 'log-again', seed), first)
+    harness.expect(struck_orders(folder / 'log-next', seed + 1) != first, f'the next seed also strikes the orders {first}')
+
+
 def is_not_blamed(case: str, seed: int) -> None:
     words = run_words(service_named('no_deduplication'), False, '--chaos-seed', str(seed))
     words[words.index('--') + 1:] = ['sh', '-c', '"$@"; exit 7', 'sh', *words[words.index('--') + 1:]]
@@ -240,6 +252,7 @@ def cases(long: bool, rounds: int, seed: int, brokers: int) -> Iterator[Case]:
     for service in on_other_brokers('no_rewind'):
         yield from correct(service, min(rounds, ROUNDS_TO_FIND))
     yield case('a failure is explained', is_explained, seed)
+    yield case('a seed repeats its schedule', is_repeated, seed)
     yield case('a failure without events is not blamed on them', is_not_blamed, seed)
     yield case('a run without events is not tested', is_not_tested)
     for old, fixed in public_bugs() if long else []:
@@ -268,7 +281,7 @@ def main() -> int:
     parser.add_argument('--seed', type=int, default=1, help='the seed of the first round (1)')
     parser.add_argument('--rounds', type=int, help='the rounds of each correct version (3, or 50 with --long)')
     parser.add_argument('--brokers', type=int, default=1, help='the brokers of each service (1)')
-    parser.add_argument('--at-once', type=int, default=12, help='the cases that run side by side, since rounds mostly wait (12)')
+    parser.add_argument('--at-once', type=int, default=8, help='the cases that run side by side, since rounds mostly wait (8)')
     parser.add_argument('texts', nargs='*', default=[''])
     options = parser.parse_args()
     harness.end_all_on_signals()
