@@ -126,6 +126,8 @@ class Chaos final : public Interceptor {
   bool take_offset_commit(Intercepted& request, ResponseSlot& slot);
   void note_subscription(const std::string& client_id, const std::vector<std::string>& topics,
                          const std::string& group_id);
+  std::string subject_of(const cluster::metadata::TopicImage& topic,
+                         const std::string& group_id) const;
   void pass_on_heartbeat(const std::string& group_id, Intercepted& request, ResponseSlot& slot);
   Happened rebalance(const std::string& group_id, DueEvent due);
   // Refuses the request, and has the coordinator of this partition elected again.
@@ -163,6 +165,11 @@ class Chaos final : public Interceptor {
   std::map<std::string, wire::DurationMs> paused_until_ms_;  // by group; monotonic
   // A Fetch names no group.  This has the last one that each client id has joined with each topic.
   std::map<std::pair<std::string, std::string>, std::string> groups_;
+  // All topics of a subscription are one subject, and the transactions that commit for it share it.
+  // Else an application with many topics, or with a new producer after each failure, would get events
+  // faster than it recovers from them.
+  std::map<std::string, std::string> group_subjects_;
+  std::map<std::string, std::string> transaction_subjects_;
   HeldResponses held_;
   wire::Lifetime lifetime_;
 };

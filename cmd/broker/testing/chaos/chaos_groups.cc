@@ -1,5 +1,6 @@
 // The events that strike a member of a group: at its heartbeats and at its commits.
 #include <algorithm>
+#include <functional>
 
 #include <fmt/core.h>
 
@@ -34,16 +35,32 @@ void shorten_heartbeat_interval(int16_t version, int32_t correlation_id, Outcome
   outcome.replace_body(kKey, version, correlation_id, response);
 }
 
+template <typename Table>
+void remember(Table& table, typename Table::key_type key, const std::string& value) {
+  if (table.size() == Chaos::kRememberedMax) table.clear();
+  table.insert_or_assign(std::move(key), value);
+}
+
 }  // namespace
 
 // --- Rebalances
 
 void Chaos::note_subscription(const std::string& client_id, const std::vector<std::string>& topics,
                               const std::string& group_id) {
-  for (const std::string& topic : topics) {
-    if (groups_.size() == kRememberedMax) groups_.clear();
-    groups_[{client_id, topic}] = group_id;
+  // A suite may give the groups and the topics of all its tests one name, so the topics' ids count.
+  size_t digest = 0;
+  for (const std::string& name : topics) {
+    remember(groups_, {client_id, name}, group_id);
+    const cluster::metadata::TopicPtr topic = services_.image->topic(name);
+    digest += std::hash<std::string>()(topic == nullptr ? name : topic->id.to_string());
   }
+  remember(group_subjects_, group_id, fmt::format("{} {}", digest, group_id));
+}
+
+std::string Chaos::subject_of(const cluster::metadata::TopicImage& topic,
+                              const std::string& group_id) const {
+  const auto subject = group_subjects_.find(group_id);
+  return subject != group_subjects_.end() ? subject->second : topic.id.to_string() + group_id;
 }
 
 bool Chaos::take_join(Intercepted& request, ResponseSlot& /*slot*/) {
@@ -173,6 +190,9 @@ bool Chaos::take_commit(Intercepted& request, ResponseSlot& slot) {
   if (topic == nullptr) return false;
   const std::string& group_id = commit->group_id;
   const std::string name = wire::log::printable(group_id);
+  const std::string subject = subject_of(*topic, group_id);
+  if constexpr (requires { commit->transactional_id; })
+    remember(transaction_subjects_, commit->transactional_id, subject);
 
   const auto cause = [&](DueEvent due) -> Happened {
     if (due.kind == EventKind::kExpelledMember) {
@@ -196,7 +216,7 @@ bool Chaos::take_commit(Intercepted& request, ResponseSlot& slot) {
     if (due.kind == EventKind::kRestart) return restart();
     return fmt::format("Its commit for group {} was lost with its connection", name);
   };
-  return strike({Occasion::kCommit, topic->id.to_string() + group_id}, request.client_id, cause);
+  return strike({Occasion::kCommit, subject}, request.client_id, cause);
 }
 
 bool Chaos::take_offset_commit(Intercepted& request, ResponseSlot& slot) {

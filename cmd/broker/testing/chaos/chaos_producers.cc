@@ -93,8 +93,11 @@ bool Chaos::take_end_of_transaction(Intercepted& request, ResponseSlot& slot) {
         "NOT_COORDINATOR",
         name);
   };
-  return strike({Occasion::kEndOfTransaction, fmt::format("{} {}", end->producer_id, name)},
-                request.client_id, cause);
+  const auto shared = transaction_subjects_.find(id);
+  const std::string subject = shared != transaction_subjects_.end()
+                                  ? shared->second
+                                  : fmt::format("{} {}", end->producer_id, name);
+  return strike({Occasion::kEndOfTransaction, subject}, request.client_id, cause);
 }
 
 }  // namespace api::chaos

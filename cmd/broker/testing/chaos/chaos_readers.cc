@@ -127,7 +127,7 @@ void Chaos::deliver_records(const Reader& reader, const cluster::metadata::Topic
     if (happened) held_.hold(until_heartbeat(group_id), kHeartbeatWaitMs, std::move(outcome));
     return happened;
   };
-  if (strike({Occasion::kRead, topic.id.to_string() + group_id}, reader.client_id, cause)) return;
+  if (strike({Occasion::kRead, subject_of(topic, group_id)}, reader.client_id, cause)) return;
   reader.is_uneven ? held_.hold({}, kUnevenDelayMs, std::move(outcome)) : outcome.deliver();
 }
 
