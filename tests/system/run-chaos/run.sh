@@ -29,7 +29,7 @@ platformatic() {  # RELEASE
 if [[ " $* " == *" --long "* ]]; then
   venv run-chaos kafka-python==1.4.7; KAFKA_PYTHON_1=$python
   venv run-chaos kafka-python==2.0.2; KAFKA_PYTHON_2=$python
-  venv run-chaos quixstreams==3.28.1; QUIX=$python
+  venv run-chaos quixstreams==3.28.2; QUIX=$python
   OLD_FAUST=$(faust 0.2.1)/env/bin/python
   FIXED_FAUST=$(faust 0.2.2)/env/bin/python
   OLD_PLATFORMATIC=$(platformatic 1.22.0)/node_modules
@@ -37,5 +37,5 @@ if [[ " $* " == *" --long "* ]]; then
   export KAFKA_PYTHON_1 KAFKA_PYTHON_2 QUIX OLD_FAUST FIXED_FAUST OLD_PLATFORMATIC FIXED_PLATFORMATIC
 fi
 
-venv run-chaos kafka-python==3.0.12 confluent-kafka==2.16.1 pytest==8.4.2
+venv run-chaos kafka-python==3.0.13 confluent-kafka==2.16.2 pytest==9.2.0
 PYTHONPATH=$PWD/tests/lib exec "$python" "$here/check_chaos.py" "$@"

@@ -7,7 +7,8 @@ from environment import BUGGY, SERVERS
 
 
 def new_producer() -> Producer:
-    producer = Producer({'bootstrap.servers': SERVERS, 'transactional.id': 'invoicing'})
+    # The default strategy runs into a bug of librdkafka 2.16, which docs/reference/chaos.md shows.
+    producer = Producer({'bootstrap.servers': SERVERS, 'transactional.id': 'invoicing', 'metadata.recovery.strategy': 'none'})
     producer.init_transactions()
     return producer
 
