@@ -18,11 +18,16 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # These give false reports in the standard library under -O2 and the sanitizers.
   target_compile_options(odradek_options INTERFACE
     -Wno-restrict -Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-array-bounds -Wno-dangling-pointer)
-  # Debian's Abseil includes <ciso646>, which has a #warning.
-  target_compile_options(odradek_options INTERFACE -Wno-cpp)
+endif()
+# Debian's Abseil includes <ciso646>, which has a #warning.
+target_compile_options(odradek_options INTERFACE -Wno-cpp)
+
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # cc1plus collects its garbage from 512 MiB on, not from 128: a tenth of the time of a large source.
   target_compile_options(odradek_options INTERFACE --param=ggc-min-heapsize=524288)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # std::stable_sort of libstdc++ 12 calls a deprecated function.  GCC reports our own such calls.
+  target_compile_options(odradek_options INTERFACE -Wno-deprecated-declarations)
   # CMake would also include the header itself, by a path that is another one in each clone: ccache would find nothing of the others.
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
