@@ -202,7 +202,7 @@ def matplotlib_python():
     python = os.path.join(home, 'bin', 'python')
     if not os.path.exists(os.path.join(home, 'complete')):
         subprocess.run([sys.executable, '-m', 'venv', '--clear', home], check=True)
-        subprocess.run([python, '-m', 'pip', 'install', '--quiet', 'matplotlib==3.9.2'], check=True)
+        subprocess.run([python, '-m', 'pip', 'install', '--quiet', 'matplotlib==3.11.2'], check=True)
         open(os.path.join(home, 'complete'), 'w').close()
     return python
 

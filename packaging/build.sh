@@ -26,7 +26,8 @@ pack_wheel() {  # PLATFORM IS-PURE
 
 build_wheels() {
   echo "building the wheels"
-  venv packaging scikit-build-core==1.2.1 wheel==0.45.1
+  # Releases are built on Debian 12, for its C library, and the wheel is the same with every Python.
+  venv_python=python3 venv packaging scikit-build-core==1.2.1 wheel==0.48.0
   # The pip of Debian 12 has no -C.
   "$python" -m pip wheel -q --no-build-isolation --no-deps --config-settings "cmake.define.ODRADEK_PROGRAM=$program" -w "$work" ./python
   "$python" -m wheel unpack --dest "$work/wheel" "$work"/odradek-*.whl >/dev/null

@@ -84,19 +84,19 @@ services:
     build: {context: consumer, args: [BASE_IMAGE, CLIENT=kafka-python==2.0.2]}
     command: store.py 2.0.2
 
-  store-3.0.12:
+  store-3.0.13:
     <<: *client
-    build: {context: consumer, args: [BASE_IMAGE, CLIENT=kafka-python==3.0.12]}
-    command: store.py 3.0.12
+    build: {context: consumer, args: [BASE_IMAGE, CLIENT=kafka-python==3.0.13]}
+    command: store.py 3.0.13
 
   shout:
     <<: *client
-    build: {context: consumer, args: [BASE_IMAGE, CLIENT=confluent-kafka==2.16.1]}
+    build: {context: consumer, args: [BASE_IMAGE, CLIENT=confluent-kafka==2.16.2]}
     command: shout.py
 
   balance:
     <<: *client
-    build: {context: consumer, args: [BASE_IMAGE, CLIENT=confluent-kafka==2.16.1]}
+    build: {context: consumer, args: [BASE_IMAGE, CLIENT=confluent-kafka==2.16.2]}
     command: balance.py
 
 # The database has offsets of the brokers' topic, so they belong together: `down` keeps all, and `down -v` deletes all.

@@ -12,7 +12,7 @@ import harness
 import story
 
 JAVA, CONFLUENT, FRANZ_GO = 'java', 'confluent-kafka', 'franz-go'
-VERSIONS = {CONFLUENT: '2.16.1', FRANZ_GO: '1.22.2'}
+VERSIONS = {CONFLUENT: '2.16.2', FRANZ_GO: '1.22.2'}
 # Broker properties that make members react within a second, and free the records of a lost share session soon.
 QUICK_GROUPS = {
     **{f'group.{protocol}.{name}': 500 for protocol in ('consumer', 'share', 'streams') for name in ('heartbeat.interval.ms', 'min.heartbeat.interval.ms')},

@@ -23,7 +23,7 @@ jvm_packages() {
 run_junit() (
   jvm_packages
   libs=$(tests/lib/jars.sh testing "org.apache.kafka:kafka-clients:$(<tests/lib/apache_release)" org.slf4j:slf4j-nop:1.7.36 \
-    org.junit.platform:junit-platform-console-standalone:1.11.4)
+    org.junit.platform:junit-platform-console-standalone:6.1.3)
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   javac -J-XX:TieredStopAtLevel=1 -proc:none -cp "$odradek_jars$libs/*" -d "$work/classes" "$@"

@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/venv.sh"
 ODRADEK=$(realpath "${ODRADEK:-build/release/odradek}")
 export ODRADEK
 
-pytest_venv=(fixtures-async confluent-kafka==2.16.1 kafka-python==3.0.12 pytest==8.4.2 aiokafka==0.14.0 pytest-xdist==3.8.0)  # a caller may name another
+pytest_venv=(fixtures-async confluent-kafka==2.16.2 kafka-python==3.0.13 pytest==9.2.0 aiokafka==0.15.0 pytest-xdist==3.9.0)  # a caller may name another
 
 run_pytest() (
   venv "${pytest_venv[@]}"

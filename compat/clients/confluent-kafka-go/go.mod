@@ -1,6 +1,6 @@
 module odradek.compat/confluent-kafka-go
 
-go 1.23
+go 1.27.0
 
 require odradek.compat/tweets v0.0.0
 

@@ -1,6 +1,6 @@
 module odradek.compat/kafka-go
 
-go 1.23
+go 1.27.0
 
 require (
 	github.com/segmentio/kafka-go v0.4.51

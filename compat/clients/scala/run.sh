@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/jvm.sh
 
-scala=2.13.16
+scala=2.13.18
 version=$1; shift
 libs=$(tests/lib/jars.sh "scala-kafka-$version" "org.scala-lang:scala-library:$scala" \
   "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36)

@@ -1,6 +1,6 @@
 module odradek.compat/sarama-suite
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/Shopify/toxiproxy/v2/cmd/server
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh: Testcontainers for Python, Java and Node.js start our image where they know Kafka's, and modules.py does what the modules for
-# Go, .NET and Rust do.  Needs Node.js 20.  $ODRADEK_IMAGE names an image that is built already.
+# Go, .NET and Rust do.  $ODRADEK_IMAGE names an image that is built already.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
@@ -9,10 +9,10 @@ source tests/lib/containers.sh
 
 work=$PWD/build/compat/testcontainers
 mkdir -p "$work"
-venv testcontainers testcontainers==4.13.3 packaging==25.0 kafka-python==2.0.2 six==1.17.0
-packages=(@testcontainers/kafka@11.14.0 @testcontainers/redpanda@10.28.0 kafkajs@2.2.4)  # version 12 needs Node.js 22
+venv testcontainers testcontainers==4.16.0 packaging==26.4 kafka-python==2.0.2 six==1.17.0
+packages=(@testcontainers/kafka@12.2.0 @testcontainers/redpanda@12.1.0 kafkajs@2.2.4)
 modules=$(install_once npm-testcontainers "${packages[*]}" npm install --silent --no-audit --no-fund --ignore-scripts --prefix . "${packages[@]}")
-libs=$(tests/lib/jars.sh testcontainers org.testcontainers:kafka:1.21.4 "org.apache.kafka:kafka-clients:$(<tests/lib/apache_release)" org.slf4j:slf4j-simple:1.7.36)
+libs=$(tests/lib/jars.sh testcontainers org.testcontainers:testcontainers-kafka:2.0.5 "org.apache.kafka:kafka-clients:$(<tests/lib/apache_release)" org.slf4j:slf4j-simple:1.7.36)
 jvm_packages
 libs=$odradek_jars$libs
 javac -d "$work" -cp "$libs/*" compat/tools/testcontainers/Fixtures.java

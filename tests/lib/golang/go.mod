@@ -1,3 +1,3 @@
 module odradek.compat/tweets
 
-go 1.23
+go 1.27.0

@@ -8,5 +8,5 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
 
 (($#)) || tests/system/console/check_sources.sh
-venv console playwright==1.66.1 confluent-kafka==2.16.1 kafka-python==3.0.12
+venv console playwright==1.66.1 confluent-kafka==2.16.2 kafka-python==3.0.13
 PYTHONPATH=tests/lib exec "$python" tests/system/console/check_console.py "$@"

@@ -27,10 +27,10 @@ def prepare(language: str, code: str, home: str) -> list[str]:
     with open(source, 'w') as file:
         file.write(code)
     if language in ('Java', 'Scala'):
-        libraries = jars(f'scala-kafka-{harness.RELEASE}', 'org.scala-lang:scala-library:2.13.16', f'org.apache.kafka:kafka-clients:{harness.RELEASE}',
+        libraries = jars(f'scala-kafka-{harness.RELEASE}', 'org.scala-lang:scala-library:2.13.18', f'org.apache.kafka:kafka-clients:{harness.RELEASE}',
                          'org.slf4j:slf4j-simple:1.7.36')
         if language == 'Scala':
-            output_of(*harness.QUICK_JVM, '-cp', jars('scala-2.13.16', 'org.scala-lang:scala-compiler:2.13.16'), 'scala.tools.nsc.Main', '-cp', libraries, '-d', home, source)
+            output_of(*harness.QUICK_JVM, '-cp', jars('scala-2.13.18', 'org.scala-lang:scala-compiler:2.13.18'), 'scala.tools.nsc.Main', '-cp', libraries, '-d', home, source)
         return [*harness.QUICK_JVM, '-cp', f'{libraries}:{home}', source if language == 'Java' else 'Hello']
     if language == 'Node':
         output_of('compat/clients/kafkajs/run.sh', '2.2.4', 'setup')

@@ -3,5 +3,5 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
-venv data 'confluent-kafka[avro,protobuf]==2.16.1'
+venv data 'confluent-kafka[avro,protobuf]==2.16.2'
 PYTHONPATH=tests/lib exec "$python" tests/system/data/check_data.py "$@"

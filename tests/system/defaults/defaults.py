@@ -22,9 +22,9 @@ sys.path[:0] = [os.path.join(ROOT, 'tests', 'lib'), os.path.join(ROOT, 'compat',
 import harness  # noqa: E402
 from client import Client  # noqa: E402
 
-CLIENTS = ('java@4.4.0', 'java@2.8.2', 'scala@4.4.0', 'kafka-python@3.0.12', 'confluent-kafka@2.16.1', 'aiokafka@0.14.0', 'kafkajs@2.2.4',
+CLIENTS = ('java@4.4.0', 'java@2.8.2', 'scala@4.4.0', 'kafka-python@3.0.13', 'confluent-kafka@2.16.2', 'aiokafka@0.15.0', 'kafkajs@2.2.4',
            'franz-go@1.22.2', 'sarama@1.61.1', 'kafka-go@0.4.51')
-QUICK = ('java@4.4.0', 'kafka-python@3.0.12', 'kafkajs@2.2.4', 'franz-go@1.22.2')
+QUICK = ('java@4.4.0', 'kafka-python@3.0.13', 'kafkajs@2.2.4', 'franz-go@1.22.2')
 WITHOUT_TRANSACTIONS = ('kafka-go@0.4.51',)
 QUICK_SECONDS, LONG_SECONDS = 10, 60
 BROKER = {'offsets.topic.num.partitions': 3, 'transaction.state.log.num.partitions': 3,  # of which it makes fifty, one after the other

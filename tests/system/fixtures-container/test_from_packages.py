@@ -49,7 +49,7 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     run('npm', 'install', '--silent', '--no-audit', '--no-fund', PACKAGES / f'odradek-{version}.tgz', cwd=folder / 'node')
     release = (ROOT / 'tests/lib/apache_release').read_text().strip()
     libs = run(ROOT / 'tests/lib/jars.sh', 'testing', f'org.apache.kafka:kafka-clients:{release}', 'org.slf4j:slf4j-nop:1.7.36',
-               'org.junit.platform:junit-platform-console-standalone:1.11.4').strip()
+               'org.junit.platform:junit-platform-console-standalone:6.1.3').strip()
     shutil.copytree(libs, folder / 'jars')
     for artifact in 'odradek', 'odradek-junit5', 'odradek-program':
         shutil.copytree(PACKAGES / f'maven/io/odradek/{artifact}/{version}', folder / 'jars', dirs_exist_ok=True)

@@ -3,5 +3,5 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
-venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+venv confluent-kafka-2.16.2 confluent-kafka==2.16.2
 PYTHONPATH=tests/lib exec "$python" tests/system/group-protocol/check_migration.py "$@"

@@ -6,5 +6,4 @@ source tests/lib/python_package.sh
 
 NODE_PATH=$(install_once npm-kafkajs kafkajs@2.2.4 npm install --prefix . --no-audit --no-fund --ignore-scripts kafkajs@2.2.4)/node_modules
 export NODE_PATH
-pytest_venv=(hints "${pytest_venv[@]:1}" aiokafka==0.14.0)
 run_pytest tests/system/hints "$@"

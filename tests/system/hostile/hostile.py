@@ -27,16 +27,17 @@ ROUND_TRIP_SECONDS_MAX = 5  # of the well-behaved client, while an attack goes o
 ROUND_TRIPS_MIN = 3  # at the height of each attack
 DESCRIPTORS_AT_REST_MAX = 300
 MIB = 1 << 20
+FORK = multiprocessing.get_context('fork')  # the other start methods would pickle a client with its own process
 
 
 class Wellbehaved:
     """Produces and fetches in a process of its own: hostile sockets must not use up its descriptors, nor its interpreter's lock."""
 
     def __init__(self, port):
-        self.count = multiprocessing.Value('l', 0)
-        self.slowest = multiprocessing.Value('d', 0.0)
-        self.failure = multiprocessing.Array('c', 200)
-        self.process = multiprocessing.Process(target=self.run, args=(port,), daemon=True)
+        self.count = FORK.Value('l', 0)
+        self.slowest = FORK.Value('d', 0.0)
+        self.failure = FORK.Array('c', 200)
+        self.process = FORK.Process(target=self.run, args=(port,), daemon=True)
         self.process.start()
 
     def run(self, port):

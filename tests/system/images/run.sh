@@ -12,7 +12,7 @@ packages() { "$python" -c 'import kafka, os; print(os.path.dirname(os.path.dirna
 venv images kafka-python==2.0.2 six==1.17.0
 cp -a "$(packages)/kafka" "$(packages)/six.py" tests/system/images/{round_trip,neighbor}.py "$clients"
 # This release gives up connecting to a broker that is gone (KIP-601).
-venv kafka-python-3.0.12 kafka-python==3.0.12
+venv kafka-python-3.0.13 kafka-python==3.0.13
 cp -a "$(packages)/kafka" tests/system/images/{cluster,kept}_trip.py "$clients/cluster"
 chmod -R a+rX "$clients"
 odradek_image

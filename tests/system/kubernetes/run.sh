@@ -18,6 +18,6 @@ if (($# == 0)); then
   source tests/lib/containers.sh
   odradek_image
 fi
-venv kafka-python-3.0.12 kafka-python==3.0.12
+venv kafka-python-3.0.13 kafka-python==3.0.13
 # In a network namespace of its own: the ports are fixed, and nothing is reachable from the machine.
 PYTHONPATH=tests/lib exec unshare --net "$python" tests/system/kubernetes/check_kubernetes.py "${ODRADEK_IMAGE:-localhost/odradek}" "$@"

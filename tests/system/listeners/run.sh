@@ -8,9 +8,9 @@ source tests/lib/jvm.sh
 
 venv kafka-python-2.0.2 kafka-python==2.0.2
 export OLD_KAFKA_PYTHON=$python
-venv kafka-python-3.0.12 kafka-python==3.0.12
+venv kafka-python-3.0.13 kafka-python==3.0.13
 export KAFKA_PYTHON=$python
-venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+venv confluent-kafka-2.16.2 confluent-kafka==2.16.2
 export LIBRDKAFKA=$python
 release=$(<tests/lib/apache_release)
 libs=$(tests/lib/jars.sh "kafka-clients-$release" "org.apache.kafka:kafka-clients:$release" org.slf4j:slf4j-simple:1.7.36)

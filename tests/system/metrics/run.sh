@@ -12,5 +12,5 @@ if [[ ! -x $promtool ]]; then
   (cd "$home" && rm -f ./*.deb && apt-get -q -o APT::Sandbox::User=root download prometheus >/dev/null && dpkg-deb -x prometheus_*.deb prometheus && rm ./*.deb)
 fi
 source tests/lib/venv.sh
-venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+venv confluent-kafka-2.16.2 confluent-kafka==2.16.2
 PYTHONPATH=tests/lib exec "$python" tests/system/metrics/check_metrics.py "$promtool" "$home" "$@"

@@ -4,5 +4,5 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
 
-venv other-releases kafka-python==3.0.12 confluent-kafka==2.16.1
+venv other-releases kafka-python==3.0.13 confluent-kafka==2.16.2
 PYTHONPATH=tests/lib exec "$python" tests/system/other-releases/check_releases.py "$@"

@@ -21,8 +21,8 @@ has_kerberos() {  # PROGRAM
 }
 
 # Python: the pytest fixture, the class, and the command line.
-clients=(kafka-python==3.0.12 confluent-kafka==2.16.1 aiokafka==0.14.0)
-make_venv "$work/venv" pytest==8.4.2 "${clients[@]}" "build/packages/odradek-$version-py3-none-manylinux2014_$(uname -m).whl"
+clients=(kafka-python==3.0.13 confluent-kafka==2.16.2 aiokafka==0.15.0)
+make_venv "$work/venv" pytest==9.2.0 "${clients[@]}" "build/packages/odradek-$version-py3-none-manylinux2014_$(uname -m).whl"
 [[ $("$work/venv/bin/odradek" --version) == "odradek $version" ]]
 (cd tests/system/packages && "$work/venv/bin/python" -m pytest -q -p no:cacheprovider -W ignore::DeprecationWarning python)
 has_kerberos "$work/venv/bin/odradek"
@@ -36,7 +36,7 @@ if [[ ${1:-} == --from-git ]]; then
   if command -v ccache >/dev/null; then launcher=("CMAKE_CXX_COMPILER_LAUNCHER=$PWD/cmake/ccache_launcher.sh"); fi
   # pip's build looks for g++, which ccache takes for another compiler than c++.
   env "${launcher[@]}" TMPDIR="$work" CCACHE_BASEDIR="$work" CXX="$(command -v c++)" \
-    "$work/from-git/bin/pip" install -q --disable-pip-version-check "odradek @ git+file://localhost$work/repository#subdirectory=packaging/python" pytest==8.4.2 "${clients[@]}"
+    "$work/from-git/bin/pip" install -q --disable-pip-version-check "odradek @ git+file://localhost$work/repository#subdirectory=packaging/python" pytest==9.2.0 "${clients[@]}"
   (cd tests/system/packages && "$work/from-git/bin/python" -m pytest -q -p no:cacheprovider -W ignore::DeprecationWarning python/test_fixture.py)
   passed=$((passed + 1))
 fi

@@ -10,5 +10,5 @@ if ! command -v actionlint >/dev/null; then
 fi
 actionlint .github/workflows/*.yml
 
-venv publishing pytest==8.4.2 packaging==25.0
+venv publishing pytest==9.2.0 packaging==26.4
 exec "$python" -m pytest -q -p no:cacheprovider tests/system/publishing "$@"

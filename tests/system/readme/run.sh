@@ -30,7 +30,7 @@ same() {  # WHAT GOT WANTED
 }
 
 # Twice: the second time only the ten new ones are printed.
-venv readme kafka-python==3.0.12
+venv readme kafka-python==3.0.13
 for round in 1 2; do
   timeout 60 "$python" "$work/round_trip.py" >"$work/python.$round"
   same "Python, round $round" "$(sort -k4n "$work/python.$round" | awk '{ print $3, $5 }' | sort | tr '\n' ,)" \
@@ -38,16 +38,16 @@ for round in 1 2; do
 done
 
 # The pytest fixture, from the package's sources.
-venv readme-pytest kafka-python==3.0.12 pytest==8.4.2
+venv readme-pytest kafka-python==3.0.13 pytest==9.2.0
 cp -r packaging/python/odradek "$work/odradek"
 mkdir -p "$work/odradek/bin"; ln -sf "$PWD/build/release/odradek" "$work/odradek/bin"
 block "python pytest" >"$work/test_readme.py"
 (cd "$work" && timeout 60 "$python" -m pytest -q -p odradek.testing test_readme.py) >"$work/pytest.out" || { cat "$work/pytest.out"; exit 1; }
 same pytest "$(tail -1 "$work/pytest.out" | cut -c1-8)" "1 passed"
 
-libs=$(tests/lib/jars.sh scala-kafka-4.4.0 org.scala-lang:scala-library:2.13.16 org.apache.kafka:kafka-clients:4.4.0 \
+libs=$(tests/lib/jars.sh scala-kafka-4.4.0 org.scala-lang:scala-library:2.13.18 org.apache.kafka:kafka-clients:4.4.0 \
   org.slf4j:slf4j-simple:1.7.36)
-compiler=$(tests/lib/jars.sh scala-2.13.16 org.scala-lang:scala-compiler:2.13.16)
+compiler=$(tests/lib/jars.sh scala-2.13.18 org.scala-lang:scala-compiler:2.13.18)
 java -cp "$compiler/*" scala.tools.nsc.Main -cp "$(echo "$libs"/*.jar | tr ' ' :)" -d "$work" "$work/RoundTrip.scala"
 timeout 60 java -cp "$libs/*:$work" RoundTrip >"$work/scala.out" 2>"$work/scala.log"
 same Scala "$(awk '{ print $3, $5 }' "$work/scala.out" | sort | tr '\n' ,)" \

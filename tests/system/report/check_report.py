@@ -115,7 +115,7 @@ def old_release() -> None:
         odradek('reset', '-b', bootstrap)
         report = report_of(bootstrap)
         expect(len(worked) == len(report['clients']) == 6 and verdicts_of(report) == dict.fromkeys(worked, 'unknown'), 'after a reset: %s', report)
-        expect('`kafka-python 3.0.12`' in odradek('report', '-b', bootstrap, '-o', 'markdown'), 'the refused ApiVersions names the software')
+        expect('`kafka-python 3.0.13`' in odradek('report', '-b', bootstrap, '-o', 'markdown'), 'the refused ApiVersions names the software')
         odradek('report', 'clear', '-b', bootstrap)
         expect('No client was recorded' in odradek('report', '-b', bootstrap), 'the report is not cleared')
 
@@ -131,9 +131,9 @@ def rows_after(producers: Sequence[str], *options: str) -> list[tuple[str | None
 
 def one_row_for_each_client() -> None:
     """All these producers have the same client id."""
-    rows = rows_after([*PROBING_ONCE, '2.0.2', '3.0.12'], '--as-version', '4.4')
-    expect(rows == [(version, 'ok') for version in (None, *PROBING_ONCE, '3.0.12')], 'on one broker the rows are %s', rows)
-    for version in (*PROBING_ONCE, '3.0.12'):
+    rows = rows_after([*PROBING_ONCE, '2.0.2', '3.0.13'], '--as-version', '4.4')
+    expect(rows == [(version, 'ok') for version in (None, *PROBING_ONCE, '3.0.13')], 'on one broker the rows are %s', rows)
+    for version in (*PROBING_ONCE, '3.0.13'):
         for release in '1.1', '4.4':
             rows = rows_after([version], '--brokers', '3', '--as-version', release)
             expect(rows == [(version, 'ok')], 'on a cluster as %s the rows are %s', release, rows)

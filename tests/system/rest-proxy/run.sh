@@ -4,5 +4,5 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/python_package.sh
 
-pytest_venv=(schema-registry 'confluent-kafka[avro,json,protobuf]==2.16.1' pytest==8.4.2)
+pytest_venv=(schema-registry 'confluent-kafka[avro,json,protobuf]==2.16.2' pytest==9.2.0)
 run_pytest tests/system/rest-proxy "$@"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run.sh [--long] [OPTION...] [TEXT...]: `odradek run --chaos` around services with and without a bug. check_chaos.py has the options.
-# --long needs micromamba, for the Python 3.8 of an old Faust, and Node.js 20.19 or later.
+# --long needs micromamba, for the Python 3.8 of an old Faust.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh

@@ -3,5 +3,5 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
-venv run kafka-python==3.0.12 pytest==8.4.2 tox==4.71.1 nox==2026.12.24
+venv run kafka-python==3.0.13 pytest==9.2.0 tox==4.71.1 nox==2026.12.24
 PYTHONPATH=$PWD/tests/lib exec "$python" tests/system/run/check_run.py "$@"

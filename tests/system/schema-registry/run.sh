@@ -19,5 +19,5 @@ NPM_CLIENTS=$(install_once npm-schema-registry "${modules[*]}" npm install --no-
 AVRO_JARS=$(tests/lib/jars.sh avro org.apache.avro:avro:1.12.2 org.slf4j:slf4j-nop:2.0.17)
 PROTOBUF_JARS=$(tests/lib/jars.sh protobuf com.squareup.wire:wire-schema-jvm:5.3.0 com.google.protobuf:protobuf-java-util:4.31.1)
 export GO_CLIENT=$program NPM_CLIENTS AVRO_JARS PROTOBUF_JARS
-pytest_venv=(schema-registry 'confluent-kafka[avro,json,protobuf]==2.16.1' pytest==8.4.2)
+pytest_venv=(schema-registry 'confluent-kafka[avro,json,protobuf]==2.16.2' pytest==9.2.0)
 run_pytest $here "$@"

@@ -41,8 +41,8 @@ CLIENTS = {
     'kcat@1.7.1': ('PLAIN', 'OAUTHBEARER', KERBEROS),  # its librdkafka is older than 2.6.1, whose SCRAM Apache Kafka refuses since 4.0
     'franz-go@1.22.2': EVERY, 'sarama@1.61.1': EVERY, 'kafkajs@2.2.4': EVERY,
     'java@0.10.2.2': ('PLAIN', *SCRAM, KERBEROS), 'java@2.8.2': EVERY, 'java@4.4.0': (*EVERY, KERBEROS),
-    'kafka-python@1.4.7': ('PLAIN', 'OAUTHBEARER'), 'kafka-python@2.0.2': EVERY, 'kafka-python@3.0.12': (*EVERY, KERBEROS),
-    'confluent-kafka@2.16.1': EVERY, 'aiokafka@0.14.0': EVERY,
+    'kafka-python@1.4.7': ('PLAIN', 'OAUTHBEARER'), 'kafka-python@2.0.2': EVERY, 'kafka-python@3.0.13': (*EVERY, KERBEROS),
+    'confluent-kafka@2.16.2': EVERY, 'aiokafka@0.15.0': EVERY,
     'java-tokens@4.4.0': tuple(SCRAM),
 }
 TOKENS = 'java-tokens@4.4.0'  # whose cases are the lives of delegation tokens

@@ -22,7 +22,7 @@ from story_cluster import AUTHORITY, BROKERS, CONTROLLERS, MECHANISM, SECONDS, S
 
 KIND = os.environ.get('BROKER', 'odradek')
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'secure-story', KIND)
-CLIENT = story.Client('confluent-kafka', '2.16.1', ['none', 'gzip', 'lz4', 'zstd'], True, 6000, None, None)
+CLIENT = story.Client('confluent-kafka', '2.16.2', ['none', 'gzip', 'lz4', 'zstd'], True, 6000, None, None)
 ROLES = [os.path.join(harness.ROOT, 'tests', 'system', 'security', 'client.sh'), 'story', CLIENT.version]
 COPIES, COPIER = 'copies', 'copier'
 # User, resource, its name, operations.

@@ -9,7 +9,7 @@ case $client in
     source tests/lib/jvm.sh
     # What kafka-clients takes from elsewhere: OAUTHBEARER wants jackson, the oldest SCRAM a class that Java had until 10.
     libs=$(tests/lib/jars.sh "kafka-clients-security-$version" "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36 \
-      com.fasterxml.jackson.core:jackson-databind:2.21.2 javax.xml.bind:jaxb-api:2.3.1)
+      com.fasterxml.jackson.core:jackson-databind:2.23.1 javax.xml.bind:jaxb-api:2.3.1)
     classes=build/compat/security/classes-$client-$version
     poll=poll_duration
     [[ $version != 0.* ]] || poll=poll_long
@@ -44,14 +44,18 @@ case $client in
     compat/clients/kcat/run.sh "$version" setup
     program=(python3 tests/system/security/kcat_logins.py)
     ;;
-  *)  # in Python: the environment is that of the client's own folder
+  *)  # in Python
     source tests/lib/venv.sh
     more=()
-    [[ $client != kafka-python ]] || more=(lz4==4.4.5 python-snappy==0.7.3 zstandard==0.25.0 crc32c==2.8)
-    [[ $client != aiokafka ]] || more=(cramjam==2.14.0)
-    venv "$client-$version" "$client==$version" "${more[@]}"
-    # Debian has it built: on PyPI are its sources.
-    [[ $client != kafka-python ]] || ln -sfn /usr/lib/python3/dist-packages/{gssapi,decorator.py} "${python%/bin/*}"/lib/python3*/site-packages/
+    [[ $client != kafka-python ]] || more=(lz4==4.4.5 python-snappy==0.7.3 zstandard==0.26.0 crc32c==2.9.post0)
+    [[ $client != aiokafka ]] || more=(cramjam==2.16.0)
+    if [[ $client-$version == kafka-python-3.* ]]; then
+      # PyPI has only the sources of gssapi. Debian has it built, for Debian's own Python.
+      venv_python=/usr/bin/python3 venv "$client-$version" "$client==$version"
+      ln -sfn /usr/lib/python3/dist-packages/{gssapi,decorator.py} "${python%/bin/*}"/lib/python3*/site-packages/
+    else
+      venv "$client-$version" "$client==$version" "${more[@]}"
+    fi
     program=("$python" "tests/system/security/${client//-/_}_logins.py")
     ;;
 esac

@@ -3,6 +3,7 @@ import base64
 import concurrent.futures
 import functools
 import json
+import multiprocessing
 import sys
 import time
 import traceback
@@ -49,6 +50,7 @@ def outcome(attempt: Callable[[Case], str | None], case: Case) -> str:
 def main(attempt: Callable[[Case], str | None]) -> None:
     with open(sys.argv[1]) as file:
         cases = [Case(*line.rstrip('\n').split('\t')) for line in file]
-    with concurrent.futures.ProcessPoolExecutor(AT_ONCE) as pool:
+    # The other start methods would run the client's program again in each worker.
+    with concurrent.futures.ProcessPoolExecutor(AT_ONCE, multiprocessing.get_context('fork')) as pool:
         for case, result in zip(cases, pool.map(functools.partial(outcome, attempt), cases)):
             print('%s\t%s' % (case.name, result), flush=True)

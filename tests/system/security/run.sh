@@ -11,7 +11,7 @@ if (($# == 0)); then
   [[ ${BROKER:-odradek} == apache ]] || python3 tests/system/security/check_stale_log.py
   if [[ ${BROKER:-odradek} != apache ]]; then
     source tests/lib/venv.sh
-    venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+    venv confluent-kafka-2.16.2 confluent-kafka==2.16.2
     "$python" tests/system/security/check_manual.py
   fi
   python3 tests/system/security/check_story.py

@@ -28,7 +28,7 @@ def confluent():
 
 @functools.lru_cache(maxsize=None)
 def kafka_python():
-    python = in_shell('source tests/lib/venv.sh; venv kafka-python-3.0.12 kafka-python==3.0.12; echo "$python"')
+    python = in_shell('source tests/lib/venv.sh; venv kafka-python-3.0.13 kafka-python==3.0.13; echo "$python"')
     return [python, os.path.join(CLIENTS, 'kafka_python.py')]
 
 

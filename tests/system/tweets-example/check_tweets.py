@@ -14,7 +14,7 @@ from waiting import poll
 
 SETUPS = {'one': ('docker-compose.yml', ['broker']), 'three': ('docker-compose.three.yml', ['broker-1', 'broker-2', 'broker-3'])}
 PRODUCERS = ['producer-2.11', 'producer-3']
-RELEASES = ['1.4.7', '2.0.2', '3.0.12']  # of kafka-python
+RELEASES = ['1.4.7', '2.0.2', '3.0.13']  # of kafka-python
 CONSUMERS = [*(f'store-{release}' for release in RELEASES), 'shout', 'balance']
 ROUND = 3000  # What a producer sends at a start.
 SECONDS = 120

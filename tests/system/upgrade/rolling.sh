@@ -24,5 +24,5 @@ fi
 [[ $("$ODRADEK_RELEASED" --version) == *"$version" ]] ||
   { echo "$ODRADEK_RELEASED is not the release $version" >&2; exit 2; }
 export ODRADEK_RELEASED
-venv confluent-kafka-2.16.1 confluent-kafka==2.16.1
+venv confluent-kafka-2.16.2 confluent-kafka==2.16.2
 PYTHONPATH=tests/lib:tests/system/three-nodes exec "$python" tests/system/upgrade/rolling.py "$@"

@@ -7,11 +7,11 @@ source tests/lib/jvm.sh
 
 here=compat/apache/release-outcomes/clients
 library=$1 version=$2 bootstrap=${3:-}
-codecs=(lz4==4.4.5 python-snappy==0.7.3 zstandard==0.25.0)
+codecs=(lz4==4.4.5 python-snappy==0.7.3 zstandard==0.26.0)
 case $library-$version in
-  kafka-python-*) venv "$library-$version" "$library==$version" "${codecs[@]}" crc32c==2.8 ;;
+  kafka-python-*) venv "$library-$version" "$library==$version" "${codecs[@]}" crc32c==2.9.post0 ;;
   aiokafka-0.8.*) venv "$library-$version" "$library==$version" kafka-python==2.0.2 "${codecs[@]}" ;;
-  aiokafka-*) venv "$library-$version" "$library==$version" cramjam==2.14.0 ;;
+  aiokafka-*) venv "$library-$version" "$library==$version" cramjam==2.16.0 ;;
   confluent-kafka-*) venv "$library-$version" "$library==$version" ;;
   java-*)
     libs=$(tests/lib/jars.sh "kafka-clients-$version" "org.apache.kafka:kafka-clients:$version" org.slf4j:slf4j-simple:1.7.36)

@@ -1,6 +1,6 @@
 module odradek.compat/schema-registry-protobuf
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/bufbuild/protocompile v0.8.0
