@@ -71,7 +71,7 @@ class ProcessorTime:
         return {pid: machine.process_seconds(pid) for pid in self.pids}, machine.seconds_by_kernel_thread(), threads
 
     def for_each_gib(self, records: float) -> Figures:
-        brokers, kernel, threads = ([seconds - before.get(key, 0) for key, seconds in now.items()] for before, now in zip(self.before, self._read()))
+        brokers, kernel, threads = ([seconds - before.get(key, 0) for key, seconds in now.items()] for before, now in zip(self.before, self._read(), strict=True))
         gib = records * RECORD_BYTES / GIB
         return {'cpu_s_per_gib': (sum(brokers) + sum(kernel)) / gib, 'kernel_s_per_gib': sum(kernel) / gib, 'thread_s_per_gib': max(threads) / gib}
 

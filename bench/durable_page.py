@@ -21,8 +21,8 @@ def number(figure: str, value: float) -> str:
 
 
 def markdown(header: Sequence[str], lines: Sequence[Sequence[str]]) -> str:
-    widths = [max(map(len, column)) for column in zip(header, *lines)]
-    return '\n'.join('| ' + ' | '.join(cell.ljust(width) for cell, width in zip(line, widths)) + ' |'
+    widths = [max(map(len, column)) for column in zip(header, *lines, strict=True)]
+    return '\n'.join('| ' + ' | '.join(cell.ljust(width) for cell, width in zip(line, widths, strict=True)) + ' |'
                      for line in (header, ['-' * width for width in widths], *lines))
 
 

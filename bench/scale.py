@@ -41,7 +41,7 @@ def compare_sizes(part: str, options: argparse.Namespace) -> None:
         print(f'{count:,} {part}', file=sys.stderr, flush=True)
         runs.append(list(with_progress(measure(count))))
     print(f'\n| {part} | {large // 10:,} | {large:,} | ratio |\n|---|--:|--:|--:|')
-    for small_figure, figure in zip(*runs):
+    for small_figure, figure in zip(*runs, strict=True):
         ratio = f'{figure.value / small_figure.value:.1f}' if figure.kind != 'turn' else ''
         print(f'| {LABELS[figure.kind].format(figure.name)} | {small_figure.value:.3g} | {figure.value:.4g} | {ratio} |', flush=True)
     if part == 'groups' and not options.alone:
@@ -62,7 +62,7 @@ def compare_shards(options: argparse.Namespace) -> None:
             print(f'  {name}: {costs[name][-1]}', file=sys.stderr, flush=True)
     print('\n| TLS, three replicas | busiest thread (s/GiB) | all threads (s/GiB) |\n|---|--:|--:|')
     for name, rounds in costs.items():
-        print(f'| {name} | {" | ".join(f"{statistics.median(column):.2f}" for column in zip(*rounds))} |', flush=True)
+        print(f'| {name} | {" | ".join(f"{statistics.median(column):.2f}" for column in zip(*rounds, strict=True))} |', flush=True)
 
 
 def main() -> int:

@@ -140,7 +140,7 @@ def commit_all(subject: Subject, count: int) -> None:
     left = [requests.commit(f'group-{number}', 'read', OFFSETS_OF_A_GROUP) for number in range(count)]
 
     def try_those_left() -> bool:
-        left[:] = [each for each, response in zip(left, requests.pipelined(subject.client, left)) if error_at(-2)(response)]
+        left[:] = [each for each, response in zip(left, requests.pipelined(subject.client, left), strict=True) if error_at(-2)(response)]
         return not left
     until('all offsets are committed', try_those_left)
     settle(subject.pids)

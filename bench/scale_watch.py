@@ -72,8 +72,8 @@ def longest_turn_ms(nodes: Sequence[harness.Node], work: Callable[[], object]) -
     """The most processor time that a first shard has used while a client waited for ApiVersions, until the nodes are idle again."""
     pipes = [multiprocessing.Pipe() for _ in nodes]
     askers = [multiprocessing.Process(target=ask_all_the_time, args=(node.port, node.launched.pid, theirs), daemon=True)
-              for node, (_, theirs) in zip(nodes, pipes)]
-    for asker, (ours, theirs) in zip(askers, pipes):
+              for node, (_, theirs) in zip(nodes, pipes, strict=True)]
+    for asker, (ours, theirs) in zip(askers, pipes, strict=True):
         asker.start()
         theirs.close()
         ours.recv()

@@ -106,7 +106,7 @@ class Mixed(Cluster):
         """Every consumer gets some that are new."""
         logs = [log for client in self.clients for log in client.logs.values()]
         counts = [log.count() for log in logs]
-        self.until('consumers get new records', lambda: all(log.count() > count + RATE for log, count in zip(logs, counts)))
+        self.until('consumers get new records', lambda: all(log.count() > count + RATE for log, count in zip(logs, counts, strict=True)))
 
     def replace(self, number: int, program_name: str) -> None:
         """Ends a node and starts the other program on its directory."""
@@ -198,7 +198,7 @@ def three_voters() -> None:
     for number in (2, 3):
         mixed.add_voter(number)
     for givers, takers in (((1, 2, 3), (4, 5, 6)), ((4, 5, 6), (1, 2, 3))):
-        for giver, taker in zip(givers, takers):
+        for giver, taker in zip(givers, takers, strict=True):
             mixed.hand_over(giver, taker)
         # An Apache broker that has forwarded nothing meanwhile would send voter commands to the returning controller.
         mixed.administrate()

@@ -52,7 +52,7 @@ def pipelined(generator):
         if world.chance(SEVERAL) and len(world.partition_counts) >= len(GROUPS):
             topics = world.random.sample(sorted(world.partition_counts, key=repr), len(GROUPS))
             streams = []
-            for corner in map(Corner, topics, GROUPS, TRANSACTIONS):
+            for corner in map(Corner, topics, GROUPS, TRANSACTIONS, strict=True):
                 world.corner = corner
                 streams.append(stream(generator, world.random.choice(LENGTHS), names))
         elif world.chance(UNACKNOWLEDGED) and TOPICS[0] in world.partition_counts:

@@ -105,7 +105,7 @@ def table(releases: dict[str, Facts]) -> str:
     newest = list(releases.values())[-1]
     for version, facts in releases.items():
         now = [*columns(facts, defaults), wider_limits(facts, newest)]
-        cells = ',\n     '.join(map(literal, before, now)).replace('"",\n     ""', '"", ""')
+        cells = ',\n     '.join(map(literal, before, now, strict=True)).replace('"",\n     ""', '"", ""')
         rows.append(f'    {{"{minor_of(version)}",  // {version}\n     {cells}}},\n')
         before, defaults = now, now[2]
     return HEAD + ''.join(rows) + TAIL

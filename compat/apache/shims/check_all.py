@@ -23,7 +23,7 @@ def main() -> int:
     others = [part for part in parts if part not in ('cluster', 'protocols')]
     if others or not parts:
         counts.append(check_shims.compare_parts(others))
-    passed, failed = map(sum, zip(*counts))
+    passed, failed = map(sum, zip(*counts, strict=True))
     print('%d passed, %d failed' % (passed, failed))
     return 1 if failed else 0
 

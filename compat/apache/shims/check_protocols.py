@@ -149,7 +149,7 @@ def compare_cases() -> tuple[int, int]:
     cases = [check_shims.Case(number, 'kafka-consumer-groups --bootstrap-server {b} ' + line)
              for number, line in enumerate(LIKE_APACHE.strip().split('\n'))]
     try:
-        for broker, folder in zip(pair, folders):
+        for broker, folder in zip(pair, folders, strict=True):
             broker.start()
             os.makedirs(folder)
             start_groups(broker)

@@ -32,7 +32,7 @@ def main(program: str) -> int:
     home = os.path.join(HOME, kind.name)
     shutil.rmtree(home, ignore_errors=True)
     numbers = harness.free_ports(len(check_security.LISTENERS) + 1)
-    ports = dict(zip(check_security.LISTENERS, numbers))
+    ports = dict(zip(check_security.LISTENERS, numbers, strict=False))
     kdc.start(home + '-kdc', (check_security.SERVICE,))
     broker = kind(home, check_security.properties(ports, numbers[-1]))
     broker.start()

@@ -37,7 +37,7 @@ class Three(harness.Replicated):
 def new_broker(make_broker: type[harness.Node], home: str, mode: str, more: dict[str, object]) -> harness.Node:
     """A broker with all three listeners; the one without TLS is for the tools that tests call."""
     *ports, controller = harness.free_ports(len(LISTENERS) + 1)
-    addresses = {listener: '127.0.0.1:%d' % port for listener, port in zip(LISTENERS.values(), ports)}
+    addresses = {listener: '127.0.0.1:%d' % port for listener, port in zip(LISTENERS.values(), ports, strict=True)}
     if mode != 'acls':  # where the tests deny the user of the listener without TLS something
         more = {**more, 'super.users': 'User:ANONYMOUS'}
     broker = make_broker(home, {

@@ -46,7 +46,7 @@ class Cluster:
         self.brokers = [number for number in roles if 'broker' in roles[number]]
         self.controllers = [number for number in roles if 'controller' in roles[number]]
         addresses = addresses or [Address(*(f'127.0.0.1:{port}' for port in free_ports(2))) for _ in roles]
-        self.addresses = dict(zip(roles, addresses))
+        self.addresses = dict(zip(roles, addresses, strict=True))
         common = {**dict(properties), **self._quorum_properties(quorum)}
         nodes: dict[int, Node] = {}
         self.nodes: Mapping[int, Node] = nodes

@@ -370,10 +370,10 @@ def a_signal_ends_a_producer_behind_a_whole_line(broker: Broker) -> None:
 def clients_survive_a_restart(_: Broker) -> None:
     broker = Broker()
     topics = [broker.topic() for line in PRODUCERS]
-    producers = [broker.start(line, t=topic) for line, topic in zip(PRODUCERS, topics)]
+    producers = [broker.start(line, t=topic) for line, topic in zip(PRODUCERS, topics, strict=True)]
     news = broker.topic(b'before\n')
     consumers = [broker.start(line, t=news, g=new_name()) for line in (*MEMBERS.values(), *READERS)]
-    for producer, topic in zip(producers, topics):
+    for producer, topic in zip(producers, topics, strict=True):
         producer.type(b'1\n')
         until('a record is written', lambda topic=topic: broker.values(topic))  # type: ignore[misc]
     for consumer in consumers:
@@ -387,7 +387,7 @@ def clients_survive_a_restart(_: Broker) -> None:
     for client in producers + consumers:
         client.wait_for(b'WARN', client.err)
     broker.node.start()
-    for producer, topic in zip(producers, topics):
+    for producer, topic in zip(producers, topics, strict=True):
         producer.process.communicate(b'3\n', SECONDS)
         producer.ends_with(0)
         assert broker.values(topic) == numbers(1, 3), producer.line
@@ -472,12 +472,12 @@ def a_copy_has_the_committed_records_or_fails(broker: Broker) -> None:
     assert broker.run(f'{lines[0]} -e', says=b'ends at offset 3 of 4, where a transaction is open') == numbers(1, 3)
     broker.run(f'produce {topic}', numbers(4, 6))
     followers = [broker.start(line) for line in lines]
-    for line, follower in zip(lines, followers):
+    for line, follower in zip(lines, followers, strict=True):
         assert broker.run(f'{line} -e', code=1, says=b'the output lacks the records') == numbers(1, 3)
         assert b'open' in broker.run(f'{line} -e -X isolation.level=read_uncommitted')
         follower.wait_for(b'waiting for the transaction that is open at offset 3 of 7', follower.err)
     broker.run(f'kafka-transactions {TOOL} forceTerminateTransaction --transactionalId {transaction}')
-    for line, follower in zip(lines, followers):
+    for line, follower in zip(lines, followers, strict=True):
         assert broker.run(f'{line} -e') == numbers(1, 6)
         follower.wait_for(numbers(1, 6))
         follower.process.kill()

@@ -21,7 +21,7 @@ TOKEN_BYTES = 500000  # the broker takes tokens of up to 512 KiB
 def properties(ports):
     """`ports`: of the listeners PLAINTEXT, CONTROLLER, SASL_SSL and SASL_PLAINTEXT."""
     names = ('PLAINTEXT', 'CONTROLLER', 'SASL_SSL', 'SASL_PLAINTEXT')
-    listeners = ['%s://127.0.0.1:%d' % listener for listener in zip(names, ports)]
+    listeners = ['%s://127.0.0.1:%d' % listener for listener in zip(names, ports, strict=True)]
     entry = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_anna="anna-secret";'
     return {
         'listeners': ','.join(listeners), 'advertised.listeners': ','.join(listeners[:1] + listeners[2:]),

@@ -25,7 +25,7 @@ class Project(ComposeProject):
         if len(PUBLISHED_PORT.findall(text)) < text.count('ports:'):
             raise Failure('the file publishes a port in a form that PUBLISHED_PORT does not know')
         asked = {match[3] for match in PUBLISHED_PORT.finditer(text)}
-        self.ports = dict(zip(asked, map(int, asked) if keep_ports else harness.free_ports(len(asked))))
+        self.ports = dict(zip(asked, map(int, asked) if keep_ports else harness.free_ports(len(asked)), strict=True))
         text = PUBLISHED_PORT.sub(lambda match: f'{match[1]}{match[2] or "127.0.0.1:"}{self.ports[match[3]]}', text)
         text = re.sub(r'image: (?!localhost/)\S*(kafka|confluent-local|redpanda|zookeeper):?\S*', 'image: ' + IMAGE, text)
         text = text.replace('image: localhost/odradek-scratch', f'image: localhost/{PREFIX}-scratch')

@@ -41,7 +41,7 @@ def consume(node: harness.Node, committed: int, end: int) -> None:
                              consumer_timeout_ms=TIMEOUT_MS)
     expect('the first offset of the group', next(consumer).offset, committed)
     consumer.seek(PARTITION, 0)
-    expect('records', [record.value for _, record in zip(range(end), consumer)], [value(offset) for offset in range(end)])
+    expect('records', [record.value for _, record in zip(range(end), consumer, strict=False)], [value(offset) for offset in range(end)])
     consumer.commit()
     consumer.close()
 

@@ -56,7 +56,7 @@ def certified(name: str, outcome: str | Refused, port: str = 'a') -> Login:
 
 def listeners(protocol: str, *names: str) -> str:
     """On the ports from <a> on; brokers use the first."""
-    return lines('listeners=' + ','.join('%s://localhost:<%s>' % each for each in zip(names, 'abcdef')), 'inter.broker.listener.name=' + names[0],
+    return lines('listeners=' + ','.join('%s://localhost:<%s>' % each for each in zip(names, 'abcdef', strict=False)), 'inter.broker.listener.name=' + names[0],
                  'listener.security.protocol.map=CONTROLLER:PLAINTEXT,' + ','.join('%s:%s' % (name, protocol) for name in names))
 
 
@@ -411,7 +411,7 @@ def main() -> int:
     plays = [Play(case, os.path.join(HOME, case.name.replace(',', '').replace(' ', '-')), world.names, [next(free) for _ in range(1 + 6 * case.nodes)]) for case in cases]
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        for play, wrong in zip(plays, pool.map(Play.mistakes, plays)):
+        for play, wrong in zip(plays, pool.map(Play.mistakes, plays), strict=True):
             failed += bool(wrong)
             if wrong:
                 print('    %s; see %s' % (play.case.name, os.path.relpath(play.home, harness.ROOT)), *wrong, sep='\n        ', flush=True)

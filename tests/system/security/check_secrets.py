@@ -212,7 +212,7 @@ def main() -> int:
     harness.end_all_on_signals()
     harness.Odradek.prepare()
     numbers = harness.free_ports(len(LISTENERS) + 2)
-    ports, planted, outputs = dict(zip(LISTENERS, numbers)), Secrets(), Outputs()
+    ports, planted, outputs = dict(zip(LISTENERS, numbers, strict=False)), Secrets(), Outputs()
     os.makedirs(HOME, exist_ok=True)
     settings = properties(planted, ports, numbers)
     broker = harness.Odradek(os.path.join(HOME, 'broker'), settings)

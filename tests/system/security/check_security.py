@@ -208,7 +208,7 @@ def main(clients: list[str]) -> int:
     for client in clients:
         setup(client)
     numbers = harness.free_ports(len(LISTENERS) + 1)
-    ports = dict(zip(LISTENERS, numbers))
+    ports = dict(zip(LISTENERS, numbers, strict=False))
     home = os.path.join(HOME, kind.name)
     kdc.start(home + '-kdc', (SERVICE, *PRINCIPALS.values()))
     broker = kind(home, properties(ports, numbers[-1]))
@@ -217,7 +217,7 @@ def main(clients: list[str]) -> int:
     make_ready(ports, stores)
     errors, found, passed, failed = expected_errors(), {}, 0, 0
     with concurrent.futures.ThreadPoolExecutor(AT_ONCE) as pool:
-        for client, (outcomes, seconds) in zip(clients, pool.map(lambda client: run(client, home, ports, stores), clients)):
+        for client, (outcomes, seconds) in zip(clients, pool.map(lambda client: run(client, home, ports, stores), clients), strict=True):
             names = [case.name for case in cases(ports, stores, client)]
             wrong = mistakes(client, outcomes, names, errors)
             passed, failed = passed + len(names) - len(wrong), failed + len(wrong)

@@ -18,9 +18,11 @@ case $client in
     [[ $client == java ]] || { main=Tokens; sources=(tests/system/security/Tokens.java); }
     if [[ ! -e $classes/complete || -n $(find "${sources[@]}" -newer "$classes/complete") ]]; then
       mkdir -p "$classes"
-      javac -nowarn -cp "$libs/*" -d "$classes" "${sources[@]}"
+      javac -nowarn --release 17 -cp "$libs/*" -d "$classes" "${sources[@]}"
       touch "$classes/complete"
     fi
+    # For SASL these releases call Subject.getSubject(), which fails since Java 23. So they run on Debian's Java.
+    [[ $version != [012].* ]] || jvm[0]=/usr/lib/jvm/default-java/bin/java
     program=("${jvm[@]}" -cp "$libs/*:$classes" "$main")
     ;;
   franz-go | sarama)

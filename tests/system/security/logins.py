@@ -52,5 +52,5 @@ def main(attempt: Callable[[Case], str | None]) -> None:
         cases = [Case(*line.rstrip('\n').split('\t')) for line in file]
     # The other start methods would run the client's program again in each worker.
     with concurrent.futures.ProcessPoolExecutor(AT_ONCE, multiprocessing.get_context('fork')) as pool:
-        for case, result in zip(cases, pool.map(functools.partial(outcome, attempt), cases)):
+        for case, result in zip(cases, pool.map(functools.partial(outcome, attempt), cases), strict=True):
             print('%s\t%s' % (case.name, result), flush=True)

@@ -82,7 +82,7 @@ def soon(attempt: Callable[[], str]) -> str:
 class Play:
     def __init__(self, case: Case, home: str, names: Mapping[str, str], ports: list[int]) -> None:
         self.case, self.home, self.files = case, home, 0
-        self.ports = [dict(zip('abcdef', ports[1 + 6 * node:])) for node in range(case.nodes)]
+        self.ports = [dict(zip('abcdef', ports[1 + 6 * node:], strict=False)) for node in range(case.nodes)]
         self.names = {**names, 'controller': str(ports[0])}
         self.nodes = [harness.Odradek(os.path.join(home, str(number)), {
             'node.id': number, 'process.roles': 'broker' if number > 1 else 'broker,controller', 'controller.quorum.voters': '1@localhost:%d' % ports[0],

@@ -21,7 +21,7 @@ def move_to_second_listener(quorum: str) -> None:
         'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SECURE:SASL_PLAINTEXT',
         'sasl.enabled.mechanisms': 'PLAIN', 'sasl.mechanism.controller.protocol': 'PLAIN', 'listener.name.secure.plain.sasl.jaas.config': LOGIN})
     cluster.bring_up()
-    secure = {node: '127.0.0.1:%d' % port for node, port in zip(cluster.controllers, harness.free_ports(3))}
+    secure = {node: '127.0.0.1:%d' % port for node, port in zip(cluster.controllers, harness.free_ports(3), strict=True)}
     for node, address in secure.items():
         listeners = cluster.nodes[node].properties['listeners']
         restart(cluster, node, {'listeners': '%s,SECURE://%s' % (listeners, address), 'controller.listener.names': 'CONTROLLER,SECURE'})

@@ -30,10 +30,10 @@ class Example(ComposeProject):
     def running(self, services: list[str], may_finish: bool = False) -> list[str]:
         """The balance does not show a store that has crashed, because the others take over its partitions."""
         states = engine('inspect', '--format', '{{.State.Running}} {{.State.ExitCode}}', *map(self.container, services)).splitlines()
-        for service, state in zip(services, states):
+        for service, state in zip(services, states, strict=True):
             if state.startswith('false') and not (may_finish and state == 'false 0'):
                 raise Failure(f'{service} has ended with exit code {state.split()[1]}')
-        return [service for service, state in zip(services, states) if state.startswith('true')]
+        return [service for service, state in zip(services, states, strict=True) if state.startswith('true')]
 
     def wait_until(self, what: str, condition: Callable[[], object]) -> None:
         if not poll(lambda: self.running(self.brokers + CONSUMERS) and condition(), SECONDS, 1):
