@@ -7,7 +7,8 @@ days=36500
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 rm -f ./*.jks ./*.p12 ./*.pem
-openssl req -x509 -newkey rsa:2048 -nodes -keyout "$work/ca.key" -out ca.pem -days $days -subj "/CN=Test authority"
+# Python's default context refuses an authority without keyUsage.
+openssl req -x509 -newkey rsa:2048 -nodes -keyout "$work/ca.key" -out ca.pem -days $days -subj "/CN=Test authority" -addext keyUsage=critical,keyCertSign,cRLSign
 keytool -genkeypair -alias broker -keyalg RSA -keysize 2048 -dname "CN=localhost,OU=ops,O=Example,C=DE" -storetype JKS \
   -keystore broker.jks -storepass secret1 -keypass secret2 -validity $days
 keytool -certreq -alias broker -keystore broker.jks -storepass secret1 -keypass secret2 -file "$work/broker.csr"
