@@ -38,6 +38,7 @@ if [[ $with_javadoc ]]; then
 fi
 publish_pom odradek-program <<<'  <description>The program odradek, in a classified jar for each processor</description>'
 
+# The artifacts are loaded into suites with old clients, so they ask for an old Java.
 publish_classes core odradek 11
 {
   echo "  <description>A native broker that speaks Apache Kafka's protocol, for tests</description>"

@@ -10,7 +10,7 @@ program=$target/release/rust-rdkafka-story
 librdkafka=$(tests/lib/librdkafka.sh)/src
 grep -q "\"=$version\"" "$source/Cargo.toml" || { echo "$source/Cargo.toml has another version than $version" >&2; exit 1; }
 if [[ ! -x $program || $(find "$source" -newer "$program") ]]; then
-  command -v cargo >/dev/null || ./dev setup rust >&2
+  command -v cargo >/dev/null || { echo "put cargo in PATH; rustup installs it" >&2; exit 1; }
   mkdir -p "$target/pkgconfig"
   # It was built, not installed.
   sed "s|^libdir=.*|libdir=$librdkafka|; s|^includedir=.*|includedir=$librdkafka|" "$librdkafka/rdkafka.pc" >"$target/pkgconfig/rdkafka.pc"

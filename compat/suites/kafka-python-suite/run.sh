@@ -17,7 +17,8 @@ if [[ ! -e $home/complete ]]; then
   (cd "$home"; unpack_debian_source python-kafka 2.0.2) >"$home.log" 2>&1 || { tail -20 "$home.log" >&2; exit 1; }
   touch "$home/complete"
 fi
-venv kafka-python-suite pytest==7.4.4 pytest-mock==3.14.0 pytest-timeout==2.3.1 mock==5.1.0 lz4==4.3.3 python-snappy==0.7.3 \
+# kafka-python 2.0.2 does not run on a later Python, and these packages suit its tests.
+venv_python=python3.11 venv kafka-python-suite pytest==7.4.4 pytest-mock==3.14.0 pytest-timeout==2.3.1 mock==5.1.0 lz4==4.3.3 python-snappy==0.7.3 \
   crc32c==2.7.1 xxhash==3.5.0 zstandard==0.23.0
 if [[ ${1:-} == --security || ${1:-} == --releases ]]; then
   release=kafka-python==3.0.12

@@ -1,5 +1,5 @@
-scalaVersion := "3.3.7"
-crossScalaVersions := Seq("2.12.21", "2.13.18", "3.3.7")
+scalaVersion := "3.3.9"
+crossScalaVersions := Seq("2.12.21", "2.13.18", "3.3.9")
 
 resolvers += "odradek" at s"file://${sys.env("ODRADEK_REPOSITORY")}"
 libraryDependencies += "io.odradek" % "odradek" % "0.4.0" % Test
@@ -7,7 +7,7 @@ libraryDependencies += "io.odradek" % "odradek" % "0.4.0" % Test
 libraryDependencies ++= Seq(
   "org.apache.kafka" % "kafka-clients" % "3.9.1",
   "org.scalatest" %% "scalatest-funsuite" % "3.2.19" % Test,
-  "org.scalameta" %% "munit" % "1.2.1" % Test,
+  "org.scalameta" %% "munit" % "1.3.6" % Test,
 )
 
 // In place of "io.github.embeddedkafka" %% "embedded-kafka"

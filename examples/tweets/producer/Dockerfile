@@ -1,4 +1,5 @@
 # Compiles the producer in the folder $PROJECT.  The image that runs it has neither Maven nor the compiler.
+# Java and Maven are Debian 12's, because one producer has Scala 2.11 and kafka-clients 0.10.
 ARG BASE_IMAGE=debian:bookworm-slim
 
 FROM $BASE_IMAGE AS java

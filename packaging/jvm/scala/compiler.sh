@@ -16,7 +16,7 @@ class_path() {  # ARGUMENTS of jars.sh
 use_scala() {
   local compiler main strict=-Werror compat=()
   case $1 in
-    2.12) compiler=scala-compiler:2.12.18 main=scala.tools.nsc.Main library_version=3.4.1 strict=-Xfatal-warnings
+    2.12) compiler=scala-compiler:2.12.21 main=scala.tools.nsc.Main library_version=3.4.1 strict=-Xfatal-warnings
       compat=("org.scala-lang.modules:scala-collection-compat_2.12:$collection_compat") ;;
     2.13) compiler=scala-compiler:2.13.18 main=scala.tools.nsc.Main library_version=4.3.1 ;;
     3) compiler=scala3-compiler_3:3.3.7 main=dotty.tools.dotc.Main library_version=4.2.0 ;;

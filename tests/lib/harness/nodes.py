@@ -18,7 +18,8 @@ with open(os.path.join(ROOT, 'tests', 'lib', 'apache_release')) as _file:
 CLUSTER_ID = 'odradekCompat000000000'
 STOP_TIMEOUT_SECONDS = 30
 CLEAN_EXIT_CODES = (0, 143)
-QUICK_JVM = ('java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto')  # for programs that live for seconds
+# For programs that live for seconds. Without the last two options, the JVM adds warnings about Kafka's jars to a tool's output.
+QUICK_JVM = ('java', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto', '--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow')
 
 # The value None removes a property.
 Properties = Mapping[str, object] | Iterable[tuple[str, object]]
