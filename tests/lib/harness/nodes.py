@@ -7,6 +7,7 @@ import shutil
 import socket
 import subprocess
 import time
+import zlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TypeVar
 
@@ -228,7 +229,8 @@ def apache_java(*arguments: object, log_level: str = 'error', options: Sequence[
 @functools.cache
 def _class_archive_options(jars: str) -> list[str]:
     """A class data archive halves the start of a tool. It is recorded once, while kafka-topics lists the topics of an Odradek node."""
-    archive = os.path.join(os.path.dirname(jars), 'classes.jsa')
+    jvm = ' '.join([os.path.realpath(shutil.which('java') or 'java'), *QUICK_JVM])  # an archive fits only the JVM that has recorded it
+    archive = os.path.join(os.path.dirname(jars), f'classes-{zlib.crc32(jvm.encode()):08x}.jsa')
     if not os.path.exists(archive):
         if not os.access(Odradek.program, os.X_OK):
             return []
@@ -243,4 +245,5 @@ def _class_archive_options(jars: str) -> list[str]:
             node.stop()
         shutil.rmtree(node.home)
         os.replace(made, archive)
-    return ['-XX:SharedArchiveFile=' + archive]
+    # For a program that is given as a source file, the JVM would say on stdout that it can use only a part of the archive.
+    return ['-XX:SharedArchiveFile=' + archive, '-Xlog:cds=off']
