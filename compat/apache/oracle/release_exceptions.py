@@ -126,7 +126,7 @@ def leaves_markers_unconverted(step: Step, difference: Difference) -> bool:
     if step.version >= 4 or difference.path[4:5] != ('records',):
         return False
     apache, ours = ([record for record in partition['records'] if 'part' not in record] for partition in difference.entries(4))
-    return not ours and all(batch.get('attributes', 0) & records.CONTROL for batch in apache)
+    return bool(apache) and not ours and all(batch.get('attributes', 0) & records.CONTROL for batch in apache)
 
 
 def has_other_presence_of_message(step: Step, difference: Difference) -> bool:

@@ -4,6 +4,7 @@ import sys
 import unittest
 from typing import Any
 
+import records
 import schema
 
 sys.path.append(os.path.join(schema.ROOT, 'compat', 'apache', 'releases'))
@@ -15,8 +16,8 @@ from generate_test import Nobody, SERVED
 from steps import Step
 
 
-def unexplained(release: str, api: str, apache: Any, ours: Any, **request: Any) -> list[str]:
-    step, fields = Step(1, schema.APIS[api], 4, request), []
+def unexplained(release: str, api: str, apache: Any, ours: Any, version: int = 4, **request: Any) -> list[str]:
+    step, fields = Step(1, schema.APIS[api], version, request), []
     for difference in differences(apache, ours):
         difference.answers = apache, ours
         if not release_exceptions.explain(release, step, difference):
@@ -60,6 +61,12 @@ class ReleaseTest(unittest.TestCase):
             return {'error_code': code, 'error_message': message}
         self.assertEqual(unexplained('1.1', 'FindCoordinator', found(0, None), found(0, 'NONE'), key_type=0), ['error_message'])
         self.assertEqual(unexplained('1.1', 'FindCoordinator', found(15, None), found(15, 'not yet'), key_type=0), [])
+
+    def test_only_markers_excuse_the_records_of_an_old_fetch(self) -> None:
+        def fetched(*found: Any) -> Any:
+            return {'responses': [{'partitions': [{'records': list(found)}]}]}
+        self.assertEqual(unexplained('1.1', 'Fetch', fetched({'attributes': records.CONTROL}), fetched(), version=3, session_epoch=-1), [])
+        self.assertEqual(unexplained('1.1', 'Fetch', fetched(), fetched({'part': 12}), version=3, session_epoch=-1), ['records'])
 
 
 if __name__ == '__main__':
