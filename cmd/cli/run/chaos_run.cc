@@ -40,11 +40,16 @@ class ChaosRounds {
       tell(fmt::format("odradek run: chaos round {} of {}, seed {}\n", round, chaos_.rounds,
                        options_.chaos->seed));
       outcome = run_round(options_);
-      if (is_cancelled()) return interrupted(std::move(outcome));
-      tell_findings(outcome);
-      if (has_failed(outcome)) explain(round, *options_.chaos, outcome);
-      if (outcome.exit_code != kDone) return outcome;
-      for (const api::chaos::Event& event : outcome.events) ++counts_[event.kind];
+      if (is_cancelled()) mark_interrupted(outcome);
+      if (!is_cancelled()) tell_findings(outcome);
+      if (outcome.exit_code != kDone) {
+        explain(round, *options_.chaos, outcome);
+        return outcome;
+      }
+      // The uneven reads that a kind brings along do not test it.
+      for (const api::chaos::Event& event : outcome.events) {
+        if (chaos_.first_plan.kinds.contains(event.kind)) ++counts_[event.kind];
+      }
     }
     return conclude(std::move(outcome));
   }
@@ -66,10 +71,9 @@ class ChaosRounds {
   }
 
   // A command that handles Ctrl-C may exit with 0, but the rounds have not passed.
-  CountedOutcome interrupted(CountedOutcome outcome) const {
+  void mark_interrupted(CountedOutcome& outcome) const {
     if (outcome.exit_code == kDone) outcome.exit_code = kSignalExitBase + signals_.stop_signal();
     outcome.result = "interrupted";
-    return outcome;
   }
 
   // The rounds that pass would repeat the same hints with other offsets, so each kind is told once.
@@ -86,15 +90,20 @@ class ChaosRounds {
     }
   }
 
+  // An interrupted round may have hung because of an event, so it shows them, but is not repeated.
   void explain(int round, const api::chaos::Plan& plan, const CountedOutcome& outcome) {
+    const bool has_verdict = has_failed(outcome);
+    if (!has_verdict && (!is_cancelled() || outcome.events.empty())) return;
     EventCounts counts;
     for (const api::chaos::Event& event : outcome.events) ++counts[event.kind];
     tell(fmt::format("odradek run: round {} has {} after {}\n", round,
-                     outcome.result == kLostRecords ? "passed, but lost records" : "failed",
+                     outcome.result == kLostRecords ? "passed, but lost records"
+                     : has_verdict                  ? "failed"
+                                                    : "been interrupted",
                      describe_event_counts(counts)));
     const auto repeat = [&](const EventKinds& kinds) { return repeat_round(plan, kinds); };
     const FailureCause cause =
-        chaos_.explains || outcome.events.empty()
+        (chaos_.explains && has_verdict) || outcome.events.empty()
             ? find_failure_cause(outcome.events, repeat)
             : FailureCause{FailureCause::Verdict::kUnknown, kinds_of(outcome.events)};
     if (signals_.is_abandoned()) return;

@@ -152,7 +152,12 @@ CountedOutcome run_and_count(RunOptions options, const wire::Result<std::string>
   const wire::Result<RunFolder> folder = run_directory.ok()
                                              ? RunFolder::create(*run_directory, number, detail)
                                              : run_directory.error();
-  if (folder.ok()) return run_with_chaos_plan(std::move(options), *folder, signals);
+  if (folder.ok()) {
+    CountedOutcome outcome = run_with_chaos_plan(std::move(options), *folder, signals);
+    // Each broker of a round leaves up to 16 MiB, and there may be thousands of rounds.
+    remove_run_directory(folder->path());
+    return outcome;
+  }
   if (needs_clients(options)) return {fail(folder.error().detail), "not started"};
   return without_count(run_with_brokers(options, signals), options, folder.error());
 }

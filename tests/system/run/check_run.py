@@ -318,6 +318,29 @@ def signals_reach_the_command_once_and_end_a_matrix() -> None:
 
 
 @check
+def an_interrupted_round_of_chaos_tells_its_events() -> None:
+    Path('suite').write_text(f'for each in $(seq 30); do {CLIENT}; done; echo testing; exec sleep {SECONDS}\n')
+    process = start('odradek run --chaos-seed 1 --chaos-events lost-ack -- sh suite')
+    os.killpg(process.pid, signal.SIGINT)
+    output = finish(process, -signal.SIGINT)
+    assert re.search(r'(?s)round 1 has been interrupted after .*lost-ack +billing +Its batch .*Repeat it: .*--chaos-seed 1 ', output), output
+    assert 'repeating it' not in output, output
+
+
+@check
+def uneven_reads_test_no_other_kind_of_chaos() -> None:
+    Path('suite').write_text(f'{CLIENT}; {CLIENT}; odradek consume orders -X client.id=billing -o start -e\n')
+    assert 'Chaos was not tested' in sh('odradek run --chaos-events lost-commit -- sh suite', 1)
+    assert '(1 uneven-reads)' in sh('odradek run --chaos-events lost-commit,uneven-reads -- sh suite')
+
+
+@check
+def the_files_of_a_round_go_with_it() -> None:
+    output = sh(f'{BARE} --chaos-rounds 3 -- sh -c \'echo folders $(ls "$TMPDIR"/odradek-run-* | wc -l)\'')
+    assert output.count('folders 1\n') == 3, output
+
+
+@check
 def the_terminal_is_the_commands() -> None:
     Path('teardown.py').write_text('breakpoint()' + TEARDOWN)
     keyboard, terminal = pty.openpty()
