@@ -41,7 +41,8 @@ controller::ControllerOptions controller_options(const config::BrokerConfig& con
   options.grows_internal_topics = grows_internal_topics(config);
   options.settings = node_settings(config);
   options.registered_settings = controller_settings(config);
-  options.rotates_leaders = !config.get_string("odradek.test.run.dir").empty();
+  options.rotates_leaders =
+      config.get_bool("odradek.test.faults") && !config.get_string("odradek.test.run.dir").empty();
   options.emulates_release = config.release() != nullptr;
   if (options.emulates_release) options.features_left_off = features_left_off(*config.release());
   return options;

@@ -6,12 +6,14 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <utility>
 
 #include <fmt/core.h>
 #include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "cmd/cli/broker/enclosing_run.h"
 #include "cmd/cli/broker/run_broker.h"
 #include "cmd/platform/os/child_process.h"
 #include "cmd/platform/os/polling.h"
@@ -27,18 +29,20 @@ wire::Error start_error(std::string_view reason) {
           fmt::format("the controller in ZooKeeper's place does not start: {}", reason)};
 }
 
-[[noreturn]] void become_controller(const cluster::config::Properties& properties, int ready) {
+[[noreturn]] void become_controller(cluster::config::Properties properties, int ready) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   // Fixtures would take the lines of its start for a broker's.
   if (std::freopen("/dev/null", "w", stdout) == nullptr) std::_Exit(1);
   wire::log::set_level(wire::log::Level::kWarn);
+  // Without it the controller would refuse the elections of chaos.
+  if (is_within_chaos_run()) properties["odradek.test.faults"] = "true";
   BrokerRun run;
   run.when_ready = [ready] {
     if (::write(ready, "r", 1) != 1) std::_Exit(1);
   };
-  const int exit_code = run_broker_as(run, properties);
+  const int exit_code = run_broker_as(run, std::move(properties));
   std::fflush(nullptr);
   std::_Exit(exit_code);
 }

@@ -3,10 +3,12 @@
 
 #include <gmock/gmock.h>
 
+#include "cluster/groups/consumer/embedded_protocol.h"
 #include "cluster/groups/group_coordinator.h"
 #include "cluster/groups/group_rows.h"
 #include "cluster/groups/member_status.h"
 #include "cmd/broker/testing/events/group_events.h"
+#include "cmd/broker/testing/events/leader_rotation.h"
 #include "cmd/broker/testing/intercept/faults.h"
 #include "storage/fs/memory_file_system.h"
 #include "tests/sim/node/single_node.h"
@@ -123,6 +125,7 @@ class ChaosTest : public testing::Test {
   std::vector<std::string> join() {
     wire::ConsumerProtocolSubscription subscription;
     subscription.topics = {"orders"};
+    subscription.user_data = user_data_;
     wire::JoinGroupRequest request;
     request.group_id = "g";
     request.member_id = member_.member_id;
@@ -141,6 +144,8 @@ class ChaosTest : public testing::Test {
     EXPECT_EQ(send<wire::SyncGroupResponse>(sync, 0)->value().error_code, ErrorCode::kNone);
     std::vector<std::string> ids;
     for (const auto& member : joined.members) ids.push_back(member.member_id);
+    EXPECT_TRUE(cluster::groups::consumer::decode_embedded(joined.members.at(0).metadata,
+                                                           first_subscription_));
     return ids;
   }
 
@@ -148,6 +153,20 @@ class ChaosTest : public testing::Test {
     const auto response = send<wire::HeartbeatResponse>(member_, 0);
     node_.advance(100);
     return response->value().error_code;
+  }
+
+  // Sends a heartbeat of the consumer protocol, and returns how many partitions the member has.
+  size_t consumer_heartbeat() {
+    consumer_.group_id = "g";
+    consumer_.member_id = "m";
+    consumer_.rebalance_timeout_ms = 45'000;
+    consumer_.subscribed_topic_names.emplace().emplace_back("orders");
+    if (!consumer_.topic_partitions) consumer_.topic_partitions.emplace();
+    const auto response = send<wire::ConsumerGroupHeartbeatResponse>(consumer_, 1)->value();
+    consumer_.member_epoch = response.member_epoch;
+    const auto& assigned = response.assignment.value().topic_partitions.at(0);
+    consumer_.topic_partitions.emplace().push_back({assigned.topic_id, assigned.partitions});
+    return assigned.partitions.size();
   }
 
   std::optional<ErrorCode> commit() {
@@ -175,6 +194,7 @@ class ChaosTest : public testing::Test {
                    clock_,
                    1,
                    {.properties = {{"odradek.test.run.dir", "/no/such/folder"},
+                                   {"odradek.test.faults", "true"},
                                    {"group.initial.rebalance.delay.ms", "0"},
                                    {"transaction.state.log.num.partitions", "1"},
                                    {"transaction.state.log.replication.factor", "1"},
@@ -183,6 +203,9 @@ class ChaosTest : public testing::Test {
   uint64_t connection_ = 1;
   std::map<int32_t, wire::Offset> positions_;
   wire::HeartbeatRequest member_{.group_id = "g", .member_id = "", .group_instance_id = {}};
+  std::optional<wire::Bytes> user_data_;                   // of the member's subscription
+  wire::ConsumerProtocolSubscription first_subscription_;  // in the last generation
+  wire::ConsumerGroupHeartbeatRequest consumer_;
 };
 
 TEST_F(ChaosTest, ALostAcknowledgementLeavesItsBatchInTheLog) {
@@ -217,16 +240,20 @@ TEST_F(ChaosTest, TheNextBatchOfAnIdempotentProducerDoesNotOvertakeARefusedOne) 
   EXPECT_EQ(produce(0, batch(1)), "1");
 }
 
-TEST_F(ChaosTest, OnlyAControllerInsideARunRotatesLeaders) {
-  storage::MemoryFileSystem other_files{clock_};
-  SingleNode outside{other_files, clock_, 2};
-  outside.start();
-  outside.create("orders", 1);
+TEST_F(ChaosTest, OnlyAControllerWithFaultsInsideARunRotatesLeaders) {
   wire::ElectLeadersRequest request;
   request.election_type = cluster::controller::kLeaderRotation;
   request.topic_partitions->push_back({"orders", {0}});
-  EXPECT_EQ(outside.call<wire::ElectLeadersResponse>(request)->error_code,
-            ErrorCode::kInvalidRequest);
+  for (const auto& [name, value] : {std::pair("odradek.test.run.dir", "/no/such/folder"),
+                                    std::pair("odradek.test.faults", "true")}) {
+    storage::MemoryFileSystem other_files{clock_};
+    SingleNode other{other_files, clock_, 2, {.properties = {{name, value}}}};
+    other.start();
+    other.create("orders", 1);
+    EXPECT_EQ(other.call<wire::ElectLeadersResponse>(request)->error_code,
+              ErrorCode::kInvalidRequest)
+        << name;
+  }
   EXPECT_EQ(node_.call<wire::ElectLeadersResponse>(request)->error_code, ErrorCode::kNone);
 }
 
@@ -305,28 +332,63 @@ TEST_F(ChaosTest, ANodeStopsWhileAVisitorAndRecordsWait) {
   EXPECT_TRUE(node_.stopped());
 }
 
+// Sarama's sticky assignor fails for empty user data, and a new member of it sends null.
+TEST_F(ChaosTest, AVisitorHasEmptyUserDataOnlyIfTheMemberHas) {
+  for (const std::optional<std::string_view> of_member :
+       {std::optional<std::string_view>(), {""}, {"earlier assignment"}}) {
+    user_data_ = of_member.transform([](auto text) { return wire::Bytes::copy(text); });
+    join();
+    ASSERT_TRUE(
+        api::events::start_rebalance(node_.services(), "g", api::events::Visit::kLong).ok());
+    node_.settle();
+    ASSERT_THAT(join(), ElementsAre(testing::StartsWith("(chaos)"), member_.member_id));
+    EXPECT_EQ(first_subscription_.user_data.has_value(), of_member == "")
+        << of_member.value_or("null");
+  }
+}
+
 TEST_F(ChaosTest, AVisitorTakesAPartitionOfAConsumerGroupAndGivesItBack) {
-  wire::ConsumerGroupHeartbeatRequest request;
-  request.group_id = "g";
-  request.member_id = "m";
-  request.rebalance_timeout_ms = 45'000;
-  request.subscribed_topic_names.emplace().emplace_back("orders");
-  request.topic_partitions.emplace();
-  std::vector<size_t> counts;
-  const auto beat = [&] {
-    const auto response = send<wire::ConsumerGroupHeartbeatResponse>(request, 1)->value();
-    request.member_epoch = response.member_epoch;
-    const auto& assigned = response.assignment.value().topic_partitions.at(0);
-    request.topic_partitions.emplace().push_back({assigned.topic_id, assigned.partitions});
-    if (counts.empty() || counts.back() != assigned.partitions.size())
-      counts.push_back(assigned.partitions.size());
-    node_.advance(1000);
-  };
-  beat();
+  std::vector<size_t> counts = {consumer_heartbeat()};
   ASSERT_TRUE(api::events::start_rebalance(node_.services(), "g", api::events::Visit::kLong).ok());
-  for (int i = 0; i < 8; ++i) beat();
+  for (int i = 0; i < 8; ++i) {
+    if (const size_t count = consumer_heartbeat(); count != counts.back()) counts.push_back(count);
+    node_.advance(1000);
+  }
   EXPECT_THAT(counts, ElementsAre(2, 1, 2));
   EXPECT_EQ(member_count(), 1U);
+}
+
+TEST_F(ChaosTest, AVisitorOfAConsumerGroupLeavesAlthoughItsCoordinatorIsElectedAgain) {
+  consumer_heartbeat();
+  ASSERT_TRUE(api::events::start_rebalance(node_.services(), "g", api::events::Visit::kLong).ok());
+  api::events::rotate_own_leaders(node_.services());
+  for (int i = 0; i < 8; ++i) {
+    node_.advance(1000);
+    consumer_heartbeat();
+  }
+  EXPECT_EQ(member_count(), 1U);
+}
+
+// Its heartbeats stay on the broker that the group has left, so it would keep its partitions for 45 s.
+TEST_F(ChaosTest, RemovesTheVisitorThatAConsumerGroupBringsFromAnotherBroker) {
+  start_chaos({.kinds = {EventKind::kRebalance}});
+  consumer_heartbeat();
+  wire::ConsumerGroupHeartbeatRequest visitor = consumer_;
+  visitor.member_id = "(chaos)-2";
+  visitor.member_epoch = 0;
+  visitor.topic_partitions.emplace();
+  send<wire::ConsumerGroupHeartbeatResponse>(visitor, 1);
+  ASSERT_EQ(member_count(), 2U);
+  consumer_heartbeat();
+  EXPECT_EQ(member_count(), 1U);
+}
+
+TEST_F(ChaosTest, KeepsTheBrokersOwnVisitorOfAConsumerGroup) {
+  start_chaos({.kinds = {EventKind::kRebalance}});
+  consumer_heartbeat();
+  ASSERT_TRUE(api::events::start_rebalance(node_.services(), "g", api::events::Visit::kLong).ok());
+  consumer_heartbeat();
+  EXPECT_EQ(member_count(), 2U);
 }
 
 TEST_F(ChaosTest, UnevenReadsHaveEachRecordOnceInSmallParts) {
@@ -346,6 +408,30 @@ TEST_F(ChaosTest, UnevenReadsHaveEachRecordOnceInSmallParts) {
     }
   }
   EXPECT_THAT(parts, ElementsAre("1 up to 4", "1 up to 6", "1 up to 7", "1 up to 8", "0 up to 8"));
+  EXPECT_THAT(struck(), ElementsAre(EventKind::kUnevenReads));
+}
+
+TEST_F(ChaosTest, OneResponseThatLeavesRecordsBehindIsAnEvent) {
+  start_chaos({.kinds = {EventKind::kUnevenReads}});
+  for (const int32_t partition : {0, 1}) produce(partition);
+  fetch();
+  EXPECT_THAT(struck(), ElementsAre(EventKind::kUnevenReads));
+}
+
+TEST_F(ChaosTest, ResponsesThatHaveAllRecordsAreNoEvent) {
+  start_chaos({.kinds = {EventKind::kUnevenReads}});
+  for (; positions_[0] < 3; ++positions_[0]) {
+    produce();
+    fetch();
+    node_.advance(100);
+  }
+  EXPECT_THAT(struck(), IsEmpty());
+}
+
+TEST_F(ChaosTest, UnevenReadsThatAnotherKindBringsAlongAreAnEvent) {
+  start_chaos({.kinds = {EventKind::kLostCommit}});
+  produce(0, {}, 8);
+  fetch();
   EXPECT_THAT(struck(), ElementsAre(EventKind::kUnevenReads));
 }
 

@@ -29,9 +29,8 @@ using wire::ApiKey;
 wire::Result<std::unique_ptr<Chaos>> Chaos::start_if_planned(Services& services,
                                                              storage::FileSystem& files) {
   const cluster::config::BrokerConfig& config = *services.config;
-  const bool has_controls =
-      config.get_bool("odradek.test.faults") || config.get_bool("odradek.test.control");
-  if (!has_controls || !config.is_broker()) return std::unique_ptr<Chaos>();
+  if (!config.get_bool("odradek.test.faults") || !config.is_broker())
+    return std::unique_ptr<Chaos>();
   const std::string folder(config.get_string(report::kRunDirectoryConfig));
   const auto plan = read_plan(files, folder);
   if (!plan.ok()) return plan.error();

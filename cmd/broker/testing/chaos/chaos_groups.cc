@@ -95,6 +95,7 @@ bool Chaos::take_heartbeat(Intercepted& request, ResponseSlot& slot) {
 bool Chaos::take_consumer_heartbeat(Intercepted& request, ResponseSlot& slot) {
   const auto heartbeat = decode<wire::ConsumerGroupHeartbeatRequest>(request);
   if (!heartbeat || heartbeat->member_epoch < 0 || plan_.kinds.empty()) return false;
+  events::expel_visitors_of_other_brokers(services_, heartbeat->group_id);
   if (heartbeat->member_epoch == 0) resume(heartbeat->group_id);
   if (heartbeat->subscribed_topic_names)
     note_subscription(request.client_id, *heartbeat->subscribed_topic_names, heartbeat->group_id);

@@ -86,10 +86,11 @@ void Chaos::on_fetched(const Reader& reader, Outcome outcome) {
                       : services_.image->topic(fetched.topic->find("topic_id")->uuid());
   if (topic == nullptr) return outcome.deliver();
   if (reader.is_uneven) {
-    const UnevenReads::Part part =
-        uneven_reads_.count_and_cut(reader.connection, *fetched.topic, *fetched.partition);
+    const UnevenReads::Part part = uneven_reads_.count_and_cut(reader.connection, response,
+                                                               *fetched.topic, *fetched.partition);
     if (part.is_cut) outcome.replace_body(kKey, reader.version, reader.correlation_id, response);
-    if (part.is_news && plan_.kinds.contains(EventKind::kUnevenReads)) {
+    // They can fail a command also where the plan has only a kind that brings them along.
+    if (part.is_news) {
       record(EventKind::kUnevenReads, reader.client_id,
              fmt::format("It got the first records of {} in small parts, each from one partition",
                          topic->name));

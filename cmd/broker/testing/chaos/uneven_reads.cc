@@ -16,13 +16,18 @@ std::string name_or_id(const tree::Value& topic) {
   return std::string((name != nullptr ? name : topic.find("topic_id"))->bytes.view());
 }
 
+std::optional<wire::RecordBatchView> only_batch_of(const wire::Bytes& records) {
+  if (records.file_place() != nullptr) return std::nullopt;
+  auto batch = wire::RecordBatchView::parse(records);
+  if (!batch.ok() || batch->size_bytes() != records.size()) return std::nullopt;
+  return *std::move(batch);
+}
+
 // Returns the batch without the second half of the records from `fetch_offset` on.  The consumer skips
 // the records before that offset, so its next fetch gets the rest.
 std::optional<wire::Bytes> first_half(const wire::Bytes& records, wire::Offset fetch_offset) {
-  if (records.file_place() != nullptr) return std::nullopt;
-  const auto batch = wire::RecordBatchView::parse(records);
-  if (!batch.ok() || batch->size_bytes() != records.size() || batch->is_control())
-    return std::nullopt;
+  const auto batch = only_batch_of(records);
+  if (!batch || batch->is_control()) return std::nullopt;
   const wire::Offset first = std::max(fetch_offset, batch->base_offset());
   const wire::Offset end = first + (batch->next_offset() - first) / 2;
   const bool has_append_time = batch->timestamp_type() == wire::TimestampType::kLogAppendTime;
@@ -73,19 +78,39 @@ bool UnevenReads::limit(uint64_t connection, tree::Value& request) {
   return true;
 }
 
-UnevenReads::Part UnevenReads::count_and_cut(uint64_t connection, const tree::Value& topic,
-                                             tree::Value& partition) {
+UnevenReads::Part UnevenReads::count_and_cut(uint64_t connection, const tree::Value& response,
+                                             const tree::Value& topic, tree::Value& partition) {
   Connection& state = connections_[connection];
-  const auto position = fetch_offsets_.find(
-      Position(connection, name_or_id(topic), partition.find("partition_index")->number));
+  const std::optional<wire::Offset> fetch_offset = fetch_offset_of(connection, topic, partition);
   wire::Bytes& records = partition.find("records")->bytes;
   std::optional<wire::Bytes> half;
-  if (++state.responses <= kCutResponses && position != fetch_offsets_.end())
-    half = first_half(records, position->second);
+  if (++state.responses <= kCutResponses && fetch_offset) half = first_half(records, *fetch_offset);
   const bool is_cut = half.has_value();
   if (half) records = *std::move(half);
-  const bool is_uneven = is_cut || state.responses > 1;
-  return {.is_cut = is_cut, .is_news = is_uneven && !std::exchange(state.is_noticed, true)};
+  const bool is_news = !state.is_noticed && leaves_records_behind(connection, response);
+  state.is_noticed |= is_news;
+  return {.is_cut = is_cut, .is_news = is_news};
+}
+
+std::optional<wire::Offset> UnevenReads::fetch_offset_of(uint64_t connection,
+                                                         const tree::Value& topic,
+                                                         const tree::Value& partition) const {
+  const auto position = fetch_offsets_.find(
+      Position(connection, name_or_id(topic), partition.find("partition_index")->number));
+  return position == fetch_offsets_.end() ? std::nullopt : std::optional(position->second);
+}
+
+// Records in a file or in an old format are not read, so they count as a part.
+bool UnevenReads::leaves_records_behind(uint64_t connection, const tree::Value& response) const {
+  for (const tree::Value& topic : response.find("responses")->items) {
+    for (const tree::Value& partition : topic.find("partitions")->items) {
+      const auto batch = only_batch_of(partition.find("records")->bytes);
+      const std::optional<wire::Offset> next =
+          batch ? batch->next_offset() : fetch_offset_of(connection, topic, partition);
+      if (next && *next < partition.find("high_watermark")->number) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace api::chaos

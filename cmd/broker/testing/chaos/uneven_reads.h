@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 
@@ -36,8 +37,9 @@ class UnevenReads {
     // This response is the first to show that the consumer gets less than it could.
     bool is_news = false;
   };
-  // Takes the partition with records, of the response to a request that limit() has changed.
-  Part count_and_cut(uint64_t connection, const tree::Value& topic, tree::Value& partition);
+  // Takes the response to a request that limit() has changed, and its partition with records.
+  Part count_and_cut(uint64_t connection, const tree::Value& response, const tree::Value& topic,
+                     tree::Value& partition);
 
  private:
   struct Connection {
@@ -46,6 +48,10 @@ class UnevenReads {
   };
   // A topic has its name or its id here, by the version of the request.
   using Position = std::tuple<uint64_t, std::string, int64_t>;
+
+  std::optional<wire::Offset> fetch_offset_of(uint64_t connection, const tree::Value& topic,
+                                              const tree::Value& partition) const;
+  bool leaves_records_behind(uint64_t connection, const tree::Value& response) const;
 
   const Order order_;
   std::map<uint64_t, Connection> connections_;

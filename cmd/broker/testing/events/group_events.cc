@@ -119,7 +119,9 @@ std::optional<wire::Bytes> subscription_like(const ClassicDescription& group) {
     return std::nullopt;
   wire::ConsumerProtocolSubscription own;
   own.topics = std::move(of_member.topics);
-  own.user_data.emplace();
+  // A new member has no earlier assignment to tell.  Some clients write that as null, and Sarama's
+  // sticky assignor fails for anything else.
+  if (of_member.user_data && of_member.user_data->empty()) own.user_data.emplace();
   return cluster::groups::encode_value(own, 0);
 }
 
@@ -182,6 +184,10 @@ ConsumerDescription describe_consumer_group(GroupCoordinator& groups, const std:
   return protocol != nullptr ? protocol->describe(group_id) : failed;
 }
 
+std::string consumer_visitor_id(const Services& services) {
+  return fmt::format("{}-{}", kVisitorClientId, services.node_id);
+}
+
 // With the consumer protocol (KIP-848) a brief visit would go unnoticed, so this visitor always stays
 // until the members have given up its share.
 class ConsumerVisitor : public std::enable_shared_from_this<ConsumerVisitor> {
@@ -189,6 +195,7 @@ class ConsumerVisitor : public std::enable_shared_from_this<ConsumerVisitor> {
   ConsumerVisitor(Services& services, const ConsumerDescription& group) : services_(services) {
     const auto& member = group.members.front();
     request_.group_id = group.group_id;
+    request_.member_id = consumer_visitor_id(services);
     request_.rebalance_timeout_ms = kVisitorRebalanceTimeoutMs;
     request_.subscribed_topic_names = member.subscribed_topic_names;
     request_.subscribed_topic_regex = member.subscribed_topic_regex;
@@ -214,7 +221,6 @@ class ConsumerVisitor : public std::enable_shared_from_this<ConsumerVisitor> {
   void on_response(const wire::ConsumerGroupHeartbeatResponse& response) {
     if (response.error_code == ErrorCode::kNone) {
       if (request_.member_epoch == cluster::groups::kLeaveEpoch) return;
-      request_.member_id = response.member_id.value_or(request_.member_id);
       request_.member_epoch = response.member_epoch;
       request_.topic_partitions.reset();
     }
@@ -222,12 +228,19 @@ class ConsumerVisitor : public std::enable_shared_from_this<ConsumerVisitor> {
   }
 
   void beat_again(ErrorCode error) {
-    const bool is_loading = error == ErrorCode::kCoordinatorLoadInProgress;
-    if (error != ErrorCode::kNone && !is_loading) return;
-    services_.timers->schedule(kIntervalMs, [self = shared_from_this()] { self->stay_or_leave(); });
+    services_.timers->schedule(kIntervalMs,
+                               [self = shared_from_this(), error] { self->stay_or_leave(error); });
   }
 
-  void stay_or_leave() {
+  void stay_or_leave(ErrorCode error) {
+    using enum ErrorCode;
+    // This broker may be elected again.
+    const bool may_go_on = error == kNone || error == kCoordinatorLoadInProgress ||
+                           error == kNotCoordinator || error == kCoordinatorNotAvailable;
+    if (!may_go_on || heartbeats_ > kHeartbeatsMax) {
+      expel_member(services_, request_.group_id, request_.member_id);
+      return;
+    }
     const ConsumerDescription group =
         describe_consumer_group(*services_.coordinators.groups, request_.group_id);
     if (++heartbeats_ > kHeartbeatsMax || group.group_state == kStableState ||
@@ -285,6 +298,13 @@ wire::Status start_rebalance(Services& services, const std::string& group_id, Vi
     std::make_shared<ConsumerVisitor>(services, consumer)->send_heartbeat();
   }
   return {};
+}
+
+void expel_visitors_of_other_brokers(Services& services, const std::string& group_id) {
+  for (const auto& member : services.coordinators.groups->member_statuses(group_id)) {
+    if (member.id.starts_with(kVisitorClientId) && member.id != consumer_visitor_id(services))
+      expel_member(services, group_id, member.id);
+  }
 }
 
 }  // namespace api::events

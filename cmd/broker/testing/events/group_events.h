@@ -39,4 +39,8 @@ enum class Visit : uint8_t {
 // REBALANCE_IN_PROGRESS, and INVALID_REQUEST for a group of another type.
 wire::Status start_rebalance(Services& services, const std::string& group_id, Visit visit);
 
+// A visitor cannot follow its consumer group to another coordinator.  There it would keep its
+// partitions for a session timeout, so the new coordinator calls this.
+void expel_visitors_of_other_brokers(Services& services, const std::string& group_id);
+
 }  // namespace api::events
