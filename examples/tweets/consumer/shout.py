@@ -23,6 +23,7 @@ def transact(consumer: Consumer, producer: Producer, records: list[Message]) -> 
     producer.begin_transaction()
     for record in records:
         producer.produce('tweets-shouted', shout(record), record.key())
+    producer.flush()  # librdkafka 2.16 can lose a record after it has aborted a batch that waits for its retry.
     producer.send_offsets_to_transaction(consumer.position(consumer.assignment()), consumer.consumer_group_metadata())
     producer.commit_transaction()
 

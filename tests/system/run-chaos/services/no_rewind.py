@@ -47,6 +47,7 @@ while True:
     try:
         producer.begin_transaction()
         producer.produce('invoices', record.value())
+        producer.flush()  # librdkafka 2.16 can lose a record after it has aborted a batch that waits for its retry.
         producer.send_offsets_to_transaction([TopicPartition('orders', record.partition(), record.offset() + 1)], consumer.consumer_group_metadata())
         producer.commit_transaction()
     except KafkaException as error:
