@@ -23,6 +23,7 @@ import harness
 HERE = Path(__file__).resolve().parent
 HOME = Path(harness.ROOT, 'build', 'compat', 'run-chaos', 'cases')
 GUIDE = Path(harness.ROOT, 'docs', 'develop', 'chaos.md')
+REFERENCE = Path(harness.ROOT, 'docs', 'reference', 'chaos.md')
 ROUNDS_TO_FIND = 10
 COST_MAX = 3  # A round may take so many times as long as a quiet run.
 SECONDS_A_ROUND = 180
@@ -208,6 +209,15 @@ def is_cheap(case: str, seed: int) -> None:
     harness.expect(max(rounds) <= COST_MAX * quiet, f'a round takes {max(rounds) / quiet:.1f} times as long as a quiet run')
 
 
+def has_bug_of_librdkafka(case: str, bug: str, code: int, symptom: str) -> None:
+    """Runs the manual's reproduction."""
+    command = re.search(rf'(?m)^odradek run .* {bug}\'$', REFERENCE.read_text(encoding='utf-8'))
+    assert command, f'{REFERENCE} has no command for {bug}'
+    folder = folder_of(case)
+    shutil.copy(HERE / 'projects/librdkafka_bugs.py', folder)
+    expect_run(['bash', '-c', command[0]], folder / 'log', code, symptom)
+
+
 def follow_the_guide(case: str) -> None:
     """Writes each file and runs each command, in the page's order. A text block has lines of the last command's output."""
     folder, output = folder_of(case), ''
@@ -255,6 +265,8 @@ def cases(long: bool, rounds: int, seed: int, brokers: int) -> Iterator[Case]:
     yield case('a seed repeats its schedule', is_repeated, seed)
     yield case('a failure without events is not blamed on them', is_not_blamed, seed)
     yield case('a run without events is not tested', is_not_tested)
+    yield case('librdkafka loses a record', has_bug_of_librdkafka, 'lost_record', 0, 'The topic begins with "second"')
+    yield case('librdkafka waits without end', has_bug_of_librdkafka, 'endless_wait', 1, r'Timeout \(0:00:20\)')
     for old, fixed in public_bugs() if long else []:
         yield from buggy(sized(old))
         yield from correct(sized(fixed), min(rounds, ROUNDS_TO_FIND))

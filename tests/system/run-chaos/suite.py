@@ -22,6 +22,7 @@ from waiting import poll
 
 FAILED = 3
 SECONDS = 60
+PROJECT_SECONDS = 150  # A project starts slowly, gets about 50 events, and restores its state after some of them.
 PARTITIONS = 3
 ORDERS = [str(number) for number in range(30)]
 WAVES = [[str(number) for number in range(first, first + 50)] for first in (0, 50, 100)]
@@ -89,8 +90,8 @@ class Service:
             raise Failure(f'the service has died with {code}: {self.name}')
         return code is not None
 
-    def await_all(self, look: Callable[[], Iterable[str]], wanted: Iterable[str]) -> None:
-        poll(lambda: self.has_ended() or set(wanted) <= set(look()), SECONDS)
+    def await_all(self, look: Callable[[], Iterable[str]], wanted: Iterable[str], seconds: float = SECONDS) -> None:
+        poll(lambda: self.has_ended() or set(wanted) <= set(look()), seconds)
         expect_all(look(), wanted)
 
 
@@ -182,8 +183,8 @@ def counts_words(command: list[str]) -> None:
         for wave in WAVES:
             words.update((number, f'word-{int(number) % 7}') for number in wave)
             send('words', ((number, words[number]) for number in wave))
-            service.await_all(numbers.values, words)
-        service.await_all(last_counts, [f'{word}={count}' for word, count in collections.Counter(words.values()).items()])
+            service.await_all(numbers.values, words, PROJECT_SECONDS)
+        service.await_all(last_counts, [f'{word}={count}' for word, count in collections.Counter(words.values()).items()], PROJECT_SECONDS)
     expect_once(read('numbers'), list(words))
 
 
@@ -206,8 +207,8 @@ def stores_and_shouts_tweets(pythons: list[str]) -> None:
         shout = stack.enter_context(running([sys.executable, '-m', 'shout']))
         for wave in WAVES:
             send('tweets', ((number, json.dumps({'id': number, 'user': 'anna', 'text': 'hello'})) for number in wave))
-            stores[0].await_all(stored, wave)
-            shout.await_all(lambda: ids(shouts.values()), wave)
+            stores[0].await_all(stored, wave, PROJECT_SECONDS)
+            shout.await_all(lambda: ids(shouts.values()), wave, PROJECT_SECONDS)
     for found in stored(), ids(read('tweets-shouted')):
         expect_once(found, [number for wave in WAVES for number in wave])
 
