@@ -29,7 +29,7 @@ platformatic() {  # RELEASE
 if [[ " $* " == *" --long "* ]]; then
   venv run-chaos kafka-python==1.4.7; KAFKA_PYTHON_1=$python
   venv run-chaos kafka-python==2.0.2; KAFKA_PYTHON_2=$python
-  venv run-chaos quixstreams==3.28.2; QUIX=$python
+  venv_python=python3.14 venv run-chaos quixstreams==3.28.2; QUIX=$python  # Its confluent-kafka has no build for 3.15.
   OLD_FAUST=$(faust 0.2.1)/env/bin/python
   FIXED_FAUST=$(faust 0.2.2)/env/bin/python
   OLD_PLATFORMATIC=$(platformatic 1.22.0)/node_modules
