@@ -149,8 +149,10 @@ wire::Status find_log_end(LoadingLog& log, SegmentRecovery& recovery) {
   if (segments.empty()) return prepare_active_segment(log);
   auto end = segments.back()->read_next_offset();
   if (!end && end.error().code == wire::ErrorCode::kCorruptMessage) {
-    wire::log::warn("after a clean shutdown: {}", end.error().detail);
     auto cut = recovery.recover(segments.size() - 1);
+    // Only padding counts as a torn end here.
+    if (!cut || *cut != SegmentRecovery::Cut::kTorn)
+      wire::log::warn("after a clean shutdown: {}", end.error().detail);
     if (!cut) return cut.error();
     end = segments.back()->read_next_offset();
   }

@@ -8,6 +8,28 @@
 #include "wire/base/log.h"
 
 namespace storage {
+namespace {
+
+// A stop cuts the padding off, but an operator may bring a log from a running or killed broker.  Returns
+// the offset at which the padding begins, or INT64_MAX if there is none or records may have been there.
+wire::Result<wire::Offset> padded_end(const LoadingLog& log, Segment& segment) {
+  if (segment.size() % kUncachedPageBytes != 0) return INT64_MAX;
+  const auto file = segment.file();
+  if (!file) return file.error();
+  SegmentScanner scanner(**file, 0, segment.size(), SegmentScanner::Read::kHeaders);
+  wire::Offset end = segment.base_offset();
+  auto more = scanner.next();
+  for (; more && *more && scanner.entry().base_offset >= end; more = scanner.next())
+    end = scanner.entry().last_offset + 1;
+  if (!more) return more.error();
+  if (*more || end < std::max(log.known.durable_end(), log.segments.high_watermark))
+    return INT64_MAX;
+  const auto rest = read_part(**file, scanner.position(), kUncachedPageBytes);
+  if (!rest) return rest.error();
+  return !rest->empty() && is_padding(rest->span(), segment.size()) ? end : INT64_MAX;
+}
+
+}  // namespace
 
 wire::Result<SegmentRecovery::Cut> SegmentRecovery::recover(size_t index, Segment::Recovery how) {
   const StartFacts& known = log_.known;
@@ -17,6 +39,11 @@ wire::Result<SegmentRecovery::Cut> SegmentRecovery::recover(size_t index, Segmen
   found_indexes_.try_emplace(segment.base_offset(), indexed->entries.begin(),
                              indexed->entries.end());
   how.end_offset = std::min(how.end_offset, truncated_end(index));
+  if (known.is_clean && !known.refuses_damage && index + 1 == log_.segments.size()) {
+    const auto padding = padded_end(log_, segment);
+    if (!padding) return padding.error();
+    how.end_offset = std::min(how.end_offset, *padding);
+  }
   how.index_interval_bytes = log_.folder.options().index_interval_bytes;
   how.refuses_damage = known.refuses_damage;
   how.has_later_segments = std::ranges::any_of(std::span(log_.segments.all()).subspan(index + 1),

@@ -44,6 +44,11 @@ bool has_unwritten_sector(std::span<const uint8_t> bytes) {
 
 }  // namespace
 
+bool is_padding(std::span<const uint8_t> end, int64_t file_size) {
+  return file_size % kUncachedPageBytes == 0 && std::ssize(end) < kUncachedPageBytes &&
+         is_zeros(end);
+}
+
 wire::Result<bool> is_damaged_at(const File& segment, const ValidEnd& end) {
   const auto size = segment.size();
   if (!size) return size.error();

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 
 #include "storage/fs/file_system.h"
@@ -13,6 +14,9 @@
 #include "wire/base/types.h"
 
 namespace storage {
+
+// Whether these last bytes of a segment may be the zeros with which an append has filled up its page.
+bool is_padding(std::span<const uint8_t> end, int64_t file_size);
 
 // Where the valid batches of a segment end, before the end of its file.
 struct ValidEnd {

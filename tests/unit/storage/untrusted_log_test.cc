@@ -105,6 +105,63 @@ TEST_F(UntrustedLogTest, TheMarkOutlastsRepairsAndRestartsUntilTheLogIsCopiedAga
   EXPECT_TRUE(is_whole());
 }
 
+// An operator has copied it from a running broker to one that was stopped cleanly.
+class PaddedCopyTest : public ManifestTest {
+ protected:
+  void SetUp() override {
+    ManifestTest::SetUp();
+    append(*log_, {.value_size = 5'000});
+    last_batch_ = static_cast<size_t>(log_->segments().active().size());
+    append(*log_, {.count = 2});
+    stop();
+    whole_ = content(path(12, kLogSuffix));
+  }
+  void start_with(std::string bytes, size_t size = 8'192) {
+    bytes.resize(size);
+    put(path(12, kLogSuffix), bytes);
+    start();
+  }
+  void forget_offsets() {
+    put("/a/recovery-point-offset-checkpoint", "0\n0\n");
+    put("/a/replication-offset-checkpoint", "0\n0\n");
+  }
+
+  size_t last_batch_ = 0;
+  std::string whole_;
+};
+
+TEST_F(PaddedCopyTest, LosesOnlyItsPadding) {
+  forget_offsets();
+  start_with(whole_);
+  EXPECT_TRUE(is_whole());
+  EXPECT_EQ(log_->log_end_offset(), 19);
+  EXPECT_EQ(content(path(12, kLogSuffix)), whole_);
+  EXPECT_FALSE(files_.exists(path(19, kDamagedSuffix)));
+}
+
+TEST_F(PaddedCopyTest, IsDamagedIfTheZerosReplaceACheckpointedBatch) {
+  start_with(whole_.substr(0, last_batch_));
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
+}
+
+TEST_F(PaddedCopyTest, IsDamagedIfTheZerosBeginWithinABatch) {
+  forget_offsets();
+  start_with(whole_.substr(0, last_batch_ + 65));
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
+}
+
+TEST_F(PaddedCopyTest, IsDamagedIfItsLastBatchHasALoweredOffset) {
+  forget_offsets();
+  whole_[last_batch_ + kLastByteOfOffset] = 13;
+  start_with(whole_);
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
+}
+
+TEST_F(PaddedCopyTest, IsDamagedIfTheZerosFillAWholePage) {
+  start_with(whole_, 12'288);
+  EXPECT_TRUE(is_marked(Cause::kLostEnd));
+}
+
 // A follower would go on after it, and never copy the records before.
 class RaisedLastBatchTest : public ManifestTest {
  protected:
