@@ -6,9 +6,9 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/records/index_check.h"
+#include "cmd/cli/records/live_segment.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/platform/os/text_file.h"
-#include "storage/fs/file_system.h"
 #include "wire/base/big_endian.h"
 #include "wire/base/number.h"
 #include "wire/base/text.h"
@@ -157,13 +157,6 @@ std::string record_line(const wire::RecordBatchView& batch, const wire::RecordVi
   return line + "\n";
 }
 
-// A broker that is writing to the segment, or was killed then, may have filled up its last page.
-bool is_padding(std::string_view end, size_t file_size) {
-  constexpr auto kPage = static_cast<size_t>(storage::kUncachedPageBytes);
-  return file_size % kPage == 0 && end.size() < kPage &&
-         end.find_first_not_of('\0') == std::string_view::npos;
-}
-
 void dump_batches(const std::string& path, const std::string& bytes,
                   const SegmentDumpOptions& options, SegmentDump& dump) {
   const std::string plain =
@@ -187,8 +180,6 @@ void dump_batches(const std::string& path, const std::string& bytes,
         });
     if (!walked.ok()) dump.problems.push_back(path + ": " + walked.error().detail);
   }
-  if (is_padding(std::string_view(plain).substr(plain.size() - batches.remaining()), plain.size()))
-    return;
   if (!batches.status().ok())
     dump.problems.push_back(path + ": " + batches.status().error().detail);
   if (batches.remaining() > 0 && options.bytes_max == INT32_MAX) {
@@ -282,7 +273,7 @@ wire::Result<SegmentDump> dump_index_file(const std::string& path, std::string_v
     dump.text += path + " passed sanity check.\n";
     return dump;
   }
-  const auto log = os::read_bytes(path.substr(0, path.rfind('.')) + ".log");
+  const auto log = read_live_segment(path.substr(0, path.rfind('.')) + ".log");
   if (log.ok()) dump.problems = find_mismatches(kind, path, base_offset_of(path), bytes, *log);
   if (options.index == SegmentDumpOptions::Index::kVerify) {
     if (log.ok()) return dump;
@@ -302,14 +293,16 @@ wire::Result<SegmentDump> dump_index_file(const std::string& path, std::string_v
 
 wire::Result<SegmentDump> dump_segment_file(const std::string& path,
                                             const SegmentDumpOptions& options) {
-  const auto bytes = os::read_bytes(path);
+  const std::string kind = std::filesystem::path(path).extension().string();
+  std::error_code unknown;  // read_bytes() says why.
+  const bool is_segment = kind == ".log" && std::filesystem::is_regular_file(path, unknown);
+  const auto bytes = is_segment ? read_live_segment(path) : os::read_bytes(path);
   if (!bytes.ok()) {
     return wire::Error{bytes.error().code,
                        fmt::format("cannot read {}: {}", path, bytes.error().detail)};
   }
   SegmentDump dump;
   dump.text = "Dumping " + path + "\n";
-  const std::string kind = std::filesystem::path(path).extension().string();
   if (kind == ".log") {
     dump.text += fmt::format("Log starting offset: {}\n", base_offset_of(path));
     dump_batches(path, *bytes, options, dump);

@@ -1,7 +1,9 @@
 #include "cmd/cli/records/segment_dump.h"
 
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
 
 #include <gmock/gmock.h>
@@ -29,6 +31,9 @@ class SegmentDumpTest : public testing::Test {
                    const SegmentDumpOptions& options = {}) {
     const std::string path = std::string(folder_) + "/" + name;
     std::ofstream(path) << bytes;
+    // Nobody waits for a broker that has not written for long.
+    std::filesystem::last_write_time(
+        path, std::filesystem::last_write_time(path) - std::chrono::hours(1));
     written_.push_back(path);
     auto dumped = dump_segment_file(path, options);
     EXPECT_TRUE(dumped.ok());
@@ -76,6 +81,13 @@ TEST_F(SegmentDumpTest, SaysNothingOfTheZerosThatFillUpTheLastPage) {
   const auto padded = dump("00000000000000000000.log", segment);
   EXPECT_EQ(padded.text, plain.text);
   EXPECT_TRUE(padded.problems.empty());
+}
+
+TEST_F(SegmentDumpTest, ReportsZerosBeforeALaterBatch) {
+  std::string segment = batch(0, "a");
+  segment.resize(4'096);
+  EXPECT_THAT(dump("00000000000000000000.log", segment + batch(1, "b")).problems,
+              ElementsAre(HasSubstr("Record size 0")));
 }
 
 TEST_F(SegmentDumpTest, ReportsGapsAndWhatIsLeftAtTheEnd) {
