@@ -1,20 +1,22 @@
 #include "cmd/client/duration.h"
 
-#include <string_view>
+#include <cstdint>
 
 #include <absl/time/time.h>
-
-#include "wire/base/number.h"
 
 namespace client {
 
 std::optional<wire::DurationMs> parse_duration(const std::string& text) {
-  std::string_view unit = text;
-  const auto number = wire::take_number<int64_t>(unit);
+  const size_t unit = text.find_first_not_of("0123456789.");
   absl::Duration duration;
-  if (number && (unit.empty() || unit == "d")) {
-    duration = *number * (unit.empty() ? absl::Seconds(1) : absl::Hours(24));
-  } else if (!absl::ParseDuration(text, &duration)) {
+  if (unit != std::string::npos && text[unit] == 'd') {
+    // Abseil has no days.  The zero stands for an empty rest, and makes a sign in the rest an error.
+    absl::Duration rest;
+    if (!absl::ParseDuration(text.substr(0, unit) + "h", &duration) ||
+        !absl::ParseDuration("0s" + text.substr(unit + 1), &rest))
+      return std::nullopt;
+    duration = 24 * duration + rest;
+  } else if (!absl::ParseDuration(unit == std::string::npos ? text + "s" : text, &duration)) {
     return std::nullopt;
   }
   // The limit leaves room to add the duration to a time.

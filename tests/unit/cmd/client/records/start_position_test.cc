@@ -65,7 +65,12 @@ TEST(ParseDuration, ReadsUnits) {
   EXPECT_EQ(parse_duration("8d"), 691'200'000);
   EXPECT_EQ(parse_duration("1h30m"), 5'400'000);
   EXPECT_EQ(parse_duration("7"), 7'000);
-  for (const char* text : {"", "s", "-1s", "1w", "inf", "500us", "99999999999999999s"}) {
+  EXPECT_EQ(parse_duration("1.5"), 1'500);
+  EXPECT_EQ(parse_duration("1d12h"), 129'600'000);
+  EXPECT_EQ(parse_duration("1.5d"), 129'600'000);
+  EXPECT_EQ(parse_duration("0.1d1m0.5s"), 8'700'500);
+  for (const char* text : {"", "s", "-1s", "1w", "inf", "500us", "99999999999999999s", "d", "-1d",
+                           "1d-1h", "1d12", "1d1d", "1dinf", "1days", "99999999999999999d"}) {
     EXPECT_EQ(parse_duration(text), std::nullopt) << text;
   }
 }
