@@ -99,7 +99,8 @@ wire::Result<OffsetRange> parse_offset_range(const std::string& text, wire::Time
   if (!range) {
     return client::wrong(
         fmt::format("invalid --offset \"{}\": it takes start, end, :end, 47, 47:95, :47, +2, "
-                    "-3, @TIME, @TIME:TIME",
+                    "-3, @TIME, @TIME:TIME. A TIME is like 1769860800, 2026-01-31, -1h30m or "
+                    "2026-01-31T12:00:00Z; as in Redpanda's rpk, it must be in UTC",
                     text));
   }
   const bool is_empty = range->to && range->to->kind == range->from.kind &&

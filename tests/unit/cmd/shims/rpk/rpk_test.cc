@@ -152,6 +152,11 @@ TEST(RpkOffsets, RefuseTheRest) {
   }
 }
 
+TEST(RpkOffsets, RefuseAZoneAsRedpandasToolDoesAndSayWhy) {
+  EXPECT_THAT(parse_offset_range("@2020-11-01T00:00:00+05:30", kNow).error().detail,
+              testing::HasSubstr("it must be in UTC"));
+}
+
 TEST(Unpack, ReadsNumbersOfEitherOrder) {
   const std::string_view bytes("\xFF\xFE\x01\x02", 4);
   std::string text;
