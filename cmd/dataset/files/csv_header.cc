@@ -74,7 +74,7 @@ const std::string* find_data_cell(const CsvCells& row, std::span<const CsvCells>
 
 // Whether the first of the rows has only names, and the next one has a value.
 bool begins_with_header(std::span<const CsvCells> rows) {
-  return rows.size() > 2 && rows[0].size() > 1 && std::ranges::count(rows[0], "") == 0 &&
+  return rows.size() > 1 && std::ranges::count(rows[0], "") == 0 &&
          find_data_cell(rows[0], rows.subspan(1)) == nullptr &&
          std::ranges::any_of(rows[1], is_value_cell);
 }

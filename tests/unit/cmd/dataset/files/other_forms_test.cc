@@ -153,8 +153,9 @@ TEST(CsvHeader, IsNotATitle) {
 }
 
 TEST(CsvHeader, GetsAWarningIfItMayBeATitle) {
-  EXPECT_THAT(warning_about("Orders,January,final\nid,item,note\n1,soup,a\n2,tea,b\n"),
-              HasSubstr("may be a title"));
+  for (const char* text : {"Orders,January,final\nid,item,note\n1,soup,a\n2,tea,b\n",
+                           "Report,January\nid,item\n1,tea\n", "Report\nid\n1\n"})
+    EXPECT_THAT(warning_about(text), HasSubstr("may be a title")) << text;
   EXPECT_EQ(warning_about("id,item,note\n1,soup,a\n2,tea,b\n3,tea,c\n"), "");
 }
 
