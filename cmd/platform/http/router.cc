@@ -1,5 +1,6 @@
 #include "cmd/platform/http/router.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "wire/base/number.h"
@@ -38,6 +39,16 @@ std::optional<Segments> match_path(std::string_view pattern, std::span<const std
   }
   if (!path.empty()) return std::nullopt;
   return arguments;
+}
+
+std::string NoRoute::allow() const {
+  std::vector<std::string> names;
+  for (const std::string_view method : methods) {
+    if (std::ranges::count(names, method) > 0) continue;
+    names.emplace_back(method);
+    if (method == "GET") names.emplace_back("HEAD");
+  }
+  return wire::join(names, ", ");
 }
 
 }  // namespace http

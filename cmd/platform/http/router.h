@@ -48,6 +48,9 @@ struct Match {
 struct NoRoute {
   // The methods that the path takes, in the order of the table. None means 404, and any 405.
   std::vector<std::string_view> methods;
+
+  // Returns the value of the header Allow, which a response with 405 must have.
+  std::string allow() const;
 };
 
 // Takes the first row that matches.

@@ -123,8 +123,8 @@ std::optional<status> refusal_of(const RequestParser& parser, const ServerOption
   const bool reads = method == verb::get || method == verb::head;
   const bool writes = method == verb::post || method == verb::put || method == verb::delete_;
   const bool is_further = method == verb::patch || method == verb::options;
-  if (!reads && !writes && !(is_further && options.has_all_methods))
-    return status::method_not_allowed;
+  // No path takes this method.  A 405 would have to list the methods of the path.
+  if (!reads && !writes && !(is_further && options.has_all_methods)) return status::not_implemented;
   // A proxy may take another part for the body, and pass the rest as a request that it has not seen.
   if (request.count(field::transfer_encoding) > 0 &&
       (!beast::iequals(request[field::transfer_encoding], "chunked") || request.version() < 11 ||
@@ -165,8 +165,6 @@ ResponseMessage message_of(const ServerResponse& response, bool keeps_alive) {
   for (const auto& [name, value] : kBrowserRules) message.set(name, value);
   if (message.result() == status::unauthorized)
     message.set(field::www_authenticate, "Basic realm=\"odradek\", charset=\"UTF-8\"");
-  if (message.result() == status::method_not_allowed)
-    message.set(field::allow, "GET, HEAD, POST, PUT, DELETE");
   message.keep_alive(keeps_alive);
   return message;
 }

@@ -20,8 +20,12 @@ int32_t Call::number(size_t argument) const {
 }
 
 Problem no_route(const http::ServerRequest& request, const http::NoRoute& missed) {
-  if (!missed.methods.empty())
-    return {Code::kMethodNotAllowed, fmt::format("{} takes no {}", request.path, request.method)};
+  if (!missed.methods.empty()) {
+    Problem problem(Code::kMethodNotAllowed,
+                    fmt::format("{} takes no {}", request.path, request.method));
+    problem.allow = missed.allow();
+    return problem;
+  }
   return {Code::kNotFound,
           fmt::format("this REST proxy has no route {}. It has /topics, /brokers and /consumers of "
                       "v2, and below /v3/clusters the brokers, topics, partitions, configs, "

@@ -61,6 +61,7 @@ http::ServerResponse response_of(Result<Body> result, std::string_view content_t
   wire::JsonWriter json;
   json.object().field("error_code", static_cast<int>(problem.code));
   response.status = problem.status();
+  if (!problem.allow.empty()) response.headers.emplace_back("Allow", problem.allow);
   response.body.push_back(json.field("message", problem.message).take());
   return response;
 }

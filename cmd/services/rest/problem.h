@@ -54,6 +54,7 @@ struct Problem {
 
   Code code;
   std::string message;
+  std::string allow;  // the header of that name, for kMethodNotAllowed
 };
 
 template <typename T = void>

@@ -82,10 +82,12 @@ def check_foreign_pages(home: str) -> None:
         for name in 'LocalHost:1', '[::1]:9644', '192.0.2.1', 'kafka_1:9644', socket.gethostname():
             assert api.send('GET', '/api/v1/topics', Host=name)[0].status == 200, name
         preflight, _ = api.send('OPTIONS', '/api/v1/topics', Origin='http://example.org', Access_Control_Request_Method='POST')
-        assert preflight.status == 405 and not preflight.getheader('Access-Control-Allow-Origin')
+        assert preflight.status == 501 and not preflight.getheader('Access-Control-Allow-Origin')
         assert api.get('topics')['total'] == 0
         assert api.send('POST', '/api/v1/topics', body, Origin=f'http://{own}', Sec_Fetch_Site='same-origin', Content_Type=JSON)[0].status == 200
         api.get('records/delete', 405, topic='planted')
+        assert api.send('GET', '/api/v1/records/delete')[0].getheader('Allow') == 'POST'
+        assert api.send('DELETE', '/metrics')[0].getheader('Allow') == 'GET, HEAD'
         api.post('produce', topic='planted', value='<script>alert(1)</script>')
         for target, kind in (('/', 'text/html'), ('/api/v1/record?topic=planted&partition=0&offset=0', 'application/octet-stream')):
             response, _ = api.send('GET', target)

@@ -31,7 +31,13 @@ def test_other_routes_get_a_404_that_names_the_routes(proxy: Http) -> None:
     for response in proxy.call('GET', '/subjects'), proxy.call('GET', '/topics/orders/partitions/first'), proxy.v3().call('GET', '/acls'):
         assert response.error == 404
         assert 'no route' in response.text and '/v3/clusters' in response.text
-    assert proxy.call('DELETE', '/topics/orders').error == 405
+
+
+def test_a_wrong_method_gets_the_methods_of_the_path(proxy: Http) -> None:
+    for method, path, allowed in (('DELETE', '/topics/orders', 'POST, GET, HEAD'), ('GET', '/consumers/x', 'POST'),
+                                  ('POST', '/consumers/x/instances/y/records', 'GET, HEAD')):
+        response = proxy.call(method, path)
+        assert (response.error, response.headers['Allow']) == (405, allowed), path
 
 
 def test_json_is_stored_as_compact_text(broker: Broker, proxy: Http) -> None:

@@ -60,8 +60,10 @@ http::ServerResponse error_response(const wire::Error& error) {
 }
 
 http::ServerResponse no_route(const http::NoRoute& missed, std::string_view advice) {
-  return missed.methods.empty() ? error_response(404, "NOT_FOUND", "there is no such path")
-                                : error_response(405, "METHOD_NOT_ALLOWED", advice);
+  if (missed.methods.empty()) return error_response(404, "NOT_FOUND", "there is no such path");
+  http::ServerResponse response = error_response(405, "METHOD_NOT_ALLOWED", advice);
+  response.headers.emplace_back("Allow", missed.allow());
+  return response;
 }
 
 }  // namespace console

@@ -81,7 +81,11 @@ void Routes::open(std::unique_ptr<http_ports::Host> host) {
 
 void Routes::serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
   if (request.path.starts_with("/api/")) return router_->serve(request, std::move(reply));
-  if (request.method != "GET") return reply(http::plain_response(405, "this can only be read"));
+  if (request.method != "GET") {
+    http::ServerResponse refusal = http::plain_response(405, "this can only be read");
+    refusal.headers.emplace_back("Allow", "GET, HEAD");
+    return reply(std::move(refusal));
+  }
   const std::optional<Probe> probe = probe_at(request.path);
   if (probe == Probe::kAlive) return reply(http::plain_response(200, "ok"));
   if (probe == Probe::kServing || probe == Probe::kInSync) {

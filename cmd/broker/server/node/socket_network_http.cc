@@ -174,7 +174,10 @@ wire::Status SocketNetwork::open_registry_ports(console::Routes& routes) {
   auto opened = open_service(
       {http_ports::kRegistryConfig, "odradek.schema.registry.tls.listener",
        "odradek.schema.registry.max.connections",
-       [](http::ServerOptions& limits) { limits.body_bytes_max = kRegistryBodyBytesMax; },
+       [](http::ServerOptions& limits) {
+         limits.body_bytes_max = kRegistryBodyBytesMax;
+         limits.has_all_methods = true;
+       },
        [&registry](const http::ServerRequest& request, const http_ports::OwnNames& names,
                    wire::Reply<http::ServerResponse> reply) {
          std::string refusal = names.service_refusal(request);

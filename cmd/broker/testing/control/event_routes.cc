@@ -184,7 +184,7 @@ wire::Status stage(Call& call, const std::string& group_id, std::optional<int64_
 
 http::ServerResponse serve_event(Call& call) {
   if (call.request.path != kEventsPath) return no_route({}, "");
-  if (call.request.method != "POST") return error_response(405, "METHOD_NOT_ALLOWED", "use POST");
+  if (call.request.method != "POST") return no_route({.methods = {"POST"}}, "use POST");
   const std::string event = call.required("event");
   const std::string group_id = call.required("group");
   std::optional<int64_t> redelivered;

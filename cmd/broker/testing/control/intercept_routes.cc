@@ -210,8 +210,8 @@ std::string_view id_in_path(const http::ServerRequest& request, std::string_view
   return std::string_view(request.path).substr(std::min(request.path.size(), route.size() + 1));
 }
 
-http::ServerResponse wrong_control_method() {
-  return error_response(405, "METHOD_NOT_ALLOWED", "POST adds one, GET reads, DELETE removes");
+http::ServerResponse wrong_control_method(std::vector<std::string_view> methods) {
+  return no_route({std::move(methods)}, "POST adds one, GET reads, DELETE removes");
 }
 
 http::ServerResponse serve_faults(api::Faults& faults, const api::Services& services,
@@ -237,7 +237,8 @@ http::ServerResponse serve_faults(api::Faults& faults, const api::Services& serv
     }
     one = &faults.all().back();
   } else if (request.method != "GET") {
-    return wrong_control_method();
+    return id.empty() ? wrong_control_method({"GET", "POST", "DELETE"})
+                      : wrong_control_method({"GET", "DELETE"});
   }
   if (one != nullptr) {
     write_fault(*one, json);
@@ -273,7 +274,8 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
                wire::Reply<http::ServerResponse> reply) {
   const std::string_view name = id_in_path(request, kTapPath);
   if (name.empty())
-    return reply(request.method == "POST" ? open_tap(taps, request) : wrong_control_method());
+    return reply(request.method == "POST" ? open_tap(taps, request)
+                                          : wrong_control_method({"POST"}));
   const int64_t id = whole_number_of(name);
   if (!taps.has(id)) {
     return reply(error_response(
@@ -283,7 +285,7 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
     taps.close(id);
     return reply(json_response("{}"));
   }
-  if (request.method != "GET") return reply(wrong_control_method());
+  if (request.method != "GET") return reply(wrong_control_method({"GET", "DELETE"}));
   const std::string* const wait = request.parameter("wait_ms");
   const int64_t wait_ms = wait == nullptr ? 0 : whole_number_of(*wait);
   if (wait_ms < 0 || wait_ms > kTapWaitMaxMs) {
@@ -307,8 +309,8 @@ http::ServerResponse serve_report(api::ClientRecorder& recorder, const api::Serv
     if (auto status = body.status(); !status.ok()) return error_response(status.error());
     records ? recorder.start() : recorder.stop();
   } else if (request.method != "GET" && request.method != "DELETE") {
-    return error_response(405, "METHOD_NOT_ALLOWED",
-                          "GET reads, POST turns recording on or off, DELETE clears");
+    return no_route({.methods = {"GET", "POST", "DELETE"}},
+                    "GET reads, POST turns recording on or off, DELETE clears");
   } else if (!request.query.empty() || !request.body.empty()) {
     return error_response(400, "INVALID_REQUEST", "GET and DELETE take no parameters");
   } else if (request.method == "DELETE") {

@@ -154,7 +154,8 @@ Body run(const Route& route, const http::Segments& segments, Call& call) {
   return route.handler(call);
 }
 
-Body dispatch(Call& call) {
+// Sets `missed` if no route takes the request.
+Body dispatch(Call& call, http::NoRoute& missed) {
   http::Segments segments = http::decoded_segments(call.request.path);
   for (const std::string& text : segments) {
     const auto is_control = [](char c) { return static_cast<uint8_t>(c) < ' ' || c == '\x7F'; };
@@ -170,7 +171,8 @@ Body dispatch(Call& call) {
   }
   const auto match = http::find_route(kRoutes, call.request.method, segments);
   if (match) return run(*match->route, segments, call);
-  if (!match.error().methods.empty())
+  missed = match.error();
+  if (!missed.methods.empty())
     return Refusal{Code::kMethodNotAllowed, "this path does not take " + call.request.method};
   return Refusal{Code::kNoSuchRoute, "there is no such path"};
 }
@@ -180,8 +182,13 @@ Body dispatch(Call& call) {
 Decision decide(const Store& store, const std::string& cluster_id,
                 const http::ServerRequest& request, const Rights& rights) {
   Call call{store, cluster_id, request, rights};
-  Body body = dispatch(call);
-  if (!body) return {response_to(request, body.error())};
+  http::NoRoute missed;
+  Body body = dispatch(call, missed);
+  if (!body) {
+    Decision refused{response_to(request, body.error())};
+    if (!missed.methods.empty()) refused.response.headers.emplace_back("Allow", missed.allow());
+    return refused;
+  }
   Decision decision{{.status = body->empty() ? 204 : 200, .content_type = accepted_type(request)},
                     std::move(call.records)};
   decision.response.body.push_back(std::move(*body));

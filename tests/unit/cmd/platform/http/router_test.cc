@@ -31,6 +31,7 @@ TEST(HttpRouter, TellsAWrongMethodFromAWrongPath) {
   EXPECT_THAT(find_route(kTable, "POST", Segments{"a", "c"}).error().methods,
               ElementsAre("GET", "PUT"));
   EXPECT_THAT(find_route(kTable, "GET", Segments{"a"}).error().methods, IsEmpty());
+  EXPECT_EQ(find_route(kTable, "POST", Segments{"a", "b"}).error().allow(), "GET, HEAD, PUT");
 }
 
 }  // namespace

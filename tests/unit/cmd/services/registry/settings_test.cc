@@ -168,6 +168,14 @@ TEST_F(RegistrySettings, SmallRoutesRespond) {
   EXPECT_EQ(post("/subjects/a/versions", "{"), "400");
 }
 
+TEST_F(RegistrySettings, AWrongMethodGetsTheMethodsOfThePath) {
+  http::ServerRequest sent;
+  sent.method = "PUT";
+  sent.set_target("/subjects/a/versions");
+  EXPECT_THAT(send(sent).headers,
+              testing::ElementsAre(testing::Pair(testing::StrEq("Allow"), "GET, HEAD, POST")));
+}
+
 TEST_F(RegistrySettings, MediaTypesAreThoseOfJson) {
   http::ServerRequest sent;
   sent.method = "PUT";

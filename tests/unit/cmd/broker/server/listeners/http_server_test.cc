@@ -154,9 +154,9 @@ TEST_F(HttpServerTest, RefusesAndCloses) {
   const int socket = client();
   send(socket, "PATCH /metrics HTTP/1.1\r\nContent-Length: 5\r\n\r\nhello");
   const std::string answer = receive(socket);
-  EXPECT_THAT(answer, StartsWith("HTTP/1.1 405 "));
+  EXPECT_THAT(answer, StartsWith("HTTP/1.1 501 "));
   EXPECT_THAT(answer, HasSubstr("Connection: close\r\n"));
-  EXPECT_THAT(answer, HasSubstr("Allow: GET, HEAD, POST, PUT, DELETE\r\n"));
+  EXPECT_THAT(answer, Not(HasSubstr("Allow:")));
   EXPECT_THAT(answer, EndsWith("|"));
 }
 
