@@ -46,7 +46,7 @@ std::optional<Offset> find_straddling_batch(const storage::Log& log, const wire:
 std::optional<wire::RecordBatchView> first_valid_batch(const wire::Bytes& records) {
   wire::BatchIterator batches(records);
   if (!batches.next() || !batches.batch().crc_is_valid()) return std::nullopt;
-  const wire::RecordBatchView first = batches.batch();
+  wire::RecordBatchView first = batches.batch();
   if (batches.next() && batches.batch().base_offset() < first.next_offset()) return std::nullopt;
   return first;
 }

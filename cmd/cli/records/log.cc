@@ -25,6 +25,10 @@ int dump(const LogOptions& options) {
     if (!dumped.ok()) return fail(dumped.error());
     print_output("{}", dumped->text);
     for (const std::string& problem : dumped->problems) exit_code = fail(problem);
+    if (dumped->corrupt_batches > 0) {
+      exit_code = fail(fmt::format("{}: batches with a wrong checksum (isvalid: false): {}", path,
+                                   dumped->corrupt_batches));
+    }
   }
   return exit_code;
 }

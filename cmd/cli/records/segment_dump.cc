@@ -166,6 +166,7 @@ void dump_batches(const std::string& path, const std::string& bytes,
   while (batches.next()) {
     const wire::RecordBatchView& batch = batches.batch();
     dump.text += batch_line(batch, batches.position());
+    if (!batch.crc_is_valid()) ++dump.corrupt_batches;
     if (!options.records) continue;
     const auto walked = wire::for_each_record_view(
         batch, wire::kDefaultInflateLimit, [&](const wire::RecordView& record) {

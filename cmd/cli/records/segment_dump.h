@@ -26,6 +26,8 @@ struct SegmentDumpOptions {
 struct SegmentDump {
   std::string text;
   std::vector<std::string> problems;
+  // These have a wrong checksum.  kafka-dump-log marks them in the text, and reports no problem.
+  int corrupt_batches = 0;
 };
 
 // By the file's name: .log, .checkpoint, .index, .timeindex, .txnindex, .snapshot.  An error if it cannot be

@@ -139,8 +139,9 @@ CountedOutcome run_with_chaos_plan(RunOptions options, const RunFolder& folder,
   if (signals.is_abandoned()) return outcome;
   storage::PosixFileSystem files;
   auto events = api::chaos::read_events(files, folder.path());
-  if (events.ok()) outcome.events = *std::move(events);
-  return events.ok() ? outcome : CountedOutcome{fail(events.error()), std::string(kNotCounted)};
+  if (!events.ok()) return CountedOutcome{fail(events.error()), std::string(kNotCounted)};
+  outcome.events = *std::move(events);
+  return outcome;
 }
 
 }  // namespace

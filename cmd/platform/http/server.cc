@@ -32,6 +32,8 @@
 #include "wire/base/limited_log.h"
 #include "wire/base/log.h"
 
+// Asio returns the same error that it writes to its last argument.
+// NOLINTBEGIN(bugprone-unused-return-value)
 namespace http {
 
 namespace beast = boost::beast;
@@ -585,3 +587,4 @@ Server::~Server() {
 }
 
 }  // namespace http
+// NOLINTEND(bugprone-unused-return-value)

@@ -1,6 +1,7 @@
 // The events of `odradek run --chaos`, and those of faults, in a whole node.
 #include "cmd/broker/testing/chaos/chaos.h"
 
+#include <fmt/core.h>
 #include <gmock/gmock.h>
 
 #include "cluster/groups/consumer/embedded_protocol.h"

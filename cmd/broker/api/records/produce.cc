@@ -97,7 +97,8 @@ void handle_produce(RequestContext& context, wire::ProduceRequest& request, Prod
   if (transactional.any) plan.transactional_id = std::move(request.transactional_id);
   AppendOrder& order = produce_memory_of(context.services).order();
   if (!order.must_wait(plan.connection)) return start_appends(plan, produce);
-  order.wait(plan.connection, [plan = std::move(plan), produce] { start_appends(plan, produce); });
+  order.wait(context.connection.id,
+             [plan = std::move(plan), produce] { start_appends(plan, produce); });
 }
 
 namespace {

@@ -111,7 +111,7 @@ bool names_other_controllers(const BrokerConfig& config) {
 
 std::optional<std::string> doubtful_bootstrap_server(const BrokerConfig& config) {
   if (has_no_server(config)) return std::nullopt;
-  const std::string text = bootstrap_servers(config).front();
+  std::string text = bootstrap_servers(config).front();
   const auto server = cluster::config::parse_host_and_port(text);
   if (!server || os::is_loopback_host(server->host)) return std::nullopt;
   for (const Endpoint& own : config.advertised_controller_listeners()) {

@@ -144,7 +144,7 @@ wire::Status redeliver(Call& call, const std::string& group_id, int64_t count) {
   if (!request.ok()) return request.error();
   std::promise<wire::ErrorCode> promise;
   std::future<wire::ErrorCode> outcome = promise.get_future();
-  const wire::Status begun = run_on_shard(call, [&](api::Services& services) -> wire::Status {
+  wire::Status begun = run_on_shard(call, [&](api::Services& services) -> wire::Status {
     const std::string state = services.coordinators.groups->describe_group(group_id, 0).group_state;
     if (state == "PreparingRebalance" || state == "CompletingRebalance")
       return wire::Error{wire::ErrorCode::kRebalanceInProgress, "the group is still rebalancing"};

@@ -64,6 +64,12 @@ TEST_F(SegmentDumpTest, PrintsBatchesAndRecordsAsKafkaDoes) {
   EXPECT_THAT(dumped.problems, IsEmpty());
 }
 
+TEST_F(SegmentDumpTest, CountsTheBatchesWithAWrongChecksum) {
+  std::string changed = batch(1, "hello");
+  changed[changed.find("hello")] = 'j';
+  EXPECT_EQ(dump("00000000000000000000.log", batch(0, "hello") + changed).corrupt_batches, 1);
+}
+
 TEST_F(SegmentDumpTest, SaysWhatATransactionsMarkerIs) {
   const wire::EndTransactionMarker marker{
       .producer_id = 7, .producer_epoch = 1, .committed = true, .coordinator_epoch = 3};
