@@ -189,8 +189,8 @@ def check_races() -> None:
     for release in ('1.1', '2.8'):
         with started('--memory', '--as-version', release) as bootstrap:
             expect(refuses_a_deleted_name(bootstrap), 'a deleted name is free at once in %s', release)
-            for action in ('--create', '--delete') * 5:
-                odradek('kafka-topics', '--bootstrap-server', bootstrap, action, '--topic', 'scripted')
+            for action in (['--create', '--partitions', '1', '--replication-factor', '1'], ['--delete']) * 5:
+                odradek('kafka-topics', '--bootstrap-server', bootstrap, *action, '--topic', 'scripted')
 
 
 def controller_of(node: harness.Node) -> int:
