@@ -129,6 +129,14 @@ def leaves_markers_unconverted(step: Step, difference: Difference) -> bool:
     return bool(apache) and not ours and all(batch.get('attributes', 0) & records.CONTROL for batch in apache)
 
 
+def lists_empty_transaction(step: Step, difference: Difference) -> bool:
+    """Each aborted transaction that only the release lists begins with its own marker."""
+    if difference.name() != 'aborted_transactions' or not isinstance(difference.apache, list) or not isinstance(difference.ours, str):
+        return False
+    markers = {batch['base_offset'] for batch in difference.entries(4)[0].get('records') or () if batch.get('attributes', 0) & records.CONTROL}
+    return all(aborted['first_offset'] in markers for aborted in difference.apache)
+
+
 def has_other_presence_of_message(step: Step, difference: Difference) -> bool:
     """Clients' tests notice a message where the release has null for success, so Odradek must have null there, too."""
     return difference.name() == 'error_message' and not (difference.apache is None and errors(difference) == ('NONE', 'NONE'))
@@ -207,6 +215,7 @@ RULES = [
     Rule('further refused records', '2.4', ('Produce',), 'the release names only the first one',
          lambda step, difference: difference.name() == 'record_errors' and isinstance(difference.apache, list) and isinstance(difference.ours, list) and
          [record['batch_index'] for record in difference.apache] == [min(record['batch_index'] for record in difference.ours)]),
+    Rule('aborted transactions without records', '2.4', ('Fetch',), 'the release lists them', lists_empty_transaction),
     Rule('stable offset not asked for', '1.1', ('Fetch',), 'the release tells it only to read_committed',
          lambda step, difference: difference.name() == 'last_stable_offset' and difference.apache == -1 and step.value['isolation_level'] == 0),
     Rule('start of the log of a refused batch', '1.1', ('Produce',), 'the release tells it with other errors',
@@ -218,6 +227,9 @@ RULES = [
     Rule('refused deletions of records', '1.1', ('DeleteRecords',), FIRST, codes('OFFSET_OUT_OF_RANGE', 'POLICY_VIOLATION')),
     Rule('invalid acks', '1.1', ('Produce',), FIRST, codes('INVALID_REQUIRED_ACKS', 'UNKNOWN_TOPIC_OR_PARTITION')),
     Rule('groups without a name', '1.1', ('LeaveGroup', 'Heartbeat', 'SyncGroup'), FIRST, codes('UNKNOWN_MEMBER_ID', 'INVALID_GROUP_ID')),
+    Rule('commits of strangers during a rebalance', '1.1', ('OffsetCommit',), FIRST, codes('REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID ILLEGAL_GENERATION')),
+    Rule('offsets of fenced producers', '1.1', ('TxnOffsetCommit',), "the release checks no epoch in its coordinator's own writes",
+         codes('NONE', 'INVALID_PRODUCER_EPOCH'), diverges=True),
     Rule('invalid topics', '2.4', ('Metadata',), FIRST, codes('UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION')),
     Rule('unconverted markers', '1.1', ('Fetch',), 'the release sends an old consumer the batches of markers if no record follows', leaves_markers_unconverted),
 ]

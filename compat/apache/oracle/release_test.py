@@ -68,6 +68,14 @@ class ReleaseTest(unittest.TestCase):
         self.assertEqual(unexplained('1.1', 'Fetch', fetched({'attributes': records.CONTROL}), fetched(), version=3, session_epoch=-1), [])
         self.assertEqual(unexplained('1.1', 'Fetch', fetched(), fetched({'part': 12}), version=3, session_epoch=-1), ['records'])
 
+    def test_an_aborted_transaction_with_records_is_not_excused(self) -> None:
+        def fetched(*first_offsets: int) -> Any:
+            batches = [{'base_offset': 0, 'last_offset_delta': 0, 'attributes': records.TRANSACTIONAL},
+                       {'base_offset': 1, 'last_offset_delta': 0, 'attributes': records.CONTROL}]
+            return {'responses': [{'partitions': [{'records': batches, 'aborted_transactions': [{'first_offset': each} for each in first_offsets]}]}]}
+        self.assertEqual(unexplained('2.4', 'Fetch', fetched(1), fetched(), session_epoch=-1), [])
+        self.assertEqual(unexplained('2.4', 'Fetch', fetched(0), fetched(), session_epoch=-1), ['aborted_transactions'])
+
 
 if __name__ == '__main__':
     unittest.main()
