@@ -33,17 +33,26 @@ wire::FetchRequest repair_request(const ReplicaFetchers& fetchers, const Partiti
   return request;
 }
 
-void log_damage(storage::Log& log, wire::Offset offset, wire::Offset next_offset) {
+// It repeats only its own read.  A read before it would take the error of a failed open each time.
+void log_damage(const std::weak_ptr<Partition>& handle, wire::Offset offset) {
+  const auto partition = handle.lock();
+  if (partition == nullptr || !is_in_service(partition->state()) ||
+      !partition->log()->directory().online())
+    return;
+  storage::Log& log = *partition->log();
   if (log.checks().has_other_replicas()) {
     return wire::log::error(
         "{} has a damaged batch at offset {}. Check the disk, and `odradek cluster damage`",
         log.path(), offset);
   }
+  const auto next_offset = log.checks().offset_after_damage(offset);
+  if (!next_offset)
+    return log.directory().after_reads([handle, offset] { log_damage(handle, offset); });
   wire::log::error(
       "{} has a damaged batch at offset {}, and no other replica, so consumers stop there. Check "
       "the disk. Restore a backup, or give the batch up: `odradek group reset-offsets` can move "
       "a group to offset {}. See \"Get past a damaged batch\" in docs/operate/recover.md",
-      log.path(), offset, next_offset);
+      log.path(), offset, *next_offset);
 }
 
 }  // namespace
@@ -105,12 +114,8 @@ void BatchRepairs::locate(const Handle& handle) {
   Repair& repair = *handle.lock();
   const auto partition = partition_of(repair);
   if (partition == nullptr) return end_attempt(handle);
-  storage::LogChecks& checks = partition->log()->checks();
-  const auto found = checks.locate_damage(repair.offset);
-  wire::Result<wire::Offset> next_offset = wire::kNoOffset;
-  if (found && *found && !checks.has_other_replicas())
-    next_offset = checks.offset_after_damage(**found);
-  if (!found || !next_offset) {
+  const auto found = partition->log()->checks().locate_damage(repair.offset);
+  if (!found) {
     return partition->log()->directory().after_reads([this, handle] {
       if (!handle.expired()) locate(handle);
     });
@@ -121,7 +126,7 @@ void BatchRepairs::locate(const Handle& handle) {
   remember_damage(*partition->log());
   if (repair.unmended.size() < kUnmendedMax && repair.unmended.insert(repair.offset).second) {
     ++services_.repair_counts.damaged_batches;
-    log_damage(*partition->log(), repair.offset, *next_offset);
+    log_damage(partition, repair.offset);
   }
   auto others = without_fenced(image_of(*partition, services_)->replicas, *services_.image);
   std::erase(others, services_.node_id);

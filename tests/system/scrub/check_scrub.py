@@ -110,10 +110,12 @@ def check_lost_segments(brokers: Brokers) -> None:
 def check_only_replica(brokers: Brokers) -> None:
     brokers.create('alone', '3', 'min.insync.replicas=1')
     first, second, *_ = segments(3, 'alone')
-    flip(first, 500_000)
     second.unlink()
     wait_until('a damaged replica', lambda: brokers.metric(3, 'damaged_replicas') == 1, SECONDS)
     harness.wait_for_log(brokers.nodes[3].launched, brokers.nodes[3].log, 'has vanished.*There is no other replica', 90)
+    # The lost segment must not hide later findings.
+    flip(first, 500_000)
+    harness.wait_for_log(brokers.nodes[3].launched, brokers.nodes[3].log, r'alone-0 has a damaged batch at offset \d{3}, and no other', SECONDS)
     brokers.produce('alone')
     # librdkafka checks no checksums by default.
     done = run_program('kcat', '-C', '-b', brokers.bootstrap, '-t', 'alone', '-K:', '-e', code=None)
