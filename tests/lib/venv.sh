@@ -12,7 +12,7 @@ python_for() {  # PACKAGE...
   for package; do
     case $package in
       # These releases are under test, and either do not run on the project's Python or have no build for it.
-      kafka-python==1.* | kafka-python==2.0.* | aiokafka==0.8.* | aiokafka==0.14.* | confluent-kafka==2.0.* | confluent-kafka==2.16.1 | quixstreams==3.28.*)
+      kafka-python==1.* | kafka-python==2.0.* | aiokafka==0.8.* | aiokafka==0.14.* | confluent-kafka==2.0.* | confluent-kafka==2.16.1)
         echo python3.11
         return
         ;;
