@@ -108,7 +108,10 @@ def public_bugs() -> Iterator[tuple[Service, Service]]:
 
     env = os.environ
     yield releases('kafka-python', 'publishes_once', 'The test fails: missing', [env['KAFKA_PYTHON_2']], [sys.executable], 'send_and_flush.py')
-    yield releases('faust', 'handles_all', COMMIT_TOO_LOW, [env['OLD_FAUST']], [env['FIXED_FAUST']], 'faust_agent.py', 'worker', '--without-web')
+    # Faust can hang if a connection closes while it stops. A deployment kills it after a grace period, and so does this.
+    grace = ['timeout', '--foreground', '--kill-after=20', str(SECONDS_A_ROUND)]
+    yield releases('faust', 'handles_all', COMMIT_TOO_LOW, [*grace, env['OLD_FAUST']], [*grace, env['FIXED_FAUST']], 'faust_agent.py', 'worker',
+                   '--without-web')
     yield releases('platformatic', 'handles_all', COMMIT_TOO_LOW, ['env', f'NODE_PATH={env["OLD_PLATFORMATIC"]}', 'node'],
                    ['env', f'NODE_PATH={env["FIXED_PLATFORMATIC"]}', 'node'], 'platformatic_consumer.js')
 

@@ -20,10 +20,8 @@ faust() {  # RELEASE
   install_once faust "${packages[*]}" make_faust
 }
 
-# Release 1.27.0 imports avsc, but does not install it.
 platformatic() {  # RELEASE
-  local packages=("@platformatic/kafka@$1" avsc@5.7.9)
-  install_once npm-platformatic "${packages[*]}" npm install --silent --no-audit --no-fund --prefix . "${packages[@]}"
+  install_once npm-platformatic "$1" npm install --silent --no-audit --no-fund --prefix . "@platformatic/kafka@$1"
 }
 
 if [[ " $* " == *" --long "* ]]; then
@@ -33,7 +31,7 @@ if [[ " $* " == *" --long "* ]]; then
   OLD_FAUST=$(faust 0.2.1)/env/bin/python
   FIXED_FAUST=$(faust 0.2.2)/env/bin/python
   OLD_PLATFORMATIC=$(platformatic 1.22.0)/node_modules
-  FIXED_PLATFORMATIC=$(platformatic 1.27.0)/node_modules
+  FIXED_PLATFORMATIC=$(platformatic 2.20.0)/node_modules
   export KAFKA_PYTHON_1 KAFKA_PYTHON_2 QUIX OLD_FAUST FIXED_FAUST OLD_PLATFORMATIC FIXED_PLATFORMATIC
 fi
 

@@ -184,6 +184,7 @@ def counts_words(command: list[str]) -> None:
             words.update((number, f'word-{int(number) % 7}') for number in wave)
             send('words', ((number, words[number]) for number in wave))
             service.await_all(numbers.values, words, PROJECT_SECONDS)
+        expect_once(numbers.values(), list(words))
         service.await_all(last_counts, [f'{word}={count}' for word, count in collections.Counter(words.values()).items()], PROJECT_SECONDS)
     expect_once(read('numbers'), list(words))
 
