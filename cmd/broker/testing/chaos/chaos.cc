@@ -166,6 +166,9 @@ void Chaos::drop(uint64_t connection, ResponseSlot& slot) {
   if (dropped_connections_.size() == kRememberedMax) dropped_connections_.clear();
   dropped_connections_.insert(connection);
   slot.fail("chaos closes it");
+  // The client now looks for its coordinator, and that request would wait behind a held Fetch.
+  paused_until_ms_.clear();
+  held_.release_all();
 }
 
 // A client learns of a restart when it next uses a connection, as after the crash of a machine.  In

@@ -208,6 +208,7 @@ bool Chaos::take_commit(Intercepted& request, ResponseSlot& slot) {
                             services_.coordinators.groups->partition_for(group_id),
                             {.group = group_id}, due, request, slot))
         return std::nullopt;
+      resume(group_id);  // Its FindCoordinator would wait behind a held Fetch.
       return fmt::format(
           "The coordinator of group {} was elected again, and its commit got "
           "NOT_COORDINATOR",
