@@ -154,7 +154,7 @@ serve() {
     kill -0 "$running" 2>/dev/null || fail "no broker has started"
     sleep 1
   done
-  venv readme kafka-python==3.0.12
+  venv readme kafka-python==3.0.13
   records=$(readme python | sed "s/:9092/:$port/" | timeout 60 "$python" - 2>>"$log") || fail "the README's client has failed"
   [[ $(awk '{ print $NF }' <<<"$records" | sort | xargs) == "$(seq 0 9 | xargs)" ]] || fail "the README's client got: $records"
   stop
