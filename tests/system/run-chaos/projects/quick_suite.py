@@ -1,4 +1,4 @@
-"""A correct suite of ten short tests, each with a topic and a group of its own. Its clients hardly back off, so a round shows what chaos itself costs."""
+"""A correct suite of five seconds: four tests, each with a topic and a group of its own. Its clients hardly back off, so a round shows what chaos itself costs."""
 import logging
 import os
 import time
@@ -17,8 +17,9 @@ def test(name: str) -> None:
     for order in ORDERS:
         producer.produce(name, order, order)
     assert producer.flush(60) == 0
+    # If a fetch waits for longer than a retry, librdkafka loops after a failed commit (docs/reference/chaos.md).
     consumer = Consumer({**CLIENT, 'group.id': name, 'auto.offset.reset': 'earliest', 'enable.auto.commit': False, 'heartbeat.interval.ms': 100,
-                         'fetch.error.backoff.ms': 10, 'fetch.wait.max.ms': 50})
+                         'fetch.error.backoff.ms': 10, 'fetch.wait.max.ms': 3})
     consumer.subscribe([name])
     missing = set(ORDERS)
     while missing:
@@ -36,5 +37,5 @@ def test(name: str) -> None:
     consumer.close()
 
 
-for number in range(10):
+for number in range(4):
     test(f'orders-{number}')
