@@ -23,10 +23,17 @@ if(NOT can_link)
 endif()
 
 # Debian has no archive of fmt.  Its header-only form becomes one when the compiler keeps the inline functions.
+# clang has no option for that when it optimises.  It keeps all that fmt would export by an attribute, and each form of a destructor by an option.
 file(CONFIGURE OUTPUT fmt_archive.cc CONTENT "#include <fmt/format.h>\n")
 add_library(fmt_archive STATIC EXCLUDE_FROM_ALL "${CMAKE_BINARY_DIR}/fmt_archive.cc")
 target_link_libraries(fmt_archive PRIVATE fmt::fmt-header-only)
-target_compile_options(fmt_archive PRIVATE -ffunction-sections $<IF:$<CXX_COMPILER_ID:GNU>,-fkeep-inline-functions,-femit-all-decls>)
+target_compile_options(fmt_archive PRIVATE -ffunction-sections)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(fmt_archive PRIVATE -fkeep-inline-functions)
+else()
+  target_compile_definitions(fmt_archive PRIVATE "FMT_API=__attribute__((used))")
+  target_compile_options(fmt_archive PRIVATE -Xclang -mno-constructor-aliases -Wno-ignored-attributes)
+endif()
 
 # The levels are named by their files: their targets would bring the shared libraries with them.
 set(archives $<TARGET_FILE:cmd> $<TARGET_FILE:cluster> $<TARGET_FILE:storage> $<TARGET_FILE:wire> fmt_archive)
