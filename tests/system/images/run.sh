@@ -10,6 +10,7 @@ clients=$PWD/build/compat/images/client
 rm -rf "$clients"; mkdir -p "$clients/cluster"
 packages() { "$python" -c 'import kafka, os; print(os.path.dirname(os.path.dirname(kafka.__file__)))'; }
 venv images kafka-python==2.0.2 six==1.17.0
+python_of_clients=$python  # The check also runs them outside the containers, and this release needs an older Python.
 cp -a "$(packages)/kafka" "$(packages)/six.py" tests/system/images/{round_trip,neighbor}.py "$clients"
 # This release gives up connecting to a broker that is gone (KIP-601).
 venv kafka-python-3.0.13 kafka-python==3.0.13
@@ -17,4 +18,4 @@ cp -a "$(packages)/kafka" tests/system/images/{cluster,kept}_trip.py "$clients/c
 chmod -R a+rX "$clients"
 odradek_image
 [[ $# != 0 && " $* " != *" scratch "* ]] || ./dev image -q --target scratch -t "localhost/$ODRADEK_CHECK_PREFIX-scratch" >/dev/null
-in_engine_network env PYTHONPATH=tests/lib python3 tests/system/images/images.py "$@"
+in_engine_network env PYTHONPATH=tests/lib "$python_of_clients" tests/system/images/images.py "$@"
