@@ -8,7 +8,7 @@
     <dependency>
       <groupId>org.scala-lang</groupId>
       <artifactId>scala3-library_3</artifactId>
-      <version>3.3.9</version>
+      <version>3.3.6</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
