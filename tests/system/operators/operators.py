@@ -7,6 +7,7 @@ that act after a while, many clients on slow links.
 BROKER=odradek (default) or apache, where every case passes.  Closing line: `N passed, N failed`, a case each.
 """
 import concurrent.futures
+import contextlib
 import functools
 import glob
 import os
@@ -220,6 +221,15 @@ def mount_small_disk(folder: str) -> bool:
     return subprocess.run(['mount', '-t', 'tmpfs', '-o', 'size=%dm' % size, 'tmpfs', folder], stderr=subprocess.DEVNULL).returncode == 0
 
 
+def forget_directory(folder: str) -> None:
+    """Otherwise the broker of the next run would refuse the new disk in this place."""
+    state = Path(os.environ.get('XDG_STATE_HOME') or Path.home() / '.local/state', 'odradek')
+    for mark in (*state.glob('used-directory-*'), *Path(f'/var/tmp/odradek-state-{os.getuid()}').glob('used-directory-*')):
+        with contextlib.suppress(FileNotFoundError):  # Other brokers remove old marks.
+            if f'directory={folder}\n' in mark.read_text():
+                mark.unlink()
+
+
 def without(*names: str) -> Callable[[str], None]:
     def damage(data: str) -> None:
         for path in glob.glob(os.path.join(data, '*')) + glob.glob(os.path.join(data, '.*')):
@@ -319,6 +329,7 @@ def run(name: str) -> None:
         broker.kill()
         if function is full_disk:
             subprocess.run(['umount', '-l', broker.data], stderr=subprocess.DEVNULL)
+            forget_directory(broker.data)
 
 
 def main() -> int:
