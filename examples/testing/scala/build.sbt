@@ -1,5 +1,5 @@
-scalaVersion := "3.3.9"
-crossScalaVersions := Seq("2.12.21", "2.13.18", "3.3.9")
+scalaVersion := "3.3.7"
+crossScalaVersions := Seq("2.12.21", "2.13.18", "3.3.7")
 
 resolvers += "odradek" at s"file://${sys.env("ODRADEK_REPOSITORY")}"
 libraryDependencies += "io.odradek" % "odradek" % "0.4.0" % Test
