@@ -76,12 +76,9 @@ class ChaosRounds {
     outcome.result = "interrupted";
   }
 
-  // The rounds that pass would repeat the same hints with other offsets, so each kind is told once.
   void tell_findings(const CountedOutcome& outcome) {
-    const std::set<api::report::Finding::Kind> told = told_findings_;
     for (const api::report::Finding& finding : outcome.findings) {
-      if (!has_failed(outcome) && told.contains(finding.kind)) continue;
-      told_findings_.insert(finding.kind);
+      if (!finding.is_certain_loss) ++hint_counts_[finding.kind_name()];
       tell(fmt::format("odradek run: {}: {}\n", finding.is_certain_loss ? "loss" : "hint",
                        finding.text()));
     }
@@ -128,9 +125,10 @@ class ChaosRounds {
   CountedOutcome conclude(CountedOutcome last) const {
     if (!counts_.empty()) {
       tell(fmt::format(
-          "odradek run: {} passed under {}\n",
+          "odradek run: {} passed under {}{}\n",
           chaos_.rounds == 1 ? "1 round has" : fmt::format("{} rounds have", chaos_.rounds),
-          describe_event_counts(counts_)));
+          describe_event_counts(counts_),
+          hint_counts_.empty() ? "" : ", but with " + describe_hint_counts(hint_counts_)));
       return last;
     }
     tell(
@@ -147,7 +145,7 @@ class ChaosRounds {
   RunCommand run_;
   const WorkerSignals& signals_;
   EventCounts counts_;  // of the rounds that have passed
-  std::set<api::report::Finding::Kind> told_findings_;
+  HintCounts hint_counts_;
   std::set<std::string> told_notes_;
 };
 

@@ -16,6 +16,19 @@ using api::chaos::row_of;
 
 constexpr size_t kShownEventsMax = 30;
 
+template <typename Kind, typename NameOf>
+std::string describe_counts_of(std::string_view noun, const std::map<Kind, size_t>& counts,
+                               NameOf name_of) {
+  size_t sum = 0;
+  std::vector<std::string> parts;
+  for (const auto& [kind, count] : counts) {
+    sum += count;
+    parts.push_back(fmt::format("{} {}", count, name_of(kind)));
+  }
+  if (sum == 0) return fmt::format("no {}", noun);
+  return fmt::format("{} {}{} ({})", sum, noun, sum == 1 ? "" : "s", wire::join(parts, ", "));
+}
+
 std::string describe_verdict(const FailedRound& round) {
   using enum FailureCause::Verdict;
   switch (round.cause.verdict) {
@@ -68,14 +81,11 @@ std::string list_kinds(const EventKinds& kinds) {
 }
 
 std::string describe_event_counts(const EventCounts& counts) {
-  size_t sum = 0;
-  std::vector<std::string> parts;
-  for (const auto& [kind, count] : counts) {
-    sum += count;
-    parts.push_back(fmt::format("{} {}", count, row_of(kind).name));
-  }
-  if (sum == 0) return "no event";
-  return fmt::format("{} event{} ({})", sum, sum == 1 ? "" : "s", wire::join(parts, ", "));
+  return describe_counts_of("event", counts, [](auto kind) { return row_of(kind).name; });
+}
+
+std::string describe_hint_counts(const HintCounts& counts) {
+  return describe_counts_of("hint", counts, [](std::string_view name) { return name; });
 }
 
 std::string explain_failed_round(const FailedRound& round, const ChaosOptions& options,

@@ -37,6 +37,13 @@ subprocess.run(['odradek', 'topic', 'create', 'teardown'], check=True)
 print('cleaned up after', [int(first), *signal.sigpending()], flush=True)
 raise SystemExit(5)
 """
+NEVER_LEAVES = """
+import os, kafka
+consumer = kafka.KafkaConsumer('orders', bootstrap_servers=os.environ['ODRADEK_BOOTSTRAP'], group_id='billing', client_id='billing', auto_offset_reset='earliest')
+while not consumer.assignment():
+    consumer.poll(100)
+os._exit(0)
+"""
 
 
 def check(function: Callable[[], None]) -> Callable[[], None]:
@@ -325,6 +332,14 @@ def an_interrupted_round_of_chaos_tells_its_events() -> None:
     output = finish(process, -signal.SIGINT)
     assert re.search(r'(?s)round 1 has been interrupted after .*lost-ack +billing +Its batch .*Repeat it: .*--chaos-seed 1 ', output), output
     assert 'repeating it' not in output, output
+
+
+@check
+def each_round_of_chaos_tells_its_hints() -> None:
+    Path('suite.py').write_text(NEVER_LEAVES)
+    output = sh(f'odradek run --chaos-seed 1 --chaos-rounds 2 --chaos-events late-effect -- sh -c "{CLIENT}; python suite.py; odradek topic list"')
+    assert output.count('hint: Client billing disconnected without leaving') == 2, output
+    assert re.search(r'2 rounds have passed under .*, but with 2 hints \(2 member_not_left\)\n$', output), output
 
 
 @check
