@@ -94,6 +94,8 @@ class CommandRun {
   static constexpr Duration kStartWithDataMax = std::chrono::hours(1);
   static constexpr Duration kStopMax = std::chrono::minutes(5);
   static constexpr Duration kTeardownMax = std::chrono::seconds(30);
+  static constexpr Duration kLongRound = std::chrono::seconds(30);
+  static constexpr Duration kLongRoundStepMax = std::chrono::minutes(10);
   // For a process that only writes its last output, as the `tee` behind a command does.
   static constexpr Duration kLastOutputMax = std::chrono::milliseconds(100);
   // The supervisor's first event.  Each other one tells of a lost node.
@@ -103,6 +105,7 @@ class CommandRun {
   int supervise(int log, int events) const;
   wire::Status await_brokers();
   wire::Status run_command(const CommandEnvironment& environment);
+  void await_round_aloud();
   void end_leftovers();
   void stop_brokers();
   RunOutcome outcome(const wire::Status& status) const;
@@ -216,8 +219,25 @@ wire::Status CommandRun::run_command(const CommandEnvironment& environment) {
   });
   if (!child.ok()) return child.error();
   command_ = *child;
+  if (options_.chaos) await_round_aloud();
   while (command_ != 0 && !signals_.is_abandoned()) wait(-1);
   return {};
+}
+
+// An event can make a client hang.  A suite may also be slow, so the lines come at growing distances.
+void CommandRun::await_round_aloud() {
+  const auto is_over = [this] { return command_ == 0 || is_cancelled(); };
+  Duration waited{0};
+  for (Duration step = kLongRound; !wait_until(is_over, step);
+       step = std::min(waited, kLongRoundStepMax)) {
+    waited += step;
+    // A repeat has begun a line, which its result ends.
+    print_error(
+        "{}odradek run: the command still runs after {} s, and a round has no time limit. If it "
+        "hangs, Ctrl-C or SIGTERM ends it and shows the events. To make a hang a failure, write "
+        "-- timeout SECONDS COMMAND\n",
+        options_.is_quiet && waited == kLongRound ? "\n" : "", waited.count() / 1000);
+  }
 }
 
 // What the command has left running still has its brokers while it ends.

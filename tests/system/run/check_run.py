@@ -343,6 +343,15 @@ def each_round_of_chaos_tells_its_hints() -> None:
 
 
 @check
+def a_long_round_of_chaos_says_how_to_end_it() -> None:
+    os.mkfifo('go')
+    process = start(f'odradek run --chaos-seed 1 --chaos-events late-effect -- sh -c "{CLIENT}; echo testing; read line <go"')
+    harness.wait_for_log(process, 'log', 'still runs after 30 s.*Ctrl-C.*timeout SECONDS', SECONDS)
+    Path('go').write_text('\n')
+    assert '1 round has passed' in finish(process, 0)
+
+
+@check
 def uneven_reads_test_no_other_kind_of_chaos() -> None:
     Path('suite').write_text(f'{CLIENT}; {CLIENT}; odradek consume orders -X client.id=billing -o start -e\n')
     assert 'Chaos was not tested' in sh('odradek run --chaos-events lost-commit -- sh suite', 1)
