@@ -37,23 +37,26 @@ inline constexpr auto kEventKinds = std::to_array<EventKindRow>({
      "The producer has too few retries and nothing checks the result of a send, or its retries "
      "overtake each other because it has no idempotence."},
     {EventKind::kRebalance, "rebalance",
-     "The consumer drops buffered records or state when its partitions are revoked, or the test "
-     "stops waiting before two heartbeat intervals have passed."},
+     "The consumer drops buffered records or state when its partitions are revoked, or does not "
+     "recognise records that are delivered again, or the test stops waiting before two heartbeat "
+     "intervals have passed."},
     {EventKind::kExpelledMember, "expelled-member",
-     "The consumer does not recognise records that it has processed before, or it ends when a "
-     "commit fails."},
-    {EventKind::kLostCommit, "lost-commit",
-     "The consumer takes a commit for done without checking its result, or it ends when a commit "
+     "The consumer does not recognise records that are delivered again, or it ends when a commit "
      "fails."},
+    {EventKind::kLostCommit, "lost-commit",
+     "The consumer takes a commit for done without checking its result, ends when a commit fails, "
+     "or does not recognise records that are delivered again."},
     {EventKind::kCoordinatorMove, "coordinator-move",
-     "The application takes NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS for fatal, or it does "
-     "not repeat the commit that has got them."},
+     "The application takes NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS for fatal, does not "
+     "repeat the commit that has got them, or does not recognise records that are delivered "
+     "again."},
     {EventKind::kTransactionTimeout, "transaction-timeout",
      "After a failed transaction the application does not start a new producer and rewind its "
-     "consumer, or a reader lacks isolation.level=read_committed."},
+     "consumer, or does not recognise records that are delivered again, or a reader lacks "
+     "isolation.level=read_committed."},
     {EventKind::kRestart, "restart",
-     "The application takes a lost connection for fatal, or it does not repeat the request that "
-     "was lost with it."},
+     "The application takes a lost connection for fatal, does not repeat the request that was lost "
+     "with it, or does not recognise records that are delivered again."},
     {EventKind::kLateEffect, "late-effect",
      "The code relies on a new topic, a deletion or a committed transaction as soon as it has the "
      "response, and does not wait until the effect is visible."},

@@ -78,5 +78,11 @@ TEST_F(ChaosSearch, TheExplanationHasTheNeededEventsAndACommandForAShell) {
                               "rebalance -- pytest -k 'it'\\''s slow'\n"));
 }
 
+TEST_F(ChaosSearch, EachEventThatCanLoseACommitNamesRedeliveryAsACause) {
+  for (const auto kind :
+       {kRebalance, kExpelledMember, kLostCommit, kCoordinatorMove, kTransactionTimeout, kRestart})
+    EXPECT_THAT(std::string(api::chaos::row_of(kind).usual_cause), HasSubstr("delivered again"));
+}
+
 }  // namespace
 }  // namespace cli
