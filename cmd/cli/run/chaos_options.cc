@@ -46,6 +46,14 @@ wire::Result<std::set<api::chaos::EventKind>> event_kinds_of(const CLI::Option& 
   return kinds;
 }
 
+// Each name of a flag stands for a value, as --no-require-clients does for "false".
+std::string flag_word(const CLI::Option& flag, const std::string& value) {
+  for (const std::string& name : flag.get_lnames()) {
+    if (flag.get_flag_value(name, "") == value) return "--" + name;
+  }
+  return fmt::format("{}={}", flag.get_name(), shell_word(value));
+}
+
 std::vector<std::string> options_beside_chaos(const CLI::App& command) {
   std::vector<std::string> words;
   for (const CLI::Option* option : command.get_options()) {
@@ -55,7 +63,7 @@ std::vector<std::string> options_beside_chaos(const CLI::App& command) {
     const bool is_flag = option->get_expected_max() == 0;
     for (const std::string& value : option->results()) {
       if (is_flag) {
-        words.push_back(value == "true" ? name : "--no-" + name.substr(2));
+        words.push_back(flag_word(*option, value));
       } else {
         words.insert(words.end(), {name, shell_word(value)});
       }

@@ -352,6 +352,14 @@ def a_long_round_of_chaos_says_how_to_end_it() -> None:
 
 
 @check
+def the_command_that_repeats_a_round_has_the_same_options() -> None:
+    Path('suite').write_text(f'{CLIENT}; exit 7\n')
+    for options in '--report', '--report=json', '--no-require-clients', '--require-clients', '--schema-registry 0':
+        output = sh(f'odradek run {options} --chaos-seed 1 --chaos-events late-effect --no-chaos-explain -- sh suite', 7)
+        assert f'Repeat it: odradek run {options} --chaos --chaos-seed 1 ' in output, output
+
+
+@check
 def uneven_reads_test_no_other_kind_of_chaos() -> None:
     Path('suite').write_text(f'{CLIENT}; {CLIENT}; odradek consume orders -X client.id=billing -o start -e\n')
     assert 'Chaos was not tested' in sh('odradek run --chaos-events lost-commit -- sh suite', 1)
