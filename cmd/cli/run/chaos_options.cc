@@ -46,6 +46,21 @@ wire::Result<std::set<api::chaos::EventKind>> event_kinds_of(const CLI::Option& 
   return kinds;
 }
 
+// CLI11 lets any flag have a value.
+wire::Status check_chaos_flags(const CLI::App& command) {
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_group() != kChaosGroup || option->get_expected_max() != 0) continue;
+    for (const std::string& value : option->results()) {
+      if (value == "true") continue;
+      return client::wrong(
+          fmt::format("{} takes no value, but has \"{}\". Give it alone, or leave it out. For "
+                      "several rounds, give --chaos-rounds N",
+                      option->get_name(), wire::log::printable(value)));
+    }
+  }
+  return {};
+}
+
 // Each name of a flag stands for a value, as --no-require-clients does for "false".
 std::string flag_word(const CLI::Option& flag, const std::string& value) {
   for (const std::string& name : flag.get_lnames()) {
@@ -110,6 +125,8 @@ wire::Result<std::optional<ChaosOptions>> chaos_options_of(const CLI::App& comma
     return option->get_group() == kChaosGroup && option->count() > 0;
   };
   if (std::ranges::none_of(command.get_options(), is_chaos)) return std::optional<ChaosOptions>();
+  if (const wire::Status checked = check_chaos_flags(command); !checked.ok())
+    return checked.error();
   auto kinds = event_kinds_of(*command.get_option("--chaos-events"));
   if (!kinds.ok()) return kinds.error();
   const CLI::Option& seed = *command.get_option("--chaos-seed");

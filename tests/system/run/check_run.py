@@ -360,6 +360,13 @@ def the_command_that_repeats_a_round_has_the_same_options() -> None:
 
 
 @check
+def the_flags_of_chaos_take_no_value() -> None:
+    for option in '--chaos=3', '--chaos=false', '--no-chaos-explain=false':
+        output = sh(f'odradek run {option} -- echo testing', 2)
+        assert 'takes no value' in output and '--chaos-rounds N' in output and 'testing' not in output, output
+
+
+@check
 def uneven_reads_test_no_other_kind_of_chaos() -> None:
     Path('suite').write_text(f'{CLIENT}; {CLIENT}; odradek consume orders -X client.id=billing -o start -e\n')
     assert 'Chaos was not tested' in sh('odradek run --chaos-events lost-commit -- sh suite', 1)
