@@ -46,6 +46,15 @@ wire::Result<std::set<api::chaos::EventKind>> event_kinds_of(const CLI::Option& 
   return kinds;
 }
 
+std::vector<std::string> spared_clients_of(const CLI::Option& option) {
+  std::vector<std::string> patterns;
+  for (const std::string& list : option.results()) {
+    for (const std::string& pattern : wire::split(list, ','))
+      patterns.emplace_back(wire::trim(pattern));
+  }
+  return patterns;
+}
+
 // CLI11 lets any flag have a value.
 wire::Status check_chaos_flags(const CLI::App& command) {
   for (const CLI::Option* option : command.get_options()) {
@@ -111,8 +120,8 @@ void add_chaos_options(CLI::App& command) {
       ->take_all()
       ->group(kChaosGroup);
   command.add_option("--chaos-spare")
-      ->description("Aim no event at this client, such as a test's own; * matches any text")
-      ->type_name("CLIENT_ID")
+      ->description("Aim no event at these clients, such as a test's own; * matches any text")
+      ->type_name("CLIENT_ID,...")
       ->take_all()
       ->group(kChaosGroup);
   command.add_flag("--no-chaos-explain")
@@ -134,7 +143,7 @@ wire::Result<std::optional<ChaosOptions>> chaos_options_of(const CLI::App& comma
   return std::optional(ChaosOptions{
       .first_plan = {.seed = seed.count() > 0 ? seed.as<uint64_t>() : random_chaos_seed(),
                      .kinds = *std::move(kinds),
-                     .spared = command.get_option("--chaos-spare")->results()},
+                     .spared = spared_clients_of(*command.get_option("--chaos-spare"))},
       .rounds = rounds.count() > 0 ? rounds.as<int>() : 1,
       .explains = command.count("--no-chaos-explain") == 0,
       .other_options = options_beside_chaos(command)});

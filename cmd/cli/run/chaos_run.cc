@@ -82,7 +82,7 @@ class ChaosRounds {
       tell(fmt::format("odradek run: {}: {}\n", finding.is_certain_loss ? "loss" : "hint",
                        finding.text()));
     }
-    for (const std::string& note : outcome.finding_notes) {
+    for (const std::string& note : outcome.notes) {
       if (told_notes_.insert(note).second) tell(fmt::format("odradek run: {}\n", note));
     }
   }

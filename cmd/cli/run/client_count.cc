@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include <fmt/core.h>
+#include <fnmatch.h>
 
 #include "cmd/broker/api/own_clients.h"
 #include "cmd/broker/testing/intercept/report/software_guess.h"
 #include "cmd/broker/testing/intercept/report/verdict.h"
+#include "wire/base/log.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -23,6 +25,20 @@ bool has_used_records_or_group(const api::report::Client& client) {
   return std::ranges::any_of(client.requests, [](const auto& entry) {
     return api::report::uses_records_or_group(entry.first.api);
   });
+}
+
+bool may_be_spared(const std::string& pattern, const api::report::ClientKey& key,
+                   const api::report::Client& client) {
+  const auto matches = [&pattern](const std::string& id) {
+    return ::fnmatch(pattern.c_str(), id.c_str(), 0) == 0;
+  };
+  const std::set<std::string>& ids = client.ids.all();
+  if (key.id_pattern == api::report::kOthers || std::ranges::any_of(ids, matches)) return true;
+  if (ids.size() < api::report::IdSample::kSizeMax) return false;
+  // Of the ids beyond the sample, only the beginning is known.
+  const std::string wanted = pattern.substr(0, pattern.find_first_of("*?[\\"));
+  const std::string known = key.id_pattern.substr(0, key.id_pattern.find('*'));
+  return wanted.starts_with(known) || known.starts_with(wanted);
 }
 
 }  // namespace
@@ -107,6 +123,33 @@ std::vector<std::string> describe_uncounted(const ClientCount& count) {
         "The clients of {} are not known: a fixture in a container was not closed, or the disk "
         "of $TMPDIR is full.",
         number_of(count.missing_brokers, "broker")));
+  }
+  return sentences;
+}
+
+std::vector<std::string> describe_unmatched_spares(const api::report::Report& report,
+                                                   const std::vector<std::string>& patterns) {
+  constexpr size_t kNamesMax = 10;
+  std::set<std::string> ids;
+  for (const auto& [key, client] : report.clients()) {
+    if (!api::is_own_command(key.id_pattern)) ids.insert(wire::log::printable(key.id_pattern));
+  }
+  // A run without clients says that by itself.
+  if (ids.empty()) return {};
+  std::vector<std::string> names(ids.begin(), ids.end());
+  if (names.size() > kNamesMax) {
+    names.resize(kNamesMax);
+    names.push_back(fmt::format("and {} more", ids.size() - kNamesMax));
+  }
+  std::vector<std::string> sentences;
+  for (const std::string& pattern : patterns) {
+    const auto is_spared = [&pattern](const auto& row) {
+      return may_be_spared(pattern, row.first, row.second);
+    };
+    if (std::ranges::any_of(report.clients(), is_spared)) continue;
+    sentences.push_back(fmt::format(
+        "--chaos-spare \"{}\" has matched no client of this round, whose client ids are: {}",
+        wire::log::printable(pattern), wire::join(names, ", ")));
   }
   return sentences;
 }

@@ -59,4 +59,8 @@ std::string_view result_of_passed_command(const ClientCount& count);
 // Sentences on the clients and brokers that do not count as a test.  Empty if there are none.
 std::vector<std::string> describe_uncounted(const ClientCount& count);
 
+// Returns a sentence for each pattern of --chaos-spare that surely matches no client of the report.
+std::vector<std::string> describe_unmatched_spares(const api::report::Report& report,
+                                                   const std::vector<std::string>& patterns);
+
 }  // namespace cli

@@ -103,7 +103,8 @@ CountedOutcome run_in_folder(RunOptions options, const RunFolder& folder, Worker
     print_error("odradek run: the outer run misses these clients: {}\n", passed.error().detail);
   auto journals = folder.read();
   if (!journals.ok()) return without_count(ended, options, journals.error());
-  ClientCount count = count_clients(merge_for_run(journals->all, ended.release));
+  const api::report::Report clients = merge_for_run(journals->all, ended.release);
+  ClientCount count = count_clients(clients);
   count.missing_brokers = journals->missing;
   api::report::Findings findings;
   if (needs_findings(options)) findings = folder.read_findings(journals->missing);
@@ -113,7 +114,11 @@ CountedOutcome run_in_folder(RunOptions options, const RunFolder& folder, Worker
                                 : wire::Status();
   CountedOutcome outcome = judge_run(ended, count, options);
   outcome.findings = std::move(findings.all);
-  outcome.finding_notes = std::move(findings.notes);
+  outcome.notes = std::move(findings.notes);
+  if (options.chaos && count.missing_brokers == 0) {
+    for (std::string& note : describe_unmatched_spares(clients, options.chaos->spared))
+      outcome.notes.push_back(std::move(note));
+  }
   if (reported.ok()) return outcome;
   const int exit_code = fail(reported.error().detail);
   if (outcome.exit_code != kDone) return outcome;

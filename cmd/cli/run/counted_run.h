@@ -19,7 +19,8 @@ struct CountedOutcome {
   bool needs_causes = false;           // the user should see why a run may have no clients
   // Empty unless the options want findings or a report.  The certain losses come first.
   std::vector<api::report::Finding> findings = {};
-  std::vector<std::string> finding_notes = {};  // the limits that were hit, and missing evidence
+  // These tell of limits that were hit, of missing evidence, and of spared clients that never came.
+  std::vector<std::string> notes = {};
   std::vector<api::chaos::Event> events = {};
 };
 

@@ -367,6 +367,14 @@ def the_flags_of_chaos_take_no_value() -> None:
 
 
 @check
+def chaos_tells_of_a_spared_client_that_never_comes() -> None:
+    Path('suite').write_text(f'{CLIENT}; for each in $(seq 7); do echo tea | odradek produce notes -X client.id=test-$each; done\n')
+    output = sh("odradek run --chaos-seed 1 --chaos-rounds 2 --chaos-events late-effect --chaos-spare 'tset,test-7,t*-1' -- sh suite")
+    assert re.findall('--chaos-spare "(.*)" has matched no client.*: (.*)', output) == [('tset', 'billing, test-*')], output
+    assert 'Chaos was not tested' in sh("odradek run --chaos-seed 1 --chaos-spare 'billing,test-*' -- sh suite", 1)
+
+
+@check
 def uneven_reads_test_no_other_kind_of_chaos() -> None:
     Path('suite').write_text(f'{CLIENT}; {CLIENT}; odradek consume orders -X client.id=billing -o start -e\n')
     assert 'Chaos was not tested' in sh('odradek run --chaos-events lost-commit -- sh suite', 1)
