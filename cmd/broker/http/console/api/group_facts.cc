@@ -16,12 +16,16 @@ namespace {
 constexpr size_t kFindingsMax = 30;
 // A greater lag is not read, because each look at the group would fetch it.
 constexpr int64_t kLagReadMax = 100;
+constexpr std::string_view kSkipRemedy =
+    "With auto.offset.reset=latest, the default, a consumer gets only what is written after it has "
+    "begun. Set it to earliest.";
 
 bool subscribes_to(const client::GroupMember& member, const std::string& topic) {
   return std::count(member.subscription.begin(), member.subscription.end(), topic) > 0;
 }
 
-Finding wrong_name(const GroupFacts& group, const client::TopicDescription& topic,
+// `read` has the topics that the consumers read, and is sorted.
+Finding wrong_name(const std::vector<std::string>& read, const client::TopicDescription& topic,
                    const std::vector<std::string>& all_topics) {
   const bool exists = !topic.partitions.empty();
   Finding finding{.kind = exists ? "empty_topic" : "missing_topic",
@@ -29,8 +33,7 @@ Finding wrong_name(const GroupFacts& group, const client::TopicDescription& topi
                                  : "The topic \"" + topic.name + "\" does not exist.",
                   .topic = topic.name,
                   .similar = similar_topic(topic.name, all_topics)};
-  if (std::binary_search(group.topics.begin(), group.topics.end(), finding.similar))
-    finding.similar.clear();
+  if (std::ranges::binary_search(read, finding.similar)) finding.similar.clear();
   if (finding.similar.empty()) return finding;
   if (exists) finding.text += " The broker may have created it when a consumer asked for it.";
   finding.text += " Did you mean \"" + finding.similar + "\"?";
@@ -106,9 +109,9 @@ void check_progress(const GroupView& view, const client::TopicDescription& topic
     findings.push_back(
         {"skipped_records",
          fmt::format("The group has skipped {} of \"{}\": it had no committed offset, and began at "
-                     "{}. With auto.offset.reset=latest, the default, a consumer gets only what is "
-                     "written after it has begun. Set it to earliest.",
-                     dataset::counted(progress.skipped, "record"), topic.name, progress.first_skip),
+                     "{}. {}",
+                     dataset::counted(progress.skipped, "record"), topic.name, progress.first_skip,
+                     kSkipRemedy),
          topic.name});
   } else if (progress.without_offset > 0) {
     findings.push_back({"no_offset", no_offset_text(group, topic.name, progress), topic.name});
@@ -255,6 +258,50 @@ wire::Result<client::ReadMarks> fetches_of(client::Client& client, const GroupVi
   return all;
 }
 
+// Clients may share an id, so this takes the lowest fetch of each id, and returns the highest of those.
+wire::Offset latest_start(const std::vector<client::ReadMark>& fetches) {
+  std::map<uint32_t, wire::Offset> starts;
+  for (const client::ReadMark& fetch : fetches) {
+    wire::Offset& start = starts.try_emplace(fetch.client, fetch.offset).first->second;
+    start = std::min(start, fetch.offset);
+  }
+  wire::Offset latest = wire::kNoOffset;
+  for (const auto& [reader, start] : starts) latest = std::max(latest, start);
+  return latest;
+}
+
+// Returns the sorted topics that the readers of this one fetch.
+std::vector<std::string> topics_read_with(
+    const std::string& topic, const std::map<std::string, std::set<uint32_t>>& readers) {
+  const std::set<uint32_t>& own = readers.at(topic);
+  std::vector<std::string> topics;
+  for (const auto& [name, others] : readers) {
+    if (std::ranges::any_of(others, [&own](uint32_t other) { return own.contains(other); }))
+      topics.push_back(name);
+  }
+  return topics;
+}
+
+void check_start_without_group(const client::TopicDescription& topic, const Extents& extents,
+                               const client::ReadMarks& fetches, std::vector<Finding>& findings) {
+  for (const client::PartitionState& partition : topic.partitions) {
+    const client::TopicPartition name{topic.name, partition.index};
+    const auto marks = fetches.find(name);
+    // A later leader has not seen the earlier fetches.
+    if (marks == fetches.end() || partition.leader_epoch != 0) continue;
+    const Extent& extent = extents.at(name);
+    const wire::Offset start = latest_start(marks->second);
+    if (extent.start < 0 || start <= extent.start || start > extent.end) continue;
+    findings.push_back(
+        {"skipped_records",
+         fmt::format(
+             "A consumer began at offset {} of {}, and has not fetched the {} before it. {}", start,
+             name.to_string(), dataset::counted(start - extent.start, "record"), kSkipRemedy),
+         topic.name});
+    return;
+  }
+}
+
 }  // namespace
 
 wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id) {
@@ -343,13 +390,37 @@ std::vector<Finding> findings_of(client::Client& client, const GroupView& view) 
       check_deleted(topic, view.extents, findings);
     } else {
       if (!all_topics) all_topics = topic_names(client);
-      findings.push_back(wrong_name(view.facts, topic, *all_topics));
+      findings.push_back(wrong_name(view.facts.topics, topic, *all_topics));
     }
     check_partitions(view, topic, findings);
     check_progress(view, topic, findings);
   }
   check_lag(client, view.facts, view.extents, findings);
   if (findings.size() > kFindingsMax) findings.resize(kFindingsMax);
+  return findings;
+}
+
+std::vector<Finding> findings_without_group(client::Client& client, const GroupView& view,
+                                            const std::set<uint32_t>& in_groups) {
+  auto fetches = fetches_of(client, view);
+  // If a leader has just gone, or an ACL hides the fetches, there is no finding.
+  if (!fetches.ok()) return {};
+  std::map<std::string, std::set<uint32_t>> readers;  // by topic
+  for (auto& [partition, marks] : *fetches) {
+    std::erase_if(marks, [&](const auto& mark) { return in_groups.contains(mark.client); });
+    for (const client::ReadMark& mark : marks) readers[partition.topic].insert(mark.client);
+  }
+  if (readers.empty()) return {};
+  std::vector<Finding> findings;
+  const std::vector<std::string> all_topics = topic_names(client);
+  for (const client::TopicDescription& topic : view.topics) {
+    if (!readers.contains(topic.name)) continue;
+    if (has_had_records(topic, view.extents)) {
+      check_start_without_group(topic, view.extents, *fetches, findings);
+    } else {
+      findings.push_back(wrong_name(topics_read_with(topic.name, readers), topic, all_topics));
+    }
+  }
   return findings;
 }
 

@@ -1,7 +1,9 @@
 // A group of any type with its offsets, and why it may read nothing.
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -56,6 +58,10 @@ struct Finding {
 
 // Blocks.
 std::vector<Finding> findings_of(client::Client& client, const GroupView& view);
+// Says why the consumers of the view's topics that are in no group read nothing.  `in_groups` has the
+// client_id_hash() of all other consumers.  Blocks.
+std::vector<Finding> findings_without_group(client::Client& client, const GroupView& view,
+                                            const std::set<uint32_t>& in_groups);
 
 // False only if all from `offset` on is known to be transaction markers and aborted records.  Blocks.
 bool has_record_from(client::Client& client, const client::TopicPartition& partition,

@@ -2,6 +2,7 @@
 // transactions.  `odradek run` and the packages only fetch and print it.
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
@@ -59,6 +60,9 @@ class Summary {
   void write_missing_topics(const std::vector<api::ClientRegistry::MissingTopic>& asked_for);
   void write_groups();
   void write_group(const GroupView& view);
+  void note_clients_of(const GroupView& view);
+  void write_consumers_without_group();
+  void write_reasons(std::vector<Finding> findings);
   void write_transactions();
 
   // The time of each topic's newest record.  A topic is missing if that is not known.
@@ -78,6 +82,9 @@ class Summary {
   std::vector<client::TopicDescription> topics_;  // without the internal ones
   std::vector<std::string> topic_names_;
   std::optional<std::map<std::string, wire::TimestampMs>> newest_records_;
+  GroupView shown_topics_;  // It has no group.
+  // These are the client_id_hash() of the groups' consumers.  Nothing means that some are not known.
+  std::optional<std::set<uint32_t>> in_groups_ = std::set<uint32_t>();
   std::string text_;
 };
 
@@ -94,6 +101,7 @@ std::string Summary::write(const std::vector<api::ClientRegistry::MissingTopic>&
     failure("the topics", topics.error());
   }
   write_groups();
+  write_consumers_without_group();
   write_transactions();
   return wire::escape_ci_commands(text_);
 }
@@ -133,6 +141,8 @@ void Summary::write_topics() {
     line(row);
   }
   left_out(dropped, "more topic");
+  shown_topics_.topics = std::move(shown);
+  shown_topics_.extents = *extents;
 }
 
 // A consumer of librdkafka does not even join its group while its topic is missing.
@@ -153,7 +163,10 @@ void Summary::write_missing_topics(
 
 void Summary::write_groups() {
   auto groups = client::list_groups(client_);
-  if (!groups.ok()) return failure("the groups", groups.error());
+  if (!groups.ok()) {
+    in_groups_.reset();
+    return failure("the groups", groups.error());
+  }
   std::map<std::string, wire::TimestampMs> newest;
   if (groups->size() > kGroupsMax) newest = newest_records_of(*groups);
   size_t dropped = keep_best(*groups, kGroupsMax, [&](const client::GroupListing& group) {
@@ -167,10 +180,13 @@ void Summary::write_groups() {
       ++dropped;
     } else if (const auto view = view_group(client_, group.id); view.ok()) {
       write_group(*view);
+      note_clients_of(*view);
     } else {
+      in_groups_.reset();
       failure("group " + printable(group.id), view.error());
     }
   }
+  if (dropped > 0) in_groups_.reset();
   left_out(dropped, "more group");
 }
 
@@ -200,7 +216,28 @@ void Summary::write_group(const GroupView& view) {
     line(row);
   }
   left_out(dropped, "more partition", "  ");
-  std::vector<Finding> findings = findings_of(client_, view);
+  write_reasons(findings_of(client_, view));
+}
+
+void Summary::note_clients_of(const GroupView& view) {
+  if (!view.reads) in_groups_.reset();
+  if (!in_groups_ || !view.reads) return;
+  for (const client::GroupMember& member : view.facts.description.members)
+    in_groups_->insert(client::client_id_hash(member.client_id));
+  for (const auto& [partition, lookups] : view.reads->lookups) {
+    for (const client::ReadMark& lookup : lookups) in_groups_->insert(lookup.client);
+  }
+}
+
+void Summary::write_consumers_without_group() {
+  if (!in_groups_) return;
+  std::vector<Finding> findings = findings_without_group(client_, shown_topics_, *in_groups_);
+  if (findings.empty()) return;
+  line("consumers without a group:");
+  write_reasons(std::move(findings));
+}
+
+void Summary::write_reasons(std::vector<Finding> findings) {
   const size_t unshown = keep_best(findings, kDetailsMax, [](const Finding& finding) {
     return finding.kind == "skipped_records" ? 2 : finding.kind == "at_end" ? 0 : 1;
   });
