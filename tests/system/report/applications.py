@@ -359,6 +359,18 @@ def old_consumer(name: str) -> None:
     consumer.close()
 
 
+@application
+def closes_after_it_is_expelled(name: str) -> None:
+    """Only its last commit tells it that it is a member no more."""
+    odradek('produce', name, text='tea\n')
+    consumer = confluent_kafka.Consumer({'bootstrap.servers': BOOTSTRAP, 'client.id': name, 'group.id': name, 'auto.offset.reset': 'earliest', 'log_level': 0,
+                                         'heartbeat.interval.ms': 30_000, 'auto.commit.interval.ms': 300_000})
+    consumer.subscribe([name])
+    assert consumer.poll(SECONDS)
+    odradek('fault', 'add', 'offset-commit', '--id', name, '--client', name, '--times', '1', '--error', 'UNKNOWN_MEMBER_ID')
+    consumer.close()
+
+
 def send_many(send: Callable[[str], None]) -> None:
     for number in range(40):
         time.sleep(0.02)

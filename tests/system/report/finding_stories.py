@@ -28,7 +28,7 @@ HINTS_ON_ONE_BROKER: Found = {
 }
 CORRECT = ['idempotent', 'aborts', 'static_member', 'reads_a_transaction', 'old_consumer', 'repeats_itself', 'stops_early', 'rd_stops_early',
            'python_stops_early', 'is_reset_by_an_admin', 'reads_before_an_abort', 'starts_behind_an_abort', 'starts_behind_deleted_records',
-           'starts_in_a_new_topic', 'seeks_to_the_end']
+           'starts_in_a_new_topic', 'seeks_to_the_end', 'closes_after_it_is_expelled']
 
 
 def applications(*names: str) -> str:

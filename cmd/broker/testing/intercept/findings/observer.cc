@@ -263,13 +263,15 @@ void Observer::note_batches(Exchange& exchange, const tree::Value& body,
 // An application that computes an offset itself hardly ever adds the leader epoch (KIP-320).
 void Observer::note_offsets(Exchange& exchange, const tree::Value& body,
                             std::string_view software) {
+  // A client that learns from its commit that it is a member no more does not leave its group.
+  exchange.member_id = name_of(body, "member_id");
   for_each_partition(services_, body, [&](const Partition& partition, const tree::Value& entry) {
     exchange.commits[partition] = {
         .partition = partition,
         .group_id = exchange.group_id,
         .offset = number_of(entry, "committed_offset"),
         .transaction = exchange.transaction,
-        .is_of_member = !name_of(body, "member_id").empty(),
+        .is_of_member = !exchange.member_id.empty(),
         .is_by_library = number_of(entry, "committed_leader_epoch") >= 0 &&
                          is_known_client(software, exchange.client_id)};
   });
