@@ -50,6 +50,9 @@ std::string_view Finding::kind_name() const {
 }
 
 std::string_view Finding::remedy() const {
+  // This consumer had its position before the records came.
+  if (kind == Kind::kStartedAtEnd && !doubt.empty())
+    return "Set auto.offset.reset=earliest, or commit the first position before records come.";
   return kKindsOfFinding[static_cast<size_t>(kind)].remedy;
 }
 
@@ -75,6 +78,12 @@ std::string Finding::description(Quote quote) const {
       return fmt::format("{} got {} in place of the acknowledgement of {}, and wrote {} twice.",
                          client, error, place, records);
     case Kind::kStartedAtEnd:
+      if (!doubt.empty()) {
+        return fmt::format(
+            "{} of group {} had no committed offset because its commit had failed, started at the "
+            "end, and may have skipped {}; {}.",
+            client, group, place, doubt);
+      }
       return fmt::format(
           "{} of group {} had no committed offset, started at the end, and skipped {}, which this "
           "run had written.",

@@ -56,6 +56,9 @@ class OffsetReplay {
     wire::Offset reached = wire::kNoOffset;  // by a fetch, a commit or a start at the end
     // Whether its commits were 1, 2, 3 and so on behind its start, as the right ones of each record are.
     bool counts_each_record = true;
+    // This is the offset of its last commit if that has failed, and the group's changes up to then.
+    wire::Offset failed_commit = wire::kNoOffset;
+    int64_t changes_at_failed_commit = 0;
     std::optional<report::Finding> too_low;
     std::vector<size_t> open_skips;  // in skips_
   };
@@ -79,6 +82,7 @@ class OffsetReplay {
   void replay(const Observation&, const auto&) {}
   void replay(const Observation&, const Produced& batch) { written_.add(batch); }
   void replay(const Observation&, const TransactionEnded& end) { written_.end_transaction(end); }
+  void replay(const Observation&, const Membership& member) { ++member_changes_[member.group_id]; }
 
   void replay(const Observation& observation, const FoundNoCommit& lookup) {
     lookups_.emplace(observation.connection, lookup.group_id);
@@ -93,8 +97,27 @@ class OffsetReplay {
   void replay(const Observation& observation, const Listed& listed) {
     wire::Offset& start_offset = start_offsets_[listed.partition];
     start_offset = std::max(start_offset, listed.start_offset);
-    if (listed.end_offset >= 0)
-      reader_of(observation, listed.partition).listed_end = listed.end_offset;
+    if (listed.end_offset < 0) return;
+    Reader& reader = reader_of(observation, listed.partition);
+    reader.listed_end = listed.end_offset;
+    if (reader.awaits_position) note_restart_at_end(observation, listed, reader.new_group);
+  }
+
+  // A consumer drops what it has fetched when it joins again, so its failed commit says how far it had
+  // come.  Its next Fetch may go on where the last one has ended, and is then no new position.
+  void note_restart_at_end(const Observation& observation, const Listed& listed,
+                           std::string_view group_id) {
+    Group& group = groups_[{listed.partition, group_id}];
+    if (group.failed_commit < 0 || member_changes_[group_id] == group.changes_at_failed_commit)
+      return;
+    const wire::Offset failed_commit = std::exchange(group.failed_commit, wire::kNoOffset);
+    // What it has not even fetched is skipped without doubt, once it has its position.
+    const wire::Offset fetched_end = std::min(group.reached, listed.end_offset);
+    if (failed_commit >= fetched_end) return;
+    report::Finding skip = finding_at(Kind::kStartedAtEnd, observation, listed.partition, 0);
+    skip.doubt = "it had fetched that far before it joined again";
+    group.reached = failed_commit;
+    add_skip(std::move(skip), listed.partition, group_id, fetched_end);
   }
 
   void replay(const Observation& observation, const Positioned& position) {
@@ -149,6 +172,8 @@ class OffsetReplay {
                                 lookups_.contains({observation.connection, commit.group_id}));
     if (is_of_reader) {
       keep_recent(reader.groups, &group);
+      group.failed_commit = commit.is_accepted ? wire::kNoOffset : commit.offset;
+      group.changes_at_failed_commit = member_changes_[commit.group_id];
       if (reader.last_record >= 0 && commit.offset > reader.last_record)
         have_committed_all_.emplace(commit.partition.topic_id, commit.group_id);
     }
@@ -193,6 +218,7 @@ class OffsetReplay {
   std::map<std::pair<Partition, std::string_view>, Reader> readers_;
   std::map<std::pair<Partition, std::string_view>, Group> groups_;
   std::map<Partition, wire::Offset> start_offsets_;
+  std::map<std::string_view, int64_t> member_changes_;  // by group
   std::set<std::pair<Connection, std::string_view>> lookups_;
   // These groups know what to commit: on that topic they have once committed all that they had fetched.
   std::set<std::pair<wire::Uuid, std::string_view>> have_committed_all_;

@@ -376,6 +376,26 @@ TEST_F(EvidenceTest, AGroupSkipsNothingThatIsOlderDeletedOrRead) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
+TEST_F(EvidenceTest, AFailedCommitSaysWhatAGroupSkipsWhenItJoinsAgain) {
+  const auto fail_commit_and_ask_for_end = [this](wire::Offset offset, bool joins_again) {
+    read_new_topic();
+    Committed failed = commit_of(offset);
+    failed.is_accepted = false;
+    see(failed);
+    if (joins_again) see(Membership{"billing", "new"});
+    see(FoundNoCommit{orders_, "billing"});
+    see(Listed{orders_, 0, 3});
+  };
+  fail_commit_and_ask_for_end(3, true);
+  EXPECT_THAT(found(), IsEmpty()) << "it had processed all";
+  fail_commit_and_ask_for_end(1, false);
+  EXPECT_THAT(found(), IsEmpty()) << "it only measures its lag";
+  fail_commit_and_ask_for_end(1, true);
+  EXPECT_THAT(found(), is_hint("started at the end, and may have skipped offsets 1 to 2 of"));
+  fetch(0, 3);
+  EXPECT_THAT(found(), IsEmpty()) << "it has begun at the start after all";
+}
+
 TEST_F(EvidenceTest, AGroupSkipsNothingThatAnotherMemberHasRead) {
   read_new_topic();
   client_id_ = "successor";
