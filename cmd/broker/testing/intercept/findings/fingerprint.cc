@@ -32,8 +32,7 @@ bool is_part_of_word(unsigned char c) {
   return absl::ascii_isalnum(c) || c == '-' || c == ':' || c == '.';
 }
 
-uint32_t checksum_without_volatile_words(std::string_view text) {
-  uint32_t sum = 0;
+uint32_t checksum_without_volatile_words(std::string_view text, uint32_t sum = 0) {
   // An id of another length must not move the end of the part that counts.
   for (size_t counted = 0; !text.empty() && counted < kSimilarBytesMax;) {
     const auto word_size = std::ranges::find_if_not(text, is_part_of_word) - text.begin();
@@ -47,9 +46,9 @@ uint32_t checksum_without_volatile_words(std::string_view text) {
   return sum;
 }
 
-uint32_t similar_checksum(std::string_view key, std::string_view value) {
-  if (!key.empty()) return is_text(key) ? checksum_without_volatile_words(key) : checksum(key);
-  return is_text(value) ? checksum_without_volatile_words(value) : 0;
+uint32_t key_checksum(std::string_view key) {
+  if (key.empty()) return 0;
+  return std::max(1U, is_text(key) ? checksum_without_volatile_words(key) : checksum(key));
 }
 
 }  // namespace
@@ -58,9 +57,11 @@ Fingerprint fingerprint_of(std::optional<std::string_view> key,
                            std::optional<std::string_view> value) {
   const std::string_view key_bytes = key.value_or("");
   const std::string_view value_bytes = value.value_or("");
+  const uint32_t of_key = key_checksum(key_bytes);
   // The size of the key is the seed, so that it matters where the key ends.
   return {checksum(value_bytes, checksum(key_bytes, static_cast<uint32_t>(key_bytes.size()))),
-          similar_checksum(key_bytes, value_bytes)};
+          is_text(value_bytes) ? checksum_without_volatile_words(value_bytes, of_key) : of_key,
+          of_key};
 }
 
 std::vector<Fingerprint> fingerprints_of(const wire::Bytes& records) {

@@ -24,6 +24,7 @@ void encode_value(const Value& value, wire::Writer& out) {
     for (const Fingerprint& record : value) {
       out.write(record.exact);
       out.write(record.similar);
+      out.write(record.key);
     }
   } else {
     out.write(value);
@@ -39,6 +40,7 @@ void decode_value(wire::Reader& in, Value& value) {
       Fingerprint& record = value.emplace_back();
       in.read(record.exact);
       in.read(record.similar);
+      in.read(record.key);
     }
   } else {
     in.read(value);

@@ -45,7 +45,7 @@ struct Transaction {
 
 // The first observation of each start of a broker.
 struct Started {
-  static constexpr int16_t kFormat = 2;
+  static constexpr int16_t kFormat = 3;
   int16_t format = kFormat;
 
   static auto fields(auto& self) { return std::tie(self.format); }
@@ -71,13 +71,14 @@ struct Produced {
   bool is_disconnected = false;  // the client has got no response
   bool is_provoked = false;      // by a fault that a test has added
   bool keeps_order = false;      // the client sends no later batch while it waits to retry one
+  bool is_compacted = false;     // It is known only to a broker that has the partition.
 
   bool is_written() const { return base_offset >= 0; }
   bool is_acknowledged() const { return error == wire::ErrorCode::kNone && !is_disconnected; }
   static auto fields(auto& self) {
     return std::tie(self.partition, self.transaction, self.records, self.created_ms,
                     self.end_offset, self.base_offset, self.error, self.is_disconnected,
-                    self.is_provoked, self.keeps_order);
+                    self.is_provoked, self.keeps_order, self.is_compacted);
   }
 };
 

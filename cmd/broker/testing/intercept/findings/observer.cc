@@ -243,9 +243,11 @@ void Observer::note_batches(Exchange& exchange, const tree::Value& body,
   const bool takes_fingerprints = std::ranges::any_of(logs_, &EvidenceLog::takes_fingerprints);
   for_each_partition(services_, body, [&](const Partition& partition, const tree::Value& entry) {
     const wire::Bytes& records = field_of(entry, {"records"}).bytes;
+    const storage::Log* const log = log_of(services_, partition);
     Produced batch{.partition = partition,
                    .end_offset = end_offset_of(services_, partition),
-                   .keeps_order = is_known_client(software, exchange.client_id)};
+                   .keeps_order = is_known_client(software, exchange.client_id),
+                   .is_compacted = log != nullptr && log->options().compact};
     if (takes_fingerprints) batch.records = fingerprints_of(records);
     if (const auto header = wire::RecordBatchView::parse(records); header.ok()) {
       batch.created_ms = header->base_timestamp();

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -89,6 +90,13 @@ class UnsentRecords {
     const Observation* last_failure = nullptr;
     bool is_written = false;
   };
+  // These are the writes of one key to one topic.
+  struct KeyWrites {
+    wire::TimestampMs last_ms = 0;
+    bool is_compacted = false;
+    std::optional<uint32_t> first_similar;
+    bool has_several_values = false;  // Only acknowledged records count.
+  };
   // The records of a batch that no broker has got again.
   struct Unsent {
     int64_t count = 0;
@@ -115,6 +123,7 @@ class UnsentRecords {
       if (fate.first_failure == nullptr) fate.first_failure = &observation;
       fate.last_failure = &observation;
       similar_writes_.try_emplace(record.similar);
+      if (record.key != 0) key_writes_.try_emplace(record.key);
     }
   }
 
@@ -124,6 +133,7 @@ class UnsentRecords {
     if (batch.records.empty()) unchecked_topics_.insert(topic);
     if (batch.is_acknowledged()) acknowledged_[writer_of(observation)].push_back(&observation);
     for (const Fingerprint& record : batch.records) {
+      note_key(observation, record);
       const auto similar = similar_writes_.find(record.similar);
       if (similar == similar_writes_.end()) continue;
       similar->second = observation.time_ms;
@@ -134,6 +144,43 @@ class UnsentRecords {
       fate->second.is_written |=
           !batch.is_acknowledged() || observation.time_ms >= fate->second.first_failure->time_ms;
     }
+  }
+
+  void note_key(const Observation& write, const Fingerprint& record) {
+    const auto by_topic = key_writes_.find(record.key);
+    if (by_topic == key_writes_.end()) return;
+    const Produced& batch = batch_of(write);
+    KeyWrites& writes = by_topic->second[batch.partition.topic];
+    writes.last_ms = write.time_ms;
+    writes.is_compacted = batch.is_compacted;
+    if (!batch.is_acknowledged()) return;
+    if (!writes.first_similar) writes.first_similar = record.similar;
+    writes.has_several_values |= writes.first_similar != record.similar;
+  }
+
+  // Whether a record with this key and another value may stand for the refused one.  A key that has
+  // several values in the topic names no single record, so there it says nothing.
+  bool may_be_replaced_by_key(const Observation& failure, const Fingerprint& record) const {
+    if (record.key == 0) return false;
+    return std::ranges::any_of(key_writes_.at(record.key), [&](const auto& of_topic) {
+      const KeyWrites& writes = of_topic.second;
+      const bool is_later = writes.last_ms >= failure.time_ms;
+      if (of_topic.first != batch_of(failure).partition.topic) return is_later;
+      return !writes.has_several_values || (writes.is_compacted && is_later);
+    });
+  }
+
+  // A retry by hand may change the value, as by a count of attempts, but begins with the same key.
+  bool goes_on_with_same_key(const Observation& failure) const {
+    const std::vector<Fingerprint>& refused = batch_of(failure).records;
+    if (refused.empty() || refused.front().key == 0) return false;
+    for (const Observation* const write : acknowledged_since(failure, failure.time_ms)) {
+      const Produced& next = batch_of(*write);
+      if (!next.records.empty() && next.records.front().key == refused.front().key) return true;
+      // The batches before this one may have been on their way.
+      if (next.created_ms > failure.time_ms) break;
+    }
+    return false;
   }
 
   Unsent unsent_of(const Observation& failure) const {
@@ -147,7 +194,8 @@ class UnsentRecords {
       // In another topic, an earlier record is this one's source, and a later one its dead letter.
       unsent.may_be_rebuilt &=
           similar_in_topic_.contains({batch.partition.topic, record.similar}) ||
-          similar_writes_.at(record.similar) >= failure.time_ms;
+          similar_writes_.at(record.similar) >= failure.time_ms ||
+          may_be_replaced_by_key(failure, record);
     }
     return unsent;
   }
@@ -170,7 +218,8 @@ class UnsentRecords {
                          const TransactionEnded* commit) const {
     const Produced& batch = batch_of(failure);
     if (is_in_doubt(batch)) return "the broker may have written the batch";
-    if (unsent.may_be_rebuilt) return "similar records may have replaced the batch";
+    if (unsent.may_be_rebuilt || goes_on_with_same_key(failure))
+      return "similar records may have replaced the batch";
     if (commit != nullptr) {
       return commit->transaction == batch.transaction
                  ? ""
@@ -227,6 +276,8 @@ class UnsentRecords {
   // These two know only the `similar` of records that have failed.
   wire::HashMap<uint32_t, wire::TimestampMs> similar_writes_;  // the last, in any topic
   wire::HashSet<TopicRecord> similar_in_topic_;
+  // This has the keys of records that have failed, and the topics to which each was written.
+  wire::HashMap<uint32_t, std::map<std::string_view, KeyWrites>> key_writes_;
   wire::HashSet<std::string_view> unchecked_topics_;
   std::map<Writer, std::vector<const Observation*>> acknowledged_;
   std::map<std::pair<wire::Uuid, std::string_view>, std::vector<const Observation*>> ends_;

@@ -53,6 +53,14 @@ class EvidenceTest : public testing::Test {
   void go_on() {
     for (const char* value : {"x", "y", "z"}) write(value);
   }
+  // Two keys take turns, and the second record is refused.
+  void lose_one_of_repeating_keys() {
+    for (int number = 0; number < 8; ++number) {
+      key_ = number % 2 == 0 ? "anna" : "ben";
+      const Produced made = batch({std::to_string(number)});
+      number == 1 ? refuse(made) : write(made);
+    }
+  }
   void begin_transaction() { transaction_ = {{1, 1}, "pay", 7, 0}; }
   void commit_transaction() {
     see(TransactionEnded{.transaction = transaction_, .is_commit = true});
@@ -210,6 +218,39 @@ TEST_F(EvidenceTest, ALaterRecordWithTheSameKeyMayReplaceARefusedOne) {
   key_ = "anna";
   refuse(batch({"1"}));
   go_on();
+  EXPECT_THAT(found(), is_hint("similar records"));
+}
+
+TEST_F(EvidenceTest, AKeyThatRepeatsDoesNotHideALoss) {
+  lose_one_of_repeating_keys();
+  EXPECT_THAT(found(), ElementsAre(StartsWith("loss: ")));
+  write("1");
+  EXPECT_THAT(found(), IsEmpty());
+}
+
+TEST_F(EvidenceTest, AKeyThatRepeatsMayStillBeThatOfADeadLetter) {
+  lose_one_of_repeating_keys();
+  orders_ = {{5, 5}, "dead-letters", 0};
+  write("could not send 1");
+  EXPECT_THAT(found(), is_hint("similar records"));
+}
+
+TEST_F(EvidenceTest, InACompactedTopicTheNextValueOfAKeyReplacesARefusedOne) {
+  lose_one_of_repeating_keys();
+  Produced compacted = batch({"8"});
+  compacted.is_compacted = true;
+  write(compacted);
+  EXPECT_THAT(found(), is_hint("similar records"));
+}
+
+TEST_F(EvidenceTest, AKeyWithOneValueNamesItsRecord) {
+  key_ = "anna";
+  refuse(batch({"attempt 1"}));
+  key_ = "ben";
+  go_on();
+  EXPECT_THAT(found(), ElementsAre(StartsWith("loss: ")));
+  key_ = "anna";
+  write("attempt 2");
   EXPECT_THAT(found(), is_hint("similar records"));
 }
 

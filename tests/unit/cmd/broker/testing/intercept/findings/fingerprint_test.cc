@@ -31,6 +31,9 @@ TEST(Fingerprint, RecordsAreSimilarIfOnlyIdsAndTimesDiffer) {
   EXPECT_NE(similar("order-17"), similar("order-18"));
   EXPECT_EQ(similar("\x08\x01"), similar("\x08\x02"));
   EXPECT_NE(fingerprint_of("\x01", "a").similar, fingerprint_of("\x02", "a").similar);
+  EXPECT_NE(fingerprint_of("anna", "1").similar, fingerprint_of("anna", "2").similar);
+  EXPECT_EQ(fingerprint_of("anna", "1").key, fingerprint_of("anna", "2").key);
+  EXPECT_EQ(fingerprint_of("anna", "\x01").similar, fingerprint_of("anna", "\x02").similar);
 }
 
 }  // namespace
