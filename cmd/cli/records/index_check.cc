@@ -1,10 +1,10 @@
 #include "cmd/cli/records/index_check.h"
 
 #include <algorithm>
-#include <optional>
 
 #include <fmt/core.h>
 
+#include "storage/segment/segment_scanner.h"
 #include "wire/base/big_endian.h"
 
 namespace cli {
@@ -44,38 +44,35 @@ std::vector<IndexEntry> entries_of(IndexKind kind, int64_t base, std::string_vie
   return entries;
 }
 
-// What the header of a batch says.
-struct BatchHead {
-  int64_t last_offset = 0;
-  int64_t max_timestamp = -1;
-  size_t size = 0;
+// Returns the last offset of the batch at this position, or -1 if none begins there.
+wire::Result<int64_t> last_offset_at(const LiveSegment& log, int64_t position) {
+  if (position < 0 || position >= log.size) return int64_t{-1};
+  const auto header = storage::read_part(*log.file, position, wire::kBatchHeaderSize);
+  if (!header) return header.error();
+  const auto entry = storage::read_log_entry(header->span(), position);
+  return entry && *entry ? (*entry)->last_offset : int64_t{-1};
+}
+
+// Looks up the timestamps of a time index in one walk over its log.
+class TimestampWalk {
+ public:
+  explicit TimestampWalk(const LiveSegment& log)
+      : scanner_(*log.file, 0, log.size, storage::SegmentScanner::Read::kHeaders) {}
+
+  // Returns the newest timestamp of the first batch that ends at `offset` or behind it, or -1 if there
+  // is none.  REQUIRES: the offsets do not fall from call to call.
+  wire::Result<int64_t> timestamp_at(int64_t offset) {
+    while (scanner_.position() == 0 || scanner_.entry().last_offset < offset) {
+      const auto more = scanner_.next();
+      if (!more) return more.error();
+      if (!*more) return int64_t{-1};
+    }
+    return scanner_.entry().max_timestamp;
+  }
+
+ private:
+  storage::SegmentScanner scanner_;
 };
-
-std::optional<BatchHead> read_head(std::string_view log, int64_t position) {
-  constexpr size_t kHeadBytes = 61;
-  if (position < 0 || static_cast<size_t>(position) + kHeadBytes > log.size()) return std::nullopt;
-  const std::string_view batch = log.substr(static_cast<size_t>(position));
-  BatchHead head;
-  head.last_offset = load_at<int64_t>(batch, 0);
-  const auto length = load_at<int32_t>(batch, 8);
-  if (length <= 0) return std::nullopt;
-  head.size = 12 + static_cast<size_t>(length);
-  if (batch[16] >= 2) {  // before, the offset is that of the last record
-    head.last_offset += load_at<int32_t>(batch, 23);
-    head.max_timestamp = load_at<int64_t>(batch, 35);
-  }
-  return head;
-}
-
-// The first batch that ends at the offset or behind it.
-std::optional<BatchHead> find_batch(std::string_view log, int64_t offset) {
-  size_t position = 0;
-  while (const auto head = read_head(log, static_cast<int64_t>(position))) {
-    if (head->last_offset >= offset) return head;
-    position += head->size;
-  }
-  return std::nullopt;
-}
 
 }  // namespace
 
@@ -100,26 +97,27 @@ std::string find_corruption(IndexKind kind, const std::string& path, int64_t bas
   return "";
 }
 
-std::vector<std::string> find_mismatches(IndexKind kind, const std::string& path,
-                                         int64_t base_offset, std::string_view index,
-                                         std::string_view log) {
+wire::Result<std::vector<std::string>> find_mismatches(IndexKind kind, const std::string& path,
+                                                       int64_t base_offset, std::string_view index,
+                                                       const LiveSegment& log) {
   std::vector<std::string> problems;
   const auto add = [&](const std::string& title, std::string problem) {
     if (problems.empty()) problems.push_back(title + path);
     problems.push_back("  " + std::move(problem));
   };
-  for (const IndexEntry& entry : entries_of(kind, base_offset, index)) {
-    if (kind == IndexKind::kOffset) {
-      const auto head = read_head(log, entry.position);
-      const int64_t found = head ? head->last_offset : -1;
-      if (found == entry.offset) continue;
-      add("Mismatches in :", fmt::format("Index offset: {}, log offset: {}", entry.offset, found));
-    } else {
-      const auto head = find_batch(log, entry.offset);
-      const int64_t found = head ? head->max_timestamp : -1;
-      if (found == entry.timestamp) continue;
+  std::vector<IndexEntry> entries = entries_of(kind, base_offset, index);
+  // Those of a damaged index may be out of order.
+  if (kind == IndexKind::kTime) std::ranges::stable_sort(entries, {}, &IndexEntry::offset);
+  TimestampWalk timestamps(log);
+  for (const IndexEntry& entry : entries) {
+    const auto found = kind == IndexKind::kOffset ? last_offset_at(log, entry.position)
+                                                  : timestamps.timestamp_at(entry.offset);
+    if (!found) return found.error();
+    if (kind == IndexKind::kOffset && *found != entry.offset) {
+      add("Mismatches in :", fmt::format("Index offset: {}, log offset: {}", entry.offset, *found));
+    } else if (kind == IndexKind::kTime && *found != entry.timestamp) {
       add("Found timestamp mismatch in :",
-          fmt::format("Index timestamp: {}, log timestamp: {}", entry.timestamp, found));
+          fmt::format("Index timestamp: {}, log timestamp: {}", entry.timestamp, *found));
     }
   }
   return problems;

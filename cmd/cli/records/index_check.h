@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/cli/records/live_segment.h"
+
 namespace cli {
 
 enum class IndexKind : uint8_t { kOffset, kTime };
@@ -15,8 +17,8 @@ std::string find_corruption(IndexKind kind, const std::string& path, int64_t bas
                             std::string_view index);
 
 // Entries that name another place or time than the log has; a line each, the first says what they are.
-std::vector<std::string> find_mismatches(IndexKind kind, const std::string& path,
-                                         int64_t base_offset, std::string_view index,
-                                         std::string_view log);
+wire::Result<std::vector<std::string>> find_mismatches(IndexKind kind, const std::string& path,
+                                                       int64_t base_offset, std::string_view index,
+                                                       const LiveSegment& log);
 
 }  // namespace cli

@@ -20,11 +20,15 @@ int dump(const LogOptions& options) {
   SegmentDumpOptions dumping{.records = !options.batches_only, .payloads = !options.batches_only};
   if (options.metadata) dumping.payload = SegmentDumpOptions::Payload::kMetadata;
   int exit_code = kDone;
+  const DumpOutput output{.print = [](const std::string& lines) { print_output("{}", lines); },
+                          .report =
+                              [&exit_code](const std::string& problem) {
+                                std::fflush(stdout);
+                                exit_code = fail(problem);
+                              }};
   for (const std::string& path : options.files) {
-    const auto dumped = dump_segment_file(path, dumping);
+    const auto dumped = dump_segment_file(path, dumping, output);
     if (!dumped.ok()) return fail(dumped.error());
-    print_output("{}", dumped->text);
-    for (const std::string& problem : dumped->problems) exit_code = fail(problem);
     if (dumped->corrupt_batches > 0) {
       exit_code = fail(fmt::format("{}: batches with a wrong checksum (isvalid: false): {}", path,
                                    dumped->corrupt_batches));

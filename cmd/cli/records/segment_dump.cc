@@ -22,6 +22,7 @@
 namespace cli {
 namespace {
 
+constexpr int64_t kDumpPartBytes = 1 << 20;
 constexpr size_t kIndexEntryBytes = 8;
 constexpr size_t kTimeIndexEntryBytes = 12;
 constexpr size_t kTransactionEntryBytes = 34;
@@ -110,7 +111,7 @@ const char* timestamp_name(const wire::RecordBatchView& batch) {
                                                                     : "LogAppendTime";
 }
 
-std::string batch_line(const wire::RecordBatchView& batch, size_t position) {
+std::string batch_line(const wire::RecordBatchView& batch, int64_t position) {
   constexpr std::string_view kCodecs[] = {"none", "gzip", "snappy", "lz4", "zstd"};
   const std::string_view codec = batch.has_known_codec() ? kCodecs[batch.codec()] : "unknown";
   const auto horizon = batch.delete_horizon();
@@ -157,37 +158,64 @@ std::string record_line(const wire::RecordBatchView& batch, const wire::RecordVi
   return line + "\n";
 }
 
-void dump_batches(const std::string& path, const std::string& bytes,
-                  const SegmentDumpOptions& options, SegmentDump& dump) {
-  const std::string plain =
-      bytes.substr(0, std::min(bytes.size(), static_cast<size_t>(options.bytes_max)));
-  wire::BatchIterator batches(wire::Bytes::copy(plain));
-  wire::Offset expected = -1;
-  while (batches.next()) {
-    const wire::RecordBatchView& batch = batches.batch();
-    dump.text += batch_line(batch, batches.position());
-    if (!batch.crc_is_valid()) ++dump.corrupt_batches;
-    if (!options.records) continue;
+// Prints the batches of a file, of which it holds a part at a time.
+class BatchDump {
+ public:
+  BatchDump(const std::string& path, const SegmentDumpOptions& options, const DumpOutput& output)
+      : path_(path), options_(options), output_(output) {}
+
+  wire::Result<DumpCounts> run(const LiveSegment& segment) {
+    const int64_t end = std::min(segment.size, options_.bytes_max);
+    for (int64_t size = kDumpPartBytes; position_ < end;) {
+      const auto part = storage::read_part(*segment.file, position_,
+                                           static_cast<size_t>(std::min(size, end - position_)));
+      if (!part) return part.error();
+      wire::BatchIterator batches(*part);
+      while (batches.next()) print_batch(batches.batch());
+      if (!batches.status().ok()) {
+        output_.report(path_ + ": " + batches.status().error().detail);
+        break;
+      }
+      if (batches.remaining() < part->size()) continue;
+      // Either the next batch is larger than the part, or the file ends within it.
+      const auto extent = wire::read_entry_extent(part->span());
+      const int64_t needed = extent && *extent ? static_cast<int64_t>((*extent)->size) : 0;
+      if (needed <= size || needed > end - position_) break;
+      size = needed;
+    }
+    if (position_ < end && options_.bytes_max == INT32_MAX) {
+      output_.print(fmt::format("Found {} invalid bytes at the end of {}\n", end - position_,
+                                std::filesystem::path(path_).filename().string()));
+    }
+    return counts_;
+  }
+
+ private:
+  void print_batch(const wire::RecordBatchView& batch) {
+    output_.print(batch_line(batch, position_));
+    position_ += static_cast<int64_t>(batch.size_bytes());
+    if (!batch.crc_is_valid()) ++counts_.corrupt_batches;
+    if (!options_.records) return;
     const auto walked = wire::for_each_record_view(
         batch, wire::kDefaultInflateLimit, [&](const wire::RecordView& record) {
-          if (expected >= 0 && record.offset != expected) {
-            dump.problems.push_back(
-                fmt::format("Non-consecutive offsets in {}: {} is followed by {}", path,
-                            expected - 1, record.offset));
+          if (next_offset_ >= 0 && record.offset != next_offset_) {
+            output_.report(fmt::format("Non-consecutive offsets in {}: {} is followed by {}", path_,
+                                       next_offset_ - 1, record.offset));
           }
-          expected = record.offset + 1;
-          dump.text += record_line(batch, record, options);
+          next_offset_ = record.offset + 1;
+          output_.print(record_line(batch, record, options_));
           return true;
         });
-    if (!walked.ok()) dump.problems.push_back(path + ": " + walked.error().detail);
+    if (!walked.ok()) output_.report(path_ + ": " + walked.error().detail);
   }
-  if (!batches.status().ok())
-    dump.problems.push_back(path + ": " + batches.status().error().detail);
-  if (batches.remaining() > 0 && options.bytes_max == INT32_MAX) {
-    dump.text += fmt::format("Found {} invalid bytes at the end of {}\n", batches.remaining(),
-                             std::filesystem::path(path).filename().string());
-  }
-}
+
+  const std::string& path_;
+  const SegmentDumpOptions& options_;
+  const DumpOutput& output_;
+  int64_t position_ = 0;
+  wire::Offset next_offset_ = wire::kNoOffset;
+  DumpCounts counts_;
+};
 
 int64_t base_offset_of(const std::string& path) {
   const std::string name = std::filesystem::path(path).filename().string();
@@ -195,39 +223,39 @@ int64_t base_offset_of(const std::string& path) {
 }
 
 // Entries that a crash or preallocation left as zeros end the index.
-void dump_index(const std::string& path, std::string_view bytes, SegmentDump& dump) {
+void dump_index(const std::string& path, std::string_view bytes, const DumpOutput& output) {
   const int64_t base = base_offset_of(path);
-  if (bytes.size() < kIndexEntryBytes) dump.text += path + " is empty.\n";
+  if (bytes.size() < kIndexEntryBytes) output.print(path + " is empty.\n");
   for (size_t at = 0; at + kIndexEntryBytes <= bytes.size(); at += kIndexEntryBytes) {
     const auto relative = load<int32_t>(bytes, at);
     if (relative == 0 && at > 0) return;
-    dump.text +=
-        fmt::format("offset: {} position: {}\n", base + relative, load<int32_t>(bytes, at + 4));
+    output.print(
+        fmt::format("offset: {} position: {}\n", base + relative, load<int32_t>(bytes, at + 4)));
   }
 }
 
-void dump_time_index(const std::string& path, std::string_view bytes, SegmentDump& dump) {
+void dump_time_index(const std::string& path, std::string_view bytes, const DumpOutput& output) {
   const int64_t base = base_offset_of(path);
   for (size_t at = 0; at + kTimeIndexEntryBytes <= bytes.size(); at += kTimeIndexEntryBytes) {
     const auto relative = load<int32_t>(bytes, at + 8);
     if (relative == 0 && at > 0) return;
-    dump.text +=
-        fmt::format("timestamp: {} offset: {}\n", load<int64_t>(bytes, at), base + relative);
+    output.print(
+        fmt::format("timestamp: {} offset: {}\n", load<int64_t>(bytes, at), base + relative));
   }
 }
 
-void dump_transaction_index(std::string_view bytes, SegmentDump& dump) {
+void dump_transaction_index(std::string_view bytes, const DumpOutput& output) {
   for (size_t at = 0; at + kTransactionEntryBytes <= bytes.size(); at += kTransactionEntryBytes) {
-    dump.text += fmt::format(
+    output.print(fmt::format(
         "version: {} producerId: {} firstOffset: {} lastOffset: {} lastStableOffset: {}\n",
         load<int16_t>(bytes, at), load<int64_t>(bytes, at + 2), load<int64_t>(bytes, at + 10),
-        load<int64_t>(bytes, at + 18), load<int64_t>(bytes, at + 26));
+        load<int64_t>(bytes, at + 18), load<int64_t>(bytes, at + 26)));
   }
 }
 
-void dump_producers(const std::string& path, std::string_view bytes, SegmentDump& dump) {
+void dump_producers(const std::string& path, std::string_view bytes, const DumpOutput& output) {
   if (bytes.size() < kProducerHeaderBytes) {
-    dump.problems.push_back(path + " is no snapshot of producers");
+    output.report(path + " is no snapshot of producers");
     return;
   }
   for (size_t at = kProducerHeaderBytes; at + kProducerEntryBytes <= bytes.size();
@@ -236,7 +264,7 @@ void dump_producers(const std::string& path, std::string_view bytes, SegmentDump
     const auto last_offset = load<int64_t>(bytes, at + 14);
     const auto delta = load<int32_t>(bytes, at + 22);
     const auto transaction = load<int64_t>(bytes, at + 38);
-    dump.text += fmt::format(
+    std::string line = fmt::format(
         "producerId: {} producerEpoch: {} coordinatorEpoch: {} currentTxnFirstOffset: {} "
         "lastTimestamp: {}",
         load<int64_t>(bytes, at), load<int16_t>(bytes, at + 8), load<int32_t>(bytes, at + 34),
@@ -245,81 +273,80 @@ void dump_producers(const std::string& path, std::string_view bytes, SegmentDump
     if (last_offset >= 0) {
       const auto first_sequence = static_cast<int32_t>(
           (static_cast<uint32_t>(last_sequence) - static_cast<uint32_t>(delta)) & 0x7FFFFFFFU);
-      dump.text += fmt::format(
+      line += fmt::format(
           " firstSequence: {} lastSequence: {} lastOffset: {} offsetDelta: {} timestamp: {}",
           first_sequence, last_sequence, last_offset, delta, load<int64_t>(bytes, at + 26));
     }
-    dump.text += '\n';
+    output.print(line + '\n');
   }
 }
 
 // "00000000000000000042-0000000003.checkpoint"
-void begin_checkpoint(const std::string& path, SegmentDump& dump) {
+std::string checkpoint_title(const std::string& path) {
   const std::string name = std::filesystem::path(path).filename().string();
   const size_t dash = name.find('-');
-  if (dash == std::string::npos) {
-    dump.text += "KRaft bootstrap snapshot\n";
-    return;
-  }
+  if (dash == std::string::npos) return "KRaft bootstrap snapshot\n";
   const int32_t epoch = wire::leading_number<int32_t>(name.substr(dash + 1)).value_or(0);
-  dump.text += fmt::format("Snapshot end offset: {}, epoch: {}\n", base_offset_of(path), epoch);
+  return fmt::format("Snapshot end offset: {}, epoch: {}\n", base_offset_of(path), epoch);
 }
 
-wire::Result<SegmentDump> dump_index_file(const std::string& path, std::string_view bytes,
-                                          const SegmentDumpOptions& options, SegmentDump dump) {
+wire::Status dump_index_file(const std::string& path, std::string_view bytes,
+                             const SegmentDumpOptions& options, const DumpOutput& output) {
   const IndexKind kind = path.ends_with(".timeindex") ? IndexKind::kTime : IndexKind::kOffset;
   if (options.index == SegmentDumpOptions::Index::kSanity && !bytes.empty()) {
     const std::string corruption = find_corruption(kind, path, base_offset_of(path), bytes);
     if (!corruption.empty()) return wire::Error{wire::ErrorCode::kCorruptMessage, corruption};
-    dump.text += path + " passed sanity check.\n";
-    return dump;
+    output.print(path + " passed sanity check.\n");
+    return {};
   }
-  const auto log = read_live_segment(path.substr(0, path.rfind('.')) + ".log");
-  if (log.ok()) dump.problems = find_mismatches(kind, path, base_offset_of(path), bytes, *log);
-  if (options.index == SegmentDumpOptions::Index::kVerify) {
-    if (log.ok()) return dump;
+  const auto log = open_live_segment(path.substr(0, path.rfind('.')) + ".log");
+  if (options.index != SegmentDumpOptions::Index::kVerify) {
+    (kind == IndexKind::kTime ? dump_time_index : dump_index)(path, bytes, output);
+    if (!log.ok()) return {};
+  } else if (!log.ok()) {
     return wire::Error{log.error().code, fmt::format("{}: there is no .log beside it that it could "
                                                      "be compared with ({})",
                                                      path, log.error().detail)};
   }
-  if (kind == IndexKind::kTime) {
-    dump_time_index(path, bytes, dump);
-  } else {
-    dump_index(path, bytes, dump);
-  }
-  return dump;
+  const auto mismatches = find_mismatches(kind, path, base_offset_of(path), bytes, *log);
+  if (!mismatches.ok()) return mismatches.error();
+  std::ranges::for_each(*mismatches, output.report);
+  return {};
+}
+
+wire::Error cannot_dump(const std::string& path, const wire::Error& why) {
+  return {why.code, fmt::format("cannot read {}: {}", path, why.detail)};
 }
 
 }  // namespace
 
-wire::Result<SegmentDump> dump_segment_file(const std::string& path,
-                                            const SegmentDumpOptions& options) {
+wire::Result<DumpCounts> dump_segment_file(const std::string& path,
+                                           const SegmentDumpOptions& options,
+                                           const DumpOutput& output) {
   const std::string kind = std::filesystem::path(path).extension().string();
-  std::error_code unknown;  // read_bytes() says why.
-  const bool is_segment = kind == ".log" && std::filesystem::is_regular_file(path, unknown);
-  const auto bytes = is_segment ? read_live_segment(path) : os::read_bytes(path);
-  if (!bytes.ok()) {
-    return wire::Error{bytes.error().code,
-                       fmt::format("cannot read {}: {}", path, bytes.error().detail)};
+  const std::string title = "Dumping " + path + "\n";
+  if (kind == ".log" || kind == ".checkpoint") {
+    const auto segment = open_live_segment(path);
+    if (!segment.ok()) return cannot_dump(path, segment.error());
+    output.print(title);
+    output.print(kind == ".log" ? fmt::format("Log starting offset: {}\n", base_offset_of(path))
+                                : checkpoint_title(path));
+    return BatchDump(path, options, output).run(*segment);
   }
-  SegmentDump dump;
-  dump.text = "Dumping " + path + "\n";
-  if (kind == ".log") {
-    dump.text += fmt::format("Log starting offset: {}\n", base_offset_of(path));
-    dump_batches(path, *bytes, options, dump);
-  } else if (kind == ".checkpoint") {
-    begin_checkpoint(path, dump);
-    dump_batches(path, *bytes, options, dump);
-  } else if (kind == ".index" || kind == ".timeindex") {
-    return dump_index_file(path, *bytes, options, std::move(dump));
+  const auto bytes = os::read_bytes(path);
+  if (!bytes.ok()) return cannot_dump(path, bytes.error());
+  output.print(title);
+  if (kind == ".index" || kind == ".timeindex") {
+    if (auto dumped = dump_index_file(path, *bytes, options, output); !dumped.ok())
+      return dumped.error();
   } else if (kind == ".txnindex") {
-    dump_transaction_index(*bytes, dump);
+    dump_transaction_index(*bytes, output);
   } else if (kind == ".snapshot") {
-    dump_producers(path, *bytes, dump);
+    dump_producers(path, *bytes, output);
   } else {
-    dump.problems.push_back("Ignoring unknown file " + path);
+    output.report("Ignoring unknown file " + path);
   }
-  return dump;
+  return DumpCounts();
 }
 
 }  // namespace cli

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
-#include <vector>
 
 #include "wire/base/result.h"
 
@@ -22,17 +22,21 @@ struct SegmentDumpOptions {
   Index index = Index::kEntries;
 };
 
-// What was printed, and what is wrong with the file, a line each.
-struct SegmentDump {
-  std::string text;
-  std::vector<std::string> problems;
+// Takes a dump while it is made, because that can be larger than the memory.
+struct DumpOutput {
+  std::function<void(const std::string&)> print;   // It gets whole lines.
+  std::function<void(const std::string&)> report;  // It gets each problem, without a line break.
+};
+
+struct DumpCounts {
   // These have a wrong checksum.  kafka-dump-log marks them in the text, and reports no problem.
   int corrupt_batches = 0;
 };
 
 // By the file's name: .log, .checkpoint, .index, .timeindex, .txnindex, .snapshot.  An error if it cannot be
 // read; a file that is damaged is dumped as far as it goes.
-wire::Result<SegmentDump> dump_segment_file(const std::string& path,
-                                            const SegmentDumpOptions& options);
+wire::Result<DumpCounts> dump_segment_file(const std::string& path,
+                                           const SegmentDumpOptions& options,
+                                           const DumpOutput& output);
 
 }  // namespace cli

@@ -34,6 +34,16 @@ constexpr OptionRow kDumpLogOptions[] = {
     kVersionRow,
 };
 
+void print_dumped(const std::string& lines) {
+  std::fwrite(lines.data(), 1, lines.size(), stdout);
+}
+
+// Where both streams go to one file, the problem must not stand in the middle of a line.
+void report_dump_problem(const std::string& problem) {
+  std::fflush(stdout);
+  std::fprintf(stderr, "%s\n", problem.c_str());
+}
+
 }  // namespace
 
 int kafka_dump_log(const Words& words) {
@@ -66,14 +76,11 @@ int kafka_dump_log(const Words& words) {
     dumping.index = SegmentDumpOptions::Index::kVerify;
   }
   for (const std::string& path : wire::split(options.value_or("files", ""), ',')) {
-    const auto dump = dump_segment_file(path, dumping);
+    const auto dump = dump_segment_file(path, dumping, {print_dumped, report_dump_problem});
     if (!dump.ok()) {
-      std::fprintf(stderr, "%s\n", dump.error().detail.c_str());
+      report_dump_problem(dump.error().detail);
       return 1;
     }
-    std::fwrite(dump->text.data(), 1, dump->text.size(), stdout);
-    std::fflush(stdout);
-    for (const std::string& problem : dump->problems) std::fprintf(stderr, "%s\n", problem.c_str());
   }
   return 0;
 }

@@ -36,7 +36,8 @@ class LiveSegmentTest : public testing::Test {
              file->write(0, wire::Bytes::copy(contents[written++])).ok();
     };
     EXPECT_TRUE(write_next());
-    return read_live_segment(*file, write_next).value();
+    const auto size = static_cast<size_t>(find_live_end(*file, write_next).value());
+    return std::string(storage::read_part(*file, 0, size).value().view());
   }
 
   wire::ManualClock clock_;

@@ -1,5 +1,6 @@
 #include "cmd/cli/records/segment_dump.h"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -19,6 +20,13 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
+struct SegmentDump {
+  std::string text;
+  std::vector<std::string> problems;
+  int corrupt_batches = 0;
+  size_t longest_print = 0;
+};
+
 class SegmentDumpTest : public testing::Test {
  protected:
   SegmentDumpTest() { EXPECT_NE(::mkdtemp(folder_), nullptr); }
@@ -35,9 +43,15 @@ class SegmentDumpTest : public testing::Test {
     std::filesystem::last_write_time(
         path, std::filesystem::last_write_time(path) - std::chrono::hours(1));
     written_.push_back(path);
-    auto dumped = dump_segment_file(path, options);
-    EXPECT_TRUE(dumped.ok());
-    return std::move(*dumped);
+    SegmentDump dumped;
+    const auto print = [&](const std::string& lines) {
+      dumped.text += lines;
+      dumped.longest_print = std::max(dumped.longest_print, lines.size());
+    };
+    const auto report = [&](const std::string& problem) { dumped.problems.push_back(problem); };
+    dumped.corrupt_batches =
+        dump_segment_file(path, options, {print, report}).value().corrupt_batches;
+    return dumped;
   }
 
   // The form that mkdtemp fills in.
@@ -112,8 +126,36 @@ TEST_F(SegmentDumpTest, StopsAtTheZerosOfAPreallocatedIndex) {
 }
 
 TEST_F(SegmentDumpTest, RefusesFilesThatAreNone) {
-  EXPECT_FALSE(dump_segment_file(std::string(folder_) + "/none.log", {}).ok());
+  EXPECT_FALSE(dump_segment_file(std::string(folder_) + "/none.log", {}, {}).ok());
   EXPECT_THAT(dump("notes.txt", "x").problems, ElementsAre(HasSubstr("unknown file")));
+}
+
+TEST_F(SegmentDumpTest, PrintsALargeSegmentBatchByBatch) {
+  std::string segment;
+  for (int offset = 0; offset < 9; ++offset)
+    segment += batch(offset, std::string(offset == 4 ? 3'000'000 : 400'000, 'v'));
+  const size_t last_position = segment.size();
+  segment += batch(9, "last");
+  const auto dumped = dump("00000000000000000000.log", segment, {.records = true});
+  EXPECT_THAT(dumped.text, HasSubstr("position: " + std::to_string(last_position) + " "));
+  EXPECT_EQ(std::ranges::count(dumped.text, '|'), 10);
+  EXPECT_LT(dumped.longest_print, 500U);
+  EXPECT_THAT(dumped.problems, IsEmpty());
+
+  const auto torn = dump("00000000000000000000.log", segment.substr(0, 4'000'000));
+  EXPECT_THAT(torn.text, HasSubstr("baseOffset: 3 "));
+  EXPECT_THAT(torn.text, HasSubstr(" invalid bytes at the end of "));
+}
+
+TEST_F(SegmentDumpTest, ComparesATimeIndexWithItsLog) {
+  dump("00000000000000000000.log", batch(0, "a") + batch(1, "b") + batch(2, "c"));
+  const auto entry = [](char timestamp, char offset) {
+    return std::string("\0\0\0\0\0\0\x04", 7) + timestamp + std::string(3, '\0') + offset;
+  };
+  const std::string index = entry('\xD2', 1) + entry('\xD3', 2) + entry('\xD2', 3);
+  EXPECT_THAT(dump("00000000000000000000.timeindex", index).problems,
+              ElementsAre(HasSubstr("timestamp mismatch"), HasSubstr("1235, log timestamp: 1234"),
+                          HasSubstr("1234, log timestamp: -1")));
 }
 
 }  // namespace
