@@ -1,7 +1,7 @@
 // The invariants of a log's producers, their transactions and their snapshots.
 
 #include "storage/log/log_producers.h"
-#include "storage/producer/producer_state.h"
+#include "storage/producer/producer_states.h"
 #include "wire/base/invariant.h"
 
 namespace storage {
@@ -20,21 +20,28 @@ wire::Status check_batches(const ProducerState& producer, wire::Offset log_end_o
   return {};
 }
 
+wire::Status check_producer(wire::ProducerId id, const ProducerState& producer,
+                            wire::Offset log_end_offset) {
+  INVARIANTS_OF(check_batches(producer, log_end_offset), "producer {}", id);
+  return {};
+}
+
 }  // namespace
 
 // A transaction that open_ lacks would become visible, and one too many would stop the last stable offset.
 wire::Status ProducerStates::check_invariants(wire::Offset log_end_offset) const {
   size_t open_count = 0;
-  // The order decides only which of several broken producers is named.
-  for (const auto& [id, producer] : producers_.in_any_order()) {
-    INVARIANTS_OF(check_batches(producer, log_end_offset), "producer {}", id);
+  wire::Status batches;
+  for_each([&](wire::ProducerId id, const ProducerState& producer) {
+    if (batches.ok()) batches = check_producer(id, producer, log_end_offset);
     if (producer.open_transaction_offset != wire::kNoOffset) ++open_count;
-  }
+  });
+  if (!batches.ok()) return batches;
   INVARIANT(open_count == open_.size(), "{} producers have an open transaction, and {} are listed",
             open_count, open_.size());
   for (const auto& [first_offset, id] : open_) {
-    const ProducerState* const producer = find(id);
-    INVARIANT(producer != nullptr && producer->open_transaction_offset == first_offset,
+    const auto producer = find(id);
+    INVARIANT(producer && producer->open_transaction_offset == first_offset,
               "producer {} does not know of its open transaction at offset {}", id, first_offset);
     INVARIANT(first_offset < log_end_offset,
               "the transaction of producer {} begins at {}, and the log ends at {}", id,

@@ -9,7 +9,7 @@
 
 #include "storage/log/log_segments.h"
 #include "storage/log/producer_replay.h"
-#include "storage/producer/producer_state.h"
+#include "storage/producer/producer_states.h"
 #include "wire/base/result.h"
 
 namespace storage {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "storage/fs/file_system.h"
-#include "storage/producer/producer_state.h"
+#include "storage/producer/producer_states.h"
 #include "storage/segment/transaction_index.h"
 
 namespace storage {

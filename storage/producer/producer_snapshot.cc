@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <utility>
-#include <vector>
 
 #include "storage/directory/checkpoint_text.h"
 #include "wire/base/big_endian.h"
@@ -21,19 +20,13 @@ constexpr size_t kBodyAt = 6;
 }  // namespace
 
 wire::Bytes encode_producer_snapshot(const ProducerStates& states) {
-  std::vector<wire::ProducerId> ids;
-  ids.reserve(states.size());
-  for (const auto& [id, state] : states.all().in_any_order()) ids.push_back(id);
-  std::sort(ids.begin(), ids.end());
-
-  const size_t size = kSnapshotHeaderSize + ids.size() * kSnapshotEntrySize;
+  const size_t size = kSnapshotHeaderSize + states.size() * kSnapshotEntrySize;
   auto buffer = std::make_shared_for_overwrite<uint8_t[]>(size);
   uint8_t* at = buffer.get();
   wire::store_big_endian<int16_t>(at, kVersion);
-  wire::store_big_endian<int32_t>(at + kBodyAt, static_cast<int32_t>(ids.size()));
+  wire::store_big_endian<int32_t>(at + kBodyAt, static_cast<int32_t>(states.size()));
   at += kSnapshotHeaderSize;
-  for (const wire::ProducerId id : ids) {
-    const ProducerState& state = *states.find(id);
+  states.for_each([&at](wire::ProducerId id, const ProducerState& state) {
     const ProducedBatch batch = state.has_batches() ? state.last_batch() : ProducedBatch();
     wire::store_big_endian<int64_t>(at, id);
     wire::store_big_endian<int16_t>(at + 8, state.epoch);
@@ -44,7 +37,7 @@ wire::Bytes encode_producer_snapshot(const ProducerStates& states) {
     wire::store_big_endian<int32_t>(at + 34, state.coordinator_epoch);
     wire::store_big_endian<int64_t>(at + 38, state.open_transaction_offset);
     at += kSnapshotEntrySize;
-  }
+  });
   const uint8_t* data = buffer.get();
   wire::store_big_endian<uint32_t>(buffer.get() + kCrcAt,
                                    wire::crc32c({data + kBodyAt, size - kBodyAt}));

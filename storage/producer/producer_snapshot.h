@@ -22,7 +22,7 @@
 #include <string>
 #include <string_view>
 
-#include "storage/producer/producer_state.h"
+#include "storage/producer/producer_states.h"
 #include "wire/base/bytes.h"
 #include "wire/base/result.h"
 

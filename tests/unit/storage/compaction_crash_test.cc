@@ -201,8 +201,8 @@ class CompactionWorkload final : public CrashWorkload {
       }
     }
     if (acknowledged_.empty()) return;
-    const ProducerState* state = log.producers().find(77);
-    ASSERT_NE(state, nullptr);
+    const auto state = log.producers().find(77);
+    ASSERT_TRUE(state);
     EXPECT_GE(state->last_sequence() + 1, sequence_ - 2);
   }
 

@@ -165,8 +165,8 @@ TEST_F(CompactionTest, TheLastBatchOfAProducerStaysEmptyWithItsSequence) {
     }
   }
   const auto again = open(false, 0);
-  const ProducerState* restored = again->producers().find(77);
-  ASSERT_NE(restored, nullptr);
+  const auto restored = again->producers().find(77);
+  ASSERT_TRUE(restored);
   EXPECT_EQ(restored->last_batch(), state.last_batch());
   EXPECT_EQ(restored->epoch, 2);
   options.base_sequence = 5;

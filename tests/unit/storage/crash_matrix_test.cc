@@ -168,8 +168,8 @@ class LogWorkload final : public CrashWorkload {
     acknowledged.erase(acknowledged.lower_bound(offset), acknowledged.end());
     if (!take(log.truncate_to(offset))) return;
     for (const wire::ProducerId producer : {kPlain, kFirst, kSecond}) {
-      const ProducerState* state = log.producers().find(producer);
-      sequences_[{log.name(), producer}] = state == nullptr ? 0 : state->last_sequence() + 1;
+      const auto state = log.producers().find(producer);
+      sequences_[{log.name(), producer}] = state ? state->last_sequence() + 1 : 0;
     }
   }
 
@@ -375,8 +375,8 @@ class LogWorkload final : public CrashWorkload {
       }
     });
     for (const auto& [id, offset] : last_of) {
-      const ProducerState* state = log.producers().find(id);
-      ASSERT_NE(state, nullptr) << "producer " << id;
+      const auto state = log.producers().find(id);
+      ASSERT_TRUE(state) << "producer " << id;
       EXPECT_EQ(state->last_batch().last_offset, offset);
     }
     const auto& epochs = log.leader_epochs().entries();

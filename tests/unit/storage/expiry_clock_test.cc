@@ -137,11 +137,11 @@ TEST_F(FollowerExpiry, ClockAheadExpiresNoProducerAtAStartOrLater) {
   log = Log::open(*directory_, std::move(opening)).value();
   clock_.advance(options_.producer_id_expiration_check_ms);
   log->sweep();
-  EXPECT_NE(log->producers().find(7), nullptr);
+  EXPECT_TRUE(log->producers().find(7));
   log->expiry().set_leader_time(clock_.wall_ms() - 8 * kDay, 0);
   clock_.advance(kDay);
   log->sweep();
-  EXPECT_EQ(log->producers().find(7), nullptr);
+  EXPECT_FALSE(log->producers().find(7));
 }
 
 TEST_F(FollowerExpiry, ALogWithoutALeadersTimeExpiresNoVerification) {

@@ -98,10 +98,10 @@ class FollowerClock : public CompactionFixture, public ::testing::WithParamInter
     shift(8 * kDay);
     clock_.advance(options_.producer_id_expiration_check_ms);
     log_->sweep();
-    EXPECT_NE(log_->producers().find(7), nullptr);
+    EXPECT_TRUE(log_->producers().find(7));
     clock_.advance(kDay - age_ms);
     log_->sweep();
-    EXPECT_EQ(log_->producers().find(7), nullptr);
+    EXPECT_FALSE(log_->producers().find(7));
   }
 
   const wire::TimestampMs first_ms_ = clock_.wall_ms() - clock_.monotonic_ms();

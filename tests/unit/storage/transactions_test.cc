@@ -396,10 +396,10 @@ TEST_F(LogTransactions, ProducersExpireWhenItIsTimeToLookForThem) {
   append(*log, {.producer_id = 7, .producer_epoch = 0, .base_sequence = 0});
   clock_.advance(4999);
   log->sweep();
-  EXPECT_NE(log->producers().find(7), nullptr);
+  EXPECT_TRUE(log->producers().find(7));
   clock_.advance(1);
   log->sweep();
-  EXPECT_EQ(log->producers().find(7), nullptr);
+  EXPECT_FALSE(log->producers().find(7));
 }
 
 class VerifiedTransactions : public LogTransactions {

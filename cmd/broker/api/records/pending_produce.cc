@@ -134,8 +134,9 @@ ErrorCode PendingProduce::error_of_order(const PendingAppend& what,
   if (!partition.is_leader()) return ErrorCode::kNone;
   const wire::DurationMs now_ms = services_->clock->monotonic_ms();
   refused.expire(now_ms);
-  const auto* known = partition.log()->producers().find(what.batch.producer_id);
-  return refused.error_of_later(target_of(what.topic, what.index), what.batch, known, now_ms);
+  const auto known = partition.log()->producers().find(what.batch.producer_id);
+  return refused.error_of_later(target_of(what.topic, what.index), what.batch,
+                                known ? &*known : nullptr, now_ms);
 }
 
 void PendingProduce::refuse(size_t topic, size_t partition, ErrorCode error) {

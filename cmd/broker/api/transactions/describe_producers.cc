@@ -25,17 +25,16 @@ void describe(const cluster::replica::Partition& partition, PartitionResponse& d
     described.error_code = partition.check_epoch(wire::kNoEpoch);
     return;
   }
-  for (const auto& [id, state] : partition.log()->producers().all().in_any_order()) {
-    auto& producer = described.active_producers.emplace_back();
-    producer.producer_id = id;
-    producer.producer_epoch = state.epoch;
-    producer.last_sequence = state.last_sequence();
-    producer.last_timestamp = state.last_timestamp;
-    producer.coordinator_epoch = state.coordinator_epoch;
-    producer.current_txn_start_offset = state.open_transaction_offset;
-  }
-  std::sort(described.active_producers.begin(), described.active_producers.end(),
-            [](const auto& a, const auto& b) { return a.producer_id < b.producer_id; });
+  partition.log()->producers().for_each(
+      [&](wire::ProducerId id, const storage::ProducerState& state) {
+        auto& producer = described.active_producers.emplace_back();
+        producer.producer_id = id;
+        producer.producer_epoch = state.epoch;
+        producer.last_sequence = state.last_sequence();
+        producer.last_timestamp = state.last_timestamp;
+        producer.coordinator_epoch = state.coordinator_epoch;
+        producer.current_txn_start_offset = state.open_transaction_offset;
+      });
 }
 
 PartitionResponse describe_producers(const Services& services, const std::string& topic,
