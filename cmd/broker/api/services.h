@@ -88,6 +88,7 @@ class ImageWatch;
 class Interceptor;
 class MemberWatch;
 class ProduceMemory;
+class ProducerIdWatch;
 class RefusalLog;
 class RequestMetrics;
 class TestClock;
@@ -138,7 +139,8 @@ struct Services {
     RequestMetrics* request_metrics = nullptr;       // null: requests are not counted
     cluster::quota::ClientQuotas* quotas = nullptr;  // null: no client has a quota
     AddressWatch* address_watch = nullptr;           // finds those that cannot reach this node
-    AccessControl* access_control = nullptr;         // null: everybody may do everything
+    ProducerIdWatch* producer_ids = nullptr;
+    AccessControl* access_control = nullptr;  // null: everybody may do everything
     std::shared_ptr<cluster::telemetry::ClientInstances> telemetry;  // KIP-714
     // What clients have pushed.  Null without an HTTP port: then ApiVersions omits KIP-714's APIs.
     std::shared_ptr<cluster::telemetry::ClientSeries> telemetry_series;

@@ -37,6 +37,7 @@ void PartitionMetrics::add(const cluster::metadata::TopicImage& topic, wire::Par
   if (!image.has_leader() || !has_log) ++counts_.offline_here;
   if (replica == nullptr) return;
   topic_is_here_ = true;
+  if (has_log) counts_.producer_ids += replica->log()->producers().size();
   if (const cluster::replica::Leader* const leader = replica->as_leader()) {
     ++counts_.led_here;
     if (leader->in_sync().is_under_replicated()) ++counts_.under_replicated;
@@ -106,6 +107,9 @@ void PartitionMetrics::write_counts(std::vector<std::string>& page) const {
         counts_.at_min_insync);
   gauge("kafka_server_replicamanager_reassigningpartitions",
         "Partitions led here that move to other brokers.", counts_.reassigning);
+  gauge("kafka_server_replicamanager_produceridcount",
+        "Producer ids that the replicas of this broker keep, summed over the replicas.",
+        counts_.producer_ids);
 }
 
 void PartitionMetrics::finish(const cluster::replica::Traffic& total,

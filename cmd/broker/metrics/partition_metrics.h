@@ -62,6 +62,7 @@ class PartitionMetrics {
     uint64_t under_min_insync = 0;
     uint64_t at_min_insync = 0;
     uint64_t reassigning = 0;
+    uint64_t producer_ids = 0;
   };
   // BrokerTopicMetrics: one family for each number of Traffic.
   struct TrafficFamilies {

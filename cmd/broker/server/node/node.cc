@@ -128,6 +128,7 @@ void Node::fill_services() {
   services_.topic_creator = &topic_creator_;
   services_.clients.request_metrics = &request_metrics_;
   services_.clients.address_watch = &address_watch_;
+  services_.clients.producer_ids = &producer_id_watch_;
   services_.clients.quotas = &client_quotas_;
   if (auto options = security::authorizer_options(config_)) {
     access_control_ = std::make_unique<api::AccessControl>(*std::move(options), machine_.clock());

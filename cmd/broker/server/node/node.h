@@ -30,6 +30,7 @@
 #include "cluster/metadata/image.h"
 #include "cluster/quota/client_quotas.h"
 #include "cmd/broker/api/address_watch.h"
+#include "cmd/broker/api/hints/producer_id_watch.h"
 #include "cmd/broker/api/records/fetch_conversion.h"
 #include "cmd/broker/api/request_metrics.h"
 #include "cmd/broker/api/services.h"
@@ -138,6 +139,7 @@ class Node final : private cluster::metadata::ImageListener {
   api::Services services_;
   api::RequestMetrics request_metrics_;
   api::AddressWatch address_watch_;
+  api::ProducerIdWatch producer_id_watch_;
   std::unique_ptr<api::AccessControl> access_control_;  // null: there are no ACLs
   cluster::quota::ClientQuotas client_quotas_;
   api::ConversionMemory conversion_memory_;
