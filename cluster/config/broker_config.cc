@@ -101,7 +101,8 @@ Result<const Release*> take_release(Properties& given) {
 
 }  // namespace
 
-Result<BrokerConfig> BrokerConfig::load(Properties given, std::vector<std::string>& warnings) {
+Result<BrokerConfig> BrokerConfig::load(Properties given, std::vector<std::string>& warnings,
+                                        int64_t machine_bytes) {
   BrokerConfig config;
   if (Status taken = config.take(std::move(given), warnings); !taken.ok()) return taken.error();
   for (const auto step : {&BrokerConfig::read_roles, &BrokerConfig::read_listeners,
@@ -112,6 +113,7 @@ Result<BrokerConfig> BrokerConfig::load(Properties given, std::vector<std::strin
        {&BrokerConfig::check_numbers, &BrokerConfig::check_roles, &BrokerConfig::check_listeners}) {
     if (Status done = (config.*check)(); !done.ok()) return done.error();
   }
+  config.memory_ = divide_memory(config, machine_bytes);
   if (Status checked = check_unsupported(config.given_, warnings); !checked.ok()) {
     return checked.error();
   }

@@ -14,6 +14,7 @@
 #include "cluster/config/config_def.h"
 #include "cluster/config/first_topics.h"
 #include "cluster/config/listeners.h"
+#include "cluster/config/memory_budget.h"
 #include "cluster/config/sources/properties.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
@@ -28,8 +29,9 @@ class BrokerConfig {
  public:
   // `given`: what was set, later sources having replaced earlier ones.  Each unknown name adds a
   // line to `warnings`.  An error says what Kafka would say and means that the process must not
-  // start.
-  static wire::Result<BrokerConfig> load(Properties given, std::vector<std::string>& warnings);
+  // start.  Only who runs the node needs to say how much memory its machine or container has.
+  static wire::Result<BrokerConfig> load(Properties given, std::vector<std::string>& warnings,
+                                         int64_t machine_bytes = int64_t{16} << 30);
 
   // Values by name, as in the table.  REQUIRES: the name is a broker property of that type, and not
   // null.
@@ -71,6 +73,7 @@ class BrokerConfig {
   // odradek.create.topics.
   const std::vector<FirstTopic>& first_topics() const { return first_topics_; }
   Durability durability() const;
+  const MemoryBudget& memory() const { return memory_; }
 
  private:
   BrokerConfig() = default;
@@ -95,6 +98,7 @@ class BrokerConfig {
   std::string inter_broker_listener_;
   std::vector<QuorumVoter> voters_;
   std::vector<FirstTopic> first_topics_;
+  MemoryBudget memory_;
 };
 
 }  // namespace cluster::config

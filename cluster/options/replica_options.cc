@@ -32,6 +32,11 @@ std::optional<wire::Compression> target_compression(const TopicValues& values) {
   return compression;
 }
 
+// Whether the file or a dynamic config has this broker property.
+bool is_set(const std::string& name, const Layers& layers) {
+  return layers.file.given().contains(name) || find_dynamic_value(name, layers).has_value();
+}
+
 storage::LogOptions log_options(const TopicValues& values, const Layers& layers) {
   storage::LogOptions log;
   log.segment_bytes =
@@ -96,11 +101,15 @@ storage::CleanerOptions cleaner_options(const Layers& layers) {
   const auto text = [&](std::string_view name) { return broker_value(name, layers); };
   storage::CleanerOptions options;
   options.threads = static_cast<int>(to_long(text("log.cleaner.threads")));
-  options.dedupe_buffer_bytes = to_long(text("log.cleaner.dedupe.buffer.size"));
+  const std::string map_bytes = "log.cleaner.dedupe.buffer.size";
+  options.dedupe_buffer_bytes =
+      is_set(map_bytes, layers) ? to_long(text(map_bytes)) : layers.file.memory().cleaner;
   options.io_buffer_bytes = to_long(text("log.cleaner.io.buffer.size"));
   options.load_factor = to_double(text("log.cleaner.io.buffer.load.factor"));
   options.io_bytes_per_second = to_double(text("log.cleaner.io.max.bytes.per.second"));
   options.backoff_ms = to_long(text("log.cleaner.backoff.ms"));
+  // This is not the budget's share.  A stored batch that the cleaner cannot read would keep the records
+  // that later tombstones delete.
   options.inflate_limit =
       static_cast<size_t>(layers.file.get_long("odradek.decompression.max.bytes"));
   return options;
@@ -127,16 +136,14 @@ replica::PartitionOptions partition_options(const metadata::ConfigMap& topic,
   };
   options.throttled_as_leader = throttled("leader.replication.throttled.replicas");
   options.throttled_as_follower = throttled("follower.replication.throttled.replicas");
-  options.inflate_limit =
-      static_cast<size_t>(layers.file.get_long("odradek.decompression.max.bytes"));
+  options.inflate_limit = static_cast<size_t>(layers.file.memory().decompression);
   return options;
 }
 
 replica::ScrubOptions scrub_options(const Layers& layers) {
   const std::string rate = "odradek.scrub.bytes.per.second";
-  const bool is_wanted = layers.file.durability() != config::Durability::kMemory ||
-                         layers.file.given().contains(rate) ||
-                         find_dynamic_value(rate, layers).has_value();
+  const bool is_wanted =
+      layers.file.durability() != config::Durability::kMemory || is_set(rate, layers);
   return {.bytes_per_second = is_wanted ? to_long(broker_value(rate, layers)) : 0,
           .interval_ms = to_long(broker_value("odradek.scrub.interval.ms", layers))};
 }

@@ -147,13 +147,15 @@ Result<Bytes> decompress(CompressionType type, std::span<const uint8_t> input, s
         std::span(reinterpret_cast<uint8_t*>(plain.data()) + used, plain.size() - used));
     if (!got.ok()) return got.error();
     used += *got;
-    if (used > limit) {
-      return Error{ErrorCode::kInvalidRecord, fmt::format("{} {} bytes", kInflatesTooFar, limit)};
-    }
+    if (used > limit) return inflates_too_far(limit);
     if (used < plain.size()) break;
   }
   plain.resize(used);
   return Bytes::adopt(std::move(plain));
+}
+
+Error inflates_too_far(size_t limit) {
+  return {ErrorCode::kInvalidRecord, fmt::format("{} {} bytes", kInflatesTooFar, limit)};
 }
 
 bool exceeds_inflate_limit(const Error& error) {

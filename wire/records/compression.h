@@ -61,7 +61,8 @@ class Decompressor {
                                               int8_t magic = 2);
 };
 
-// Of an error of decompress().
+// The second function recognizes the error that the first one returns.
+Error inflates_too_far(size_t limit);
 bool exceeds_inflate_limit(const Error& error);
 // Everything in one buffer; INVALID_RECORD if it would be more than `limit` bytes.
 Result<Bytes> decompress(CompressionType type, std::span<const uint8_t> input, size_t limit,

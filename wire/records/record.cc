@@ -119,6 +119,7 @@ class InflatedChunks {
  public:
   InflatedChunks(CompressionType type, const Bytes& packed, size_t limit)
       : source_(Decompressor::create(type, packed.span())),
+        limit_(limit),
         left_(limit),
         capacity_(std::clamp(packed.size() * 4, kMinChunk, kMaxChunk)),
         chunk_(std::make_shared_for_overwrite<uint8_t[]>(capacity_)) {}
@@ -136,7 +137,7 @@ class InflatedChunks {
       const size_t room = std::min(capacity_ - end_, left_ + 1);
       const Result<size_t> got = source_->read(std::span(chunk_.get() + end_, room));
       if (!got.ok()) return got.error();
-      if (*got > left_) return invalid_record("Compressed records inflate beyond the limit");
+      if (*got > left_) return inflates_too_far(limit_);
       left_ -= *got;
       end_ += *got;
       ended_ = *got < room;
@@ -167,6 +168,7 @@ class InflatedChunks {
   }
 
   std::unique_ptr<Decompressor> source_;
+  const size_t limit_;
   size_t left_;
   size_t capacity_;
   std::shared_ptr<uint8_t[]> chunk_;

@@ -190,6 +190,10 @@ constexpr ConfigDef kOdradekRows[] = {
      "Threads that serve clients and other brokers. 1: one has everything. With more, one has the "
      "partitions and the others the connections. Not set: as many as the process may use "
      "processors, at most 7; on two processors 1."},
+    {"odradek.max.memory.bytes", Type::kLong, kNull, at_least(33554432), Update::kReadOnly,
+     Effect::kYes,
+     "The memory that the node divides among requests, responses, HTTP, the log cleaner and its "
+     "caches. If not set, the machine's memory or the container's limit, whichever is less."},
     {"odradek.max.inflight.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
      Effect::kYes,
      "Bytes that requests received in part or not yet answered may hold, of all connections; "
@@ -216,7 +220,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "throughput."},
     {"odradek.decompression.max.bytes", Type::kLong, "268435456", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
-     "What one compressed batch may inflate to; a larger one is refused."},
+     "What one compressed batch may inflate to; a larger one is refused. If not set, at most a "
+     "sixteenth of the memory that this process may use."},
     {"odradek.downconversion.max.bytes", Type::kLong, "33554432", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
      "Bytes that records converted for consumers older than 0.11 may hold until they are sent, of "

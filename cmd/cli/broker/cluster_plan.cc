@@ -1,5 +1,6 @@
 #include "cmd/cli/broker/cluster_plan.h"
 
+#include <algorithm>
 #include <chrono>
 #include <numeric>
 #include <string>
@@ -15,6 +16,7 @@
 #include "cmd/cli/broker/test_mark.h"
 #include "cmd/client/errors.h"
 #include "cmd/platform/os/ip_address.h"
+#include "cmd/platform/os/machine_memory.h"
 #include "cmd/platform/os/system_random.h"
 #include "storage/directory/meta_properties.h"
 #include "storage/fs/posix_file_system.h"
@@ -164,6 +166,13 @@ std::string voters(const ClusterLayout& layout) {
   return wire::join(all, ",");
 }
 
+// The brokers of a local cluster share one machine or container.
+std::string memory_of_each(int brokers) {
+  constexpr size_t kBytesMin = size_t{32} << 20;
+  return std::to_string(
+      std::max(os::memory_of_process() / static_cast<size_t>(brokers), kBytesMin));
+}
+
 Properties node_properties(const UpOptions& options, const ClusterLayout& layout, int id,
                            const std::string& cluster_id) {
   const size_t index = layout.index_of(id);
@@ -187,6 +196,7 @@ Properties node_properties(const UpOptions& options, const ClusterLayout& layout
       {"transaction.state.log.min.isr", std::to_string(std::min(layout.brokers, 2))},
       {"odradek.cluster.id", cluster_id},
   });
+  if (layout.brokers > 1) properties["odradek.max.memory.bytes"] = memory_of_each(layout.brokers);
   if (options.broker.test) properties.merge(test_defaults());
   if (layout.is_broker(id))
     properties["odradek.http.listener"] = fmt::format("127.0.0.1:{}", layout.http_ports[index]);

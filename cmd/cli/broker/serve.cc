@@ -35,6 +35,7 @@
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/platform/os/allocator.h"
 #include "cmd/platform/os/ip_address.h"
+#include "cmd/platform/os/machine_memory.h"
 #include "cmd/platform/os/own_image.h"
 #include "cmd/platform/os/process_environment.h"
 #include "cmd/platform/os/process_limits.h"
@@ -222,7 +223,8 @@ int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines
   treat_output_as_log();
   const auto started = std::chrono::steady_clock::now();
   std::vector<std::string> warnings;
-  auto config = BrokerConfig::load(with_enclosing_run(std::move(properties)), warnings);
+  auto config = BrokerConfig::load(with_enclosing_run(std::move(properties)), warnings,
+                                   static_cast<int64_t>(os::memory_of_process()));
   for (const std::string& warning : warnings) wire::log::warn("{}", warning);
   if (!config.ok()) return fail(config.error().detail);
   const auto host = host_that_remembers(run, *config, kafka_lines);

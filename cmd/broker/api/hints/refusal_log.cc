@@ -7,6 +7,7 @@
 #include "cmd/broker/api/request_context.h"
 #include "wire/base/clock.h"
 #include "wire/base/log.h"
+#include "wire/records/compression.h"
 
 namespace api {
 namespace {
@@ -42,7 +43,9 @@ bool is_logged_refusal(ErrorCode error) {
   }
 }
 
-std::string_view advice_for_refusal(ErrorCode error) {
+std::string_view advice_for_refusal(ErrorCode error, std::string_view reason) {
+  if (wire::exceeds_inflate_limit({error, std::string(reason)}))
+    return ". The limit is odradek.decompression.max.bytes";
   switch (error) {
     case ErrorCode::kMessageTooLarge:
       return ". The limit is the topic's max.message.bytes";
@@ -104,7 +107,7 @@ void RefusalLog::log(std::string_view topic, wire::PartitionIndex partition, Err
   if (!limit_.admits(subject, services_.clock->monotonic_ms())) return;
   if (reason.ends_with('.')) reason.remove_suffix(1);
   wire::log::warn("refused records for {}-{} with {}: {}{}", name, partition,
-                  wire::error_name(error), reason, advice_for_refusal(error));
+                  wire::error_name(error), reason, advice_for_refusal(error, reason));
 }
 
 }  // namespace api

@@ -1,6 +1,5 @@
 #include "cmd/broker/server/connections/connection_limits.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <optional>
@@ -9,7 +8,6 @@
 
 #include "cluster/config/validation/dynamic_listeners.h"
 #include "cmd/broker/server/runtime/descriptors.h"
-#include "cmd/platform/os/machine_memory.h"
 
 namespace server {
 namespace {
@@ -21,16 +19,6 @@ using cluster::config::Layers;
 std::optional<int> buffer_of(const cluster::config::BrokerConfig& file, std::string_view name) {
   if (!file.given().contains(std::string(name)) || file.get_int(name) < 0) return std::nullopt;
   return file.get_int(name);
-}
-
-size_t bytes_of(const cluster::config::BrokerConfig& file, std::string_view name, size_t unset) {
-  const auto value = file.find(name);
-  return value ? static_cast<size_t>(cluster::config::to_long(*value)) : unset;
-}
-
-// On a machine with very little memory clients still need this much.
-size_t at_least_some(size_t bytes) {
-  return std::max<size_t>(bytes, 32 * 1024 * 1024);
 }
 
 size_t count_of(std::string_view name, const Layers& layers) {
@@ -78,13 +66,8 @@ ConnectionLimits connection_limits(const Layers& layers) {
   limits.idle_ms_max = file.get_long("connections.max.idle.ms");
   limits.in_flight_bytes_max =
       static_cast<size_t>(file.get_long("odradek.connection.max.inflight.bytes"));
-  const size_t memory = os::memory_of_process();
-  const int64_t queued_max = file.get_long("queued.max.request.bytes");
-  limits.request_memory_max =
-      queued_max > 0 ? static_cast<size_t>(queued_max)
-                     : bytes_of(file, "odradek.max.inflight.bytes", at_least_some(memory / 4));
-  limits.response_memory_max =
-      bytes_of(file, "odradek.max.unsent.bytes", at_least_some(memory / 8));
+  limits.request_memory_max = static_cast<size_t>(file.memory().requests);
+  limits.response_memory_max = static_cast<size_t>(file.memory().responses);
   limits.send_buffer_bytes = buffer_of(file, "socket.send.buffer.bytes");
   limits.receive_buffer_bytes = buffer_of(file, "socket.receive.buffer.bytes");
   return limits;

@@ -36,6 +36,7 @@ NodeStorage::NodeStorage(Ports ports)
   storage_.threads_of = [this](const std::string& directory) {
     return ports_.threads.of(directory);
   };
+  storage_.tail_cache.limit_bytes = config_.memory().tail_cache;
   storage_.checks_on_threads = config_.durability() != Durability::kMemory;
   if (config_.durability() == Durability::kMemory) return;
   storage_.queues_calls = true;

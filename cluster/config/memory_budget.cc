@@ -1,0 +1,42 @@
+#include "cluster/config/memory_budget.h"
+
+#include <algorithm>
+#include <string>
+
+#include "cluster/config/broker_config.h"
+
+namespace cluster::config {
+
+MemoryBudget divide_memory(const BrokerConfig& config, int64_t machine_bytes) {
+  constexpr int64_t kMiB = 1 << 20;
+  // An idle node needs this much.
+  constexpr int64_t kProgramBytes = 12 * kMiB;
+  const auto set_or = [&config](const std::string& name, int64_t share) {
+    return config.given().contains(name) ? config.get_long(name) : share;
+  };
+  const int64_t total = set_or("odradek.max.memory.bytes", machine_bytes);
+  const auto set_or_default_within = [&](const std::string& name, int64_t share) {
+    return set_or(name, std::min(config.get_long(name), share));
+  };
+  const int64_t queued_max = config.get_long("queued.max.request.bytes");
+  MemoryBudget budget{
+      .total = total,
+      .requests = queued_max > 0 ? queued_max : set_or("odradek.max.inflight.bytes", total / 4),
+      .responses = set_or("odradek.max.unsent.bytes", total / 8),
+      .http_requests = std::min(total / 16, 1'024 * kMiB),
+      .http_responses = std::min(total / 16, 256 * kMiB),
+      .cleaner = set_or_default_within("log.cleaner.dedupe.buffer.size", total / 16),
+      .decompression = set_or_default_within("odradek.decompression.max.bytes", total / 16),
+      .tail_cache = std::min(total / 32, 64 * kMiB)};
+  if (config.durability() != Durability::kMemory) return budget;
+  int64_t left = total - std::max(kProgramBytes, total / 16);
+  for (const int64_t share :
+       {budget.requests, budget.responses, budget.http_requests, budget.http_responses,
+        budget.cleaner, budget.decompression, budget.tail_cache}) {
+    left -= std::min(share, left);
+  }
+  budget.files = std::max(left, total / 4);
+  return budget;
+}
+
+}  // namespace cluster::config

@@ -1,0 +1,56 @@
+#include "cluster/config/memory_budget.h"
+
+#include <string>
+#include <utility>
+
+#include <gtest/gtest.h>
+
+#include "cluster/options/replica_options.h"
+#include "tests/unit/cluster/options/single_node_config.h"
+
+namespace cluster::config {
+namespace {
+
+constexpr int64_t kBudgetMiB = 1 << 20;
+
+MemoryBudget budget_for(int64_t machine_mib, Properties properties = {}) {
+  return divide_memory(options::single_node_config(std::move(properties)),
+                       machine_mib * kBudgetMiB);
+}
+
+TEST(MemoryBudget, AllSharesTogetherLeaveRoomForTheProgram) {
+  for (const int64_t mib : {128, 512, 4'096, 65'536}) {
+    const MemoryBudget budget = budget_for(mib, {{"odradek.durability", "memory"}});
+    EXPECT_LE(budget.requests + budget.responses + budget.http_requests + budget.http_responses +
+                  budget.cleaner + budget.decompression + budget.tail_cache + budget.files,
+              (mib - 12) * kBudgetMiB);
+    EXPECT_GE(budget.files, mib * kBudgetMiB / 4);
+  }
+  EXPECT_EQ(budget_for(128).files, 0);
+}
+
+TEST(MemoryBudget, ALargeMachineHasTheDefaultsOfTheProperties) {
+  EXPECT_EQ(budget_for(4'096).cleaner, 128 * kBudgetMiB);
+  EXPECT_EQ(budget_for(4'096).decompression, 256 * kBudgetMiB);
+  EXPECT_EQ(budget_for(128).cleaner, 8 * kBudgetMiB);
+}
+
+TEST(MemoryBudget, APropertyTakesThePlaceOfItsShare) {
+  const MemoryBudget budget = budget_for(128, {{"log.cleaner.dedupe.buffer.size", "134217728"},
+                                               {"queued.max.request.bytes", "2000000"},
+                                               {"odradek.max.memory.bytes", "67108864"}});
+  EXPECT_EQ(budget.cleaner, 128 * kBudgetMiB);
+  EXPECT_EQ(budget.requests, 2'000'000);
+  EXPECT_EQ(budget.responses, 8 * kBudgetMiB);
+}
+
+TEST(MemoryBudget, TheCleanerTakesItsShareUnlessADynamicConfigSaysOtherwise) {
+  const auto config = options::single_node_config({{"odradek.max.memory.bytes", "134217728"}});
+  const metadata::ConfigMap none;
+  const metadata::ConfigMap dynamic = {{"log.cleaner.dedupe.buffer.size", "50000000"}};
+  EXPECT_EQ(options::cleaner_options({config, none, none}).dedupe_buffer_bytes, 8 * kBudgetMiB);
+  EXPECT_EQ(options::cleaner_options({config, none, dynamic}).dedupe_buffer_bytes, 50'000'000);
+}
+
+}  // namespace
+}  // namespace cluster::config
