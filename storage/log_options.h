@@ -13,6 +13,8 @@ inline constexpr int64_t kUnlimited = -1;
 
 struct LogOptions {
   int64_t segment_bytes = int64_t{1} << 30;
+  // Segments end here if the disk is too small for segment_bytes.  A single batch may be larger.
+  int64_t file_bytes_max = INT64_MAX;
   wire::DurationMs segment_ms = int64_t{7} * 24 * 3600 * 1000;
   wire::DurationMs segment_jitter_ms = 0;
   int64_t segment_index_bytes = 10 << 20;
@@ -39,6 +41,7 @@ struct LogOptions {
   wire::DurationMs producer_id_expiration_check_ms = 600'000;  // a sweep is the least
   bool verify_transactions = true;  // transaction.partition.verification.enable
 
+  int64_t max_segment_bytes() const { return std::min(segment_bytes, file_bytes_max); }
   // The age at which the active segment is closed: nothing in it is compacted (KIP-354).
   wire::DurationMs max_segment_ms() const {
     const bool is_limited = compact && max_compaction_lag_ms > 0;

@@ -55,6 +55,11 @@ storage::LogOptions log_options(const TopicValues& values, const Layers& layers)
   log.min_compaction_lag_ms = values.number("min.compaction.lag.ms");
   log.max_compaction_lag_ms = values.number("max.compaction.lag.ms");
   log.file_delete_delay_ms = values.number("file.delete.delay.ms");
+  log.file_bytes_max = layers.file.memory().file_bytes_max();
+  // The delay lets an operator save files from a disk.  Nobody can do that with those in memory.
+  if (layers.file.durability() == config::Durability::kMemory &&
+      !values.own_number("file.delete.delay.ms") && !is_set("log.segment.delete.delay.ms", layers))
+    log.file_delete_delay_ms = 0;
   log.max_message_bytes = values.number("max.message.bytes");
   log.log_append_time = values.text("message.timestamp.type") == "LogAppendTime";
   log.preallocate = values.truth("preallocate");

@@ -271,7 +271,7 @@ wire::Status Compaction::group_sources() {
     const auto times = size_of(source.base_offset, kTimeIndexSuffix);
     if (!times) return times.error();
     const bool fits =
-        !groups_.empty() && size + source.size <= plan_.options.segment_bytes &&
+        !groups_.empty() && size + source.size <= plan_.options.max_segment_bytes() &&
         offset_index_size + *offsets <= plan_.options.segment_index_bytes &&
         time_index_size + *times <= plan_.options.segment_index_bytes &&
         (source.size == 0 ||

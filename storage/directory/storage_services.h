@@ -38,6 +38,8 @@ struct StorageServices {
   TailCacheBudget tail_cache = {};
   // If empty, `disk` does everything.
   std::function<DirectoryThreads(const std::string& directory)> threads_of = {};
+  // If it is set, it may refuse a producer's batches of so many bytes.
+  std::function<wire::Status(int64_t bytes)> admit_records = {};
   // No shard waits for a disk, at the price of a thread's turn for each write.
   bool queues_calls = false;
   // With queues_calls: the shard still writes to the page cache itself, whenever the queue is empty.

@@ -19,8 +19,9 @@ constexpr int64_t kSmallestChunk = 256;
 // once.
 class MemoryFile final : public File {
  public:
-  MemoryFile(const wire::Clock& clock, std::string path)
-      : clock_(clock), path_(std::move(path)), modified_ms_(clock.wall_ms()) {}
+  MemoryFile(const wire::Clock& clock, std::shared_ptr<std::atomic<int64_t>> used_bytes)
+      : clock_(clock), used_bytes_(std::move(used_bytes)), modified_ms_(clock.wall_ms()) {}
+  ~MemoryFile() override { *used_bytes_ -= counted_bytes_; }
 
   wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) override {
     for (const wire::Bytes& chunk : chunks) {
@@ -52,6 +53,8 @@ class MemoryFile final : public File {
     } else {
       size_ = size;
       chunks_.resize(static_cast<size_t>((size + kChunkSize - 1) / kChunkSize));
+      if (chunks_.empty()) first_capacity_ = 0;
+      count_chunks();
     }
     modified_ms_ = clock_.wall_ms();
     return {};
@@ -95,6 +98,12 @@ class MemoryFile final : public File {
       chunks_.push_back(std::make_unique<uint8_t[]>(kChunkSize));
     }
     size_ = size;
+    count_chunks();
+  }
+
+  void count_chunks() {
+    const int64_t bytes = chunks_.size() == 1 ? first_capacity_ : std::ssize(chunks_) * kChunkSize;
+    if (bytes != counted_bytes_) *used_bytes_ += bytes - std::exchange(counted_bytes_, bytes);
   }
 
   void grow_first(int64_t size) {
@@ -114,7 +123,8 @@ class MemoryFile final : public File {
   int64_t capacity_of_last() const { return chunks_.size() == 1 ? first_capacity_ : kChunkSize; }
 
   const wire::Clock& clock_;
-  const std::string path_;
+  const std::shared_ptr<std::atomic<int64_t>> used_bytes_;  // of all files
+  int64_t counted_bytes_ = 0;
   std::vector<std::unique_ptr<uint8_t[]>> chunks_;
   int64_t first_capacity_ = 0;
   int64_t allocated_to_ = 0;
@@ -138,7 +148,7 @@ wire::Result<std::shared_ptr<File>> MemoryFileSystem::open(const std::string& pa
   if (mode != OpenMode::kCreate || !names_.contains(parent_path(path))) {
     return file_failure("open", path, "No such file or directory");
   }
-  auto file = std::make_shared<MemoryFile>(clock_, path);
+  auto file = std::make_shared<MemoryFile>(clock_, used_bytes_);
   names_[path] = file;
   return std::shared_ptr<File>(std::move(file));
 }
@@ -158,6 +168,12 @@ wire::Result<FileInfo> MemoryFileSystem::info(const std::string& path) {
   return FileInfo{.size = *file.size(),
                   .modified_ms = file.modified_ms(),
                   .allocated_behind_end = file.allocated_behind_end()};
+}
+
+std::optional<DiskSpace> MemoryFileSystem::space(const std::string& /*path*/) {
+  if (!capacity_bytes_) return std::nullopt;
+  return DiskSpace{.total_bytes = *capacity_bytes_,
+                   .free_bytes = std::max<int64_t>(*capacity_bytes_ - *used_bytes_, 0)};
 }
 
 wire::Status MemoryFileSystem::rename(const std::string& from, const std::string& to) {

@@ -4,9 +4,11 @@
 // because deletions and syncs come from the disk pool; a file's content follows the rule of File.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,12 +21,15 @@ class MemoryFile;
 
 class MemoryFileSystem final : public FileSystem {
  public:
-  // REQUIRES: clock outlives this.  It stamps the modification times.
-  explicit MemoryFileSystem(const wire::Clock& clock) : clock_(clock) {}
+  // REQUIRES: clock outlives this.  It stamps the modification times.  With a capacity, space() tells
+  // what is left of it.  No write fails for that, because it would take its log directory offline.
+  explicit MemoryFileSystem(const wire::Clock& clock, std::optional<int64_t> capacity_bytes = {})
+      : clock_(clock), capacity_bytes_(capacity_bytes) {}
 
   wire::Result<std::shared_ptr<File>> open(const std::string& path, OpenMode mode) override;
   bool exists(const std::string& path) override;
   wire::Result<FileInfo> info(const std::string& path) override;
+  std::optional<DiskSpace> space(const std::string& path) override;
   wire::Status rename(const std::string& from, const std::string& to) override;
   wire::Status remove(const std::string& path) override;
   wire::Result<std::vector<DirectoryEntry>> list(const std::string& path) override;
@@ -39,6 +44,10 @@ class MemoryFileSystem final : public FileSystem {
   struct Locks;
 
   const wire::Clock& clock_;
+  const std::optional<int64_t> capacity_bytes_;
+  // A file that was removed counts until it is closed, and it may outlive this object.
+  const std::shared_ptr<std::atomic<int64_t>> used_bytes_ =
+      std::make_shared<std::atomic<int64_t>>();
   std::mutex mutex_;
   // A directory is a path without a file.  Sorted: a directory's entries lie behind it.
   std::map<std::string, std::shared_ptr<MemoryFile>> names_;

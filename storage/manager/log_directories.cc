@@ -90,6 +90,7 @@ wire::Status LogDirectories::remove(const TopicPartition& name) {
   const bool is_online = (*found)->directory().online();
   const wire::DurationMs delay_ms = (*found)->options().file_delete_delay_ms;
   const wire::Status deleted = remover_.delete_log(std::move(*found), delay_ms);
+  if (delay_ms == 0) remover_.remove_due();
   return is_online ? deleted : wire::Status();
 }
 

@@ -73,7 +73,7 @@ wire::Result<std::shared_ptr<File>> Segment::file() {
 bool Segment::must_roll(const LogOptions& options, int64_t incoming_bytes,
                         wire::Offset incoming_last_offset, wire::TimestampMs incoming_max_timestamp,
                         const wire::Clock& clock, wire::DurationMs jitter_ms) {
-  if (size_ > options.segment_bytes - incoming_bytes) return true;
+  if (size_ > options.max_segment_bytes() - incoming_bytes) return true;
   if (incoming_last_offset - base_offset_ > INT32_MAX) return true;
   if (size_ == 0) return false;
   const auto known = first_timestamp();

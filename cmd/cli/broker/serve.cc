@@ -236,7 +236,7 @@ int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines
 
   server::Shard shard;
   keep_returning_memory(shard);
-  server::HostMachine machine(shard, config->durability());
+  server::HostMachine machine(shard, *config);
   // Outlives the node, whose destructor waits for the disks, too.
   std::optional<server::StopWatchdog> watchdog;
   kafka_home::LogLines log_lines(*config);

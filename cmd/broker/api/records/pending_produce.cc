@@ -49,7 +49,8 @@ bool hides_log_start(ErrorCode code) {
 // Errors that the next batch may not get, if it comes a moment later.
 bool may_pass(ErrorCode code) {
   return code == ErrorCode::kNotLeaderOrFollower || code == ErrorCode::kNotEnoughReplicas ||
-         code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kUnknownTopicId;
+         code == ErrorCode::kUnknownTopicOrPartition || code == ErrorCode::kUnknownTopicId ||
+         code == ErrorCode::kKafkaStorageError;
 }
 
 AppendOutcome refused_with(ErrorCode error) {
@@ -93,8 +94,9 @@ void PendingProduce::fill_in(size_t topic, size_t partition, AppendOutcome&& out
   entry.log_append_time_ms = outcome.log_append_time_ms;
   entry.log_start_offset =
       hides_log_start(outcome.error) ? wire::kNoOffset : outcome.log_start_offset;
-  if (!outcome.record_errors.empty()) {
-    // As in Apache's responses, only refused records have an error message.
+  if (!outcome.record_errors.empty() || outcome.error == ErrorCode::kPolicyViolation) {
+    // As in Apache's responses, only refused records have an error message.  Apache's logs give no
+    // POLICY_VIOLATION, whose code alone would explain nothing.
     entry.error_message = std::move(outcome.message);
     for (wire::RecordError& error : outcome.record_errors) {
       auto& added = entry.record_errors.emplace_back();

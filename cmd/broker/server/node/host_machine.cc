@@ -12,10 +12,10 @@
 
 namespace server {
 
-HostMachine::HostMachine(Shard& shard, cluster::config::Durability durability)
-    : shard_(shard), is_in_memory_(durability == cluster::config::Durability::kMemory) {
+HostMachine::HostMachine(Shard& shard, const cluster::config::BrokerConfig& config)
+    : shard_(shard), is_in_memory_(config.durability() == cluster::config::Durability::kMemory) {
   if (is_in_memory_) {
-    files_ = std::make_unique<storage::MemoryFileSystem>(shard.clock());
+    files_ = std::make_unique<storage::MemoryFileSystem>(shard.clock(), config.memory().files);
   } else {
     files_ = std::make_unique<storage::DescriptorCache>(
         std::make_shared<storage::PosixFileSystem>(), descriptors_for_logs());

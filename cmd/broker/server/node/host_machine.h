@@ -15,7 +15,7 @@ namespace server {
 class HostMachine final : public Machine {
  public:
   // REQUIRES: shard outlives this.  With Durability::kMemory nothing is written to a disk.
-  HostMachine(Shard& shard, cluster::config::Durability durability);
+  HostMachine(Shard& shard, const cluster::config::BrokerConfig& config);
 
   cluster::Timers& timers() override { return shard_; }
   void drop_pending() override { shard_.drop_pending(); }

@@ -43,6 +43,13 @@ void set_quorum_times(const BrokerConfig& config, cluster::raft::Config& quorum)
   quorum.snapshot_chunk_bytes = config.get_int("controller.quorum.fetch.snapshot.max.bytes");
 }
 
+// By default, a metadata log in memory must leave nearly all of the files' share to the records.
+int64_t metadata_bytes(const cluster::config::BrokerConfig& config, const std::string& name) {
+  const int64_t bytes = config.get_long(name);
+  return config.given().contains(name) ? bytes
+                                       : std::min(bytes, config.memory().file_bytes_max() / 2);
+}
+
 }  // namespace
 
 NodeQuorum::NodeQuorum(Ports ports)
@@ -108,7 +115,7 @@ cluster::raft::DriverOptions NodeQuorum::driver_options() {
                                   : config_.get_int("metadata.log.segment.bytes");
   options.file_delete_delay_ms = config_.get_long("internal.metadata.delete.delay.millis");
   options.log_segment_ms = config_.get_long("metadata.log.segment.ms");
-  options.retention_bytes = config_.get_long("metadata.max.retention.bytes");
+  options.retention_bytes = metadata_bytes(config_, "metadata.max.retention.bytes");
   options.retention_ms = config_.get_long("metadata.max.retention.ms");
   options.on_failure = [this](const wire::Error& why) {
     ports_.on_failure(metadata_log_failure(config_, why));
@@ -154,7 +161,7 @@ wire::Status NodeQuorum::open() {
 void NodeQuorum::make_loader() {
   cluster::metadata::ImageLoaderOptions options;
   options.max_bytes_between_snapshots =
-      config_.get_long("metadata.log.max.record.bytes.between.snapshots");
+      metadata_bytes(config_, "metadata.log.max.record.bytes.between.snapshots");
   options.max_snapshot_interval_ms = config_.get_long("metadata.log.max.snapshot.interval.ms");
   loader_ = std::make_unique<cluster::metadata::ImageLoader>(options, *raft_,
                                                              ports_.machine.clock(), timers_);

@@ -9,6 +9,7 @@
 #include "cluster/membership/stored_features.h"
 #include "cluster/options/replica_options.h"
 #include "cmd/broker/server/node/config_timer.h"
+#include "cmd/broker/server/node/memory_disk.h"
 #include "cmd/broker/server/node/state_directory.h"
 #include "cmd/broker/server/runtime/descriptors.h"
 #include "storage/manager/log_directories.h"
@@ -150,6 +151,10 @@ void NodeStorage::start_tasks(wire::Callback<void(bool)> watch_metadata_log) {
   watch_metadata_log_ = std::move(watch_metadata_log);
   if (config_.durability() != cluster::config::Durability::kMemory) schedule_watch();
   if (directories_ == nullptr) return;
+  if (config_.durability() == cluster::config::Durability::kMemory) {
+    memory_disk_ = std::make_unique<MemoryDisk>(*directories_, timers_, ports_.machine.clock());
+    storage_.admit_records = [this](int64_t bytes) { return memory_disk_->admit(bytes); };
+  }
   schedule_checkpoint();
   // A short interval also shortens the first delay.
   schedule_retention(std::min(config_.get_long("log.initial.task.delay.ms"),

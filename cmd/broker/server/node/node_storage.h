@@ -21,6 +21,8 @@ class LogDirectories;
 
 namespace server {
 
+class MemoryDisk;
+
 class NodeStorage {
  public:
   // All of these outlive the storage.
@@ -89,6 +91,7 @@ class NodeStorage {
   std::shared_ptr<const storage::DirectoryLock> metadata_lock_;
   std::unique_ptr<storage::LogDirectories> directories_;
   std::unique_ptr<storage::KeyValueStore> store_;
+  std::unique_ptr<MemoryDisk> memory_disk_;  // It is null unless the logs are in memory.
 
   // While the logs load: one thread, and those that help it.
   std::unique_ptr<ThreadPool> loading_;

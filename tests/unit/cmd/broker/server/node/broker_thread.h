@@ -93,7 +93,7 @@ class BrokerThread {
     auto config = cluster::config::BrokerConfig::load(std::move(properties), warnings);
     if (!config.ok()) return started.set_value(config.error().detail);
     Shard shard;
-    HostMachine machine(shard, config->durability());
+    HostMachine machine(shard, *config);
     Node node(machine, std::move(*config));
     shard_ = &shard;
     node_ = &node;
