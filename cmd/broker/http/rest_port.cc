@@ -10,6 +10,7 @@
 #include "cluster/config/broker_config.h"
 #include "cmd/broker/http/registry_port.h"
 #include "cmd/services/rest/proxy.h"
+#include "cmd/services/rest/v2/routes.h"
 #include "wire/base/text.h"
 
 namespace http_ports {
@@ -113,6 +114,13 @@ http::ServerResponse RestPort::body_too_large(size_t bytes_max) {
                         fmt::format("a body has at most {} bytes. Send fewer records at once, or "
                                     "raise odradek.rest.proxy.max.body.bytes",
                                     bytes_max)});
+}
+
+// The data are in the body, in the serialized records and in their batches.
+size_t RestPort::memory_for_body(size_t bytes) {
+  constexpr size_t kRecordBytesMin = std::string_view(R"({"value":1},)").size();
+  constexpr size_t kMemoryForRecord = 400;  // with its part of the response
+  return 3 * bytes + std::min(bytes / kRecordBytesMin, rest::v2::kRecordsMax) * kMemoryForRecord;
 }
 
 bool RestPort::allows_origin(const std::string& origin) const {

@@ -36,6 +36,8 @@ struct NetworkFacts {
   uint64_t bytes_out = 0;
   size_t request_memory = 0;
   size_t response_memory = 0;
+  size_t http_request_memory = 0;
+  size_t http_response_memory = 0;
   wire::LatencyHistogram turns = {};  // of the first shard
 };
 

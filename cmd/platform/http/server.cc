@@ -24,13 +24,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cmd/platform/http/memory_share.h"
+#include "cmd/platform/http/server_rules.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/listen.h"
 #include "cmd/platform/os/socket_io.h"
 #include "cmd/platform/os/worker_thread.h"
 #include "cmd/platform/tls/tls_stream.h"
-#include "wire/base/limited_log.h"
 #include "wire/base/log.h"
+#include "wire/base/text.h"
 
 // Asio returns the same error that it writes to its last argument.
 // NOLINTBEGIN(bugprone-unused-return-value)
@@ -70,21 +72,6 @@ constexpr std::chrono::seconds kFirstRequestWait(1);
 constexpr size_t kReadBytesMax = size_t{64} << 10;
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 
-// What users have written into records must never run as a script, and no other site may embed a response.
-constexpr std::pair<const char*, const char*> kBrowserRules[] = {
-    {"Content-Security-Policy",
-     "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
-     "img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"},
-    {"X-Content-Type-Options", "nosniff"},
-    {"Cross-Origin-Resource-Policy", "same-origin"},
-    {"Referrer-Policy", "same-origin"},
-    {"Cache-Control", "no-store"},
-};
-
-int64_t steady_ms() {
-  return std::chrono::steady_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
-}
-
 std::string text_of(beast::string_view text) {
   return {text.data(), text.size()};
 }
@@ -104,14 +91,6 @@ status refusal_of(beast::error_code error, const RequestParser& parser, std::str
     return status::http_version_not_supported;
   }
   return status::bad_request;
-}
-
-// Who has begun a connection with these bytes, if they are a Kafka client's; else null.
-const char* kafka_client_in(std::string_view first_bytes) {
-  // The size of a first request is below 64 KiB.
-  if (first_bytes.starts_with(std::string_view("\0\0", 2))) return "a Kafka client";
-  if (first_bytes.starts_with("\x16\x03")) return "a Kafka client with TLS, or an https:// client,";
-  return nullptr;
 }
 
 // The status for a valid request that this server does not serve.
@@ -154,15 +133,13 @@ ServerRequest request_of(const RequestParser& parser) {
   return request;
 }
 
-ResponseMessage message_of(const ServerResponse& response, bool keeps_alive) {
+ResponseMessage message_of(ServerResponse response, bool keeps_alive) {
   ResponseMessage message;
   message.result(static_cast<unsigned>(response.status));
   message.set(field::content_type, {response.content_type.data(), response.content_type.size()});
-  size_t bytes = 0;
-  for (const std::string& piece : response.body) bytes += piece.size();
-  message.body().reserve(bytes);
-  for (const std::string& piece : response.body) message.body() += piece;
-  if (message.result() != status::no_content) message.content_length(bytes);
+  message.body() =
+      response.body.size() == 1 ? std::move(response.body.front()) : wire::join(response.body, "");
+  if (message.result() != status::no_content) message.content_length(message.body().size());
   for (const auto& [name, value] : response.headers) message.set(name, value);
   for (const auto& [name, value] : kBrowserRules) message.set(name, value);
   if (message.result() == status::unauthorized)
@@ -172,12 +149,6 @@ ResponseMessage message_of(const ServerResponse& response, bool keeps_alive) {
 }
 
 }  // namespace
-
-ServerResponse plain_response(int status, std::string text) {
-  ServerResponse response{.status = status};
-  response.body.push_back(std::move(text) + "\n");
-  return response;
-}
 
 // Everything but start(), stop() and respond() runs on the server's thread.
 class Server::Loop : public std::enable_shared_from_this<Loop> {
@@ -215,8 +186,7 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
   // A Reply has only the id: no other thread may own a socket of context_.
   std::map<uint64_t, std::shared_ptr<Connection>> connections_;
   uint64_t last_id_ = 0;
-  wire::log::LineLimit wrong_port_limit_{"Kafka clients on an HTTP port"};
-  wire::log::LineLimit slow_body_limit_{"HTTP requests whose body does not end"};
+  ClientWarnings warnings_;
   std::thread thread_;
 };
 
@@ -240,13 +210,16 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     parse();
   }
 
-  void write(const ServerResponse& response) {
+  void write(ServerResponse response) {
     serializer_.reset();
-    message_ = message_of(response, keeps_alive_);
+    std::shared_ptr<Receipt> receipt = std::move(response.receipt);
+    message_ = message_of(std::move(response), keeps_alive_);
     if (parser_->get().method() == verb::head) {
       message_.body().clear();
-    } else if (response.receipt != nullptr && !os::has_peer_closed(socket_.native_handle())) {
-      receipt_ = response.receipt;
+    } else if (!claim_for_response()) {
+      message_ = message_of(lack_of_memory("responses that clients have not read"), keeps_alive_);
+    } else if (receipt != nullptr && !os::has_peer_closed(socket_.native_handle())) {
+      receipt_ = std::move(receipt);
     }
     serializer_.emplace(message_);
     write_more();
@@ -258,6 +231,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     socket_.close(ignored);
     timeout_.cancel();
     receipt_.reset();
+    claim_.reset();
     loop_.connections_.erase(id_);
   }
 
@@ -284,14 +258,13 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   }
 
   void time_out() {
-    const bool awaits_body = !serializer_ && parser_->is_header_done() && !parser_->is_done();
-    if (awaits_body && loop_.slow_body_limit_.admits(peer_ip_, steady_ms())) {
-      wire::log::warn(
-          "{} {} from {} has had no effect: its body has not ended within {} ms "
-          "(odradek.http.timeout.ms)",
-          request_.method, wire::log::printable(request_.path), peer_ip_,
-          loop_.options_.timeout_ms);
+    if (std::exchange(after_claim_, nullptr) != nullptr) {
+      claim_.reset();
+      keeps_alive_ = false;
+      return write(lack_of_memory("other large requests"));
     }
+    const bool awaits_body = !serializer_ && parser_->is_header_done() && !parser_->is_done();
+    if (awaits_body) loop_.warnings_.note_slow_body(request_, loop_.options_.timeout_ms);
     close();
   }
 
@@ -363,22 +336,13 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         }));
   }
 
-  // Such a client takes "HTTP" for the size of a response, and reports a timeout or a lack of memory.
-  void warn_of_kafka_client(std::string_view first_bytes) {
-    const char* const who = kafka_client_in(first_bytes);
-    if (who == nullptr) return;
-    if (!loop_.wrong_port_limit_.admits(peer_ip_ + who, steady_ms())) return;
-    wire::log::warn(
-        "{} on {} has connected to port {}, which speaks HTTP. bootstrap.servers needs the port "
-        "of a Kafka listener, by default 9092",
-        who, peer_ip_, os::local_address(socket_.native_handle()).port);
-  }
-
   void on_parsed(beast::error_code error) {
     if (error) {
       const std::string_view unparsed(static_cast<const char*>(received_.cdata().data()),
                                       received_.size());
-      if (parsed_bytes_ == 0) warn_of_kafka_client(unparsed);
+      if (parsed_bytes_ == 0)
+        loop_.warnings_.note_no_http(unparsed, peer_ip_,
+                                     os::local_address(socket_.native_handle()).port);
       return refuse(refusal_of(error, *parser_, unparsed));
     }
     if (const auto refusal = refusal_of(*parser_, loop_.options_)) return refuse(*refusal);
@@ -386,6 +350,48 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (parser_->content_length().value_or(0) > loop_.options_.body_bytes_max)
       return refuse(status::payload_too_large);
     parser_->body_limit(loop_.options_.body_bytes_max);  // for chunks
+    // Before the body: Beast adds the trailer of chunks to the header, and that must have no effect.
+    request_ = request_of(*parser_);
+    request_.peer_ip = peer_ip_;
+    request_.local_ip = local_ip_;
+    request_.has_tls = tls_.has_value();
+    const size_t size = parser_->content_length().value_or(0);
+    needs_claim(size) ? claim_for_body(size, &Connection::begin_body) : begin_body();
+  }
+
+  bool needs_claim(size_t body_bytes) const {
+    return !claim_ && body_bytes > kUnclaimedBodyBytesMax && loop_.options_.request_memory;
+  }
+
+  // Nothing is read meanwhile, so the body waits in the client's socket.
+  void claim_for_body(size_t body_bytes, void (Connection::*step)()) {
+    const Completion granted = then(&Connection::on_claim_granted);
+    claim_.emplace(loop_.options_.request_memory, loop_.options_.memory_for_body(body_bytes),
+                   [&context = loop_.context_, granted] {
+                     asio::post(context, [granted] { granted({}, 0); });
+                   });
+    if (claim_->was_granted_at_once()) return (this->*step)();
+    after_claim_ = step;
+    arm_timeout();
+  }
+
+  void on_claim_granted(beast::error_code /*error*/) {
+    if (after_claim_ == nullptr) return;
+    arm_timeout();
+    (this->*std::exchange(after_claim_, nullptr))();
+  }
+
+  // Only a GET can be refused after its work.  The claim of another request covers its response.
+  bool claim_for_response() {
+    if (claim_ || parser_->get().method() != verb::get || !loop_.options_.response_memory ||
+        message_.body().size() <= kUnclaimedResponseBytesMax)
+      return true;
+    claim_.emplace(loop_.options_.response_memory, message_.body().size(), [] {});
+    if (!claim_->was_granted_at_once()) claim_.reset();
+    return claim_.has_value();
+  }
+
+  void begin_body() {
     if (!parser_->is_done() && beast::iequals(parser_->get()[field::expect], "100-continue")) {
       // If it does not fit in the socket, the client sends its body after a while all the same.
       const iovec piece{const_cast<char*>(kContinue.data()), kContinue.size()};
@@ -395,11 +401,6 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
         return close();  // nothing else can follow a part of it
       }
     }
-    // Before the body: Beast adds the trailer of chunks to the header, and that must have no effect.
-    request_ = request_of(*parser_);
-    request_.peer_ip = peer_ip_;
-    request_.local_ip = local_ip_;
-    request_.has_tls = tls_.has_value();
     read_body();
   }
 
@@ -417,6 +418,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (parser_->is_done()) return call_handler();
     // The rest is the header of a chunk, or the trailer.  Only newer releases of Beast limit those themselves.
     if (received_.size() > kHeaderBytesMax) return refuse(status::bad_request);
+    // Chunks do not announce their sum.
+    if (needs_claim(parser_->get().body().size()))
+      return claim_for_body(loop_.options_.body_bytes_max, &Connection::read_body);
     read_more(&Connection::read_body);
   }
 
@@ -456,6 +460,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (error) return close();
     if (!serializer_->is_done()) return write_more();
     if (receipt_ != nullptr) std::exchange(receipt_, nullptr)->confirm();
+    claim_.reset();
+    std::string().swap(parser_->get().body());  // A refused request has left a part of it.
     if (parser_->is_header_done() && !parser_->is_done()) {
       socket_.shutdown(Socket::shutdown_send, error);
       return skip_body();
@@ -483,7 +489,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   bool keeps_alive_ = false;
   ResponseMessage message_;
   std::optional<Serializer> serializer_;
-  std::shared_ptr<Receipt> receipt_;  // of that message
+  std::shared_ptr<Receipt> receipt_;             // of that message
+  std::optional<MemoryShare::Claim> claim_;      // of the request in progress
+  void (Connection::*after_claim_)() = nullptr;  // It is set while that claim waits.
 };
 
 void Server::Loop::stop() {
@@ -496,12 +504,12 @@ void Server::Loop::stop() {
 }
 
 void Server::Loop::respond(uint64_t connection, std::optional<ServerResponse> response) {
-  asio::post(context_, [this, connection, response = std::move(response)] {
+  asio::post(context_, [this, connection, response = std::move(response)]() mutable {
     const auto found = connections_.find(connection);
     if (found == connections_.end()) return;
     const std::shared_ptr<Connection> kept = found->second;
     if (!response) return kept->close();
-    kept->write(*response);
+    kept->write(*std::move(response));
   });
 }
 

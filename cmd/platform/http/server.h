@@ -26,6 +26,8 @@ class TlsContext;
 
 namespace http {
 
+class MemoryShare;
+
 inline constexpr std::string_view kPlainText = "text/plain; charset=utf-8";
 
 using Query = std::vector<std::pair<std::string, std::string>>;
@@ -95,6 +97,12 @@ struct ServerOptions {
   std::string connections_setting = "odradek.http.max.connections";
   // For TLS: the keys for a new connection, on the server's thread.  With null keys that is closed.
   std::function<std::shared_ptr<const tls::TlsContext>()> keys = nullptr;
+  // A large body is read when it has its part of the first share, or gets a 503 after timeout_ms.  A
+  // large response to a GET becomes a 503 if the second has no room.  Null means no limit.
+  std::shared_ptr<MemoryShare> request_memory = nullptr;
+  std::shared_ptr<MemoryShare> response_memory = nullptr;
+  // Returns the most that a request with such a body takes, until its response is written.
+  size_t (*memory_for_body)(size_t bytes) = [](size_t bytes) { return 4 * bytes; };
 };
 
 class Server {

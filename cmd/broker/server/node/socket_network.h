@@ -96,6 +96,8 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   Ports ports_;
   const cluster::config::BrokerConfig& config_;
   const ShardPlan shards_;
+  const std::shared_ptr<http::MemoryShare> http_request_memory_;
+  const std::shared_ptr<http::MemoryShare> http_response_memory_;
   NodeSecurity security_;
   PeerTransport transport_;
   // Null until their listeners serve.

@@ -86,6 +86,8 @@ wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address
   HttpOptions options{.host = where.host, .port = where.port};
   options.has_ipv6_loopback = config_.get_bool("odradek.loopback.ipv6");
   options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
+  options.limits.request_memory = http_request_memory_;
+  options.limits.response_memory = http_response_memory_;
   const std::string listener =
       tls_setting == nullptr ? "" : wire::to_upper(config_.get_string(tls_setting));
   if (listener.empty()) return options;
@@ -200,6 +202,7 @@ wire::Status SocketNetwork::open_rest_ports(console::Routes& routes) {
        [this](http::ServerOptions& limits) {
          limits.body_bytes_max =
              static_cast<size_t>(config_.get_int("odradek.rest.proxy.max.body.bytes"));
+         limits.memory_for_body = http_ports::RestPort::memory_for_body;
          limits.too_large = http_ports::RestPort::body_too_large(limits.body_bytes_max);
          limits.has_all_methods = true;
        },

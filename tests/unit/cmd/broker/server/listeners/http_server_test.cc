@@ -2,6 +2,7 @@
 // broker's metrics.
 #include "cmd/broker/server/listeners/http_server.h"
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "cmd/client/client.h"
+#include "cmd/platform/http/memory_share.h"
 #include "tests/unit/cmd/broker/server/node/broker_thread.h"
 #include "tests/unit/cmd/broker/server/runtime/run_until.h"
 #include "tests/unit/cmd/client/test_caller.h"
@@ -107,6 +109,65 @@ TEST_F(HttpServerTest, AnswersOneRequestAfterTheOtherOnAConnection) {
   EXPECT_THAT(answers, StartsWith("HTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answers, HasSubstr("\r\n\r\n/a\nHTTP/1.1 200 OK\r\n"));
   EXPECT_THAT(answers, EndsWith("\r\n\r\n/b\n|"));
+}
+
+std::string large_post(const std::string& path) {
+  return "POST " + path + " HTTP/1.1\r\nContent-Length: 20000\r\n\r\n" + std::string(20'000, 'x');
+}
+
+TEST_F(HttpServerTest, ALargeBodyWaitsForMemoryAndASmallOnePassesIt) {
+  const auto memory = std::make_shared<http::MemoryShare>(1);
+  start_with({.timeout_ms = kNeverMs, .request_memory = memory});
+  send(client(), large_post("/later"));
+  wait_for_later();
+  EXPECT_EQ(memory->used_bytes(), 80'000U);
+  const int large = client();
+  send(large, large_post("/large"));
+  const int chunked = client();
+  const std::string chunk = "4e20\r\n" + std::string(20'000, 'x') + "\r\n";
+  send(chunked, "POST /chunked HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk + chunk +
+                    "0\r\n\r\n");
+  const int small = client();
+  send(small, "POST /small HTTP/1.1\r\nContent-Length: 1\r\n\r\nx");
+  EXPECT_THAT(receive(small, "/small\n"), StartsWith("HTTP/1.1 200"));
+  EXPECT_EQ(requests_.size(), 2U);
+
+  later_.front()(http::plain_response(200, "done"));
+  EXPECT_THAT(receive(large, "/large\n"), StartsWith("HTTP/1.1 200"));
+  EXPECT_THAT(receive(chunked, "/chunked\n"), StartsWith("HTTP/1.1 200"));
+  server_.reset();
+  EXPECT_EQ(memory->used_bytes(), 0U);
+}
+
+TEST_F(HttpServerTest, ABodyThatGetsNoMemoryInTimeIsRefused) {
+  const auto memory = std::make_shared<http::MemoryShare>(1);
+  const http::MemoryShare::Claim all(memory, 1, [] {});
+  start_with({.timeout_ms = 500, .request_memory = memory});
+  EXPECT_EQ(refusal_of(large_post("/large")), "503");
+  EXPECT_TRUE(requests_.empty());
+}
+
+TEST_F(HttpServerTest, ALargeResponseWithoutMemoryIsRefusedAndNotConfirmed) {
+  const auto memory = std::make_shared<http::MemoryShare>(1);
+  std::optional<http::MemoryShare::Claim> all(std::in_place, memory, 1, [] {});
+  start_with({.timeout_ms = kNeverMs, .response_memory = memory});
+  const int socket = client();
+  const auto confirmations = std::make_shared<std::atomic<int>>();
+  const auto get_large = [&](std::string_view end) {
+    send(socket, "GET /later HTTP/1.1\r\n\r\n");
+    wait_for_later();
+    http::ServerResponse response = http::plain_response(200, std::string(100'000, 'x'));
+    response.receipt = std::make_shared<http::Receipt>(
+        [confirmations](bool is_written) { *confirmations += is_written ? 1 : 0; });
+    std::exchange(later_, {}).front()(std::move(response));
+    return receive(socket, end);
+  };
+  EXPECT_THAT(get_large("more memory\n"), StartsWith("HTTP/1.1 503"));
+  all.reset();
+  EXPECT_THAT(get_large("x\n"), StartsWith("HTTP/1.1 200"));
+  send(socket, "GET /next HTTP/1.1\r\n\r\n");
+  receive(socket, "/next\n");
+  EXPECT_EQ(*confirmations, 1);
 }
 
 TEST_F(HttpServerTest, WithoutKeepAliveClosesAfterOneResponse) {

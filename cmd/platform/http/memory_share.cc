@@ -1,0 +1,37 @@
+#include "cmd/platform/http/memory_share.h"
+
+#include <utility>
+
+namespace http {
+
+MemoryShare::Claim::Claim(std::shared_ptr<MemoryShare> share, size_t bytes,
+                          wire::Callback<void()> on_granted)
+    : share_(std::move(share)), bytes_(bytes), on_granted_(std::move(on_granted)) {
+  const std::lock_guard lock(share_->mutex_);
+  was_granted_at_once_ = share_->used_bytes_ < share_->limit_bytes_;
+  if (was_granted_at_once_) {
+    share_->used_bytes_ += bytes_;
+  } else {
+    share_->waiting_.push_back(this);
+  }
+}
+
+MemoryShare::Claim::~Claim() {
+  MemoryShare& share = *share_;
+  const std::lock_guard lock(share.mutex_);
+  if (share.waiting_.remove(this) > 0) return;
+  share.used_bytes_ -= bytes_;
+  while (!share.waiting_.empty() && share.used_bytes_ < share.limit_bytes_) {
+    Claim& next = *share.waiting_.front();
+    share.waiting_.pop_front();
+    share.used_bytes_ += next.bytes_;
+    next.on_granted_();
+  }
+}
+
+size_t MemoryShare::used_bytes() const {
+  const std::lock_guard lock(mutex_);
+  return used_bytes_;
+}
+
+}  // namespace http
