@@ -12,6 +12,7 @@
 #include "cmd/broker/metrics/client_metrics.h"
 #include "cmd/broker/metrics/group_metrics.h"
 #include "cmd/broker/metrics/high_watermarks.h"
+#include "cmd/broker/metrics/memory_metrics.h"
 #include "cmd/broker/metrics/metric_sections.h"
 #include "cmd/broker/metrics/partition_metrics.h"
 #include "cmd/broker/metrics/repair_metrics.h"
@@ -59,7 +60,10 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
     if (facts) write_process(*facts, page_);
     if (services_.clients.request_metrics != nullptr)
       write_requests(*services_.clients.request_metrics, page_);
-    if (const auto network = options_.network()) write_network(*network, page_);
+    if (const auto network = options_.network()) {
+      write_network(*network, page_);
+      write_memory(services_, *network, page_);
+    }
     write_node(services_, page_);
     write_storage(services_, page_);
     write_replication(options_.replication(), page_);
