@@ -25,7 +25,7 @@ inline constexpr const char* kRestProxyTlsConfig = "odradek.rest.proxy.tls.liste
 class RestPort {
  public:
   // Each produce request keeps one until it is acknowledged.
-  static constexpr int kThreads = 32;
+  static constexpr int kThreads = 64;
 
   // INVALID_CONFIG if the URL of another registry is wrong.  REQUIRES: services outlives this.
   static wire::Result<std::unique_ptr<RestPort>> open(api::Services& services,

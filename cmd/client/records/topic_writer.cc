@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/records/leader_slots.h"
 #include "cmd/client/records/transaction.h"
 #include "wire/api/produce.h"
 
@@ -218,6 +219,13 @@ void TopicWriter::send(wire::NodeId leader, const std::vector<wire::PartitionInd
   };
   if (leader == wire::kNoNode)
     return refuse_all({ErrorCode::kLeaderNotAvailable, "the partition has no leader"});
+  std::optional<LeaderSlots::Slot> slot;
+  if (options_.leader_slots != nullptr &&
+      !slot.emplace(*options_.leader_slots, leader).is_taken()) {
+    return refuse_all({ErrorCode::kThrottlingQuotaExceeded,
+                       fmt::format("{} requests already wait for the partition's leader, broker {}",
+                                   options_.leader_slots->count(), leader)});
+  }
   const auto connection = client_.node(leader);
   if (!connection.ok()) return refuse_all(connection.error());
   if (auto started = idempotence_.start(**connection); !started.ok())

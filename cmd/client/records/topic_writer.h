@@ -39,6 +39,7 @@ void append_record(const OutgoingRecord& record, wire::TimestampMs timestamp,
 wire::Result<std::vector<wire::Bytes>> split_batch(const wire::Bytes& batch,
                                                    const wire::Compression& compression);
 
+class LeaderSlots;
 class Transaction;
 
 struct ProducerOptions {
@@ -67,6 +68,9 @@ struct ProducerOptions {
   size_t first_partition = 0;
   // Null: none.  REQUIRES: outlives the producer.
   Transaction* transaction = nullptr;
+  // A request that gets none of these is not sent, and fails with THROTTLING_QUOTA_EXCEEDED.  Null means
+  // no limit.  REQUIRES: they outlive each write.
+  LeaderSlots* leader_slots = nullptr;
   // Hears of each record that was written; its offset is none with acks=0.
   std::function<void(wire::PartitionIndex, const wire::RecordView&)> on_written = {};
 };

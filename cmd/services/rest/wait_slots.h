@@ -2,15 +2,25 @@
 // others go on serving.
 #pragma once
 
+#include <chrono>
 #include <semaphore>
 
+#include "cmd/client/records/leader_slots.h"
 #include "wire/base/types.h"
 
 namespace rest {
 
-struct WaitSlots {
-  explicit WaitSlots(int threads) : of_writes(threads * 5 / 8), of_reads(threads / 4) {}
+// A write waits for so long before it counts as held up.
+inline constexpr wire::DurationMs kUsualElectionMs = 2'000;
 
+// With one leader that hangs, all of these together leave some of the threads free.
+struct WaitSlots {
+  explicit WaitSlots(int threads)
+      : of_leaders(static_cast<size_t>(threads / 2), std::chrono::milliseconds(kUsualElectionMs)),
+        of_writes(threads * 5 / 16),
+        of_reads(threads / 8) {}
+
+  client::LeaderSlots of_leaders;
   std::counting_semaphore<> of_writes;
   std::counting_semaphore<> of_reads;
 };

@@ -12,14 +12,16 @@ namespace {
 // A writer is a few hundred bytes, and 50 for each partition.
 constexpr size_t kWritersMax = 1'000;
 
-client::ProducerOptions writer_options(const Access& access, const std::string& topic) {
+client::ProducerOptions writer_options(const Call& call, const std::string& topic) {
+  const Access& access = call.access;
   using Create = client::Client::Create;
   return {.topic = topic,
           .timeout_ms = static_cast<int32_t>(access.client.options().request_timeout_ms),
           .is_idempotent = true,
           .create = access.creates_topics ? Create::kYes : Create::kNo,
           .isolates_invalid_records = true,
-          .first_partition = os::SystemRandom().next()};
+          .first_partition = os::SystemRandom().next(),
+          .leader_slots = &call.wait_slots.of_leaders};
 }
 
 // The records of a request that go to one partition.
@@ -62,11 +64,12 @@ client::TopicWriter::Batches gather(client::TopicWriter& writer,
 
 }  // namespace
 
-Result<client::TopicWriter*> open_writer(Access& access, const std::string& topic) {
+Result<client::TopicWriter*> open_writer(const Call& call, const std::string& topic) {
+  Access& access = call.access;
   if (access.writers.size() >= kWritersMax) access.writers.clear();
   auto known = access.writers.find(topic);
   if (known == access.writers.end())
-    known = access.writers.try_emplace(topic, access.client, writer_options(access, topic)).first;
+    known = access.writers.try_emplace(topic, access.client, writer_options(call, topic)).first;
   client::TopicWriter& writer = known->second;
   const auto opened = writer.open(access.metadata_offset);
   if (opened.ok()) return &writer;
@@ -101,13 +104,15 @@ std::vector<WrittenRecord> write_records(Call& call, client::TopicWriter& writer
     }
     return wire::Status();
   };
-  constexpr wire::DurationMs kUsualElectionMs = 2'000;
   WaitPermit permit(call.wait_slots.of_writes, kUsualElectionMs);
   client::Wait wait(call.access.client.caller(), call.access.client.patience_ms());
-  const wire::Status ended = writer.write(std::move(batches), on_result, [&](const wire::Error&) {
-    return permit.allows(wait.waited_ms()) &&
-           wait.again(writer.options().topic + " takes no records now");
-  });
+  const wire::Status ended =
+      writer.write(std::move(batches), on_result, [&](const wire::Error& error) {
+        // Other requests have shown that this leader holds up its writes.
+        const bool is_held_up = error.code == wire::ErrorCode::kThrottlingQuotaExceeded;
+        return permit.allows(is_held_up ? kUsualElectionMs : wait.waited_ms()) &&
+               wait.again(writer.options().topic + " takes no records now");
+      });
   CHECK(ended.ok());
   return results;
 }

@@ -6,7 +6,7 @@
 namespace rest {
 
 // The writer of a topic, ready for records.  The topic may be created.
-Result<client::TopicWriter*> open_writer(Access& access, const std::string& topic);
+Result<client::TopicWriter*> open_writer(const Call& call, const std::string& topic);
 
 struct WrittenRecord {
   wire::PartitionIndex partition = -1;

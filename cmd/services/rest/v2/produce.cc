@@ -172,7 +172,7 @@ Result<Body> produce(Call& call) {
   if (auto checked = schema_type_of(format) ? check_has_schemas(*body) : Result<>(); !checked)
     return checked.error();
   // Before a schema is registered for a topic that there cannot be.
-  const auto writer = open_writer(call.access, call.arguments[0]);
+  const auto writer = open_writer(call, call.arguments[0]);
   if (!writer) return writer.error();
   const int32_t partition = call.arguments.size() > 1 ? call.number(1) : -1;
   if (partition >= (*writer)->partition_count()) {

@@ -216,7 +216,7 @@ Result<Body> produce(Call& call) {
     if (!object) return object.error();
     objects.push_back(*object);
   }
-  const auto writer = open_writer(call.access, call.arguments[1]);
+  const auto writer = open_writer(call, call.arguments[1]);
   if (!writer) return writer.error();
   Serializers serializers(call);
   std::vector<client::OutgoingRecord> records;

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 #include <gmock/gmock.h>
 
+#include "cmd/client/records/leader_slots.h"
 #include "cmd/client/records/producer.h"
 #include "tests/unit/cmd/broker/server/peers/fake_node.h"
 #include "tests/unit/cmd/client/test_caller.h"
@@ -121,14 +122,29 @@ class TopicWriting : public testing::Test {
   Caller caller_{test_hooks(), manual_time()};
   const std::unique_ptr<Client> client_ =
       Client::connect({.bootstrap = fmt::format("127.0.0.1:{}", node_.port())}, caller_).value();
+  LeaderSlots slots_{1, std::chrono::milliseconds(0)};
   TopicWriter writer_{*client_,
-                      {.topic = "t", .is_idempotent = true, .isolates_invalid_records = true}};
+                      {.topic = "t",
+                       .is_idempotent = true,
+                       .isolates_invalid_records = true,
+                       .leader_slots = &slots_}};
 };
 
 TEST_F(TopicWriting, AnInvalidRecordFailsAloneAndALeaderGetsOneRequestForItsPartitions) {
   EXPECT_THAT(write({{0, {batch_of("axb")}}, {1, {batch_of("c")}}}),
               ElementsAre("c NONE", "a NONE", "x INVALID_RECORD", "b NONE"));
   EXPECT_THAT(requests(), ElementsAre("1.0:axb 1.0:c", "1.0:a", "1.1:xb", "1.1:x", "1.1:b"));
+}
+
+TEST_F(TopicWriting, SendsNothingToALeaderThatHoldsUpAllItsSlots) {
+  ASSERT_TRUE(writer_.open());
+  const wire::NodeId leader = client_->brokers().value().front();
+  std::optional<LeaderSlots::Slot> held(std::in_place, slots_, leader);
+  EXPECT_THAT(write({{0, {batch_of("a")}}}), ElementsAre("a THROTTLING_QUOTA_EXCEEDED"));
+  EXPECT_THAT(requests(), testing::IsEmpty());
+
+  held.emplace(slots_, leader + 1);
+  EXPECT_THAT(write({{0, {batch_of("b")}}}), ElementsAre("b NONE"));
 }
 
 TEST_F(TopicWriting, ARetryKeepsItsSequenceAndAnAbandonedBatchEndsTheProducerId) {
