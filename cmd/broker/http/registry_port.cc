@@ -223,6 +223,10 @@ void RegistryPort::serve(const http::ServerRequest& request,
 }
 
 void RegistryPort::run_on_reader(Task task, wire::Reply<http::ServerResponse> reply) {
+  if (auto response = registry_->read_known_id(task.request, task.rights)) {
+    reply(*std::move(response));
+    return registry_->refresh();
+  }
   if (task.request.body.size() <= kReaderBodyBytesMax) {
     if (auto response = registry_->read(task.request, task.rights, task.arrival, &task.plan))
       return reply(*std::move(response));

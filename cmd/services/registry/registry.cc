@@ -1,6 +1,7 @@
 #include "cmd/services/registry/registry.h"
 
 #include <thread>
+#include <tuple>
 
 #include <fmt/core.h>
 
@@ -15,6 +16,7 @@ using Steady = std::chrono::steady_clock;
 constexpr std::chrono::seconds kReadWait{5};
 // After a failed read, requests go by what is known for so long.
 constexpr std::chrono::milliseconds kFailurePause{250};
+constexpr std::chrono::milliseconds kRefreshPause{100};
 constexpr std::chrono::milliseconds kRetryPause{100};
 constexpr std::chrono::seconds kKeepIdsPause{10};
 constexpr size_t kSkipsLoggedMax = 10;
@@ -142,6 +144,23 @@ std::optional<http::ServerResponse> Registry::read(const http::ServerRequest& re
   const int status = decision.response.status;
   if (!fresh && status >= 404) return response_to(request, refusal_of(fresh.error()));
   return std::move(decision.response);
+}
+
+std::optional<http::ServerResponse> Registry::read_known_id(const http::ServerRequest& request,
+                                                            const Rights& rights) {
+  const std::shared_lock lock(mutex_);
+  if (!is_loaded_ || !asks_for_known_id(store_, request)) return std::nullopt;
+  Decision decision = decide(store_, cluster_id_, request, rights);
+  if (decision.response.status != 200) return std::nullopt;
+  return std::move(decision.response);
+}
+
+void Registry::refresh() {
+  Time due = refresh_at_;
+  if (Steady::now() < due || !refresh_at_.compare_exchange_strong(due, Time::max())) return;
+  // A failure is told to the next request that needs the topic.
+  std::ignore = catch_up(Patience::kShort);
+  refresh_at_ = Steady::now() + kRefreshPause;
 }
 
 http::ServerResponse Registry::write(const http::ServerRequest& request, const Rights& rights,

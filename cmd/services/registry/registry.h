@@ -1,5 +1,6 @@
 // The schema registry of one broker.  Each request first reads _schemas to its end, so a client finds on any
 // broker what another one has acknowledged.  While the topic cannot be read, what is known is still served.
+// Consumers ask for schemas by their ids, which keep their meaning, so a known id waits for no read.
 //
 // Every call blocks, so none runs on a shard.  Any thread may call read(); one at a time calls the others.
 #pragma once
@@ -51,6 +52,12 @@ class Registry {
   // Nothing if the request has something to write, which is then in `plan`.  It waits a little for the first load.
   std::optional<http::ServerResponse> read(const http::ServerRequest& request, const Rights& rights,
                                            Time arrival, std::optional<Plan>* plan = nullptr);
+  // Responds from memory, if the request is for an id that is known and that the client may read.
+  std::optional<http::ServerResponse> read_known_id(const http::ServerRequest& request,
+                                                    const Rights& rights);
+  // After such a response, this finds what other brokers have deleted.  It reads the topic, unless another
+  // call is doing that, or has just done so.
+  void refresh();
   http::ServerResponse write(const http::ServerRequest& request, const Rights& rights,
                              Time deadline, std::optional<Plan> plan = std::nullopt);
   // Has the cluster keep the highest ids.  A write does that itself; this is for what load() has found, and
@@ -92,7 +99,8 @@ class Registry {
   std::timed_mutex reading_;  // of the topic
   std::atomic<uint64_t> reads_begun_ = 0;
   std::atomic<Time> failed_at_ = Time::min();  // if the last read has failed
-  uint64_t last_good_read_ = 0;                // guarded by reading_, as are the next two
+  std::atomic<Time> refresh_at_ = Time::min();
+  uint64_t last_good_read_ = 0;  // guarded by reading_, as are the next two
   wire::Offset position_ = 0;
   size_t skipped_records_ = 0;
 

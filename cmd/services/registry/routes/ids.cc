@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/platform/http/router.h"
 #include "cmd/services/registry/routes/call.h"
 #include "cmd/services/registry/state/contracts.h"
 #include "cmd/services/registry/state/settings.h"
@@ -125,6 +126,21 @@ std::map<std::string, std::vector<std::string>> aliases_of(const Call& call) {
 }
 
 }  // namespace
+
+bool asks_for_known_id(const Store& store, const http::ServerRequest& request) {
+  const auto arguments = http::match_path("schemas/ids/#", http::decoded_segments(request.path));
+  if (request.method != "GET" || !arguments) return false;
+  const std::string* const max_id = request.parameter("fetchMaxId");
+  if ((max_id != nullptr && *max_id != "false") ||
+      request.parameter(kFormerGuidParameter) != nullptr)
+    return false;
+  const int32_t id = wire::parse_number<int32_t>(arguments->front()).value_or(0);
+  const std::string* const subject = request.parameter("subject");
+  if (subject == nullptr || subject->empty()) return store.identity(kDefaultContext, id) != nullptr;
+  // A subject that lacks the id here may have got it in another context.
+  return store.find_by_id(follow_alias(store, Subject::parse(*subject)), id, Deleted::kShow) !=
+         nullptr;
+}
 
 Body list_schemas(Call& call) {
   constexpr size_t kSchemasMax = 1'000;

@@ -26,6 +26,9 @@ struct Decision {
 
 Decision decide(const Store& store, const std::string& cluster_id,
                 const http::ServerRequest& request, const Rights& rights);
+// Whether it is GET /schemas/ids/ID for a schema that the store has, so that later records cannot make it
+// another schema.  They can only delete it.
+bool asks_for_known_id(const Store& store, const http::ServerRequest& request);
 http::ServerResponse response_to(const http::ServerRequest& request, const Refusal& refusal);
 
 // The next records that empty the store, and keep its ids from being given out again.  None: it is empty.
