@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "storage/directory/boot_mark.h"
+#include "storage/directory/partition_directory.h"
 #include "wire/base/log.h"
 
 namespace storage {
@@ -274,6 +275,7 @@ void LogDirectory::check_in_place() {
   if (online() && is_on_probation()) probe();
   // Where the disk hangs, one who waits for it is enough.
   if (!online() || std::exchange(is_checking_, true)) return;
+  if (now_ms() >= count_strays_at_ms_) count_strays();
   struct Found {
     wire::Status status;
     std::optional<DiskSpace> space;
@@ -290,6 +292,23 @@ void LogDirectory::check_in_place() {
             is_checking_ = false;
             space_ = found->space;
             if (!found->status) fail(found->status.error());
+          }));
+}
+
+void LogDirectory::count_strays() {
+  constexpr wire::DurationMs kCountIntervalMs = 10'000;
+  count_strays_at_ms_ = INT64_MAX;
+  // The old count stays if the directory cannot be listed.
+  const auto count = std::make_shared<size_t>(stray_count_);
+  jobs(Job::kBackground)
+      .run(
+          [count, &files = services_.files, path = path_] {
+            if (const auto strays = list_strays(files, path)) *count = strays->size();
+          },
+          lifetime_.guard([this, count] {
+            stray_count_ = *count;
+            if (stray_count_ > 0)
+              count_strays_at_ms_ = std::min(count_strays_at_ms_, now_ms() + kCountIntervalMs);
           }));
 }
 

@@ -145,6 +145,11 @@ class LogDirectory {
   // REQUIRES: lock(); of several objects for one path, only one does this.
   void check_in_place();
 
+  // A folder has got the suffix -stray.  Its owner may remove it at any time, so check_in_place() counts
+  // such folders from now on, until there is none.
+  void note_stray() { count_strays_at_ms_ = 0; }
+  size_t stray_count() const { return stray_count_; }
+
   bool online() const { return !failure_; }
   // REQUIRES: !online().  What broke it.
   const wire::Error& failure() const { return *failure_; }
@@ -206,6 +211,7 @@ class LogDirectory {
   void end_awaited_job(DirectoryHealth::JobId job);
   void log_hang();
   void probe();
+  void count_strays();
 
   StorageServices& services_;
   const std::string path_;
@@ -230,6 +236,8 @@ class LogDirectory {
   wire::LatencyHistogram sync_times_;
   std::optional<wire::TimestampMs> logged_hang_ms_;  // when the hang began
   std::optional<DiskSpace> space_;
+  size_t stray_count_ = 0;
+  wire::TimestampMs count_strays_at_ms_ = INT64_MAX;
   std::optional<wire::Error> failure_;
   wire::Callback<void(LogDirectory&)> listener_;
   wire::Callback<void(Done)> write_checkpoints_;

@@ -32,6 +32,19 @@ std::optional<PartitionDirectory> parse_partition_directory(std::string_view nam
   return result;
 }
 
+wire::Result<std::vector<std::string>> list_strays(FileSystem& files,
+                                                   const std::string& directory) {
+  const auto entries = files.list(directory);
+  if (!entries) return entries.error();
+  std::vector<std::string> paths;
+  for (const DirectoryEntry& entry : *entries) {
+    const auto parsed = parse_partition_directory(entry.name);
+    if (entry.is_directory && parsed && parsed->suffix == kStrayDirectorySuffix)
+      paths.push_back(join_path(directory, entry.name));
+  }
+  return paths;
+}
+
 bool is_ignored_directory(std::string_view name) {
   return name == "remote-log-index-cache" || name == "lost+found";
 }

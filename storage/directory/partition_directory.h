@@ -9,7 +9,9 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "storage/fs/file_system.h"
 #include "storage/topic_partition.h"
 #include "wire/base/random.h"
 
@@ -28,6 +30,9 @@ struct PartitionDirectory {
 
 // Nothing if it is the name of no partition directory.
 std::optional<PartitionDirectory> parse_partition_directory(std::string_view name);
+
+// Returns the paths of the folders in a log directory that have the suffix -stray.
+wire::Result<std::vector<std::string>> list_strays(FileSystem& files, const std::string& directory);
 
 inline constexpr std::string_view kMetadataLogDirectory = "__cluster_metadata-0";
 

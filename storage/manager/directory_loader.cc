@@ -138,6 +138,7 @@ wire::Status DirectoryLoader::find_log(Listing& listing, const std::string& entr
   }
   if (parsed->suffix == kStrayDirectorySuffix) {
     wire::log::warn("leaving {} as it is", path);
+    listing.directory->note_stray();
     return {};
   }
   if (listing.names.insert(parsed->name).second) return add_log(listing, *parsed, std::move(path));

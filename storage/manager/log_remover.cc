@@ -17,11 +17,14 @@ wire::Status LogRemover::delete_log(std::unique_ptr<Log> log, wire::DurationMs d
 
 void LogRemover::set_aside(std::unique_ptr<Log> log, std::string_view reason) {
   const std::string path = log->path();
+  log->directory().note_stray();
   // A failure is logged with its directory.  The next start finds the log again.
   const auto renamed = rename_away(std::move(log), kStrayDirectorySuffix);
   if (!renamed) return;
-  wire::log::warn("{} is a stray: {}. It is now {}; delete it if its records are not needed", path,
-                  reason, *renamed);
+  wire::log::warn(
+      "{} is a stray: {}. It is now {}; delete it if its records are not needed, as "
+      "`odradek log strays --remove {}` does",
+      path, reason, *renamed, parent_path(path));
 }
 
 wire::Result<std::string> LogRemover::rename_away(std::unique_ptr<Log> log,

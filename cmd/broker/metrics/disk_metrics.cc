@@ -28,6 +28,7 @@ struct DiskFacts {
   wire::DurationMs read_wait_ms = 0;
   std::optional<storage::DiskSpace> space;
   wire::LatencyHistogram sync_times;
+  uint64_t strays = 0;
 };
 
 void add_directory(const storage::LogDirectory& directory, DiskFacts& disk) {
@@ -36,6 +37,7 @@ void add_directory(const storage::LogDirectory& directory, DiskFacts& disk) {
   if (directory.is_on_probation()) disk.health = std::max(disk.health, Health::kSlow);
   disk.write_wait_ms = std::max(disk.write_wait_ms, directory.longest_wait_ms());
   disk.read_wait_ms = std::max(disk.read_wait_ms, directory.longest_read_ms());
+  disk.strays += directory.stray_count();
   disk.sync_times.merge(directory.sync_times());
   if (!disk.space && disk.health != Health::kFailed) disk.space = directory.space();
 }
@@ -57,6 +59,9 @@ void write_disks(std::span<const storage::LogDirectory* const> directories,
               "The size of the log directory's file system.");
   Family usable("odradek_log_directory_free_bytes", MetricType::kGauge,
                 "The space that this node can still use in the log directory.");
+  Family strays("odradek_log_directory_strays", MetricType::kGauge,
+                "Folders of no replica, such as those of topics that were deleted while this "
+                "broker was down.");
   Family syncs("kafka_log_logflushstats_logflushrateandtimems", MetricType::kHistogram,
                "Syncs of logs and of the journal, in milliseconds.");
   for (const auto& [path, disk] : disks) {
@@ -67,11 +72,12 @@ void write_disks(std::span<const storage::LogDirectory* const> directories,
     wait.sample({directory, {"operation", "read"}}, to_seconds(disk.read_wait_ms));
     wait.sample({directory, {"operation", "write"}}, to_seconds(disk.write_wait_ms));
     syncs.histogram_ms(directory, disk.sync_times);
+    strays.sample({directory}, disk.strays);
     if (!disk.space) continue;
     size.sample({directory}, disk.space->total_bytes);
     usable.sample({directory}, disk.space->free_bytes);
   }
-  for (Family* family : {&offline, &state, &wait, &size, &usable, &syncs})
+  for (Family* family : {&offline, &state, &wait, &size, &usable, &strays, &syncs})
     page.push_back(family->take());
 }
 
