@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <string>
 
 #include "absl/strings/ascii.h"
 #include "wire/base/crc32c.h"
+#include "wire/base/text.h"
 #include "wire/base/utf8.h"
 #include "wire/records/message_set.h"
 #include "wire/records/record.h"
@@ -32,15 +34,37 @@ bool is_part_of_word(unsigned char c) {
   return absl::ascii_isalnum(c) || c == '-' || c == ':' || c == '.';
 }
 
+bool is_separator(unsigned char c) {
+  return absl::ascii_ispunct(c) || absl::ascii_isspace(c);
+}
+
+bool names_attempts(std::string_view word) {
+  const std::string lower = wire::to_lower(word);
+  return lower.contains("attempt") || lower.contains("retry") || lower.contains("retrie");
+}
+
+bool is_count_or_flag(std::string_view word) {
+  word = wire::trim(word, ":");
+  return std::ranges::all_of(word, absl::ascii_isdigit) || word == "true" || word == "false";
+}
+
+// A retry by hand may add or raise a count of its attempts.  Such a field brings its own punctuation.
 uint32_t checksum_without_volatile_words(std::string_view text, uint32_t sum = 0) {
+  bool follows_attempts = false;
   // An id of another length must not move the end of the part that counts.
   for (size_t counted = 0; !text.empty() && counted < kSimilarBytesMax;) {
     const auto word_size = std::ranges::find_if_not(text, is_part_of_word) - text.begin();
     const std::string_view part =
         text.substr(0, std::max<size_t>(1, static_cast<size_t>(word_size)));
     text.remove_prefix(part.size());
-    if (std::ranges::count_if(part, absl::ascii_isdigit) >= kVolatileDigitsMin) continue;
-    sum = checksum(part, sum);
+    if (std::ranges::all_of(part, is_separator)) continue;
+    const bool is_attempt_count = follows_attempts && is_count_or_flag(part);
+    // An underscore ends a word, as in retry_count.
+    follows_attempts = names_attempts(part) || (follows_attempts && part == "count");
+    if (follows_attempts || is_attempt_count ||
+        std::ranges::count_if(part, absl::ascii_isdigit) >= kVolatileDigitsMin)
+      continue;
+    sum = checksum(" ", checksum(part, sum));
     counted += part.size();
   }
   return sum;

@@ -14,7 +14,7 @@ namespace api::findings {
 struct Fingerprint {
   uint32_t exact = 0;  // of key and value
   // Also equal for a record that the application may have built anew: one with the same key and
-  // the same text, but for long ids and times.  Binary values with the same key are all similar.
+  // the same text, but for long ids, times and a count of attempts.  Binary values with the same key are all similar.
   uint32_t similar = 0;
   uint32_t key = 0;  // It leaves out long ids and times, too.  It is 0 only without a key.
 

@@ -24,6 +24,16 @@ TEST(Fingerprint, IsTheSameInAnyFormatAndWithAnyTimestampOrHeader) {
   EXPECT_NE(fingerprint_of("keyv", "alue").exact, fingerprint_of("key", "value").exact);
 }
 
+TEST(Fingerprint, RecordsAreSimilarIfOnlyTheirCountOfAttemptsDiffers) {
+  const auto similar = [](std::string_view value) { return fingerprint_of({}, value).similar; };
+  for (const char* retry : {R"({"order":5,"attempt":2})", R"({"retry_count":1,"order":5})",
+                            R"({"order":5,"isRetry":true})"})
+    EXPECT_EQ(similar(R"({"order":5})"), similar(retry)) << retry;
+  EXPECT_EQ(similar("order 5"), similar("order 5 (retry 1)"));
+  EXPECT_NE(similar(R"({"attempt":1,"order":5})"), similar(R"({"attempt":1,"order":6})"));
+  EXPECT_NE(similar("1 23"), similar("12 3"));
+}
+
 TEST(Fingerprint, RecordsAreSimilarIfOnlyIdsAndTimesDiffer) {
   const auto similar = [](std::string_view value) { return fingerprint_of({}, value).similar; };
   EXPECT_EQ(similar("7 at 1767679184.5 id 0f8fad5b-d9cb-469f-a165-70867728950e"),
