@@ -153,6 +153,7 @@ class ChaosTest : public testing::Test {
   ErrorCode heartbeat() {
     const auto response = send<wire::HeartbeatResponse>(member_, 0);
     node_.advance(100);
+    if (!response->has_value()) node_.advance(Chaos::kNextFetchWaitMs);
     return response->value().error_code;
   }
 
@@ -312,6 +313,19 @@ TEST_F(ChaosTest, RecordsWaitForTheHeartbeatThatTellsOfARebalance) {
   EXPECT_THAT(join(), ElementsAre(testing::StartsWith("(chaos)"), member_.member_id));
   EXPECT_EQ(heartbeat(), ErrorCode::kRebalanceInProgress);
   EXPECT_THAT(join(), ElementsAre(member_.member_id));
+}
+
+TEST_F(ChaosTest, AConsumerLearnsOfARebalanceOnlyWhenItHasTakenItsRecords) {
+  plan(Occasion::kRead, EventKind::kRebalance, EventForm::kLong);
+  join();
+  produce();
+  fetch();
+  const auto response = send<wire::HeartbeatResponse>(member_, 0);
+  node_.advance(5 * Chaos::kPollTimeMs);
+  EXPECT_FALSE(response->has_value());
+  fetch();
+  node_.advance(Chaos::kPollTimeMs);
+  EXPECT_EQ(response->value().error_code, ErrorCode::kRebalanceInProgress);
 }
 
 TEST_F(ChaosTest, ABriefVisitorIsGoneBeforeTheNextGeneration) {

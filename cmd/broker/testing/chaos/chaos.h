@@ -42,6 +42,10 @@ class Chaos final : public Interceptor {
   static constexpr wire::DurationMs kRefusalMs = 250;
   // Most consumers send a heartbeat every 3 s.  Some send none while they wait for records.
   static constexpr wire::DurationMs kHeartbeatWaitMs = 3'500;
+  // The response to that heartbeat waits for so long until the consumer fetches again, which shows that
+  // it has the records.  librdkafka fetches before its application polls, so that gets a moment more.
+  static constexpr wire::DurationMs kNextFetchWaitMs = 1'000;
+  static constexpr wire::DurationMs kPollTimeMs = 100;
 
   // Returns null unless the broker has the test controls, and its run has a plan in `files`.
   // REQUIRES: services and the connections outlive the result.
@@ -140,13 +144,14 @@ class Chaos final : public Interceptor {
   void pause(const std::string& group_id, wire::DurationMs limit_ms);
   void resume(const std::string& group_id);
   wire::DurationMs pause_left_ms(const std::string& group_id) const;
-  // These name the holders of the responses that wait for a group.
+  // These name the holders of the responses that wait for a group or a client.
   static std::string until_heartbeat(const std::string& group_id) {
     return "heartbeat " + group_id;
   }
   static std::string until_assignment(const std::string& group_id) {
     return "assignment " + group_id;
   }
+  static std::string until_fetch(const std::string& client_id) { return "fetch " + client_id; }
 
   Services& services_;
   const Plan plan_;

@@ -19,8 +19,6 @@
 namespace api::chaos {
 namespace {
 
-// A consumer gets so long to poll the records that have waited for its heartbeat.
-constexpr wire::DurationMs kPollTimeMs = 100;
 // With the consumer protocol the broker sets the interval, and each step of a rebalance takes one.
 constexpr int64_t kHeartbeatIntervalMs = 250;
 
@@ -110,9 +108,12 @@ bool Chaos::take_consumer_heartbeat(Intercepted& request, ResponseSlot& slot) {
 void Chaos::pass_on_heartbeat(const std::string& group_id, Intercepted& request,
                               ResponseSlot& slot) {
   if (held_.release(until_heartbeat(group_id))) {
-    return request.pass_on(catch_outcome(slot, [this, chaos = lifetime_.watch()](Outcome outcome) {
-      chaos.has_ended() ? outcome.deliver() : held_.hold({}, kPollTimeMs, std::move(outcome));
-    }));
+    const auto hold = [this, chaos = lifetime_.watch(),
+                       holder = until_fetch(request.client_id)](Outcome outcome) {
+      if (chaos.has_ended()) return outcome.deliver();
+      held_.hold(holder, kNextFetchWaitMs, std::move(outcome));
+    };
+    return request.pass_on(catch_outcome(slot, hold));
   }
   // In a cluster, the coordinator may see none of the member's fetches.
   if (services_.image->cluster().brokers.size() > 1) {

@@ -53,6 +53,7 @@ bool Chaos::take_find_coordinator() {
 }
 
 bool Chaos::take_fetch(Intercepted& request, ResponseSlot& slot) {
+  held_.release_after(until_fetch(request.client_id), kPollTimeMs);
   tree::Value body;
   const bool may_change = events_left_ > 0 && needs_uneven_reads(plan_) &&
                           tree::decode_request(request.key, request.version, request.body(), body);

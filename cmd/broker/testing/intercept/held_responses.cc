@@ -37,6 +37,14 @@ bool HeldResponses::release(std::string_view holder) {
   return had_any;
 }
 
+void HeldResponses::release_after(std::string_view holder, wire::DurationMs delay_ms) {
+  for (auto held = held_.begin(); held != held_.end(); ++held) {
+    if (held->holder != holder) continue;
+    held->holder.clear();
+    held->timer.set(timers_, delay_ms, [this, held] { deliver(held); });
+  }
+}
+
 void HeldResponses::release_all() {
   while (!held_.empty()) deliver(held_.begin());
 }

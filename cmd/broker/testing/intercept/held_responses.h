@@ -29,6 +29,8 @@ class HeldResponses {
   void hold(std::string holder, wire::DurationMs delay_ms, Outcome outcome);
   // Delivers the responses of this holder now, and returns whether it had any.
   bool release(std::string_view holder);
+  // Its responses leave after this delay in place of their own, and belong to no holder any more.
+  void release_after(std::string_view holder, wire::DurationMs delay_ms);
   void release_all();
 
  private:
