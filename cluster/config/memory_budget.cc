@@ -15,24 +15,22 @@ MemoryBudget divide_memory(const BrokerConfig& config, int64_t machine_bytes) {
     return config.given().contains(name) ? config.get_long(name) : share;
   };
   const int64_t total = set_or("odradek.max.memory.bytes", machine_bytes);
-  const auto set_or_default_within = [&](const std::string& name, int64_t share) {
-    return set_or(name, std::min(config.get_long(name), share));
-  };
+  const bool keeps_files = config.durability() == Durability::kMemory;
+  // No request waits for a disk then, so small buffers do, and the records get the rest.
+  const int64_t basis = keeps_files ? std::max(std::min(total, 128 * kMiB), total / 4) : total;
   const int64_t queued_max = config.get_long("queued.max.request.bytes");
   MemoryBudget budget{
       .total = total,
-      .requests = queued_max > 0 ? queued_max : set_or("odradek.max.inflight.bytes", total / 4),
-      .responses = set_or("odradek.max.unsent.bytes", total / 8),
-      .http_requests = std::min(total / 16, 1'024 * kMiB),
-      .http_responses = std::min(total / 16, 256 * kMiB),
-      .cleaner = set_or_default_within("log.cleaner.dedupe.buffer.size", total / 16),
-      .decompression = set_or_default_within("odradek.decompression.max.bytes", total / 16),
-      .tail_cache = std::min(total / 32, 64 * kMiB)};
-  if (config.durability() != Durability::kMemory) return budget;
+      .requests = queued_max > 0 ? queued_max : set_or("odradek.max.inflight.bytes", basis / 4),
+      .responses = set_or("odradek.max.unsent.bytes", basis / 8),
+      .http_requests = std::min(basis / 16, 1'024 * kMiB),
+      .http_responses = std::min(basis / 16, 256 * kMiB),
+      .cleaner = set_or("log.cleaner.dedupe.buffer.size", std::min(basis / 16, 128 * kMiB)),
+      .tail_cache = std::min(basis / 32, 64 * kMiB)};
+  if (!keeps_files) return budget;
   int64_t left = total - std::max(kProgramBytes, total / 16);
-  for (const int64_t share :
-       {budget.requests, budget.responses, budget.http_requests, budget.http_responses,
-        budget.cleaner, budget.decompression, budget.tail_cache}) {
+  for (const int64_t share : {budget.requests, budget.responses, budget.http_requests,
+                              budget.http_responses, budget.cleaner, budget.tail_cache}) {
     left -= std::min(share, left);
   }
   budget.files = std::max(left, total / 4);

@@ -19,7 +19,6 @@ struct MemoryBudget {
   int64_t http_requests = 0;   // their bodies, and the work on them
   int64_t http_responses = 0;  // until clients have read them
   int64_t cleaner = 0;         // the maps of keys
-  int64_t decompression = 0;   // one batch
   int64_t tail_cache = 0;      // the newest records of logs
   int64_t files = 0;           // It is 0 unless odradek.durability=memory keeps the logs there.
 

@@ -113,8 +113,6 @@ storage::CleanerOptions cleaner_options(const Layers& layers) {
   options.load_factor = to_double(text("log.cleaner.io.buffer.load.factor"));
   options.io_bytes_per_second = to_double(text("log.cleaner.io.max.bytes.per.second"));
   options.backoff_ms = to_long(text("log.cleaner.backoff.ms"));
-  // This is not the budget's share.  A stored batch that the cleaner cannot read would keep the records
-  // that later tombstones delete.
   options.inflate_limit =
       static_cast<size_t>(layers.file.get_long("odradek.decompression.max.bytes"));
   return options;
@@ -141,7 +139,8 @@ replica::PartitionOptions partition_options(const metadata::ConfigMap& topic,
   };
   options.throttled_as_leader = throttled("leader.replication.throttled.replicas");
   options.throttled_as_follower = throttled("follower.replication.throttled.replicas");
-  options.inflate_limit = static_cast<size_t>(layers.file.memory().decompression);
+  options.inflate_limit =
+      static_cast<size_t>(layers.file.get_long("odradek.decompression.max.bytes"));
   return options;
 }
 

@@ -220,8 +220,7 @@ constexpr ConfigDef kOdradekRows[] = {
      "throughput."},
     {"odradek.decompression.max.bytes", Type::kLong, "268435456", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
-     "What one compressed batch may inflate to; a larger one is refused. If not set, at most a "
-     "sixteenth of the memory that this process may use."},
+     "What one compressed batch may inflate to; a larger one is refused."},
     {"odradek.downconversion.max.bytes", Type::kLong, "33554432", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
      "Bytes that records converted for consumers older than 0.11 may hold until they are sent, of "

@@ -36,7 +36,8 @@ wire::ErrorCode check_message_format(const Services& services, std::string_view 
   if (!view.ok()) return wire::ErrorCode::kNone;
   if (view->has_producer_id()) return wire::ErrorCode::kUnsupportedForMessageFormat;
   bool has_headers = false;
-  const auto limit = static_cast<size_t>(services.config->memory().decompression);
+  const auto limit =
+      static_cast<size_t>(services.config->get_long("odradek.decompression.max.bytes"));
   const wire::Status read = for_each_record_view(*view, limit, [&](const wire::RecordView& record) {
     has_headers = !record.headers.empty();
     return !has_headers;

@@ -22,16 +22,15 @@ TEST(MemoryBudget, AllSharesTogetherLeaveRoomForTheProgram) {
   for (const int64_t mib : {128, 512, 4'096, 65'536}) {
     const MemoryBudget budget = budget_for(mib, {{"odradek.durability", "memory"}});
     EXPECT_LE(budget.requests + budget.responses + budget.http_requests + budget.http_responses +
-                  budget.cleaner + budget.decompression + budget.tail_cache + budget.files,
+                  budget.cleaner + budget.tail_cache + budget.files,
               (mib - 12) * kBudgetMiB);
-    EXPECT_GE(budget.files, mib * kBudgetMiB / 4);
+    EXPECT_GE(budget.files, mib * kBudgetMiB * (mib < 512 ? 1 : 3) / 4);
   }
   EXPECT_EQ(budget_for(128).files, 0);
 }
 
 TEST(MemoryBudget, ALargeMachineHasTheDefaultsOfTheProperties) {
   EXPECT_EQ(budget_for(4'096).cleaner, 128 * kBudgetMiB);
-  EXPECT_EQ(budget_for(4'096).decompression, 256 * kBudgetMiB);
   EXPECT_EQ(budget_for(128).cleaner, 8 * kBudgetMiB);
 }
 
