@@ -19,23 +19,24 @@ class LogsInMemory : public testing::Test {
  protected:
   using Produced = wire::ProduceResponse::PartitionProduceResponse;
   static constexpr int64_t kCapacityBytes = 8 << 20;
+  static constexpr int32_t kPartitions = 20;
 
   void start(cluster::config::Properties properties = {}) {
     properties.insert({{"odradek.durability", "memory"}, {"odradek.max.memory.bytes", "33554432"}});
     node_.emplace(files_, clock_, 1, SingleNodeOptions{std::move(properties)});
     node_->start();
     ASSERT_EQ(node_->node().config().memory().files, kCapacityBytes);
-    node_->create("orders", 1);
+    node_->create("orders", kPartitions);
   }
 
-  // Sends a batch of 100 KB.
+  // Sends a batch of 100 KB to the next partition.
   Produced produce(const std::string& topic) {
     wire::RecordBatchBuilder builder;
     builder.append(clock_.wall_ms(), "key", std::string(100'000, 'x'));
     wire::ProduceRequest request;
     request.acks = 1;
     request.topic_data.emplace_back().name = topic;
-    request.topic_data.back().partition_data.emplace_back().records = builder.build();
+    request.topic_data.back().partition_data.push_back({batches_++ % kPartitions, builder.build()});
     const auto response = node_->call<wire::ProduceResponse>(request, 9);
     return response.value().responses.at(0).partition_responses.at(0);
   }
@@ -49,6 +50,7 @@ class LogsInMemory : public testing::Test {
   wire::ManualClock clock_{1'700'000'000'000};
   storage::MemoryFileSystem files_{clock_, kCapacityBytes};
   std::optional<SingleNode> node_;
+  int32_t batches_ = 0;
 };
 
 TEST_F(LogsInMemory, RefuseRecordsWhenTheyAreFullAndNameTheWayOut) {
@@ -67,13 +69,15 @@ TEST_F(LogsInMemory, FreeADeletedTopicAtOnce) {
   ASSERT_LT(fill("orders"), 300);
   wire::DeleteTopicsRequest request;
   request.topics.emplace_back().name = "orders";
-  ASSERT_TRUE(node_->call<wire::DeleteTopicsResponse>(request));
-  node_->create("invoices", 1);
+  request.timeout_ms = 1'000;
+  const auto response = node_->call<wire::DeleteTopicsResponse>(request);
+  ASSERT_EQ(response.value().responses.at(0).error_code, wire::ErrorCode::kNone);
+  node_->create("invoices", kPartitions);
   EXPECT_GT(fill("invoices"), 55);
 }
 
 TEST_F(LogsInMemory, ApplyRetentionBeforeTheyAreFull) {
-  start({{"log.retention.bytes", "1000000"}});
+  start({{"log.retention.bytes", "100000"}});
   EXPECT_EQ(fill("orders"), 300);
 }
 

@@ -30,9 +30,21 @@ void MemoryDisk::make_room_after(wire::DurationMs delay_ms) {
   timer_.set(timers_, delay_ms, [this] {
     timers_.note_work("retention");
     admitted_bytes_ = 0;
+    close_segments();
     directories_.catch_up();
     directories_.checkpoint();
   });
+}
+
+// Retention and the cleaner leave the active segment alone.  With many partitions, the share would be
+// full before any of them rolls.
+void MemoryDisk::close_segments() {
+  constexpr int64_t kClosedBytesMin = 16 << 10;
+  for (storage::Log* const log : directories_.logs()) {
+    if (!log->directory().online() || log->segments().active().size() < kClosedBytesMin) continue;
+    if (const wire::Status rolled = log->roll(); !rolled.ok())
+      wire::log::error("new segment of {}: {}", log->name().to_string(), rolled.error().detail);
+  }
 }
 
 wire::Error MemoryDisk::refusal(const storage::DiskSpace& space) {

@@ -31,6 +31,7 @@ class MemoryDisk {
 
  private:
   void make_room_after(wire::DurationMs delay_ms);
+  void close_segments();
   wire::Error refusal(const storage::DiskSpace& space);
 
   storage::LogDirectories& directories_;
