@@ -117,10 +117,12 @@ http::ServerResponse RestPort::body_too_large(size_t bytes_max) {
 }
 
 // The data are in the body, in the serialized records and in their batches.
-size_t RestPort::memory_for_body(size_t bytes) {
+size_t RestPort::memory_for_body(size_t bytes, std::string_view body) {
   constexpr size_t kRecordBytesMin = std::string_view(R"({"value":1},)").size();
   constexpr size_t kMemoryForRecord = 400;  // with its part of the response
-  return 3 * bytes + std::min(bytes / kRecordBytesMin, rest::v2::kRecordsMax) * kMemoryForRecord;
+  const size_t objects = body.empty() ? bytes : static_cast<size_t>(std::ranges::count(body, '{'));
+  return 3 * bytes +
+         std::min({objects, bytes / kRecordBytesMin, rest::v2::kRecordsMax}) * kMemoryForRecord;
 }
 
 bool RestPort::allows_origin(const std::string& origin) const {

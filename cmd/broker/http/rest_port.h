@@ -38,8 +38,8 @@ class RestPort {
   void abandon_consumers();
 
   static http::ServerResponse body_too_large(size_t bytes_max);
-  // Returns the most memory that a request with such a body takes.
-  static size_t memory_for_body(size_t bytes);
+  // See http::ServerOptions.
+  static size_t memory_for_body(size_t bytes, std::string_view body);
 
  private:
   RestPort(api::Services& services, std::unique_ptr<Host> host);

@@ -17,14 +17,21 @@ MemoryShare::Claim::Claim(std::shared_ptr<MemoryShare> share, size_t bytes,
 }
 
 MemoryShare::Claim::~Claim() {
-  MemoryShare& share = *share_;
-  const std::lock_guard lock(share.mutex_);
-  if (share.waiting_.remove(this) > 0) return;
-  share.used_bytes_ -= bytes_;
-  while (!share.waiting_.empty() && share.used_bytes_ < share.limit_bytes_) {
-    Claim& next = *share.waiting_.front();
-    share.waiting_.pop_front();
-    share.used_bytes_ += next.bytes_;
+  const std::lock_guard lock(share_->mutex_);
+  if (share_->waiting_.remove(this) == 0) share_->release(bytes_);
+}
+
+void MemoryShare::Claim::shrink_to(size_t bytes) {
+  const std::lock_guard lock(share_->mutex_);
+  if (bytes < bytes_) share_->release(std::exchange(bytes_, bytes) - bytes);
+}
+
+void MemoryShare::release(size_t bytes) {
+  used_bytes_ -= bytes;
+  while (!waiting_.empty() && used_bytes_ < limit_bytes_) {
+    Claim& next = *waiting_.front();
+    waiting_.pop_front();
+    used_bytes_ += next.bytes_;
     next.on_granted_();
   }
 }

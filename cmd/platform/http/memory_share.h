@@ -1,4 +1,4 @@
-// Memory that the connections of all HTTP servers of a node may hold together.
+// Memory that the connections of several HTTP servers may hold together.
 //
 // A claim is granted while the granted ones hold less than the limit.  So the largest request can be
 // served, and the limit is exceeded by one claim at most.  Thread-safe.
@@ -26,12 +26,14 @@ class MemoryShare {
     Claim& operator=(const Claim&) = delete;
 
     bool was_granted_at_once() const { return was_granted_at_once_; }
+    // Gives back what it holds beyond `bytes`.  REQUIRES: it is granted.
+    void shrink_to(size_t bytes);
 
    private:
     friend class MemoryShare;
 
     const std::shared_ptr<MemoryShare> share_;
-    const size_t bytes_;
+    size_t bytes_;  // guarded by the share's mutex
     wire::Callback<void()> on_granted_;
     bool was_granted_at_once_ = false;
   };
@@ -41,6 +43,9 @@ class MemoryShare {
   size_t used_bytes() const;
 
  private:
+  // REQUIRES: mutex_ is held.
+  void release(size_t bytes);
+
   const size_t limit_bytes_;
   mutable std::mutex mutex_;  // It guards the rest.
   size_t used_bytes_ = 0;

@@ -366,7 +366,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   // Nothing is read meanwhile, so the body waits in the client's socket.
   void claim_for_body(size_t body_bytes, void (Connection::*step)()) {
     const Completion granted = then(&Connection::on_claim_granted);
-    claim_.emplace(loop_.options_.request_memory, loop_.options_.memory_for_body(body_bytes),
+    claim_.emplace(loop_.options_.request_memory, loop_.options_.memory_for_body(body_bytes, {}),
                    [&context = loop_.context_, granted] {
                      asio::post(context, [granted] { granted({}, 0); });
                    });
@@ -426,6 +426,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
   void call_handler() {
     request_.body = std::move(parser_->get().body());
+    if (claim_)
+      claim_->shrink_to(loop_.options_.memory_for_body(request_.body.size(), request_.body));
     // The connection keeps its place until the handler responds, which bounds the handler's queue.
     timeout_.expires_at(asio::steady_timer::time_point::max());
     loop_.handler_(std::move(request_),

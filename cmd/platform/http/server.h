@@ -101,8 +101,10 @@ struct ServerOptions {
   // large response to a GET becomes a 503 if the second has no room.  Null means no limit.
   std::shared_ptr<MemoryShare> request_memory = nullptr;
   std::shared_ptr<MemoryShare> response_memory = nullptr;
-  // Returns the most that a request with such a body takes, until its response is written.
-  size_t (*memory_for_body)(size_t bytes) = [](size_t bytes) { return 4 * bytes; };
+  // Returns the most that a request takes until its response is written.  It is asked with the size of
+  // the body alone, and again when it can look at the body.
+  size_t (*memory_for_body)(size_t bytes, std::string_view body) =
+      [](size_t bytes, std::string_view /*body*/) { return 4 * bytes; };
 };
 
 class Server {

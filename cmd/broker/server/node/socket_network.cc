@@ -44,10 +44,6 @@ SocketNetwork::SocketNetwork(Shard& shard, wire::Random& random, Ports ports)
       ports_(std::move(ports)),
       config_(ports_.config),
       shards_(shards_of(config_)),
-      http_request_memory_(
-          std::make_shared<http::MemoryShare>(static_cast<size_t>(config_.memory().http_requests))),
-      http_response_memory_(std::make_shared<http::MemoryShare>(
-          static_cast<size_t>(config_.memory().http_responses))),
       security_(shard, config_,
                 [this] {
                   listeners_.update();
@@ -153,8 +149,10 @@ bool SocketNetwork::is_response_memory_full() const {
 std::optional<metrics::NetworkFacts> SocketNetwork::facts() const {
   if (clients_ == nullptr && config_.is_broker()) return std::nullopt;
   metrics::NetworkFacts sum;
-  sum.http_request_memory = http_request_memory_->used_bytes();
-  sum.http_response_memory = http_response_memory_->used_bytes();
+  for (const HttpMemory* memory : {&rest_memory_, &other_http_memory_}) {
+    sum.http_request_memory += memory->requests->used_bytes();
+    sum.http_response_memory += memory->responses->used_bytes();
+  }
   sum.turns = shard_.turn_lengths();
   for (const auto& endpoint : config_.listeners())
     sum.connections_by_listener.try_emplace(endpoint.listener, 0);

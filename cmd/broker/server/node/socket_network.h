@@ -62,6 +62,14 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   const HttpPorts& rest_ports() const { return rest_ports_; }
 
  private:
+  // A part of the budget's shares for HTTP.
+  struct HttpMemory {
+    HttpMemory(const cluster::config::MemoryBudget& budget, int quarters);
+    void apply_to(http::ServerOptions& options) const;
+
+    std::shared_ptr<http::MemoryShare> requests;
+    std::shared_ptr<http::MemoryShare> responses;
+  };
   // What has HTTP ports of its own, by the names of its properties.
   struct HttpService {
     std::string_view setting;
@@ -96,8 +104,9 @@ class SocketNetwork final : public Network, private NetworkSecurity {
   Ports ports_;
   const cluster::config::BrokerConfig& config_;
   const ShardPlan shards_;
-  const std::shared_ptr<http::MemoryShare> http_request_memory_;
-  const std::shared_ptr<http::MemoryShare> http_response_memory_;
+  // The proxy has shares of its own, so that its users cannot hold up the registry, the console or metrics.
+  const HttpMemory rest_memory_{config_.memory(), /*quarters=*/3};
+  const HttpMemory other_http_memory_{config_.memory(), /*quarters=*/1};
   NodeSecurity security_;
   PeerTransport transport_;
   // Null until their listeners serve.

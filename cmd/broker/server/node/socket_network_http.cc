@@ -14,6 +14,7 @@
 #include "cmd/broker/server/listeners/port_host.h"
 #include "cmd/broker/server/node/socket_network.h"
 #include "cmd/platform/http/client.h"
+#include "cmd/platform/http/memory_share.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/network_facts.h"
 #include "wire/base/log.h"
@@ -66,6 +67,17 @@ std::optional<http::ServerResponse> refuse_unknown_name(
 
 }  // namespace
 
+SocketNetwork::HttpMemory::HttpMemory(const cluster::config::MemoryBudget& budget, int quarters)
+    : requests(std::make_shared<http::MemoryShare>(
+          static_cast<size_t>(budget.http_requests / 4 * quarters))),
+      responses(std::make_shared<http::MemoryShare>(
+          static_cast<size_t>(budget.http_responses / 4 * quarters))) {}
+
+void SocketNetwork::HttpMemory::apply_to(http::ServerOptions& options) const {
+  options.request_memory = requests;
+  options.response_memory = responses;
+}
+
 wire::Status SocketNetwork::open_http(console::Routes& routes) {
   if (auto opened = open_console_port(routes); !opened.ok()) return opened;
   if (auto opened = open_registry_ports(routes); !opened.ok()) return opened;
@@ -86,8 +98,7 @@ wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address
   HttpOptions options{.host = where.host, .port = where.port};
   options.has_ipv6_loopback = config_.get_bool("odradek.loopback.ipv6");
   options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
-  options.limits.request_memory = http_request_memory_;
-  options.limits.response_memory = http_response_memory_;
+  other_http_memory_.apply_to(options.limits);
   const std::string listener =
       tls_setting == nullptr ? "" : wire::to_upper(config_.get_string(tls_setting));
   if (listener.empty()) return options;
@@ -202,6 +213,7 @@ wire::Status SocketNetwork::open_rest_ports(console::Routes& routes) {
        [this](http::ServerOptions& limits) {
          limits.body_bytes_max =
              static_cast<size_t>(config_.get_int("odradek.rest.proxy.max.body.bytes"));
+         rest_memory_.apply_to(limits);
          limits.memory_for_body = http_ports::RestPort::memory_for_body;
          limits.too_large = http_ports::RestPort::body_too_large(limits.body_bytes_max);
          limits.has_all_methods = true;
