@@ -1,6 +1,7 @@
 #include "cmd/broker/testing/intercept/findings/fingerprint.h"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <string>
 
@@ -40,7 +41,9 @@ bool is_separator(unsigned char c) {
 
 bool names_attempts(std::string_view word) {
   const std::string lower = wire::to_lower(word);
-  return lower.contains("attempt") || lower.contains("retry") || lower.contains("retrie");
+  const auto is_named = [&lower](const char* name) { return lower.contains(name); };
+  return std::ranges::none_of(word, absl::ascii_isdigit) &&
+         std::ranges::any_of(std::array{"attempt", "retry", "retries", "retried"}, is_named);
 }
 
 bool is_count_or_flag(std::string_view word) {

@@ -31,6 +31,8 @@ TEST(Fingerprint, RecordsAreSimilarIfOnlyTheirCountOfAttemptsDiffers) {
     EXPECT_EQ(similar(R"({"order":5})"), similar(retry)) << retry;
   EXPECT_EQ(similar("order 5"), similar("order 5 (retry 1)"));
   EXPECT_NE(similar(R"({"attempt":1,"order":5})"), similar(R"({"attempt":1,"order":6})"));
+  EXPECT_NE(similar("retrieved 17"), similar("retrieved 18"));
+  EXPECT_NE(similar("retry-1"), similar("retry-2"));
   EXPECT_NE(similar("1 23"), similar("12 3"));
 }
 

@@ -146,12 +146,12 @@ TEST_F(EvidenceTest, InACompactedTopicTheNextValueOfAKeyReplacesARefusedOne) {
 
 TEST_F(EvidenceTest, AKeyWithOneValueNamesItsRecord) {
   key_ = "anna";
-  refuse(batch({"attempt 1"}));
+  refuse(batch({"pending"}));
   key_ = "ben";
   go_on();
   EXPECT_THAT(found(), ElementsAre(StartsWith("loss: ")));
   key_ = "anna";
-  write("attempt 2");
+  write("sent again");
   EXPECT_THAT(found(), is_hint("similar records"));
 }
 
