@@ -45,6 +45,7 @@ bool await_write_back(int fd, int64_t position, int64_t size);
 // These are hints.  Unlike a read, the first one reads nothing ahead.
 void begin_reading(int fd, int64_t position, int64_t size);
 void drop_clean_pages(int fd);
+void ask_for_huge_pages(std::span<uint8_t> memory);
 void allocate_behind_end(int fd, int64_t position, int64_t size);
 
 }  // namespace storage

@@ -9,15 +9,14 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "storage/fs/page_cache.h"
+#include "storage/fs/direct_buffer.h"
 
 namespace storage {
 namespace {
 
 constexpr size_t kDirectReadBytesMax = 512 << 10;
-// A file has one write in flight, so this much is all that a distant disk gets in a round trip.
-constexpr size_t kDirectWriteBytesMax = 4 << 20;
 
-// The device takes the bytes of a direct call straight from this memory, which must be aligned for that.
+// The device puts the bytes of a direct read straight into this memory, which must be aligned for that.
 class AlignedBuffer {
  public:
   explicit AlignedBuffer(size_t size) {
@@ -98,8 +97,9 @@ wire::Result<bool> write_uncached_pages(int fd, const std::string& path, int64_t
   const absl::Cleanup closes = [direct_fd] { ::close(direct_fd); };
   size_t size = 0;
   for (const wire::Bytes& chunk : pages) size += chunk.size();
-  const AlignedBuffer memory(std::min(size, kDirectWriteBytesMax));
+  const DirectBuffer memory;
   const std::span<uint8_t> buffer = memory.bytes();
+  if (buffer.empty()) return false;
 
   size_t written = 0;
   size_t filled = 0;

@@ -55,6 +55,8 @@ bool await_write_back(int /*fd*/, int64_t /*position*/, int64_t /*size*/) {
 }
 
 void begin_reading(int /*fd*/, int64_t /*position*/, int64_t /*size*/) {}
+void ask_for_huge_pages(std::span<uint8_t> /*memory*/) {}
+
 void drop_clean_pages(int /*fd*/) {}
 void allocate_behind_end(int /*fd*/, int64_t /*position*/, int64_t /*size*/) {}
 

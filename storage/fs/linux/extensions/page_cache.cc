@@ -123,6 +123,10 @@ void begin_reading(int fd, int64_t position, int64_t size) {
   (void)::posix_fadvise(fd, position, size, POSIX_FADV_WILLNEED);
 }
 
+void ask_for_huge_pages(std::span<uint8_t> memory) {
+  ::madvise(memory.data(), memory.size(), MADV_HUGEPAGE);
+}
+
 void drop_clean_pages(int fd) {
   (void)::posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
 }
