@@ -19,7 +19,6 @@ sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 import durable_page
 import load
 import machine
-import page
 import report
 import rivals
 from durable_results import CONTESTANTS, DELAYS_MS, MEASURES, RATE, Case, Figures, Key, Result, read_results, rows_of, schedule, write_results
@@ -44,7 +43,6 @@ def parse() -> argparse.Namespace:
     parser.add_argument('--json', metavar='FILE', default=os.path.join(rivals.HOME, 'durable.json'), help='the results (build/bench/durable.json)')
     parser.add_argument('--bare', action='store_true', help='starts no broker, and prints what bare writers get from the disk')
     parser.add_argument('--show', action='store_true', help='measures nothing, and prints the saved results')
-    parser.add_argument('--write-doc', action='store_true', help=f'measures nothing, and writes the saved results to {page.PATH}')
     options = parser.parse_args()
     given = {name for name, value in vars(options).items() if value != parser.get_default(name)}
     if options.bare and given - {'bare', 'nodes', 'disk', 'seconds', 'rounds'}:
@@ -128,7 +126,7 @@ def main() -> int:
         measure_bare(options)
         return 0
     began = time.strftime('%Y-%m-%d %H:%M:%S', time.gmtime())
-    if not options.show and not options.write_doc:
+    if not options.show:
         try:
             measure_all(options, began)
         except (load.LoadError, subprocess.SubprocessError) as error:
@@ -136,11 +134,6 @@ def main() -> int:
     results = read_results(options.json)
     if not results:
         sys.exit(f'no results in {options.json}')
-    if options.write_doc:
-        shown = durable_page.for_doc(results)
-        if (shortest := min((result.seconds for result in shown.values()), default=0)) < page.SECONDS_MIN:
-            sys.exit(f'{options.json} has runs of {shortest:g} s. Measure again with --seconds {page.SECONDS_MIN} or more')
-        durable_page.write(rivals.ROOT, shown)
     cases = itertools.starmap(Case, itertools.product(options.client, options.nodes, options.partitions, options.disk))
     rows = [row for case in cases for measure in MEASURES if measure in options.measure for row in rows_of(results, case, measure)]
     print('\n' + durable_page.terminal_table(results, rows, began))

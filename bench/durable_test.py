@@ -49,14 +49,6 @@ class PageTest(unittest.TestCase):
         self.assertIn('3,000*', page.terminal_table(self.RESULTS, rows, 'later'))
         self.assertNotIn('*', page.terminal_table(self.RESULTS, rows, '2026-01-02 03:04:05'))
 
-    def test_the_page_leaves_out_the_other_program(self):
-        self.assertIn('| 1 | 100 | 3,000 | 2,000 |', page.doc_table(page.for_doc(self.RESULTS)))
-        self.assertNotIn('other', page.doc_table(page.for_doc(self.RESULTS)))
-
-    def test_the_page_leaves_out_what_its_other_table_has(self):
-        results = {**results_of(PLAIN, 'latency', fsync=LATENCY), **results_of(page.SHOWN_ELSEWHERE, 'speed', fsync={'records_per_s': 3000})}
-        self.assertEqual(page.for_doc(results), {})
-
 
 class BulkTest(unittest.TestCase):
     def test_runs_alternate_and_the_other_program_leaves_early(self):
