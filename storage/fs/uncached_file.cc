@@ -8,8 +8,8 @@
 #include <unistd.h>
 
 #include "absl/cleanup/cleanup.h"
-#include "storage/fs/page_cache.h"
 #include "storage/fs/direct_buffer.h"
+#include "storage/fs/page_cache.h"
 
 namespace storage {
 namespace {

@@ -29,10 +29,10 @@ class LogsInMemory : public testing::Test {
     node_->create("orders", kPartitions);
   }
 
-  // Sends a batch of 100 KB to the next partition.
+  // Sends a batch of 32 KB to the next partition.
   Produced produce(const std::string& topic) {
     wire::RecordBatchBuilder builder;
-    builder.append(clock_.wall_ms(), "key", std::string(100'000, 'x'));
+    builder.append(clock_.wall_ms(), "key", std::string(32'000, 'x'));
     wire::ProduceRequest request;
     request.acks = 1;
     request.topic_data.emplace_back().name = topic;
@@ -40,10 +40,10 @@ class LogsInMemory : public testing::Test {
     const auto response = node_->call<wire::ProduceResponse>(request, 9);
     return response.value().responses.at(0).partition_responses.at(0);
   }
-  // Returns how many of 300 batches are taken before the first refusal.
+  // Returns how many of 1,000 batches are taken before the first refusal.
   int fill(const std::string& topic) {
     int count = 0;
-    while (count < 300 && produce(topic).error_code == wire::ErrorCode::kNone) ++count;
+    while (count < 1'000 && produce(topic).error_code == wire::ErrorCode::kNone) ++count;
     return count;
   }
 
@@ -55,7 +55,7 @@ class LogsInMemory : public testing::Test {
 
 TEST_F(LogsInMemory, RefuseRecordsWhenTheyAreFullAndNameTheWayOut) {
   start();
-  EXPECT_THAT(fill("orders"), testing::AllOf(testing::Gt(55), testing::Lt(70)));
+  EXPECT_THAT(fill("orders"), testing::AllOf(testing::Gt(180), testing::Lt(210)));
   EXPECT_EQ(produce("orders").error_code, wire::ErrorCode::kKafkaStorageError);
   node_->advance(MemoryDisk::kRetriableMs);
   const Produced refused = produce("orders");
@@ -66,24 +66,24 @@ TEST_F(LogsInMemory, RefuseRecordsWhenTheyAreFullAndNameTheWayOut) {
 
 TEST_F(LogsInMemory, FreeADeletedTopicAtOnce) {
   start();
-  ASSERT_LT(fill("orders"), 300);
+  ASSERT_LT(fill("orders"), 1'000);
   wire::DeleteTopicsRequest request;
   request.topics.emplace_back().name = "orders";
   request.timeout_ms = 1'000;
   const auto response = node_->call<wire::DeleteTopicsResponse>(request);
   ASSERT_EQ(response.value().responses.at(0).error_code, wire::ErrorCode::kNone);
   node_->create("invoices", kPartitions);
-  EXPECT_GT(fill("invoices"), 55);
+  EXPECT_GT(fill("invoices"), 180);
 }
 
 TEST_F(LogsInMemory, ApplyRetentionBeforeTheyAreFull) {
-  start({{"log.retention.bytes", "100000"}});
-  EXPECT_EQ(fill("orders"), 300);
+  start({{"log.retention.bytes", "50000"}});
+  EXPECT_EQ(fill("orders"), 1'000);
 }
 
 TEST_F(LogsInMemory, AreCompactedBeforeTheyAreFull) {
   start({{"log.cleanup.policy", "compact"}});
-  EXPECT_EQ(fill("orders"), 300);
+  EXPECT_EQ(fill("orders"), 1'000);
 }
 
 }  // namespace

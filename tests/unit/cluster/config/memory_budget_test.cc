@@ -36,7 +36,7 @@ TEST(MemoryBudget, ALargeMachineHasTheDefaultsOfTheProperties) {
 
 TEST(MemoryBudget, APropertyTakesThePlaceOfItsShare) {
   const MemoryBudget budget = budget_for(128, {{"log.cleaner.dedupe.buffer.size", "134217728"},
-                                               {"queued.max.request.bytes", "2000000"},
+                                               {"odradek.max.inflight.bytes", "2000000"},
                                                {"odradek.max.memory.bytes", "67108864"}});
   EXPECT_EQ(budget.cleaner, 128 * kBudgetMiB);
   EXPECT_EQ(budget.requests, 2'000'000);
