@@ -328,6 +328,24 @@ TEST_F(ChaosTest, AConsumerLearnsOfARebalanceOnlyWhenItHasTakenItsRecords) {
   EXPECT_EQ(response->value().error_code, ErrorCode::kRebalanceInProgress);
 }
 
+TEST_F(ChaosTest, NoEventStrikesTheCommitThatFollowsALongRebalance) {
+  const auto strikes_both_at_once = [](uint64_t seed) {
+    const auto at_read =
+        api::chaos::Schedule(seed, {EventKind::kRebalance}).count({Occasion::kRead, ""});
+    const auto at_commit =
+        api::chaos::Schedule(seed, {EventKind::kLostCommit}).count({Occasion::kCommit, ""});
+    return !at_read.empty() && at_read.front().is_long && !at_commit.empty();
+  };
+  uint64_t seed = 1;
+  while (!strikes_both_at_once(seed)) ++seed;
+  start_chaos({seed, {EventKind::kRebalance, EventKind::kLostCommit}, {}});
+  join();
+  produce();
+  fetch();
+  EXPECT_EQ(commit(), ErrorCode::kNone);
+  EXPECT_EQ(commit(), std::nullopt);
+}
+
 TEST_F(ChaosTest, ABriefVisitorIsGoneBeforeTheNextGeneration) {
   join();
   ASSERT_TRUE(api::events::start_rebalance(node_.services(), "g", api::events::Visit::kBrief).ok());

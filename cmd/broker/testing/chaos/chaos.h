@@ -168,6 +168,9 @@ class Chaos final : public Interceptor {
   UnevenReads uneven_reads_;
   wire::DurationMs brief_fetches_until_ms_ = 0;              // monotonic
   std::map<std::string, wire::DurationMs> paused_until_ms_;  // by group; monotonic
+  // No event strikes the next commit of these groups, which follows a long rebalance.  A failed commit
+  // would deliver again what the revocation has dropped, and so hide that bug.
+  std::set<std::string> spared_commits_;
   // A Fetch names no group.  This has the last one that each client id has joined with each topic.
   std::map<std::pair<std::string, std::string>, std::string> groups_;
   // All topics of a subscription are one subject, and the transactions that commit for it share it.

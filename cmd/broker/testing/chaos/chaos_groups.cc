@@ -128,6 +128,8 @@ Chaos::Happened Chaos::rebalance(const std::string& group_id, DueEvent due) {
   if (group_id.empty() || !events::start_rebalance(services_, group_id, visit).ok())
     return std::nullopt;
   pause(group_id, kHeartbeatWaitMs + kPollTimeMs);
+  if (spared_commits_.size() == kRememberedMax) spared_commits_.clear();
+  if (due.is_long) spared_commits_.insert(group_id);
   return fmt::format("Another consumer joined group {}, and left it again",
                      wire::log::printable(group_id));
 }
@@ -195,6 +197,7 @@ bool Chaos::take_commit(Intercepted& request, ResponseSlot& slot) {
   const std::string subject = subject_of(*topic, group_id);
   if constexpr (requires { commit->transactional_id; })
     remember(transaction_subjects_, commit->transactional_id, subject);
+  if (spared_commits_.erase(group_id) > 0) return false;
 
   const auto cause = [&](DueEvent due) -> Happened {
     if (due.kind == EventKind::kExpelledMember) {
