@@ -24,10 +24,16 @@ MemoryBudget divide_memory(const BrokerConfig& config, int64_t machine_bytes) {
       .requests = queued_max > 0 ? queued_max : set_or("odradek.max.inflight.bytes", basis / 4),
       .responses = set_or("odradek.max.unsent.bytes", basis / 8),
       .http_requests = std::min(basis / 16, 1'024 * kMiB),
-      .http_responses = std::min(basis / 16, 256 * kMiB),
+      .http_responses = basis / 16,
       .cleaner = set_or("log.cleaner.dedupe.buffer.size", std::min(basis / 16, 128 * kMiB)),
-      .tail_cache = std::min(basis / 32, 64 * kMiB)};
-  if (!keeps_files) return budget;
+      .tail_cache = std::min(basis / 32, 64 * kMiB),
+      .decompression = set_or("odradek.decompression.max.bytes", std::min(basis / 16, 256 * kMiB))};
+  if (!keeps_files) {
+    budget.disk_reads = std::min(basis / 32, 64 * kMiB);
+    budget.direct_writes = std::min(basis / 32, 256 * kMiB);
+    budget.coordinators = std::min(basis / 16, 288 * kMiB);
+    return budget;
+  }
   int64_t left = total - std::max(kProgramBytes, total / 16);
   for (const int64_t share : {budget.requests, budget.responses, budget.http_requests,
                               budget.http_responses, budget.cleaner, budget.tail_cache}) {

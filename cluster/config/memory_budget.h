@@ -5,6 +5,7 @@
 // producer ids, and the page cache.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 
 namespace cluster::config {
@@ -20,8 +21,17 @@ struct MemoryBudget {
   int64_t http_responses = 0;  // until clients have read them
   int64_t cleaner = 0;         // the maps of keys
   int64_t tail_cache = 0;      // the newest records of logs
+  int64_t disk_reads = 0;      // of each log directory, until their fetches take them
+  int64_t direct_writes = 0;   // the buffers from which disks take large appends
+  int64_t coordinators = 0;    // RocksDB's cache and write buffers
+  int64_t decompression = 0;   // of each thread that walks over compressed records
   int64_t files = 0;           // It is 0 unless odradek.durability=memory keeps the logs there.
 
+  // Records that wait for one disk belong to requests, unless those have ended without them.
+  int64_t queued_bytes_max() const {
+    const int64_t of_requests = std::min(std::max(requests, total / 4), int64_t{1} << 30);
+    return std::min(of_requests / 4 * 5, int64_t{256} << 20);
+  }
   // A file in memory grows to this size at most, because retention and compaction free only whole files.
   int64_t file_bytes_max() const { return files > 0 ? files / 16 : INT64_MAX; }
 };

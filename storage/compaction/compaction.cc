@@ -7,6 +7,7 @@
 
 #include "storage/log/checked_scanner.h"
 #include "wire/records/message_set.h"
+#include "wire/records/compression.h"
 
 namespace storage {
 
@@ -156,6 +157,13 @@ wire::Result<int64_t> Compaction::first_dirty_position(size_t index) {
   return entry == nullptr || entry->position >= source.size ? int64_t{0} : int64_t{entry->position};
 }
 
+wire::Error Compaction::unreadable(const wire::Error& why) const {
+  if (!wire::exceeds_inflate_limit(why)) return corrupt(why.detail);
+  return {why.code, fmt::format("the batch at offset {}: {}. Give the broker more memory, or raise "
+                                "odradek.decompression.max.bytes",
+                                scanner_->entry().base_offset, why.detail)};
+}
+
 wire::Result<wire::RecordBatchView> Compaction::read_batch() {
   auto bytes = scanner_->bytes();
   if (!bytes) return as_damage(bytes.error());
@@ -208,10 +216,11 @@ wire::Result<bool> Compaction::map_entry() {
     if (batch->is_control()) {
       (void)transactions_->read_marker(*batch);
     } else if (!transactions_->read_data(*batch)) {
-      const bool sound =
+      const auto sound =
           walk_records(*batch, limits_.inflate_limit,
                        [&](const wire::RecordView& record) { note(record.key, record.offset); });
-      if (!sound) keys_.clear();
+      if (!sound) return unreadable(sound.error());
+      if (!*sound) keys_.clear();
     }
   } else {
     const auto bytes = scanner_->bytes();
@@ -224,7 +233,7 @@ wire::Result<bool> Compaction::map_entry() {
           note(message.key, message.offset);
           return true;
         });
-    if (!status) return corrupt(status.error().detail);
+    if (!status) return unreadable(status.error());
   }
   for (const MappedKey& each : keys_) {
     if (map_->size() >= keys_max_ || !map_->put(each.key, each.offset)) {
@@ -242,13 +251,14 @@ void Compaction::end_mapping() {
   transactions_ = std::make_unique<CompactionTransactions>();
   transactions_->add_aborted(plan_.aborted);
   rules_ = std::make_unique<CompactionFilter>(
-      *map_, *transactions_, plan_.last_records,
+      *map_, *transactions_, plan_.producers,
       RetentionLimits{.now_ms = plan_.now_ms,
                       .skipped_ms = plan_.skipped_ms,
                       .uncertainty_ms = plan_.uncertainty_ms,
                       .delete_retention_ms = plan_.options.delete_retention_ms,
                       .indexed_end_offset = mapped_end_,
                       .high_watermark = plan_.high_watermark,
+                      .has_other_replicas = plan_.has_other_replicas,
                       .inflate_limit = limits_.inflate_limit});
 }
 
@@ -338,7 +348,9 @@ wire::Status Compaction::clean_entry() {
   if (scanner_->entry().magic == 2) {
     const auto batch = read_batch();
     if (!batch) return batch.error();
-    return write_kept(rules_->apply(*batch));
+    auto kept = rules_->apply(*batch);
+    if (!kept) return unreadable(kept.error());
+    return write_kept(std::move(*kept));
   }
   const auto bytes = scanner_->bytes();
   if (!bytes) return as_damage(bytes.error());
@@ -357,7 +369,7 @@ wire::Status Compaction::clean_entry() {
         here->modified_ms > last_clean->modified_ms - plan_.options.delete_retention_ms;
   }
   auto kept = rules_->apply(*old, retain_tombstones);
-  if (!kept) return corrupt(kept.error().detail);
+  if (!kept) return unreadable(kept.error());
   return write_kept(std::move(*kept));
 }
 

@@ -130,6 +130,8 @@ class Compaction {
   wire::Status check_source_end() const;
   wire::Result<int64_t> first_dirty_position(size_t index);
   // The entry's bytes, whose checksum has been verified.
+  // A batch that inflates too far is not damaged.
+  wire::Error unreadable(const wire::Error& why) const;
   wire::Result<wire::RecordBatchView> read_batch();
   wire::Error corrupt(std::string_view why) const;
   std::string path(wire::Offset base_offset, std::string_view suffix) const;

@@ -54,8 +54,8 @@ KeptBatch kept_empty(const wire::RecordBatchView& batch, int64_t records_read) {
 
 }  // namespace
 
-bool walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
-                  absl::FunctionRef<void(const wire::RecordView&)> visit) {
+wire::Result<bool> walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
+                                absl::FunctionRef<void(const wire::RecordView&)> visit) {
   if (!batch.has_known_codec()) return false;
   wire::Offset next = batch.base_offset();
   bool sound = true;
@@ -67,18 +67,22 @@ bool walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
         if (sound) visit(record);
         return sound;
       });
+  if (!status.ok() && wire::exceeds_inflate_limit(status.error())) return status.error();
   return status.ok() && sound;
 }
 
 bool CompactionFilter::is_last_of_producer(const wire::RecordBatchView& batch) const {
   if (!batch.has_producer_id()) return false;
-  const auto last = last_records_.find(batch.producer_id());
-  if (last == last_records_.end()) return false;
-  if (last->second.data_offset != wire::kNoOffset) {
-    return batch.last_offset() == last->second.data_offset ||
-           batch.last_offset() == last->second.committed_offset;
+  const std::optional<ProducerState> state = producers_.find(batch.producer_id());
+  if (!state) return false;
+  if (!state->has_batches()) return batch.is_control() && batch.producer_epoch() == state->epoch;
+  wire::Offset committed = wire::kNoOffset;
+  for (const ProducedBatch& each : state->batches()) {
+    if (each.last_offset < limits_.high_watermark) committed = each.last_offset;
   }
-  return batch.is_control() && batch.producer_epoch() == last->second.epoch;
+  // An election may take away what is not committed.
+  return batch.last_offset() == state->last_batch().last_offset ||
+         (limits_.has_other_replicas && batch.last_offset() == committed);
 }
 
 bool CompactionFilter::is_past_horizon(const wire::RecordBatchView& batch) const {
@@ -100,7 +104,7 @@ bool CompactionFilter::stays(wire::Offset offset, std::optional<std::string_view
   return offset >= map_.get(map_.key_of(*key));
 }
 
-KeptBatch CompactionFilter::apply(const wire::RecordBatchView& batch) {
+wire::Result<KeptBatch> CompactionFilter::apply(const wire::RecordBatchView& batch) {
   const bool superfluous =
       batch.is_control() ? transactions_.read_marker(batch) : transactions_.read_data(batch);
   const bool keep_empty =
@@ -115,20 +119,21 @@ KeptBatch CompactionFilter::apply(const wire::RecordBatchView& batch) {
   if (batch.record_count() == 0) return keep_empty ? kept_empty(batch, 0) : KeptBatch();
   if (!superfluous || horizon) return kept_as_it_is(batch, batch.record_count());
   kept_.clear();
-  if (!walk_records(batch, limits_.inflate_limit, [&](const auto&) { kept_.push_back(true); })) {
-    return kept_as_it_is(batch, batch.record_count());
-  }
-  return rebuild(batch, new_horizon());
+  const auto sound =
+      walk_records(batch, limits_.inflate_limit, [&](const auto&) { kept_.push_back(true); });
+  if (!sound) return sound.error();
+  return *sound ? rebuild(batch, new_horizon()) : kept_as_it_is(batch, batch.record_count());
 }
 
-KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, bool keep_empty) {
+wire::Result<KeptBatch> CompactionFilter::keep_records(const wire::RecordBatchView& batch,
+                                                       bool keep_empty) {
   const auto horizon = batch.delete_horizon();
   const bool retain_tombstones = !is_past_horizon(batch);
   kept_.clear();
   int64_t kept_count = 0;
   bool tombstones = false;
   wire::TimestampMs newest = wire::kNoTimestamp;
-  const bool sound =
+  const auto sound =
       walk_records(batch, limits_.inflate_limit, [&](const wire::RecordView& record) {
         const bool kept = stays(record.offset, record.key, !record.value, retain_tombstones);
         kept_.push_back(kept);
@@ -136,7 +141,8 @@ KeptBatch CompactionFilter::keep_records(const wire::RecordBatchView& batch, boo
         tombstones |= kept && !record.value;
         newest = std::max(newest, record.timestamp);
       });
-  if (!sound) return kept_as_it_is(batch, batch.record_count());
+  if (!sound) return sound.error();
+  if (!*sound) return kept_as_it_is(batch, batch.record_count());
   const auto read_count = static_cast<int64_t>(kept_.size());
   if (kept_count == 0) {
     return keep_empty ? kept_empty(batch, read_count) : KeptBatch{.records_read = read_count};
@@ -157,14 +163,14 @@ KeptBatch CompactionFilter::rebuild(const wire::RecordBatchView& batch,
   wire::RecordBatchBuilder builder(std::move(options));
   KeptBatch result{.last_offset = batch.last_offset()};
   // It was walked over a moment ago.
-  const bool sound =
+  const auto sound =
       walk_records(batch, limits_.inflate_limit, [&](const wire::RecordView& record) {
         if (!kept_[static_cast<size_t>(result.records_read++)]) return;
         builder.append_at(record.offset, record.timestamp, record.key, record.value,
                           record.headers);
         ++result.records_kept;
       });
-  CHECK(sound);
+  CHECK(sound.ok() && *sound);
   // The last sequence follows from the last offset.
   builder.override_last_offset(batch.last_offset());
   result.bytes = builder.build();

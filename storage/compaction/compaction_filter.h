@@ -9,7 +9,9 @@
 //
 // The horizon is set, in the place of the base timestamp, by the first compaction that finds a
 // tombstone or a superfluous marker.  A batch whose checksum is right but whose records cannot be
-// walked over is opaque: it stays as it is, and so does what its keys might have replaced.
+// walked over is opaque: it stays as it is, and so does what its keys might have replaced.  But a
+// batch that only inflates too far ends the compaction: consumers can read it, so its keys would come
+// back once their tombstones are gone.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +21,8 @@
 #include "absl/functional/function_ref.h"
 #include "storage/compaction/compaction_transactions.h"
 #include "storage/compaction/offset_map.h"
+#include "storage/producer/producer_table.h"
 #include "wire/base/bytes.h"
-#include "wire/base/hash_map.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 #include "wire/records/message_set.h"
@@ -28,15 +30,6 @@
 #include "wire/records/record_batch.h"
 
 namespace storage {
-
-// Where a producer's state comes from, if it must be read back from the log.
-struct LastRecord {
-  wire::Offset data_offset = wire::kNoOffset;  // of its last batch; none: only a marker is known
-  wire::ProducerEpoch epoch = wire::kNoProducerEpoch;
-  // Of the batch that is its last if an election takes away what is not committed.
-  wire::Offset committed_offset = wire::kNoOffset;
-};
-using LastRecords = wire::HashMap<wire::ProducerId, LastRecord>;
 
 struct RetentionLimits {
   wire::TimestampMs now_ms = 0;
@@ -46,6 +39,7 @@ struct RetentionLimits {
   // Records from here on were not indexed, and stay.
   wire::Offset indexed_end_offset = 0;
   wire::Offset high_watermark = 0;
+  bool has_other_replicas = false;
   size_t inflate_limit = wire::kDefaultInflateLimit;
 };
 
@@ -61,11 +55,11 @@ class CompactionFilter {
  public:
   // REQUIRES: the references outlive this.
   CompactionFilter(const OffsetMap& map, CompactionTransactions& transactions,
-                   const LastRecords& last_records, RetentionLimits limits)
-      : map_(map), transactions_(transactions), last_records_(last_records), limits_(limits) {}
+                   const ProducerTable& producers, RetentionLimits limits)
+      : map_(map), transactions_(transactions), producers_(producers), limits_(limits) {}
 
   // The next batch of the log.  REQUIRES: its checksum is right.
-  KeptBatch apply(const wire::RecordBatchView& batch);
+  wire::Result<KeptBatch> apply(const wire::RecordBatchView& batch);
   // The next entry of an old format, which becomes a batch of format 2.  INVALID_RECORD or
   // CORRUPT_MESSAGE if it cannot be read.
   wire::Result<KeptBatch> apply(const wire::MessageSetEntry& entry, bool retain_tombstones);
@@ -76,19 +70,20 @@ class CompactionFilter {
   wire::TimestampMs new_horizon() const;
   bool stays(wire::Offset offset, std::optional<std::string_view> key, bool is_tombstone,
              bool retain_tombstones) const;
-  KeptBatch keep_records(const wire::RecordBatchView& batch, bool keep_empty);
+  wire::Result<KeptBatch> keep_records(const wire::RecordBatchView& batch, bool keep_empty);
   KeptBatch rebuild(const wire::RecordBatchView& batch, std::optional<wire::TimestampMs> horizon);
 
   const OffsetMap& map_;
   CompactionTransactions& transactions_;
-  const LastRecords& last_records_;
+  const ProducerTable& producers_;
   const RetentionLimits limits_;
   std::vector<bool> kept_;  // of the batch at hand; a member for its memory
 };
 
 // True if the batch can be walked over and built anew: offsets rise within its range.  `visit` sees
-// its records; what it did before a broken one counts for nothing.
-bool walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
-                  absl::FunctionRef<void(const wire::RecordView&)> visit);
+// its records; what it did before a broken one counts for nothing.  It fails if the batch inflates
+// too far.
+wire::Result<bool> walk_records(const wire::RecordBatchView& batch, size_t inflate_limit,
+                                absl::FunctionRef<void(const wire::RecordView&)> visit);
 
 }  // namespace storage

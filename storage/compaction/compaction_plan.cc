@@ -136,16 +136,7 @@ wire::Result<CompactionPlan> plan_compaction(Log& log, const Cleanable& what) {
     if (!complete) return complete.error();
     if (*complete) break;
   }
-  log.producers().for_each([&plan](wire::ProducerId id, const ProducerState& state) {
-    plan.last_records[id] = {
-        .data_offset = state.has_batches() ? state.last_batch().last_offset : wire::kNoOffset,
-        .epoch = state.epoch};
-    if (!plan.has_other_replicas) return;
-    for (const ProducedBatch& batch : state.batches()) {
-      if (batch.last_offset < plan.high_watermark)
-        plan.last_records[id].committed_offset = batch.last_offset;
-    }
-  });
+  plan.producers = log.producers().table();
   return plan;
 }
 

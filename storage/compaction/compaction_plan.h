@@ -49,7 +49,7 @@ struct CompactionPlan {
   LogOptions options = {};
   std::vector<CompactionSource> sources = {};    // every segment below the upper bound
   std::vector<AbortedTransaction> aborted = {};  // that have records in the sources
-  LastRecords last_records = {};
+  ProducerTable producers = {};
   LeaderEpochs epochs = {};
   bool has_other_replicas = false;  // that tell whether a batch or its index entry is damaged
   uint64_t truncations = 0;         // of the log, so far: another one spoils the plan

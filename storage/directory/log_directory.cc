@@ -67,7 +67,8 @@ LogDirectory::LogDirectory(StorageServices& services, std::string path, wire::Uu
              Lane(*this, Job::kBackground, services.disk), Lane(*this, Job::kRead, threads.reads),
              Lane(*this, Job::kIdle, threads.idle)},
       threads_(threads),
-      files_(std::make_shared<QueuedFiles>(services.files, jobs(Job::kRead), services.clock)),
+      files_(std::make_shared<QueuedFiles>(services.files, jobs(Job::kRead), services.clock,
+                                           services.read_bytes_max)),
       health_(services.lag_time_max_ms) {}
 
 LogDirectory::~LogDirectory() {

@@ -79,7 +79,9 @@ class LogDirectory {
   std::shared_ptr<WriteQueue> write_queue() const { return {files_, &files_->queue()}; }
 
   // Whether the queue has room for a producer's records.
-  bool has_room() const { return files_->queue().bytes() < kQueuedBytesMax; }
+  bool has_room() const { return files_->queue().bytes() < services_.queued_bytes_max; }
+  // The memory of the reads that wait for their fetches.
+  size_t read_bytes() const { return files_->read_bytes(); }
   // Whether an append may wait for its sync outside the queue (File::defer_write()).  It holds the
   // memory of its request meanwhile, so the disk must keep up.
   bool may_defer_writes() const;
@@ -165,8 +167,6 @@ class LogDirectory {
   void on_write_checkpoints(wire::Callback<void(Done)> write) {
     write_checkpoints_ = std::move(write);
   }
-
-  static constexpr size_t kQueuedBytesMax = size_t{256} << 20;
 
  private:
   static constexpr size_t kBackloggedChanges = 4'096;

@@ -36,6 +36,9 @@ struct StorageServices {
   // Writes and syncs.  A directory has few at a time, so these threads suffice for all.
   DiskExecutor& disk;
   TailCacheBudget tail_cache = {};
+  // Both are for each log directory: the records that wait for its disk, and what it has read.
+  size_t queued_bytes_max = size_t{256} << 20;
+  size_t read_bytes_max = size_t{64} << 20;
   // If empty, `disk` does everything.
   std::function<DirectoryThreads(const std::string& directory)> threads_of = {};
   // If it is set, it may refuse a producer's batches of so many bytes.

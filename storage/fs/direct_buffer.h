@@ -21,7 +21,11 @@ class DirectBuffer {
   DirectBuffer(const DirectBuffer&) = delete;
   DirectBuffer& operator=(const DirectBuffer&) = delete;
 
-  // It is empty if the system has no memory for it.
+  // The limit for all buffers of the process.
+  static void set_bytes_max(size_t bytes);
+  static size_t used_bytes();
+
+  // It is empty if that limit is reached, or the system has no memory for it.
   std::span<uint8_t> bytes() const;
 
  private:

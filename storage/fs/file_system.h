@@ -63,7 +63,7 @@ class File : public ReadableFile, public std::enable_shared_from_this<File> {
   // takes them in one.
   virtual wire::Status write(int64_t position, std::span<const wire::Bytes> chunks) = 0;
   // Writes whole pages to the disk, past the page cache.  They still need a sync().  Returns false,
-  // and writes nothing, if the file system has no such writes.
+  // and writes nothing, if the file system has no such writes, or no buffer is free.
   virtual wire::Result<bool> write_uncached(int64_t /*position*/,
                                             std::span<const wire::Bytes> /*pages*/) {
     return false;

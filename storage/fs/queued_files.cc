@@ -18,7 +18,6 @@ constexpr size_t kCopiedChunkMax = 32 << 10;
 constexpr size_t kCopiedDeferredChunkMax = 2 << 10;
 // A larger range is only brought into the page cache.
 constexpr size_t kKeptRangeMax = 256 << 10;
-constexpr size_t kKeptRangesBytesMax = 64 << 20;
 constexpr wire::DurationMs kKeptRangeMs = 1'000;
 
 // The response lets go of the descriptor before the QueuedFile, so that the queue closes it.
@@ -409,7 +408,7 @@ void QueuedFiles::keep(std::shared_ptr<Range> range) {
 
 void QueuedFiles::expire_ranges() {
   const wire::TimestampMs now_ms = clock_.monotonic_ms();
-  while (!ranges_.empty() && ((range_bytes_ > kKeptRangesBytesMax && ranges_.size() > 1) ||
+  while (!ranges_.empty() && ((range_bytes_ > range_bytes_max_ && ranges_.size() > 1) ||
                               now_ms - *ranges_.front()->read_ms > kKeptRangeMs)) {
     range_bytes_ -= ranges_.front()->kept_bytes();
     ranges_.pop_front();

@@ -49,8 +49,14 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   using Opener = wire::Callback<wire::Result<std::shared_ptr<File>>(FileSystem&)>;
 
   // `reads` finishes the queue before each job.  REQUIRES: all outlive close().
-  QueuedFiles(FileSystem& files, DiskExecutor& reads, const wire::Clock& clock)
-      : files_(files), reads_(reads), clock_(clock), queue_(files), frees_(files) {}
+  QueuedFiles(FileSystem& files, DiskExecutor& reads, const wire::Clock& clock,
+              size_t read_bytes_max)
+      : files_(files),
+        reads_(reads),
+        clock_(clock),
+        queue_(files),
+        frees_(files),
+        range_bytes_max_(read_bytes_max) {}
 
   enum class Writes : uint8_t { kQueued, kOnShard };
 
@@ -64,6 +70,7 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   void close();
   bool is_queuing() const { return is_queuing_; }
   WriteQueue& queue() { return queue_; }
+  size_t read_bytes() const { return range_bytes_; }
   // The closes of removed files.  Each may wait until the disk has freed the blocks, so they are apart
   // from the changes that producers wait for.
   WriteQueue& frees() { return frees_; }
@@ -96,6 +103,7 @@ class QueuedFiles : public std::enable_shared_from_this<QueuedFiles> {
   // The oldest first.  The descriptor of a file may be closed before its reader asks again.
   std::deque<std::shared_ptr<Range>> ranges_;
   size_t range_bytes_ = 0;
+  const size_t range_bytes_max_;
 };
 
 }  // namespace storage

@@ -87,6 +87,8 @@ class KeyValueStore {
   // Rises when the store drops all rows, after damage.  That happens in an operation that fails, or
   // between two turns of the event loop.  What was derived from earlier rows is void then.
   virtual uint64_t generation() const { return 0; }
+  // Of its cache and its write buffers.
+  virtual size_t memory_bytes() const { return 0; }
 };
 
 }  // namespace storage

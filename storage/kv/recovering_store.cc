@@ -54,6 +54,7 @@ class RecoveringStore::Database : public std::enable_shared_from_this<Database> 
             fmt::format("the damaged database in {} is being replaced", directory_)};
   }
   uint64_t generation() const { return generation_; }
+  size_t memory_bytes() const { return rocks_ == nullptr ? 0 : rocks_->memory_bytes(); }
   void on_failure(const wire::Error& error);
 
  private:
@@ -169,6 +170,10 @@ std::unique_ptr<Cursor> RecoveringStore::cursor(std::string end) {
   return std::make_unique<WatchedCursor>(
       store->cursor(std::move(end)),
       [this](const wire::Error& error) { database_->on_failure(error); });
+}
+
+size_t RecoveringStore::memory_bytes() const {
+  return database_->memory_bytes();
 }
 
 uint64_t RecoveringStore::generation() const {

@@ -48,6 +48,7 @@ class RecoveringStore final : public KeyValueStore {
   wire::Status write(WriteBatch batch) override;
   std::unique_ptr<Cursor> cursor(std::string end) override;
   uint64_t generation() const override;
+  size_t memory_bytes() const override;
 
  private:
   class Database;

@@ -27,8 +27,22 @@ namespace {
 constexpr size_t kMiB = size_t{1} << 20;
 // A start that does not flush leaves one more write-ahead file.
 constexpr int kWriteAheadFilesMax = 16;
-// Of 4 MiB.  They fill only while the disk hangs; when all are full, a write waits.
-constexpr int kBuffersWhileHangingMax = 64;
+
+struct StoreMemory {
+  size_t cache_bytes = 0;
+  size_t buffer_bytes = 0;
+  // More than three fill only while the disk hangs.  When all are full, a write waits.
+  int buffers = 0;
+};
+
+StoreMemory divide_store_memory(size_t bytes) {
+  bytes = std::clamp(bytes, 4 * kMiB, RocksStore::kMemoryBytesMax);
+  const size_t cache_bytes = std::min(bytes / 2, 32 * kMiB);
+  // What is not yet in a table is replayed from the log at every start: 4 MiB are some ten
+  // milliseconds.
+  const size_t buffer_bytes = std::min(bytes / 8, 4 * kMiB);
+  return {cache_bytes, buffer_bytes, static_cast<int>((bytes - cache_bytes) / buffer_bytes)};
+}
 
 rocksdb::Slice slice(std::string_view text) {
   return {text.data(), text.size()};
@@ -69,12 +83,12 @@ class NoInfoLog final : public rocksdb::Logger {
 
 // Filters and indexes are in blocks of 4 KiB, so a miss of the cache reads little, and scans cannot push
 // them out.  Those of 10 million offsets take about 20 MiB.  The cache grows only with its use.
-rocksdb::BlockBasedTableOptions table_options() {
+rocksdb::BlockBasedTableOptions table_options(size_t cache_bytes) {
   rocksdb::BlockBasedTableOptions table;
   // RocksDB 9 defaults to 6, which a build with RocksDB 7.8 takes for damage.
   table.format_version = 5;
   // One thread reads, so one shard.
-  table.block_cache = rocksdb::NewLRUCache(32 * kMiB, /*num_shard_bits=*/0,
+  table.block_cache = rocksdb::NewLRUCache(cache_bytes, /*num_shard_bits=*/0,
                                            /*strict_capacity_limit=*/false,
                                            /*high_pri_pool_ratio=*/0.75);
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
@@ -89,14 +103,13 @@ rocksdb::BlockBasedTableOptions table_options() {
 }
 
 // An idle broker must stay small, and most have few megabytes of rows.
-rocksdb::Options store_options() {
+rocksdb::Options store_options(const StoreMemory& memory) {
   rocksdb::Options options;
   options.create_if_missing = true;
   options.compression = rocksdb::kNoCompression;
-  // What is not yet in a table is replayed from the log at every start: 4 MiB are some ten
-  // milliseconds.
-  options.write_buffer_size = 4 * kMiB;
-  options.arena_block_size = 256 * 1024;  // else an eighth of the buffer is touched at once
+  options.write_buffer_size = memory.buffer_bytes;
+  options.arena_block_size =
+      memory.buffer_bytes / 16;  // else an eighth of the buffer is touched at once
   options.max_write_buffer_number = 3;
   // A read of a row that is in a table skips the search of the buffers.
   options.memtable_whole_key_filtering = true;
@@ -122,7 +135,8 @@ rocksdb::Options store_options() {
   options.table_properties_collector_factories.push_back(
       rocksdb::NewCompactOnDeletionCollectorFactory(/*sliding_window_size=*/4096,
                                                     /*deletion_trigger=*/2048));
-  options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table_options()));
+  options.table_factory.reset(
+      rocksdb::NewBlockBasedTableFactory(table_options(memory.cache_bytes)));
   return options;
 }
 
@@ -196,8 +210,8 @@ wire::Result<ChecksumList> prepare_directory(FileSystem& files, const std::strin
 
 }  // namespace
 
-RocksStore::RocksStore(std::string path, FileSystem& files, StoreWrites writes)
-    : path_(std::move(path)), files_(files), writes_(writes) {}
+RocksStore::RocksStore(std::string path, FileSystem& files, StoreWrites writes, size_t memory_bytes)
+    : path_(std::move(path)), files_(files), writes_(writes), memory_bytes_max_(memory_bytes) {}
 
 RocksStore::~RocksStore() {
   if (db_ == nullptr || memory_ != nullptr) return;
@@ -218,23 +232,25 @@ RocksStore::~RocksStore() {
 }
 
 wire::Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::string& path,
-                                                           StoreWrites writes) {
+                                                           StoreWrites writes,
+                                                           size_t memory_bytes) {
   static PosixFileSystem files;  // without a state of its own
-  return open(path, files, FileAccess::kOwn, writes);
+  return open(path, files, FileAccess::kOwn, writes, memory_bytes);
 }
 
 wire::Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::string& path,
                                                            FileSystem& files) {
-  return open(path, files, FileAccess::kPort, StoreWrites::kDirect);
+  return open(path, files, FileAccess::kPort, StoreWrites::kDirect, kMemoryBytesMax);
 }
 
 wire::Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::string& path,
                                                            FileSystem& files, FileAccess access,
-                                                           StoreWrites writes) {
+                                                           StoreWrites writes,
+                                                           size_t memory_bytes) {
   if (auto made = make_durable_directory(files, path); !made.ok()) return made.error();
   auto list = prepare_directory(files, path, OldFiles::kKeepIfIntact);
   if (!list.ok()) return list.error();
-  std::unique_ptr<RocksStore> store(new RocksStore(path, files, writes));
+  std::unique_ptr<RocksStore> store(new RocksStore(path, files, writes, memory_bytes));
   wire::Status opened = store->open_database(*list, access);
   if (!opened.ok() && !list->files.empty()) {
     log_damage(path, opened.error());
@@ -246,9 +262,20 @@ wire::Result<std::unique_ptr<RocksStore>> RocksStore::open(const std::string& pa
   return store;
 }
 
+size_t RocksStore::memory_bytes() const {
+  if (db_ == nullptr) return 0;
+  using Names = rocksdb::DB::Properties;
+  size_t sum = 0;
+  for (const std::string* name : {&Names::kBlockCacheUsage, &Names::kSizeAllMemTables}) {
+    if (uint64_t bytes = 0; db_->GetIntProperty(*name, &bytes)) sum += bytes;
+  }
+  return sum;
+}
+
 wire::Status RocksStore::open_database(ChecksumList list, FileAccess access) {
-  rocksdb::Options options = store_options();
-  if (writes_ == StoreWrites::kBuffered) options.max_write_buffer_number = kBuffersWhileHangingMax;
+  const StoreMemory memory = divide_store_memory(memory_bytes_max_);
+  rocksdb::Options options = store_options(memory);
+  if (writes_ == StoreWrites::kBuffered) options.max_write_buffer_number = memory.buffers;
   options.avoid_flush_during_recovery =
       std::count_if(list.files.begin(), list.files.end(), [](const auto& file) {
         return file.first.ends_with(".log");

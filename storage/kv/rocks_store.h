@@ -30,10 +30,14 @@ struct ChecksumList;
 
 class RocksStore final : public KeyValueStore {
  public:
+  // It has no use for more.
+  static constexpr size_t kMemoryBytesMax = size_t{288} << 20;
+
   // Opens the database in the directory `path`, creating it (and its parents), with RocksDB's own
-  // files.
+  // files.  Its cache and write buffers take `memory_bytes` at most.
   static wire::Result<std::unique_ptr<RocksStore>> open(const std::string& path,
-                                                        StoreWrites writes = StoreWrites::kDirect);
+                                                        StoreWrites writes = StoreWrites::kDirect,
+                                                        size_t memory_bytes = kMemoryBytesMax);
   // The same on the files of the port (rocks_file_system.h), which outlives the store.
   static wire::Result<std::unique_ptr<RocksStore>> open(const std::string& path, FileSystem& files);
   // Syncs what was written, so that a stop of the machine takes nothing from now on.
@@ -42,6 +46,7 @@ class RocksStore final : public KeyValueStore {
   wire::Result<std::optional<std::string>> get(std::string_view key) const override;
   wire::Status write(WriteBatch batch) override;
   std::unique_ptr<Cursor> cursor(std::string end) override;
+  size_t memory_bytes() const override;
 
   // For scans, on any thread.
   const std::shared_ptr<FileChecksums>& checksums() const { return checksums_; }
@@ -50,14 +55,16 @@ class RocksStore final : public KeyValueStore {
   enum class FileAccess { kOwn, kPort };
 
   static wire::Result<std::unique_ptr<RocksStore>> open(const std::string& path, FileSystem& files,
-                                                        FileAccess access, StoreWrites writes);
-  RocksStore(std::string path, FileSystem& files, StoreWrites writes);
+                                                        FileAccess access, StoreWrites writes,
+                                                        size_t memory_bytes);
+  RocksStore(std::string path, FileSystem& files, StoreWrites writes, size_t memory_bytes);
   wire::Status open_database(ChecksumList list, FileAccess access);
   wire::Status move_to_memory(const wire::Error& why);
 
   const std::string path_;
   FileSystem& files_;
   const StoreWrites writes_;
+  const size_t memory_bytes_max_;
   std::shared_ptr<FileChecksums> checksums_;
   std::unique_ptr<rocksdb::Env> environment_;
   std::unique_ptr<rocksdb::DB> db_;

@@ -34,7 +34,8 @@ LogAppender::LogAppender(const Parts& parts)
 wire::Error LogAppender::queue_is_full() const {
   return {ErrorCode::kKafkaStorageError,
           fmt::format("{} MiB of records wait for the disk of {}. Try again when it has caught up",
-                      LogDirectory::kQueuedBytesMax >> 20, folder_.directory().path())};
+                      folder_.directory().services().queued_bytes_max >> 20,
+                      folder_.directory().path())};
 }
 
 wire::Result<AppendInfo> LogAppender::append_as_leader(wire::Bytes& batches,

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/producer/producer_snapshot.h"
 #include "wire/base/log.h"
 
 namespace storage {
@@ -12,6 +11,10 @@ namespace {
 
 // A recovery replays the producers of at most so many bytes below the recovery point.
 constexpr int64_t kBytesPerSnapshot = int64_t{64} << 20;
+// So many are encoded and written in about half a millisecond.
+constexpr size_t kProducersPerSlice = 5'000;
+// A start removes it.
+constexpr std::string_view kSlicedSnapshotFile = "producers.snapshot.tmp";
 
 }  // namespace
 
@@ -39,31 +42,108 @@ bool LogProducers::has_snapshot_at(wire::Offset offset) const {
   return std::ranges::binary_search(snapshots_, offset);
 }
 
+int64_t LogProducers::snapshot_bytes() const {
+  return static_cast<int64_t>(states_.size() * kSnapshotEntrySize);
+}
+
 bool LogProducers::needs_snapshot() const {
-  return bytes_since_snapshot_ >= kBytesPerSnapshot;
+  // Snapshots of many producers must not take more of the disk's time than the records do.
+  return sliced_ == nullptr &&
+         (is_snapshot_owed_ ||
+          bytes_since_snapshot_ >= std::max(kBytesPerSnapshot, 2 * snapshot_bytes()));
+}
+
+wire::Result<std::shared_ptr<File>> LogProducers::create_file(const std::string& path) {
+  auto file = folder_.directory().open(path, OpenMode::kCreate);
+  if (!file) return file;
+  if (auto status = (*file)->truncate(0); !status) return status.error();
+  return file;
 }
 
 wire::Status LogProducers::take_snapshot() {
+  abandon_snapshot();
+  is_snapshot_owed_ = false;
   const wire::Offset offset = segments_.end_offset;
   if (offset == 0) return {};
   bytes_since_snapshot_ = 0;
-  if (!snapshots_.empty() && snapshots_.back() == offset) return {};
-  auto file = folder_.directory().open(folder_.path_of(offset, kSnapshotSuffix), OpenMode::kCreate);
-  wire::Status status = file ? (*file)->truncate(0) : file.error();
-  if (status) status = (*file)->write(0, encode_producer_snapshot(states_));
+  if (has_snapshot_at(offset)) return {};
+  auto file = create_file(folder_.path_of(offset, kSnapshotSuffix));
+  if (!file) return folder_.fail(file.error());
+  wire::Status status;
+  if (states_.size() <= kProducersPerSlice) {
+    status = (*file)->write(0, encode_producer_snapshot(states_));
+  } else {
+    SlicedSnapshot snapshot{offset, SnapshotEncoder(states_.table()), *file};
+    while (status && !snapshot.encoder.is_done()) status = write_slice(snapshot);
+  }
   if (!status) return folder_.fail(status.error());
+  note_snapshot(offset, std::move(*file));
+  return {};
+}
+
+wire::Status LogProducers::begin_snapshot() {
+  if (states_.size() <= kProducersPerSlice || has_snapshot_at(segments_.end_offset))
+    return take_snapshot();
+  const auto space = folder_.directory().space();
+  is_snapshot_owed_ = sliced_ != nullptr ||
+                      (space && space->free_bytes - reserved_bytes(*space) < snapshot_bytes());
+  if (is_snapshot_owed_) return {};
+  auto file = create_file(folder_.path_of(kSlicedSnapshotFile));
+  if (!file) return folder_.fail(file.error());
+  bytes_since_snapshot_ = 0;
+  sliced_ = std::make_shared<SlicedSnapshot>(
+      SlicedSnapshot{segments_.end_offset, SnapshotEncoder(states_.table()), std::move(*file)});
+  continue_snapshot();
+  return {};
+}
+
+wire::Status LogProducers::write_slice(SlicedSnapshot& snapshot) {
+  const int64_t position = snapshot.encoder.position();
+  wire::Status status =
+      snapshot.file->write(position, snapshot.encoder.next_entries(kProducersPerSlice));
+  if (!status || !snapshot.encoder.is_done()) return status;
+  return snapshot.file->write(0, snapshot.encoder.header());
+}
+
+// The empty job ends when the slice before it has left the directory's queue.
+void LogProducers::continue_snapshot() {
+  auto on_turn = [this, weak = std::weak_ptr(sliced_)] {
+    if (weak.expired()) return;
+    if (!folder_.check_appendable()) return sliced_.reset();
+    wire::Status status = write_slice(*sliced_);
+    if (status && !sliced_->encoder.is_done()) return continue_snapshot();
+    const auto written = std::exchange(sliced_, nullptr);
+    if (status) {
+      status = folder_.directory().rename(folder_.path_of(kSlicedSnapshotFile),
+                                          folder_.path_of(written->offset, kSnapshotSuffix));
+    }
+    if (status) return note_snapshot(written->offset, std::move(written->file));
+    folder_.fail(status.error());
+  };
+  folder_.directory().jobs(LogDirectory::Job::kBackground).run([] {}, std::move(on_turn));
+}
+
+void LogProducers::abandon_snapshot() {
+  if (std::exchange(sliced_, nullptr) == nullptr) return;
+  is_snapshot_owed_ = true;
+  if (auto status = folder_.directory().remove(folder_.path_of(kSlicedSnapshotFile)); !status)
+    folder_.fail(status.error());
+}
+
+void LogProducers::note_snapshot(wire::Offset offset, std::shared_ptr<File> file) {
   // One that stands at no segment's base was for a checkpoint; this one replaces it.
   if (!snapshots_.empty() &&
       segments_[segments_.index_of(snapshots_.back())].base_offset() != snapshots_.back()) {
     keep_snapshots(INT64_MIN, snapshots_.back() - 1);
   }
   snapshots_.push_back(offset);
-  folder_.unsynced().files.push_back(std::move(*file));
+  folder_.unsynced().files.push_back(std::move(file));
   folder_.unsynced().names = true;
-  return {};
 }
 
 void LogProducers::keep_snapshots(wire::Offset above, wire::Offset up_to) {
+  if (sliced_ != nullptr && (sliced_->offset <= above || sliced_->offset > up_to))
+    abandon_snapshot();
   std::erase_if(snapshots_, [&](wire::Offset offset) {
     if (offset > above && offset <= up_to) return false;
     delete_snapshot(offset);

@@ -9,6 +9,7 @@
 
 #include "storage/log/log_segments.h"
 #include "storage/log/producer_replay.h"
+#include "storage/producer/producer_snapshot.h"
 #include "storage/producer/producer_states.h"
 #include "wire/base/result.h"
 
@@ -37,6 +38,9 @@ class LogProducers {
   bool needs_snapshot() const;
   // At the log end.  An error takes the directory offline.
   wire::Status take_snapshot();
+  // The same, but many producers are written in slices on later turns, so that no client waits for
+  // them.  That snapshot is left out if the disk lacks room for it, or the log changes below it.
+  wire::Status begin_snapshot();
   // Keeps only the snapshots in (above, up_to].
   void keep_snapshots(wire::Offset above, wire::Offset up_to);
   // Unless it is the newest.
@@ -67,6 +71,18 @@ class LogProducers {
     bool is_done = false;
   };
 
+  struct SlicedSnapshot {
+    wire::Offset offset = 0;
+    SnapshotEncoder encoder;
+    std::shared_ptr<File> file;
+  };
+
+  int64_t snapshot_bytes() const;
+  wire::Result<std::shared_ptr<File>> create_file(const std::string& path);
+  wire::Status write_slice(SlicedSnapshot& snapshot);
+  void continue_snapshot();
+  void abandon_snapshot();
+  void note_snapshot(wire::Offset offset, std::shared_ptr<File> file);
   ProducerSources sources(wire::Offset end_offset, size_t last, int64_t last_size,
                           wire::Offset first_marker) const;
   wire::Result<ReplayedProducers> replay_into_indexes(wire::Offset recovery_point,
@@ -79,7 +95,9 @@ class LogProducers {
   ProducerStates states_;
   std::vector<wire::Offset> snapshots_;  // on the disk, rising
   int64_t bytes_since_snapshot_ = 0;
-  wire::TimestampMs checked_ms_;  // monotonic: when sweep() last expired them
+  std::shared_ptr<SlicedSnapshot> sliced_;  // It is null unless one is being written.
+  bool is_snapshot_owed_ = false;           // A sliced one was left out.
+  wire::TimestampMs checked_ms_;            // monotonic: when sweep() last expired them
   std::map<wire::Offset, std::shared_ptr<Replay>> replays_;  // by their first marker
 };
 

@@ -116,7 +116,7 @@ std::optional<SyncWork> LogSyncs::begin_checkpoint() {
   }
   if (!indexes->empty()) unsynced.names = true;
   unsynced.add_files(std::move(*indexes));
-  if (producers_.needs_snapshot() && !producers_.take_snapshot()) return std::nullopt;
+  if (producers_.needs_snapshot() && !producers_.begin_snapshot()) return std::nullopt;
   bytes_since_checkpoint_ = 0;
   if (epochs_.has_grown()) unsynced.epochs = true;
   auto work = begin_sync();

@@ -127,7 +127,7 @@ wire::Status LogTruncator::truncate(size_t index, const Segment::Cut& cut,
   segments.high_watermark = std::min(segments.high_watermark, end);
   log_.epochs.truncate_from_end(end);
   log_.producers.adopt(std::move(producers));
-  return log_.producers.take_snapshot();
+  return log_.producers.begin_snapshot();
 }
 
 wire::Status LogTruncator::restart_at(wire::Offset base_offset, wire::Offset log_start_offset) {

@@ -18,7 +18,7 @@ wire::Status SegmentRoller::roll_to(wire::Offset base_offset) {
   if (!indexes) return folder_.fail(indexes.error());
   folder_.unsynced().files.push_back(std::move(*old));
   folder_.unsynced().add_files(std::move(*indexes));
-  if (auto status = producers_.take_snapshot(); !status) return status;
+  if (auto status = producers_.begin_snapshot(); !status) return status;
   auto segment = create_segment(base_offset, segments_.end_offset);
   if (!segment) return folder_.fail(segment.error());
   segments_.push_back(std::move(*segment));

@@ -1,6 +1,7 @@
 #include "storage/producer/producer_snapshot.h"
 
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <utility>
 
@@ -17,31 +18,60 @@ constexpr int16_t kVersion = 1;
 constexpr size_t kCrcAt = 2;
 constexpr size_t kBodyAt = 6;
 
+void store_entry(uint8_t* at, wire::ProducerId id, const ProducerState& state) {
+  const ProducedBatch batch = state.has_batches() ? state.last_batch() : ProducedBatch();
+  wire::store_big_endian<int64_t>(at, id);
+  wire::store_big_endian<int16_t>(at + 8, state.epoch);
+  wire::store_big_endian<int32_t>(at + 10, batch.last_sequence);
+  wire::store_big_endian<int64_t>(at + 14, batch.last_offset);
+  wire::store_big_endian<int32_t>(at + 22, batch.offset_delta);
+  wire::store_big_endian<int64_t>(at + 26, state.last_timestamp);
+  wire::store_big_endian<int32_t>(at + 34, state.coordinator_epoch);
+  wire::store_big_endian<int64_t>(at + 38, state.open_transaction_offset);
+}
+
+std::array<uint8_t, kSnapshotHeaderSize> snapshot_header(size_t count, uint32_t crc) {
+  std::array<uint8_t, kSnapshotHeaderSize> header = {};
+  wire::store_big_endian<int16_t>(header.data(), kVersion);
+  wire::store_big_endian<uint32_t>(header.data() + kCrcAt, crc);
+  wire::store_big_endian<int32_t>(header.data() + kBodyAt, static_cast<int32_t>(count));
+  return header;
+}
+
 }  // namespace
 
-wire::Bytes encode_producer_snapshot(const ProducerStates& states) {
-  const size_t size = kSnapshotHeaderSize + states.size() * kSnapshotEntrySize;
-  auto buffer = std::make_shared_for_overwrite<uint8_t[]>(size);
-  uint8_t* at = buffer.get();
-  wire::store_big_endian<int16_t>(at, kVersion);
-  wire::store_big_endian<int32_t>(at + kBodyAt, static_cast<int32_t>(states.size()));
-  at += kSnapshotHeaderSize;
-  states.for_each([&at](wire::ProducerId id, const ProducerState& state) {
-    const ProducedBatch batch = state.has_batches() ? state.last_batch() : ProducedBatch();
-    wire::store_big_endian<int64_t>(at, id);
-    wire::store_big_endian<int16_t>(at + 8, state.epoch);
-    wire::store_big_endian<int32_t>(at + 10, batch.last_sequence);
-    wire::store_big_endian<int64_t>(at + 14, batch.last_offset);
-    wire::store_big_endian<int32_t>(at + 22, batch.offset_delta);
-    wire::store_big_endian<int64_t>(at + 26, state.last_timestamp);
-    wire::store_big_endian<int32_t>(at + 34, state.coordinator_epoch);
-    wire::store_big_endian<int64_t>(at + 38, state.open_transaction_offset);
-    at += kSnapshotEntrySize;
-  });
-  const uint8_t* data = buffer.get();
-  wire::store_big_endian<uint32_t>(buffer.get() + kCrcAt,
-                                   wire::crc32c({data + kBodyAt, size - kBodyAt}));
+SnapshotEncoder::SnapshotEncoder(ProducerTable producers) : producers_(std::move(producers)) {
+  const auto header = snapshot_header(producers_.size(), 0);
+  crc_ = wire::crc32c(std::span(header).subspan(kBodyAt));
+}
+
+wire::Bytes SnapshotEncoder::next_entries(size_t count) {
+  if (!next_id_) return {};
+  auto buffer = std::make_shared_for_overwrite<uint8_t[]>(std::min(count, producers_.size()) *
+                                                          kSnapshotEntrySize);
+  uint8_t* const data = buffer.get();
+  size_t size = 0;
+  next_id_ =
+      producers_.visit_from(*next_id_, count, [&](wire::ProducerId id, const ProducerState& state) {
+        store_entry(data + size, id, state);
+        size += kSnapshotEntrySize;
+      });
+  crc_ = wire::crc32c({data, size}, crc_);
+  position_ += static_cast<int64_t>(size);
   return {std::move(buffer), data, size};
+}
+
+wire::Bytes SnapshotEncoder::header() const {
+  const auto header = snapshot_header(producers_.size(), crc_);
+  return wire::Bytes::copy(std::span<const uint8_t>(header));
+}
+
+wire::Bytes encode_producer_snapshot(const ProducerStates& states) {
+  SnapshotEncoder encoder(states.table());
+  const wire::Bytes entries = encoder.next_entries(SIZE_MAX);
+  std::string file(encoder.header().view());
+  file += entries.view();
+  return wire::Bytes::adopt(std::move(file));
 }
 
 wire::Result<ProducerStates> decode_producer_snapshot(const wire::Bytes& bytes,

@@ -32,6 +32,25 @@ inline constexpr size_t kSnapshotHeaderSize = 10;
 inline constexpr size_t kSnapshotEntrySize = 46;
 static_assert(8 + 2 + 4 + 8 + 4 + 8 + 4 + 8 == kSnapshotEntrySize);
 
+// Encodes a snapshot piece by piece.
+class SnapshotEncoder {
+ public:
+  explicit SnapshotEncoder(ProducerTable producers);
+
+  bool is_done() const { return !next_id_; }
+  // Where the next entries belong in the file.
+  int64_t position() const { return position_; }
+  wire::Bytes next_entries(size_t count);
+  // REQUIRES: is_done().
+  wire::Bytes header() const;
+
+ private:
+  const ProducerTable producers_;
+  std::optional<wire::ProducerId> next_id_ = INT64_MIN;
+  int64_t position_ = kSnapshotHeaderSize;
+  uint32_t crc_ = 0;
+};
+
 // Sorted by producer id: the same state gives the same bytes.
 wire::Bytes encode_producer_snapshot(const ProducerStates& states);
 // Leaves out producers that have expired.  `path` is named in the error.

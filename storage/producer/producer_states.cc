@@ -241,10 +241,7 @@ void ProducerStates::load(wire::ProducerId producer_id, const ProducerState& sta
 }
 
 void ProducerStates::remove_expired(wire::TimestampMs now_ms, wire::DurationMs expiration_ms) {
-  producers_.erase_if([&](const ProducerState& state) {
-    return state.open_transaction_offset == wire::kNoOffset &&
-           wire::elapsed_ms(state.last_timestamp, now_ms) >= expiration_ms;
-  });
+  producers_.erase_expired(now_ms, expiration_ms);
   verifications_.remove_expired(now_ms, expiration_ms);
 }
 

@@ -91,6 +91,7 @@ class ProducerStates {
   bool empty() const { return producers_.empty(); }
   // Visits the producers in the order of their ids.
   void for_each(ProducerTable::Visit visit) const { producers_.for_each(visit); }
+  const ProducerTable& table() const { return producers_; }
 
   wire::Status check_invariants(wire::Offset log_end_offset) const;
 

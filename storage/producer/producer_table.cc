@@ -1,50 +1,125 @@
 #include "storage/producer/producer_table.h"
 
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "storage/producer/packed_producer.h"
+#include "wire/base/elapsed.h"
+
 namespace storage {
 namespace {
 
-ProducerState state_after_first(wire::ProducerEpoch epoch, const ProducedBatch& batch) {
-  ProducerState state;
-  state.epoch = epoch;
-  state.last_timestamp = batch.timestamp;
-  state.add_batch(batch);
-  return state;
+constexpr size_t kPlainProducersMax = 32;
+// Each change copies its block.
+constexpr size_t kProducerBlockBytesMax = 1'024;
+
+// Returns the entries from the first one on whose id is not below `id`.
+std::string_view entries_from(std::string_view entries, wire::ProducerId id) {
+  while (!entries.empty() && PackedProducer(entries).id() < id)
+    entries.remove_prefix(PackedProducer(entries).bytes().size());
+  return entries;
+}
+
+PackedProducer take_first(std::string_view& entries) {
+  const PackedProducer first(entries);
+  entries.remove_prefix(first.bytes().size());
+  return first;
 }
 
 }  // namespace
 
-ProducerState ProducerTable::Entry::state() const {
-  return whole_ != nullptr ? *whole_ : state_after_first(epoch_, only_batch_);
-}
-
-void ProducerTable::Entry::set(const ProducerState& state) {
-  if (state.batch_count() == 1 && state == state_after_first(state.epoch, state.last_batch())) {
-    only_batch_ = state.last_batch();
-    epoch_ = state.epoch;
-    whole_.reset();
-  } else if (whole_ == nullptr) {
-    whole_ = std::make_unique<ProducerState>(state);
-  } else {
-    *whole_ = state;
-  }
-}
-
 std::optional<ProducerState> ProducerTable::find(wire::ProducerId id) const {
-  const auto found = entries_.find(id);
-  if (found == entries_.end()) return std::nullopt;
-  return found->second.state();
+  const auto found = plain_.find(id);
+  return found != plain_.end() ? found->second : find_packed(id);
+}
+
+std::optional<ProducerState> ProducerTable::find_packed(wire::ProducerId id) const {
+  const auto block = blocks_.lower_bound(id);
+  if (block == blocks_.end()) return std::nullopt;
+  const std::string_view rest = entries_from(block->second.entries.view(), id);
+  if (rest.empty() || PackedProducer(rest).id() != id) return std::nullopt;
+  return PackedProducer(rest).state();
 }
 
 void ProducerTable::put(wire::ProducerId id, const ProducerState& state) {
-  entries_[id].set(state);
+  if (const auto found = plain_.find(id); found != plain_.end()) {
+    found->second = state;
+  } else if (plain_.size() < kPlainProducersMax && !find_packed(id)) {
+    plain_.emplace(id, state);
+  } else {
+    put_packed(id, state);
+  }
 }
 
-void ProducerTable::erase_if(absl::FunctionRef<bool(const ProducerState&)> predicate) {
-  absl::erase_if(entries_, [&](const auto& entry) { return predicate(entry.second.state()); });
+void ProducerTable::put_packed(wire::ProducerId id, const ProducerState& state) {
+  auto found = blocks_.lower_bound(id);
+  if (found == blocks_.end()) found = blocks_.try_emplace(INT64_MAX).first;
+  Block& block = found->second;
+  const std::string_view old = block.entries.view();
+  std::string_view behind = entries_from(old, id);
+  std::string changed(old.substr(0, old.size() - behind.size()));
+  if (!behind.empty() && PackedProducer(behind).id() == id) {
+    take_first(behind);
+  } else {
+    ++packed_count_;
+  }
+  PackedProducer::append(id, state, changed);
+  changed += behind;
+  block.oldest_ms = std::min(block.oldest_ms, state.last_timestamp);
+
+  std::string_view upper = changed;
+  wire::ProducerId lower_end = 0;
+  while (changed.size() > kProducerBlockBytesMax && upper.size() > changed.size() / 2)
+    lower_end = take_first(upper).id();
+  block.entries = wire::Bytes::copy(upper);
+  const auto lower = std::string_view(changed).substr(0, changed.size() - upper.size());
+  if (!lower.empty()) blocks_.emplace(lower_end, Block{wire::Bytes::copy(lower), block.oldest_ms});
 }
 
-void ProducerTable::for_each(Visit visit) const {
-  for (const auto& [id, entry] : entries_) visit(id, entry.state());
+void ProducerTable::erase_expired(wire::TimestampMs now_ms, wire::DurationMs expiration_ms) {
+  const auto is_old = [&](wire::TimestampMs time_ms) {
+    return wire::elapsed_ms(time_ms, now_ms) >= expiration_ms;
+  };
+  const auto has_expired = [&](const ProducerState& state) {
+    return state.open_transaction_offset == wire::kNoOffset && is_old(state.last_timestamp);
+  };
+  absl::erase_if(plain_, [&](const auto& entry) { return has_expired(entry.second); });
+  for (auto& [end, block] : blocks_) {
+    if (!is_old(block.oldest_ms)) continue;
+    std::string kept;
+    block.oldest_ms = INT64_MAX;
+    for (std::string_view rest = block.entries.view(); !rest.empty();) {
+      const PackedProducer producer = take_first(rest);
+      const ProducerState state = producer.state();
+      if (has_expired(state)) {
+        --packed_count_;
+      } else {
+        kept += producer.bytes();
+        block.oldest_ms = std::min(block.oldest_ms, state.last_timestamp);
+      }
+    }
+    block.entries = wire::Bytes::copy(kept);
+  }
+  absl::erase_if(blocks_, [](const auto& entry) { return entry.second.entries.empty(); });
+}
+
+std::optional<wire::ProducerId> ProducerTable::visit_from(wire::ProducerId first, size_t count,
+                                                          Visit visit) const {
+  auto plain = plain_.lower_bound(first);
+  auto next_block = blocks_.lower_bound(first);
+  std::string_view packed;
+  for (;; --count) {
+    while (packed.empty() && next_block != blocks_.end())
+      packed = entries_from((next_block++)->second.entries.view(), first);
+    if (packed.empty() && plain == plain_.end()) return std::nullopt;
+    const bool is_plain =
+        plain != plain_.end() && (packed.empty() || plain->first < PackedProducer(packed).id());
+    const wire::ProducerId id = is_plain ? plain->first : PackedProducer(packed).id();
+    if (count == 0) return id;
+    visit(id, is_plain ? (plain++)->second : take_first(packed).state());
+  }
 }
 
 }  // namespace storage

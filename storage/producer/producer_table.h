@@ -1,18 +1,19 @@
 // The producers of a partition, in the order of their ids.
 //
-// An application that makes a new producer for each record leaves a million ids a day.  So a producer
-// that has written one batch takes only 48 bytes.  The table is a B-tree: it grows without the pause
-// and the double memory of a rehash, and a snapshot needs no sorting.
+// An application that makes a new producer for each record leaves a million ids a day.  So only the
+// first few producers are kept as objects.  The others are packed into blocks, with 25 to 60 bytes
+// each.  A block never changes, so a copy of the table shares them: it is quick to make, and another
+// thread may read it.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <optional>
 
 #include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
 #include "storage/producer/producer_state.h"
+#include "wire/base/bytes.h"
 
 namespace storage {
 
@@ -20,28 +21,32 @@ class ProducerTable {
  public:
   std::optional<ProducerState> find(wire::ProducerId id) const;
   void put(wire::ProducerId id, const ProducerState& state);
-  void erase_if(absl::FunctionRef<bool(const ProducerState&)> predicate);
-  void clear() { entries_.clear(); }
+  // A producer with an open transaction stays.
+  void erase_expired(wire::TimestampMs now_ms, wire::DurationMs expiration_ms);
+  void clear() { *this = {}; }
 
-  size_t size() const { return entries_.size(); }
-  bool empty() const { return entries_.empty(); }
+  size_t size() const { return plain_.size() + packed_count_; }
+  bool empty() const { return size() == 0; }
   using Visit = absl::FunctionRef<void(wire::ProducerId, const ProducerState&)>;
-  void for_each(Visit visit) const;
+  void for_each(Visit visit) const { visit_from(INT64_MIN, SIZE_MAX, visit); }
+  // Visits at most `count` producers, and returns the id of the next one.
+  std::optional<wire::ProducerId> visit_from(wire::ProducerId first, size_t count,
+                                             Visit visit) const;
 
  private:
-  class Entry {
-   public:
-    ProducerState state() const;
-    void set(const ProducerState& state);
-
-   private:
-    ProducedBatch only_batch_;
-    wire::ProducerEpoch epoch_ = wire::kNoProducerEpoch;
-    std::unique_ptr<ProducerState> whole_;  // It is null if those two say all.
+  struct Block {
+    wire::Bytes entries;
+    wire::TimestampMs oldest_ms = INT64_MAX;  // No producer's last timestamp is below it.
   };
-  static_assert(sizeof(Entry) <= 40);
 
-  absl::btree_map<wire::ProducerId, Entry> entries_;
+  std::optional<ProducerState> find_packed(wire::ProducerId id) const;
+  void put_packed(wire::ProducerId id, const ProducerState& state);
+
+  // A producer is in only one of the two.
+  absl::btree_map<wire::ProducerId, ProducerState> plain_;
+  // The key is the highest id that the block may have.
+  absl::btree_map<wire::ProducerId, Block> blocks_;
+  size_t packed_count_ = 0;
 };
 
 }  // namespace storage

@@ -20,7 +20,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const wire::Bytes again = storage::encode_producer_snapshot(*states);
     const auto same = storage::decode_producer_snapshot(again, "fuzz", 0, INT64_MAX);
     CHECK(same.ok());
-    CHECK(same->all().in_any_order() == states->all().in_any_order());
+    CHECK(same->size() == states->size());
+    states->for_each([&same](wire::ProducerId id, const storage::ProducerState& state) {
+      CHECK(same->find(id) == state);
+    });
   }
   return 0;
 }

@@ -166,7 +166,10 @@ def fetch_request(topic: str, offset: int, max_bytes: int, correlation_id: int =
 class RefusedError(ValueError):
     def __init__(self, request, code):
         super().__init__('%s answered %d' % (request, code))
-        self.code = code
+        self.request, self.code = request, code
+
+    def __reduce__(self):
+        return RefusedError, (self.request, self.code)
 
 
 class RawClient:

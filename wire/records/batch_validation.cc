@@ -168,13 +168,12 @@ class RecordInspection {
 
   Status run() {
     Status fits;
-    Status walked =
-        for_each_record_view(batch_, options_.inflate_limit, [&](const RecordView& record) {
-          if (batch_.is_compressed()) fits = check_inflated_size(size_of_body(record), options_);
-          if (!fits.ok()) return false;
-          visit(record);
-          return true;
-        });
+    Status walked = for_each_record_view(batch_, inflate_limit(), [&](const RecordView& record) {
+      if (batch_.is_compressed()) fits = check_inflated_size(size_of_body(record), options_);
+      if (!fits.ok()) return false;
+      visit(record);
+      return true;
+    });
     if (!walked.ok()) {
       // The checksum is right, so sending it again would not help: not CORRUPT_MESSAGE, which
       // clients retry.
@@ -198,6 +197,14 @@ class RecordInspection {
   Bytes build() { return builder_->build(); }
 
  private:
+  // A topic that stores batches without compression needs all of one in memory.
+  size_t inflate_limit() const {
+    const bool is_held = options_.target_compression.has_value() &&
+                         options_.target_compression->type == CompressionType::kNone;
+    return is_held ? std::min(options_.inflate_limit, held_inflation_max())
+                   : options_.inflate_limit;
+  }
+
   void visit(const RecordView& record) {
     rules_.check(index_, {.offset = record.offset,
                           .timestamp = record.timestamp,
@@ -232,7 +239,7 @@ class RecordInspection {
   Status renumber() {
     rebuild_ = true;
     builder_.emplace(rebuilt_options());
-    return for_each_record_view(batch_, options_.inflate_limit, [this](const RecordView& record) {
+    return for_each_record_view(batch_, inflate_limit(), [this](const RecordView& record) {
       builder_->append(record.timestamp, record.key, record.value, record.headers);
       return true;
     });

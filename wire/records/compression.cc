@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cstring>
 #include <string>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "wire/base/check.h"
 #include "wire/records/codecs/codec.h"
 
 namespace wire {
@@ -61,6 +63,8 @@ namespace {
 
 constexpr std::string_view kInflatesTooFar = "Compressed data inflates to more than";
 
+constinit std::atomic<size_t> held_inflation_bytes_max = SIZE_MAX;
+
 constexpr std::array<std::string_view, 5> kNames = {"none", "gzip", "snappy", "lz4", "zstd"};
 
 int level_of(const Compression& compression) {
@@ -98,22 +102,30 @@ std::optional<LevelRange> compression_levels(CompressionType type) {
   return std::nullopt;
 }
 
-Bytes compress(const Compression& compression, std::span<const uint8_t> plain, int8_t magic) {
+std::unique_ptr<Compressor> Compressor::create(const Compression& compression, int8_t magic) {
   switch (compression.type) {
     case CompressionType::kGzip:
-      return codecs::gzip_compress(plain, level_of(compression));
+      return codecs::gzip_compressor(level_of(compression));
     case CompressionType::kSnappy:
-      return codecs::snappy_compress(plain);
+      return codecs::snappy_compressor();
     case CompressionType::kLz4:
-      return codecs::lz4_compress(plain, level_of(compression),
-                                  magic == 0 ? codecs::HeaderHash::kOfMagicAndDescriptor
-                                             : codecs::HeaderHash::kOfDescriptor);
+      return codecs::lz4_compressor(level_of(compression),
+                                    magic == 0 ? codecs::HeaderHash::kOfMagicAndDescriptor
+                                               : codecs::HeaderHash::kOfDescriptor);
     case CompressionType::kZstd:
-      return codecs::zstd_compress(plain, level_of(compression));
     case CompressionType::kNone:
       break;
   }
-  return Bytes::copy(plain);
+  CHECK(compression.type == CompressionType::kZstd);
+  return codecs::zstd_compressor(level_of(compression));
+}
+
+Bytes compress(const Compression& compression, std::span<const uint8_t> plain, int8_t magic) {
+  if (compression.type == CompressionType::kNone) return Bytes::copy(plain);
+  std::string packed;
+  Compressor::create(compression, magic)->add(plain, Compressor::Piece::kLast, packed);
+  packed.shrink_to_fit();
+  return Bytes::adopt(std::move(packed));
 }
 
 std::unique_ptr<Decompressor> Decompressor::create(CompressionType type,
@@ -136,6 +148,7 @@ std::unique_ptr<Decompressor> Decompressor::create(CompressionType type,
 Result<Bytes> decompress(CompressionType type, std::span<const uint8_t> input, size_t limit,
                          int8_t magic) {
   constexpr size_t kFirstChunk = 16 * 1024;
+  limit = std::min(limit, held_inflation_max());
   const std::unique_ptr<Decompressor> source = Decompressor::create(type, input, magic);
   std::string plain;
   size_t used = 0;
@@ -152,6 +165,14 @@ Result<Bytes> decompress(CompressionType type, std::span<const uint8_t> input, s
   }
   plain.resize(used);
   return Bytes::adopt(std::move(plain));
+}
+
+void set_held_inflation_max(size_t bytes) {
+  held_inflation_bytes_max = bytes;
+}
+
+size_t held_inflation_max() {
+  return held_inflation_bytes_max;
 }
 
 Error inflates_too_far(size_t limit) {

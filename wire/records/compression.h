@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "wire/base/bytes.h"
@@ -46,6 +47,20 @@ std::optional<LevelRange> compression_levels(CompressionType type);
 // lz4's header hash the wrong one that their readers check (KAFKA-3160).
 Bytes compress(const Compression& compression, std::span<const uint8_t> plain, int8_t magic = 2);
 
+// Makes one compressed stream of bytes that come in pieces.
+class Compressor {
+ public:
+  enum class Piece : uint8_t { kNotLast, kLast };
+
+  virtual ~Compressor() = default;
+
+  // Appends to `packed`.  A zstd frame tells its plain size only if it is made of one piece.
+  virtual void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) = 0;
+
+  // The arguments are those of compress().  REQUIRES: the type is not kNone.
+  static std::unique_ptr<Compressor> create(const Compression& compression, int8_t magic = 2);
+};
+
 // Pulls plain bytes out of compressed ones.
 class Decompressor {
  public:
@@ -60,6 +75,12 @@ class Decompressor {
   static std::unique_ptr<Decompressor> create(CompressionType type, std::span<const uint8_t> input,
                                               int8_t magic = 2);
 };
+
+// The most that a thread holds of what it decompresses: one record, all of an old message set, or the
+// codec's window.  More is refused with inflates_too_far().  It holds for the whole process, and is
+// unlimited until a broker sets it from its memory.
+void set_held_inflation_max(size_t bytes);
+size_t held_inflation_max();
 
 // The second function recognizes the error that the first one returns.
 Error inflates_too_far(size_t limit);

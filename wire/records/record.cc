@@ -133,6 +133,7 @@ class InflatedChunks {
   // Tries to have `wanted` bytes in one piece; fewer are there only at the end of the data.
   Status require(size_t wanted) {
     while (size() < wanted && !ended_) {
+      if (size() >= held_inflation_max()) return inflates_too_far(held_inflation_max());
       make_room(wanted);
       const size_t room = std::min(capacity_ - end_, left_ + 1);
       const Result<size_t> got = source_->read(std::span(chunk_.get() + end_, room));
@@ -156,7 +157,7 @@ class InflatedChunks {
     const size_t needed = std::min(wanted, kept * 2);
     std::shared_ptr<uint8_t[]> target = chunk_;
     if (needed > capacity_ || kept == capacity_ || chunk_.use_count() > 1) {
-      capacity_ = std::max({capacity_, needed, kept * 2});
+      capacity_ = std::max(capacity_, std::min(kept * 2, held_inflation_max()));
       target = std::make_shared_for_overwrite<uint8_t[]>(capacity_);
     } else {
       std::atomic_thread_fence(std::memory_order_acquire);

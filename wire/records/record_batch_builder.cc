@@ -10,6 +10,7 @@ namespace wire {
 namespace {
 
 constexpr size_t kNullLengthSize = 1;
+constexpr size_t kUnpackedBytesMax = size_t{4} << 20;
 
 size_t sized(std::optional<std::string_view> field) {
   if (!field.has_value()) return kNullLengthSize;
@@ -85,6 +86,9 @@ void RecordBatchBuilder::append_at(Offset offset, TimestampMs timestamp,
   const TimestampMs timestamp_delta = timestamp - *base_timestamp_;
 
   const size_t body = body_size(offset_delta, timestamp_delta, key, value, headers);
+  if (buffer_.size() + body > kUnpackedBytesMax && !empty() &&
+      options_.compression.type != CompressionType::kNone)
+    pack(Compressor::Piece::kNotLast);
   buffer_.reserve(buffer_.size() + kMaxVarintSize + body);
   put_length(buffer_, static_cast<int32_t>(body));
   uint8_t raw[1 + kMaxVarlongSize + kMaxVarintSize] = {0};  // attributes: none are in use
@@ -103,15 +107,21 @@ void RecordBatchBuilder::append_at(Offset offset, TimestampMs timestamp,
   if (timestamp > max_timestamp_) max_timestamp_ = timestamp;
 }
 
+void RecordBatchBuilder::pack(Compressor::Piece piece) {
+  if (compressor_ == nullptr) compressor_ = Compressor::create(options_.compression);
+  const std::span whole(reinterpret_cast<const uint8_t*>(buffer_.data()), buffer_.size());
+  compressor_->add(whole.subspan(kBatchHeaderSize), piece, packed_);
+  packed_plain_bytes_ += buffer_.size() - kBatchHeaderSize;
+  buffer_.resize(kBatchHeaderSize);
+}
+
 Bytes RecordBatchBuilder::build() {
   CHECK(last_offset_.has_value());
   if (options_.compression.type != CompressionType::kNone) {
-    const std::string_view plain = std::string_view(buffer_).substr(kBatchHeaderSize);
-    const Bytes packed =
-        compress(options_.compression,
-                 std::span(reinterpret_cast<const uint8_t*>(plain.data()), plain.size()));
-    buffer_.resize(kBatchHeaderSize);
-    buffer_.append(packed.view());
+    pack(Compressor::Piece::kLast);
+    // A new string, because the batch would keep all the room of its plain records.
+    std::string batch = buffer_ + packed_;
+    buffer_.swap(batch);
   }
   CHECK(buffer_.size() <= INT32_MAX);
   auto* out = reinterpret_cast<uint8_t*>(buffer_.data());

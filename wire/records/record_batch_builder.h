@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -53,14 +54,21 @@ class RecordBatchBuilder {
   Offset next_offset() const;
   TimestampMs max_timestamp() const { return max_timestamp_; }
   // Size of the batch if it were built now without compression.
-  size_t plain_size() const { return buffer_.size(); }
+  size_t plain_size() const { return buffer_.size() + packed_plain_bytes_; }
 
   // The finished batch.  REQUIRES: !empty() or an overridden last offset.  The builder is spent.
   Bytes build();
 
  private:
+  // Moves the records of buffer_ to packed_.
+  void pack(Compressor::Piece piece);
+
   BatchOptions options_;
   std::string buffer_;  // header, then plain records
+  // A large batch is compressed while it grows, because it may inflate to hundreds of megabytes.
+  std::unique_ptr<Compressor> compressor_;
+  std::string packed_;
+  size_t packed_plain_bytes_ = 0;
   int32_t record_count_ = 0;
   std::optional<Offset> last_offset_;
   std::optional<TimestampMs> base_timestamp_;

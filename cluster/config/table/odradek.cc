@@ -144,7 +144,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "503."},
     {"odradek.rest.proxy.max.consumers", Type::kInt, "500", at_least(0), Update::kReadOnly,
      Effect::kYes,
-     "Consumer instances of the REST proxy. Each has a thread. A further one gets a 429."},
+     "Consumer instances of the REST proxy. Each has a thread. A further one gets a 429. Unless "
+     "this is set, a broker with little memory or few file descriptors takes fewer."},
     {"odradek.rest.proxy.consumer.timeout.ms", Type::kInt, "300000", at_least(100),
      Update::kReadOnly, Effect::kYes,
      "The REST proxy closes a consumer instance that has got no request for so long."},
@@ -220,7 +221,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "throughput."},
     {"odradek.decompression.max.bytes", Type::kLong, "268435456", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
-     "What one compressed batch may inflate to; a larger one is refused."},
+     "What one compressed batch may inflate to; a larger one is refused. Unless this is set, one "
+     "of its records may take a sixteenth of the memory."},
     {"odradek.downconversion.max.bytes", Type::kLong, "33554432", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
      "Bytes that records converted for consumers older than 0.11 may hold until they are sent, of "

@@ -21,6 +21,7 @@ class Clock;
 }  // namespace wire
 namespace storage {
 class DiskExecutor;
+class KeyValueStore;
 class LogDirectories;
 }  // namespace storage
 namespace security {
@@ -112,6 +113,7 @@ struct Services {
 
   // The coordinators of groups and transactions: of the role `broker`.
   struct Coordinators {
+    const storage::KeyValueStore* store = nullptr;  // It has their rows.
     cluster::groups::GroupCoordinator* groups = nullptr;
     // Null unless the console, hints or the removal of disconnected members are on.
     std::shared_ptr<MemberWatch> member_watch;

@@ -22,9 +22,26 @@ using HttpReply = wire::Reply<http::ServerResponse>;
 constexpr ClientPool::Purpose kForProxy{"REST proxy", api::kRestProxyClientId, 20'000, 15'000,
                                         RestPort::kThreads};
 
-rest::Instances::Limits instance_limits(const cluster::config::BrokerConfig& config) {
-  return {static_cast<size_t>(config.get_int("odradek.rest.proxy.max.consumers")),
-          std::chrono::milliseconds(config.get_int("odradek.rest.proxy.consumer.timeout.ms"))};
+rest::Instances::Limits instance_limits(const cluster::config::BrokerConfig& config,
+                                        size_t descriptors) {
+  constexpr const char* kCountConfig = "odradek.rest.proxy.max.consumers";
+  // A consumer has a thread and two connections, and both ends of these may be in this process.
+  constexpr size_t kDescriptorsOfInstance = 4;
+  constexpr size_t kBytesOfInstance = size_t{128} << 10;
+  rest::Instances::Limits limits{.count_max = static_cast<size_t>(config.get_int(kCountConfig)),
+                                 .idle_limit = std::chrono::milliseconds(
+                                     config.get_int("odradek.rest.proxy.consumer.timeout.ms"))};
+  if (config.given().contains(kCountConfig)) return limits;
+  const auto lower_to = [&limits](size_t count, std::string_view way_to_more) {
+    if (count >= limits.count_max) return;
+    limits.count_max = count;
+    limits.way_to_more = way_to_more;
+  };
+  lower_to(descriptors / kDescriptorsOfInstance,
+           "give the broker more file descriptors (ulimit -n)");
+  lower_to(static_cast<size_t>(config.memory().total) / 16 / kBytesOfInstance,
+           "give the broker more memory");
+  return limits;
 }
 
 // Lets a page of this origin read the response (CORS).
@@ -74,20 +91,22 @@ class AwaitedResponse : public std::enable_shared_from_this<AwaitedResponse> {
 
 }  // namespace
 
-RestPort::RestPort(api::Services& services, std::unique_ptr<Host> host)
+RestPort::RestPort(api::Services& services, std::unique_ptr<Host> host, const RestRoom& room)
     : services_(services),
       host_(std::move(host)),
       allowed_origins_(services.config->get_list("odradek.rest.proxy.allowed.origins")),
       creates_topics_(services.config->get_bool("auto.create.topics.enable")),
       has_own_registry_(services.clients.schema_registry != nullptr),
       clients_(*is_stopping_, kForProxy),
-      proxy_(std::make_unique<rest::Proxy>(kThreads, instance_limits(*services.config),
-                                           *is_stopping_)) {}
+      proxy_(std::make_unique<rest::Proxy>(kThreads, room.request_bytes,
+                                           instance_limits(*services.config, room.descriptors),
+                                           rest::ReadMemory(room.responses), *is_stopping_)) {}
 
 wire::Result<std::unique_ptr<RestPort>> RestPort::open(api::Services& services,
-                                                       std::unique_ptr<Host> host) {
+                                                       std::unique_ptr<Host> host,
+                                                       const RestRoom& room) {
   constexpr const char* kUrlConfig = "odradek.rest.proxy.schema.registry.url";
-  std::unique_ptr<RestPort> port(new RestPort(services, std::move(host)));
+  std::unique_ptr<RestPort> port(new RestPort(services, std::move(host), room));
   const std::string url = services.config->find(kUrlConfig).value_or("");
   if (url.empty()) return port;
   auto registry = registry::RegistryClient::at({.url = url, .timeout_ms = 10'000});

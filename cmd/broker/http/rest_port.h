@@ -22,6 +22,13 @@ namespace http_ports {
 inline constexpr std::string_view kRestProxyConfig = "odradek.rest.proxy.listener";
 inline constexpr const char* kRestProxyTlsConfig = "odradek.rest.proxy.tls.listener";
 
+// What the process leaves to the proxy.
+struct RestRoom {
+  size_t request_bytes = 0;
+  std::shared_ptr<http::MemoryShare> responses;
+  size_t descriptors = 0;  // for its consumers
+};
+
 class RestPort {
  public:
   // Each produce request keeps one until it is acknowledged.
@@ -29,7 +36,8 @@ class RestPort {
 
   // INVALID_CONFIG if the URL of another registry is wrong.  REQUIRES: services outlives this.
   static wire::Result<std::unique_ptr<RestPort>> open(api::Services& services,
-                                                      std::unique_ptr<Host> host);
+                                                      std::unique_ptr<Host> host,
+                                                      const RestRoom& room);
   ~RestPort();
 
   void serve(http::ServerRequest request, const OwnNames& names,
@@ -42,7 +50,7 @@ class RestPort {
   static size_t memory_for_body(size_t bytes, std::string_view body);
 
  private:
-  RestPort(api::Services& services, std::unique_ptr<Host> host);
+  RestPort(api::Services& services, std::unique_ptr<Host> host, const RestRoom& room);
 
   bool allows_origin(const std::string& origin) const;
   void run(const http::ServerRequest& request, const Admission& admission,

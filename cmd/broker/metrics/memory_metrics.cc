@@ -5,6 +5,8 @@
 
 #include "cluster/config/broker_config.h"
 #include "cmd/broker/metrics/exposition.h"
+#include "storage/fs/direct_buffer.h"
+#include "storage/kv/key_value_store.h"
 #include "storage/manager/log_directories.h"
 
 namespace metrics {
@@ -31,7 +33,15 @@ void write_memory(const api::Services& services, const NetworkFacts& network,
       add("cleaner", cleaner->options().dedupe_buffer_bytes, cleaner->stats().map_bytes);
     if (const auto space = directory.space(); space && budget.files > 0)
       add("files", budget.files, space->total_bytes - space->free_bytes);
+    size_t read_bytes = 0;
+    for (const auto& each : logs->all()) read_bytes += each->read_bytes();
+    add("disk_reads", budget.disk_reads * std::ssize(logs->all()), read_bytes);
+    add("direct_writes", budget.direct_writes, storage::DirectBuffer::used_bytes());
   }
+  if (const storage::KeyValueStore* const store = services.coordinators.store)
+    add("coordinators", budget.coordinators, store->memory_bytes());
+  // It is held for moments, by threads that do not report it.
+  limits.sample({{"part", "decompression"}}, budget.decompression);
   page.push_back(limits.take());
   page.push_back(used.take());
 }

@@ -2,22 +2,25 @@
 
 namespace client {
 
-LeaderSlots::Slot::Slot(LeaderSlots& slots, wire::NodeId leader) : slots_(slots) {
+LeaderSlots::Slot::Slot(LeaderSlots& slots, wire::NodeId leader, size_t bytes)
+    : slots_(slots), bytes_(bytes) {
   std::unique_lock lock(slots.mutex_);
-  std::list<Time>& holders = slots.taken_at_[leader];
-  while (holders.size() == slots.count_) {
-    const Time deadline = holders.front() + slots.patience_;
+  Holders& holders = slots.holders_[leader];
+  while (holders.taken_at.size() == slots.count_ || holders.bytes >= slots.bytes_) {
+    const Time deadline = holders.taken_at.front() + slots.patience_;
     if (std::chrono::steady_clock::now() >= deadline) return;
     slots.freed_.wait_until(lock, deadline);
   }
   holders_ = &holders;
-  place_ = holders.insert(holders.end(), std::chrono::steady_clock::now());
+  holders.bytes += bytes;
+  place_ = holders.taken_at.insert(holders.taken_at.end(), std::chrono::steady_clock::now());
 }
 
 LeaderSlots::Slot::~Slot() {
   if (!is_taken()) return;
   const std::lock_guard lock(slots_.mutex_);
-  holders_->erase(place_);
+  holders_->taken_at.erase(place_);
+  holders_->bytes -= bytes_;
   slots_.freed_.notify_all();
 }
 

@@ -1,7 +1,7 @@
-// Limits the threads of a program that write to one leader at the same time.
+// Limits the threads of a program that write to one leader at the same time, and their records.
 //
-// A broker that hangs keeps each of them until its request times out.  With this limit, threads remain for
-// the other leaders.  Thread-safe.
+// A broker that hangs keeps each of them until its request times out.  With this limit, threads and
+// memory remain for the other leaders.  Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -19,11 +19,16 @@ class LeaderSlots {
  public:
   using Time = std::chrono::steady_clock::time_point;
 
+  struct Holders {
+    std::list<Time> taken_at;  // the oldest first
+    size_t bytes = 0;
+  };
+
   class Slot {
    public:
     // Waits for a free slot of this leader, but only until the oldest one has been held for `patience`.
     // REQUIRES: `slots` outlives this.
-    Slot(LeaderSlots& slots, wire::NodeId leader);
+    Slot(LeaderSlots& slots, wire::NodeId leader, size_t bytes = 0);
     ~Slot();
     Slot(const Slot&) = delete;
     Slot& operator=(const Slot&) = delete;
@@ -32,22 +37,22 @@ class LeaderSlots {
 
    private:
     LeaderSlots& slots_;
-    std::list<Time>* holders_ = nullptr;
+    const size_t bytes_;
+    Holders* holders_ = nullptr;
     std::list<Time>::iterator place_;
   };
 
-  // REQUIRES: count > 0.
-  LeaderSlots(size_t count, std::chrono::milliseconds patience)
-      : count_(count), patience_(patience) {}
-
-  size_t count() const { return count_; }
+  // A leader has no free slot once it has `count` of them, or they have `bytes`.  REQUIRES: both are above 0.
+  LeaderSlots(size_t count, size_t bytes, std::chrono::milliseconds patience)
+      : count_(count), bytes_(bytes), patience_(patience) {}
 
  private:
   const size_t count_;
+  const size_t bytes_;
   const std::chrono::milliseconds patience_;
   std::mutex mutex_;
   std::condition_variable freed_;
-  std::map<wire::NodeId, std::list<Time>> taken_at_;  // the oldest first; guarded by mutex_
+  std::map<wire::NodeId, Holders> holders_;  // guarded by mutex_
 };
 
 }  // namespace client

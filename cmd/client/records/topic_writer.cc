@@ -219,12 +219,17 @@ void TopicWriter::send(wire::NodeId leader, const std::vector<wire::PartitionInd
   };
   if (leader == wire::kNoNode)
     return refuse_all({ErrorCode::kLeaderNotAvailable, "the partition has no leader"});
+  size_t bytes = 0;
+  for (const wire::PartitionIndex index : indexes) {
+    for (const auto& batch : job.batches.at(index)) bytes += batch.size();
+  }
   std::optional<LeaderSlots::Slot> slot;
   if (options_.leader_slots != nullptr &&
-      !slot.emplace(*options_.leader_slots, leader).is_taken()) {
-    return refuse_all({ErrorCode::kThrottlingQuotaExceeded,
-                       fmt::format("{} requests already wait for the partition's leader, broker {}",
-                                   options_.leader_slots->count(), leader)});
+      !slot.emplace(*options_.leader_slots, leader, bytes).is_taken()) {
+    return refuse_all(
+        {ErrorCode::kThrottlingQuotaExceeded,
+         fmt::format("too many requests already wait for the partition's leader, broker {}",
+                     leader)});
   }
   const auto connection = client_.node(leader);
   if (!connection.ok()) return refuse_all(connection.error());

@@ -6,39 +6,42 @@ namespace http {
 
 MemoryShare::Claim::Claim(std::shared_ptr<MemoryShare> share, size_t bytes,
                           wire::Callback<void()> on_granted)
-    : share_(std::move(share)), bytes_(bytes), on_granted_(std::move(on_granted)) {
+    : share_(std::move(share)),
+      lane_(bytes > share_->limit_bytes() / 2 ? share_->large_ : share_->usual_),
+      bytes_(bytes),
+      on_granted_(std::move(on_granted)) {
   const std::lock_guard lock(share_->mutex_);
-  was_granted_at_once_ = share_->used_bytes_ < share_->limit_bytes_;
+  was_granted_at_once_ = lane_.used_bytes < lane_.limit_bytes;
   if (was_granted_at_once_) {
-    share_->used_bytes_ += bytes_;
+    lane_.used_bytes += bytes_;
   } else {
-    share_->waiting_.push_back(this);
+    lane_.waiting.push_back(this);
   }
 }
 
 MemoryShare::Claim::~Claim() {
   const std::lock_guard lock(share_->mutex_);
-  if (share_->waiting_.remove(this) == 0) share_->release(bytes_);
+  if (lane_.waiting.remove(this) == 0) lane_.release(bytes_);
 }
 
 void MemoryShare::Claim::shrink_to(size_t bytes) {
   const std::lock_guard lock(share_->mutex_);
-  if (bytes < bytes_) share_->release(std::exchange(bytes_, bytes) - bytes);
+  if (bytes < bytes_) lane_.release(std::exchange(bytes_, bytes) - bytes);
 }
 
-void MemoryShare::release(size_t bytes) {
-  used_bytes_ -= bytes;
-  while (!waiting_.empty() && used_bytes_ < limit_bytes_) {
-    Claim& next = *waiting_.front();
-    waiting_.pop_front();
-    used_bytes_ += next.bytes_;
+void MemoryShare::Lane::release(size_t bytes) {
+  used_bytes -= bytes;
+  while (!waiting.empty() && used_bytes < limit_bytes) {
+    Claim& next = *waiting.front();
+    waiting.pop_front();
+    used_bytes += next.bytes_;
     next.on_granted_();
   }
 }
 
 size_t MemoryShare::used_bytes() const {
   const std::lock_guard lock(mutex_);
-  return used_bytes_;
+  return usual_.used_bytes + large_.used_bytes;
 }
 
 }  // namespace http

@@ -1,7 +1,8 @@
 // Memory that the connections of several HTTP servers may hold together.
 //
-// A claim is granted while the granted ones hold less than the limit.  So the largest request can be
-// served, and the limit is exceeded by one claim at most.  Thread-safe.
+// A claim is granted while the granted ones hold less than the limit.  Claims for more than half of the
+// limit do not count, but take turns among themselves.  So the largest request can be served, and
+// holds up no small one however long it takes.  Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +15,8 @@
 namespace http {
 
 class MemoryShare {
+  struct Lane;
+
  public:
   // It holds its bytes, or its place in the queue, until it is destroyed.
   class Claim {
@@ -33,23 +36,30 @@ class MemoryShare {
     friend class MemoryShare;
 
     const std::shared_ptr<MemoryShare> share_;
+    Lane& lane_;
     size_t bytes_;  // guarded by the share's mutex
     wire::Callback<void()> on_granted_;
     bool was_granted_at_once_ = false;
   };
 
-  explicit MemoryShare(size_t limit_bytes) : limit_bytes_(limit_bytes) {}
+  explicit MemoryShare(size_t limit_bytes) : usual_{limit_bytes} {}
 
+  size_t limit_bytes() const { return usual_.limit_bytes; }
   size_t used_bytes() const;
 
  private:
-  // REQUIRES: mutex_ is held.
-  void release(size_t bytes);
+  struct Lane {
+    // REQUIRES: the share's mutex is held.
+    void release(size_t bytes);
 
-  const size_t limit_bytes_;
+    const size_t limit_bytes;
+    size_t used_bytes = 0;
+    std::list<Claim*> waiting = {};  // It is empty while there is room.
+  };
+
   mutable std::mutex mutex_;  // It guards the rest.
-  size_t used_bytes_ = 0;
-  std::list<Claim*> waiting_;  // It is empty while there is room.
+  Lane usual_;
+  Lane large_{.limit_bytes = 1};
 };
 
 }  // namespace http

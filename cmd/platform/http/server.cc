@@ -118,9 +118,10 @@ std::optional<status> refusal_of(const RequestParser& parser, const ServerOption
   return std::nullopt;
 }
 
-ServerRequest request_of(const RequestParser& parser) {
+ServerRequest request_of(const RequestParser& parser, const ServerOptions& options) {
   const auto& header = parser.get();
   ServerRequest request;
+  request.response_bytes_max = options.response_bytes_max;
   if (header.method() != verb::head) request.method = text_of(header.method_string());
   request.set_target(text_of(header.target()));
   request.host = text_of(header[field::host]);
@@ -216,7 +217,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     message_ = message_of(std::move(response), keeps_alive_);
     if (parser_->get().method() == verb::head) {
       message_.body().clear();
-    } else if (!claim_for_response()) {
+    } else if (receipt == nullptr && !claim_for_response()) {
       message_ = message_of(lack_of_memory("responses that clients have not read"), keeps_alive_);
     } else if (receipt != nullptr && !os::has_peer_closed(socket_.native_handle())) {
       receipt_ = std::move(receipt);
@@ -351,7 +352,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
       return refuse(status::payload_too_large);
     parser_->body_limit(loop_.options_.body_bytes_max);  // for chunks
     // Before the body: Beast adds the trailer of chunks to the header, and that must have no effect.
-    request_ = request_of(*parser_);
+    request_ = request_of(*parser_, loop_.options_);
     request_.peer_ip = peer_ip_;
     request_.local_ip = local_ip_;
     request_.has_tls = tls_.has_value();
@@ -510,8 +511,7 @@ void Server::Loop::respond(uint64_t connection, std::optional<ServerResponse> re
     const auto found = connections_.find(connection);
     if (found == connections_.end()) return;
     const std::shared_ptr<Connection> kept = found->second;
-    if (!response) return kept->close();
-    kept->write(*std::move(response));
+    response ? kept->write(*std::move(response)) : kept->close();
   });
 }
 

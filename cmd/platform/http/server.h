@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -51,6 +52,7 @@ struct ServerRequest {
   // The two ends of the connection.
   std::string peer_ip;
   std::string local_ip;
+  size_t response_bytes_max = SIZE_MAX;  // A handler refuses to build a longer list.
 
   // Sets the path and the query from "/path?a=1&b=x%20y".  A % without two hex digits stands for itself.
   void set_target(std::string_view target);
@@ -100,7 +102,9 @@ struct ServerOptions {
   // A large body is read when it has its part of the first share, or gets a 503 after timeout_ms.  A
   // large response to a GET becomes a 503 if the second has no room.  Null means no limit.
   std::shared_ptr<MemoryShare> request_memory = nullptr;
+  // A response with a Receipt is not counted, because its sender holds a claim until then.
   std::shared_ptr<MemoryShare> response_memory = nullptr;
+  size_t response_bytes_max = SIZE_MAX;  // for ServerRequest
   // Returns the most that a request takes until its response is written.  It is asked with the size of
   // the body alone, and again when it can look at the body.
   size_t (*memory_for_body)(size_t bytes, std::string_view body) =

@@ -15,10 +15,12 @@ namespace rest {
 
 class Proxy {
  public:
-  // So many `threads` call serve().  Once `is_stopping` is true, no consumer waits any more.
+  // So many `threads` call serve(), with requests that have `request_bytes` of memory together.  Once
+  // `is_stopping` is true, no consumer waits any more.
   // REQUIRES: it outlives this, and is true when this is destroyed.
-  Proxy(int threads, Instances::Limits limits, const std::atomic<bool>& is_stopping)
-      : wait_slots_(threads), instances_(limits, is_stopping) {}
+  Proxy(int threads, size_t request_bytes, Instances::Limits limits, ReadMemory memory,
+        const std::atomic<bool>& is_stopping)
+      : wait_slots_(threads, request_bytes), instances_(limits, std::move(memory), is_stopping) {}
 
   // Has no further use for `access` when it returns, although a consumer instance may reply later.
   // Returns false if the client of `access` should not be used again.

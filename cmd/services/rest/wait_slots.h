@@ -13,10 +13,12 @@ namespace rest {
 // A write waits for so long before it counts as held up.
 inline constexpr wire::DurationMs kUsualElectionMs = 2'000;
 
-// With one leader that hangs, all of these together leave some of the threads free.
+// With one leader that hangs, all of these together leave some of the threads and of the memory free.
 struct WaitSlots {
-  explicit WaitSlots(int threads)
-      : of_leaders(static_cast<size_t>(threads / 2), std::chrono::milliseconds(kUsualElectionMs)),
+  // A post claims about four times the bytes of its batches.
+  WaitSlots(int threads, size_t request_bytes)
+      : of_leaders(static_cast<size_t>(threads / 2), request_bytes / 8,
+                   std::chrono::milliseconds(kUsualElectionMs)),
         of_writes(threads * 5 / 16),
         of_reads(threads / 8) {}
 

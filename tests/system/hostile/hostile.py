@@ -4,9 +4,9 @@
   hostile.py [ATTACK...]
 
 One broker (`odradek serve`, durable) for all attacks.  A process beside them produces a record and fetches it back, again and
-again, and notes how long that took; each attack must leave it going.  Closing line: `N passed, N failed`, an attack each.
+again, and notes how long that took; each attack must leave it going.  Then the runs of small_container.py follow, whose
+names are arguments, too.  Closing line: `N passed, N failed`, an attack each.
 """
-import multiprocessing
 import os
 import random
 import resource
@@ -19,55 +19,15 @@ ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), '..', '..', '..')
 sys.path.insert(0, os.path.join(ROOT, 'tests', 'lib'))
 import before_login  # noqa: E402
 import harness  # noqa: E402
+import small_container  # noqa: E402
+from gigabyte import gigabyte  # noqa: E402
 from raw_client import RawClient, fetch_request, frame, produce_request, record_batch  # noqa: E402
+from wellbehaved import Wellbehaved  # noqa: E402
 
 HOME = os.path.join(ROOT, 'build', 'hostile')
 GROWTH_MAX = 64 << 20
-ROUND_TRIP_SECONDS_MAX = 5  # of the well-behaved client, while an attack goes on
-ROUND_TRIPS_MIN = 3  # at the height of each attack
 DESCRIPTORS_AT_REST_MAX = 300
 MIB = 1 << 20
-FORK = multiprocessing.get_context('fork')  # the other start methods would pickle a client with its own process
-
-
-class Wellbehaved:
-    """Produces and fetches in a process of its own: hostile sockets must not use up its descriptors, nor its interpreter's lock."""
-
-    def __init__(self, port):
-        self.count = FORK.Value('l', 0)
-        self.slowest = FORK.Value('d', 0.0)
-        self.failure = FORK.Array('c', 200)
-        self.process = FORK.Process(target=self.run, args=(port,), daemon=True)
-        self.process.start()
-
-    def run(self, port):
-        try:
-            client = RawClient(port)
-            while True:
-                begun = time.monotonic()
-                value = b'%d' % self.count.value
-                offset = client.produce('good', value)
-                if client.fetch('good', offset) != value:
-                    raise ValueError('offset %d is not what was produced' % offset)
-                with self.count.get_lock():
-                    self.count.value += 1
-                self.slowest.value = max(self.slowest.value, time.monotonic() - begun)
-                time.sleep(0.005)
-        except (OSError, EOFError, ValueError) as error:
-            self.failure.value = str(error).encode()[:199]
-
-    def expect_going(self):
-        """Some more round trips, and since the last call none that failed or took long."""
-        target = self.count.value + ROUND_TRIPS_MIN
-        deadline = time.monotonic() + ROUND_TRIPS_MIN * ROUND_TRIP_SECONDS_MAX
-        while self.count.value < target and not self.failure.value and time.monotonic() < deadline:
-            time.sleep(0.01)
-        if self.failure.value:
-            return 'the well-behaved client failed: ' + self.failure.value.decode()
-        if self.count.value < target:
-            return 'the well-behaved client stands still'
-        slowest, self.slowest.value = self.slowest.value, 0.0
-        return 'a round trip took %.1f s' % slowest if slowest > ROUND_TRIP_SECONDS_MAX else None
 
 
 class Sockets:
@@ -204,6 +164,8 @@ def askers_that_never_read(sockets):
 AFTER_LOGIN = [declared_sizes, half_open_requests, garbage, slow_writers, many_connections, fetchers_that_never_read,
                askers_that_never_read, producers_on_slow_links, consumers_on_slow_links]
 ATTACKS = AFTER_LOGIN + before_login.OVER_TLS + before_login.IN_THE_CLEAR
+RUNS = {**small_container.RUNS, 'gigabyte': gigabyte}
+ONLY_BY_NAME = ('tenfold', 'gigabyte')
 
 
 def resident(pid, name):
@@ -236,14 +198,10 @@ def wait_until_closed(pid):
     return None
 
 
-def main(names):
-    unknown = set(names) - {attack.__name__ for attack in ATTACKS}
-    if unknown:
-        sys.exit('no attack %s; there are: %s' % (' '.join(unknown), ' '.join(a.__name__ for a in ATTACKS)))
-    harness.end_all_on_signals()
+def run_attacks(attacks):
+    """Returns how many have passed, and how many have failed."""
     _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
-    harness.Odradek.prepare()
     ports = harness.free_ports(4)
     broker = harness.Odradek(HOME, before_login.properties(ports))
     broker.start()
@@ -256,9 +214,7 @@ def main(names):
     good = Wellbehaved(broker.port)
     time.sleep(1)
     before = resident(pid, 'VmRSS')
-    for attack in ATTACKS:
-        if names and attack.__name__ not in names:
-            continue
+    for attack in attacks:
         with open('/proc/%d/clear_refs' % pid, 'w') as file:
             file.write('5')  # the high-water mark starts anew
         begun, trips = time.monotonic(), good.count.value
@@ -276,6 +232,20 @@ def main(names):
         failed += 1
     with open(broker.log) as log:
         print('%d lines in the broker\'s log, at most 10 a second about refused clients' % len(log.readlines()))
+    return passed, failed
+
+
+def main(names):
+    known = [attack.__name__ for attack in ATTACKS] + list(RUNS)
+    if unknown := set(names) - set(known):
+        sys.exit('no attack %s; there are: %s' % (' '.join(unknown), ' '.join(known)))
+    harness.end_all_on_signals()
+    harness.Odradek.prepare()
+    names = names or [name for name in known if name not in ONLY_BY_NAME]
+    attacks = [attack for attack in ATTACKS if attack.__name__ in names]
+    passed, failed = run_attacks(attacks) if attacks else (0, 0)
+    outcomes = [run(HOME) for name, run in RUNS.items() if name in names]
+    passed, failed = passed + outcomes.count(True), failed + outcomes.count(False)
     print('%d passed, %d failed' % (passed, failed))
     return 1 if failed else 0
 

@@ -49,6 +49,21 @@ TEST_F(CompactionTest, HoldsNoSegmentOpenAtItsEnd) {
   EXPECT_EQ(files.open_files(), open_files);
 }
 
+// If the batch stayed and the tombstone went, its key would come back.
+TEST_F(CompactionTest, ABatchThatInflatesTooFarEndsItAndIsNotDamaged) {
+  const auto log = open();
+  append_keyed(*log, {{"a", std::string(20'000, 'x')}},
+               {.compression = {.type = wire::CompressionType::kZstd, .level = std::nullopt}});
+  append_keyed(*log, {{"a", std::nullopt}});
+  seal(*log);
+  const auto done = compact(*log, {.inflate_limit = 10'000});
+  ASSERT_FALSE(done->result().ok());
+  EXPECT_EQ(done->result().error().code, wire::ErrorCode::kInvalidRecord);
+  EXPECT_THAT(done->result().error().detail, EndsWith("odradek.decompression.max.bytes"));
+  seal_and_compact(*log);
+  EXPECT_THAT(contents(*log), ElementsAre("a=@1"));
+}
+
 TEST_F(CompactionTest, NeedsNoIndexOfItsSegments) {
   const auto log = open();
   append_keyed(*log, {{"a", "1"}});

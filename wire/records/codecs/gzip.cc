@@ -53,22 +53,39 @@ class GzipDecompressor final : public Decompressor {
   bool ended_ = false;
 };
 
+class GzipCompressor final : public Compressor {
+ public:
+  explicit GzipCompressor(int level) {
+    CHECK(deflateInit2(&stream_, level, Z_DEFLATED, kGzipWindowBits, kMemoryLevel,
+                       Z_DEFAULT_STRATEGY) == Z_OK);
+  }
+  ~GzipCompressor() override { deflateEnd(&stream_); }
+  GzipCompressor(const GzipCompressor&) = delete;
+  GzipCompressor& operator=(const GzipCompressor&) = delete;
+
+  void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) override {
+    stream_.next_in = const_cast<uint8_t*>(plain.data());
+    stream_.avail_in = static_cast<uInt>(plain.size());
+    // The bound does not cover what zlib has kept of earlier pieces.
+    for (bool is_full = true; is_full;) {
+      const size_t used = packed.size();
+      packed.resize(used + deflateBound(&stream_, stream_.avail_in));
+      stream_.next_out = reinterpret_cast<uint8_t*>(packed.data()) + used;
+      stream_.avail_out = static_cast<uInt>(packed.size() - used);
+      CHECK(deflate(&stream_, piece == Piece::kLast ? Z_FINISH : Z_NO_FLUSH) != Z_STREAM_ERROR);
+      is_full = stream_.avail_out == 0;
+      packed.resize(packed.size() - stream_.avail_out);
+    }
+  }
+
+ private:
+  z_stream stream_{};
+};
+
 }  // namespace
 
-Bytes gzip_compress(std::span<const uint8_t> plain, int level) {
-  z_stream stream{};
-  CHECK(deflateInit2(&stream, level, Z_DEFLATED, kGzipWindowBits, kMemoryLevel,
-                     Z_DEFAULT_STRATEGY) == Z_OK);
-  std::string packed(deflateBound(&stream, plain.size()), '\0');
-  stream.next_in = const_cast<uint8_t*>(plain.data());
-  stream.avail_in = static_cast<uInt>(plain.size());
-  stream.next_out = reinterpret_cast<uint8_t*>(packed.data());
-  stream.avail_out = static_cast<uInt>(packed.size());
-  const int outcome = deflate(&stream, Z_FINISH);
-  packed.resize(stream.total_out);
-  deflateEnd(&stream);
-  CHECK(outcome == Z_STREAM_END);
-  return Bytes::adopt(std::move(packed));
+std::unique_ptr<Compressor> gzip_compressor(int level) {
+  return std::make_unique<GzipCompressor>(level);
 }
 
 std::unique_ptr<Decompressor> gzip_decompressor(std::span<const uint8_t> input) {

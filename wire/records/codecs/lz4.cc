@@ -11,6 +11,7 @@
 // of old message sets (KAFKA-3160), and because Kafka's own reader refuses linked blocks: what it
 // refuses must not be stored.
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <string>
 #include <utility>
@@ -128,28 +129,38 @@ class Lz4Decompressor final : public BlockDecompressor {
   std::vector<uint8_t> plain_;
 };
 
-}  // namespace
+class Lz4Compressor final : public Compressor {
+ public:
+  Lz4Compressor(int level, HeaderHash hash_covers) : level_(level), hash_covers_(hash_covers) {}
 
-Bytes lz4_compress(std::span<const uint8_t> plain, int level, HeaderHash hash_covers) {
-  const size_t blocks = (plain.size() + kLz4BlockSize - 1) / kLz4BlockSize;
-  const auto bound = static_cast<size_t>(LZ4_compressBound(kLz4BlockSize));
-  constexpr size_t kHeaderSize = 7;
-  std::string packed(kHeaderSize + blocks * (sizeof(uint32_t) + bound) + sizeof(uint32_t), '\0');
-  store_little_endian(packed.data(), kLz4Magic);
-  packed[4] = static_cast<char>(kVersionBits | kIndependentBit);
-  packed[5] = static_cast<char>(k64KiBDescriptor);
-  const std::span header(reinterpret_cast<const uint8_t*>(packed.data()), kHeaderSize - 1);
-  packed[6] = static_cast<char>(header_hash(
-      hash_covers == HeaderHash::kOfDescriptor ? header.subspan(sizeof(kLz4Magic)) : header));
-  size_t used = kHeaderSize;
-  for (size_t at = 0; at < plain.size(); at += kLz4BlockSize) {
-    const auto block = plain.subspan(at, std::min(kLz4BlockSize, plain.size() - at));
+  void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) override {
+    if (!std::exchange(has_header_, true)) add_header(packed);
+    for (size_t at = 0; at < plain.size(); at += kLz4BlockSize)
+      add_block(plain.subspan(at, std::min(kLz4BlockSize, plain.size() - at)), packed);
+    if (piece == Piece::kLast) packed.append(sizeof(uint32_t), '\0');
+  }
+
+ private:
+  void add_header(std::string& packed) const {
+    std::array<char, 6> bytes = {};
+    store_little_endian(bytes.data(), kLz4Magic);
+    bytes[4] = static_cast<char>(kVersionBits | kIndependentBit);
+    bytes[5] = static_cast<char>(k64KiBDescriptor);
+    const std::span header(reinterpret_cast<const uint8_t*>(bytes.data()), bytes.size());
+    packed.append(bytes.data(), bytes.size());
+    packed += static_cast<char>(header_hash(
+        hash_covers_ == HeaderHash::kOfDescriptor ? header.subspan(sizeof(kLz4Magic)) : header));
+  }
+
+  void add_block(std::span<const uint8_t> block, std::string& packed) const {
     const auto* from = reinterpret_cast<const char*>(block.data());
-    char* to = packed.data() + used + sizeof(uint32_t);
     const int from_size = static_cast<int>(block.size());
-    const int made = level == kFastLevel
-                         ? LZ4_compress_default(from, to, from_size, static_cast<int>(bound))
-                         : LZ4_compress_HC(from, to, from_size, static_cast<int>(bound), level);
+    const int bound = LZ4_compressBound(from_size);
+    const size_t used = packed.size();
+    packed.resize(used + sizeof(uint32_t) + static_cast<size_t>(bound));
+    char* to = packed.data() + used + sizeof(uint32_t);
+    const int made = level_ == kFastLevel ? LZ4_compress_default(from, to, from_size, bound)
+                                          : LZ4_compress_HC(from, to, from_size, bound, level_);
     CHECK(made > 0);
     auto size_word = static_cast<uint32_t>(made);
     if (size_word >= block.size()) {  // it did not help: store it plain
@@ -157,12 +168,18 @@ Bytes lz4_compress(std::span<const uint8_t> plain, int level, HeaderHash hash_co
       size_word = static_cast<uint32_t>(block.size()) | kPlainBlockBit;
     }
     store_little_endian(packed.data() + used, size_word);
-    used += sizeof(uint32_t) + (size_word & ~kPlainBlockBit);
+    packed.resize(used + sizeof(uint32_t) + (size_word & ~kPlainBlockBit));
   }
-  store_little_endian(packed.data() + used, 0);
-  packed.resize(used + sizeof(uint32_t));
-  packed.shrink_to_fit();
-  return Bytes::adopt(std::move(packed));
+
+  const int level_;
+  const HeaderHash hash_covers_;
+  bool has_header_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Compressor> lz4_compressor(int level, HeaderHash header_hash) {
+  return std::make_unique<Lz4Compressor>(level, header_hash);
 }
 
 std::unique_ptr<Decompressor> lz4_decompressor(std::span<const uint8_t> input,

@@ -72,6 +72,7 @@ class SnappyDecompressor final : public BlockDecompressor {
     if (size > block.size() * kSnappyMaxInflation) {
       return corrupt("snappy", "a block declares more than it can hold");
     }
+    if (size > held_inflation_max()) return inflates_too_far(held_inflation_max());
     plain_.resize(size);
     if (!snappy::RawUncompress(chars(block), block.size(),
                                reinterpret_cast<char*>(plain_.data()))) {
@@ -85,28 +86,39 @@ class SnappyDecompressor final : public BlockDecompressor {
   std::vector<uint8_t> plain_;
 };
 
+class SnappyCompressor final : public Compressor {
+ public:
+  void add(std::span<const uint8_t> plain, Piece /*piece*/, std::string& packed) override {
+    const size_t blocks = (plain.size() + kSnappyBlockSize - 1) / kSnappyBlockSize;
+    size_t used = packed.size();
+    packed.resize(used + kHeaderSize +
+                  blocks * (sizeof(int32_t) + snappy::MaxCompressedLength(kSnappyBlockSize)));
+    auto* out = reinterpret_cast<uint8_t*>(packed.data());
+    if (!std::exchange(has_header_, true)) {
+      std::memcpy(out + used, kSnappyMagic.data(), kSnappyMagic.size());
+      store_big_endian(out + used + kSnappyMagic.size(), kVersion);
+      store_big_endian(out + used + kSnappyMagic.size() + sizeof(int32_t), kVersion);
+      used += kHeaderSize;
+    }
+    for (size_t at = 0; at < plain.size(); at += kSnappyBlockSize) {
+      const auto block = plain.subspan(at, std::min(kSnappyBlockSize, plain.size() - at));
+      size_t size = 0;
+      snappy::RawCompress(chars(block), block.size(), packed.data() + used + sizeof(int32_t),
+                          &size);
+      store_big_endian(out + used, static_cast<int32_t>(size));
+      used += sizeof(int32_t) + size;
+    }
+    packed.resize(used);
+  }
+
+ private:
+  bool has_header_ = false;
+};
+
 }  // namespace
 
-Bytes snappy_compress(std::span<const uint8_t> plain) {
-  const size_t blocks = (plain.size() + kSnappyBlockSize - 1) / kSnappyBlockSize;
-  std::string packed(
-      kHeaderSize + blocks * (sizeof(int32_t) + snappy::MaxCompressedLength(kSnappyBlockSize)),
-      '\0');
-  auto* out = reinterpret_cast<uint8_t*>(packed.data());
-  std::memcpy(out, kSnappyMagic.data(), kSnappyMagic.size());
-  store_big_endian(out + kSnappyMagic.size(), kVersion);
-  store_big_endian(out + kSnappyMagic.size() + sizeof(int32_t), kVersion);
-  size_t used = kHeaderSize;
-  for (size_t at = 0; at < plain.size(); at += kSnappyBlockSize) {
-    const auto block = plain.subspan(at, std::min(kSnappyBlockSize, plain.size() - at));
-    size_t size = 0;
-    snappy::RawCompress(chars(block), block.size(), packed.data() + used + sizeof(int32_t), &size);
-    store_big_endian(out + used, static_cast<int32_t>(size));
-    used += sizeof(int32_t) + size;
-  }
-  packed.resize(used);
-  packed.shrink_to_fit();
-  return Bytes::adopt(std::move(packed));
+std::unique_ptr<Compressor> snappy_compressor() {
+  return std::make_unique<SnappyCompressor>();
 }
 
 std::unique_ptr<Decompressor> snappy_decompressor(std::span<const uint8_t> input) {

@@ -93,6 +93,10 @@ class ZstdDecompressor final : public Decompressor {
         return corrupt("zstd", "the stream ends too early");
       }
     }
+    inflated_bytes_ += output.pos;
+    // The window takes memory only as far as it is written.
+    if (inflated_bytes_ > held_inflation_max() && ZSTD_sizeof_DCtx(context_) > held_inflation_max())
+      return inflates_too_far(held_inflation_max());
     return output.pos;
   }
 
@@ -104,18 +108,43 @@ class ZstdDecompressor final : public Decompressor {
   ZSTD_DCtx* context_;
   ZSTD_inBuffer input_;
   bool at_frame_end_ = true;
+  size_t inflated_bytes_ = 0;
+};
+
+class ZstdCompressor final : public Compressor {
+ public:
+  explicit ZstdCompressor(int level) : context_(ZSTD_createCCtx()) {
+    CHECK(context_ != nullptr);
+    ZSTD_CCtx_setParameter(context_, ZSTD_c_compressionLevel, level);
+    // For a stream of unknown size, the highest levels would take hundreds of megabytes.
+    ZSTD_CCtx_setParameter(context_, ZSTD_c_srcSizeHint, 4 << 20);
+  }
+  ~ZstdCompressor() override { ZSTD_freeCCtx(context_); }
+  ZstdCompressor(const ZstdCompressor&) = delete;
+  ZstdCompressor& operator=(const ZstdCompressor&) = delete;
+
+  void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) override {
+    ZSTD_inBuffer input{plain.data(), plain.size(), 0};
+    size_t unwritten = 0;
+    do {
+      const size_t used = packed.size();
+      packed.resize(used + unwritten + ZSTD_compressBound(input.size - input.pos));
+      ZSTD_outBuffer output{packed.data(), packed.size(), used};
+      unwritten = ZSTD_compressStream2(context_, &output, &input,
+                                       piece == Piece::kLast ? ZSTD_e_end : ZSTD_e_continue);
+      CHECK(ZSTD_isError(unwritten) == 0);
+      packed.resize(output.pos);
+    } while (input.pos < input.size || (piece == Piece::kLast && unwritten > 0));
+  }
+
+ private:
+  ZSTD_CCtx* context_;
 };
 
 }  // namespace
 
-Bytes zstd_compress(std::span<const uint8_t> plain, int level) {
-  std::string packed(ZSTD_compressBound(plain.size()), '\0');
-  const size_t size =
-      ZSTD_compress(packed.data(), packed.size(), plain.data(), plain.size(), level);
-  CHECK(ZSTD_isError(size) == 0);
-  packed.resize(size);
-  packed.shrink_to_fit();
-  return Bytes::adopt(std::move(packed));
+std::unique_ptr<Compressor> zstd_compressor(int level) {
+  return std::make_unique<ZstdCompressor>(level);
 }
 
 std::unique_ptr<Decompressor> zstd_decompressor(std::span<const uint8_t> input) {

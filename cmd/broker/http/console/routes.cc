@@ -55,9 +55,9 @@ http_ports::RegistryPort& Routes::open_registry(std::unique_ptr<http_ports::Host
   return *(services.clients.schema_registry = registry_.get());
 }
 
-wire::Result<http_ports::RestPort*> Routes::open_rest_proxy(
-    std::unique_ptr<http_ports::Host> host) {
-  auto port = http_ports::RestPort::open(router_->services(), std::move(host));
+wire::Result<http_ports::RestPort*> Routes::open_rest_proxy(std::unique_ptr<http_ports::Host> host,
+                                                            const http_ports::RestRoom& room) {
+  auto port = http_ports::RestPort::open(router_->services(), std::move(host), room);
   if (!port.ok()) return port.error();
   rest_proxy_ = *std::move(port);
   return router_->services().clients.rest_proxy = rest_proxy_.get();

@@ -27,6 +27,7 @@ class Host;
 class RedpandaAdmin;
 class RegistryPort;
 class RestPort;
+struct RestRoom;
 }  // namespace http_ports
 
 namespace console {
@@ -56,7 +57,8 @@ class Routes {
   http_ports::RegistryPort& open_registry(std::unique_ptr<http_ports::Host> readers,
                                           std::unique_ptr<http_ports::Host> writer);
   // The same for the REST proxy, after the registry, and for the routes of Redpanda's admin API.
-  wire::Result<http_ports::RestPort*> open_rest_proxy(std::unique_ptr<http_ports::Host> host);
+  wire::Result<http_ports::RestPort*> open_rest_proxy(std::unique_ptr<http_ports::Host> host,
+                                                      const http_ports::RestRoom& room);
   http_ports::RedpandaAdmin& open_redpanda_admin(std::unique_ptr<http_ports::Host> host);
 
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);

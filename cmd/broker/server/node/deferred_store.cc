@@ -16,15 +16,16 @@ wire::DurationMs steady_ms() {
 
 std::shared_ptr<storage::KeyValueStore> open_store(storage::DiskExecutor& disk,
                                                    const std::string& directory,
-                                                   storage::StoreWrites writes) {
-  auto open = [directory, writes,
+                                                   storage::StoreWrites writes,
+                                                   size_t memory_bytes) {
+  auto open = [directory, writes, memory_bytes,
                is_first = true]() mutable -> wire::Result<std::unique_ptr<storage::RocksStore>> {
     // A log directory that has vanished while the node runs must not be created again.
     const std::string parent = storage::parent_path(directory);
     if (!std::exchange(is_first, false) && !storage::PosixFileSystem().exists(parent)) {
       return storage::file_failure("open", parent, "No such file or directory");
     }
-    return storage::RocksStore::open(directory, writes);
+    return storage::RocksStore::open(directory, writes, memory_bytes);
   };
   return std::make_shared<storage::RecoveringStore>(
       storage::RecoveringStore::Ports{disk, steady_ms, std::move(open)}, directory);
@@ -33,12 +34,12 @@ std::shared_ptr<storage::KeyValueStore> open_store(storage::DiskExecutor& disk,
 }  // namespace
 
 DeferredStore::DeferredStore(storage::DiskExecutor& disk, std::string directory,
-                             storage::StoreWrites writes) {
+                             storage::StoreWrites writes, size_t memory_bytes) {
   auto promise = std::make_shared<std::promise<std::shared_ptr<storage::KeyValueStore>>>();
   opened_ = promise->get_future().share();
   disk.run(
-      [promise, &disk, writes, directory = std::move(directory)] {
-        promise->set_value(open_store(disk, directory, writes));
+      [promise, &disk, writes, memory_bytes, directory = std::move(directory)] {
+        promise->set_value(open_store(disk, directory, writes, memory_bytes));
       },
       [] {});
 }

@@ -15,14 +15,16 @@ class DeferredStore final : public storage::KeyValueStore {
  public:
   // Opens the database in `directory` on the executor, as a storage::RecoveringStore.
   // REQUIRES: the executor outlives this.
-  DeferredStore(storage::DiskExecutor& disk, std::string directory, storage::StoreWrites writes);
+  DeferredStore(storage::DiskExecutor& disk, std::string directory, storage::StoreWrites writes,
+                size_t memory_bytes);
   // Waits until the opening has ended.
   ~DeferredStore() override;
 
   wire::Result<std::optional<std::string>> get(std::string_view key) const override;
   wire::Status write(storage::WriteBatch batch) override;
   std::unique_ptr<storage::Cursor> cursor(std::string end) override;
-  // Does not wait.
+  // These do not wait.
+  size_t memory_bytes() const override { return store_ == nullptr ? 0 : store_->memory_bytes(); }
   uint64_t generation() const override { return store_ == nullptr ? 0 : store_->generation(); }
 
  private:

@@ -36,6 +36,7 @@ class HostMachine final : public Machine {
  private:
   Shard& shard_;
   const bool is_in_memory_;
+  const size_t store_bytes_;
   os::SystemRandom random_;
   std::unique_ptr<storage::FileSystem> files_;
   SocketNetwork* network_ = nullptr;  // the node owns it

@@ -354,6 +354,7 @@ void NodeBroker::make_coordinators() {
                           .background = *ports_.threads.groups,
                           .create_share_state_topic = create_share_state_topic},
       config_);
+  services_.coordinators.store = &ports_.storage.store();
   services_.coordinators.groups = &coordinators_->groups();
   services_.coordinators.transactions = &coordinators_->transactions();
   services_.coordinators.may_be_replaced = [this] { return !why_not_active().empty(); };

@@ -41,6 +41,8 @@ NodeStorage::NodeStorage(Ports ports)
   storage_.checks_on_threads = config_.durability() != Durability::kMemory;
   if (config_.durability() == Durability::kMemory) return;
   storage_.queues_calls = true;
+  storage_.queued_bytes_max = static_cast<size_t>(config_.memory().queued_bytes_max());
+  storage_.read_bytes_max = static_cast<size_t>(config_.memory().disk_reads);
   // With one disk and no sync to wait for, a write on the shard is quicker, and nothing else is to be served.
   storage_.writes_on_shard =
       config_.durability() == Durability::kRelaxed && config_.log_dirs().size() == 1;

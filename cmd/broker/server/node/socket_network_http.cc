@@ -13,6 +13,7 @@
 #include "cmd/broker/http/rest_port.h"
 #include "cmd/broker/server/listeners/port_host.h"
 #include "cmd/broker/server/node/socket_network.h"
+#include "cmd/broker/server/runtime/descriptors.h"
 #include "cmd/platform/http/client.h"
 #include "cmd/platform/http/memory_share.h"
 #include "cmd/platform/os/ip_address.h"
@@ -99,6 +100,7 @@ wire::Result<HttpOptions> SocketNetwork::http_options(const std::string& address
   options.has_ipv6_loopback = config_.get_bool("odradek.loopback.ipv6");
   options.limits.timeout_ms = config_.get_int("odradek.http.timeout.ms");
   other_http_memory_.apply_to(options.limits);
+  options.limits.response_bytes_max = static_cast<size_t>(2 * config_.memory().http_responses);
   const std::string listener =
       tls_setting == nullptr ? "" : wire::to_upper(config_.get_string(tls_setting));
   if (listener.empty()) return options;
@@ -205,7 +207,10 @@ wire::Status SocketNetwork::open_registry_ports(console::Routes& routes) {
 wire::Status SocketNetwork::open_rest_ports(console::Routes& routes) {
   if (!has_service(http_ports::kRestProxyConfig)) return {};
   const auto proxy = routes.open_rest_proxy(
-      std::make_unique<PortHost>(shard_, config_, listeners_, security_, kRestThreads));
+      std::make_unique<PortHost>(shard_, config_, listeners_, security_, kRestThreads),
+      {.request_bytes = rest_memory_.requests->limit_bytes(),
+       .responses = rest_memory_.responses,
+       .descriptors = descriptors_for_connections() / 3});
   if (!proxy.ok()) return proxy.error();
   return open_service(
       {http_ports::kRestProxyConfig, http_ports::kRestProxyTlsConfig,

@@ -5,6 +5,7 @@
 
 #include "cmd/platform/http/router.h"
 #include "cmd/services/registry/routes/call.h"
+#include "cmd/services/registry/routes/listing_room.h"
 #include "cmd/services/registry/state/contracts.h"
 #include "cmd/services/registry/state/settings.h"
 #include "wire/base/number.h"
@@ -147,6 +148,7 @@ Body list_schemas(Call& call) {
   Page page(call, kSchemasMax);
   const auto aliases = call.flag("aliases") ? aliases_of(call) : decltype(aliases_of(call))();
   const std::string_view rule_type = call.parameter("ruleType");
+  ListingRoom room(call.request.response_bytes_max);
   Result<> written;
   // Unlike /subjects, it stays in the default context unless asked.
   const bool has_prefix = call.request.parameter("subjectPrefix") != nullptr;
@@ -165,6 +167,8 @@ Body list_schemas(Call& call) {
       if (const auto own = aliases.find(subject); own != aliases.end())
         page.json.field("aliases", own->second);
       page.json.end();
+      written = room.check(page.json.size());
+      if (!written) return false;
     }
     return !page.is_full();
   });

@@ -27,7 +27,7 @@ Consumer::Consumer(client::Client& client, ConsumerOptions options)
 client::ReaderOptions Consumer::reader_options() const {
   // What does not fit in a response is fetched again, so a fetch takes little more than that.
   return {.isolation = options_.isolation,
-          .fetch_bytes = 4 << 20,
+          .fetch_bytes = options_.fetch_bytes,
           .partition_fetch_bytes = 1 << 20,
           .reset = options_.reset.value_or(client::StartPosition()),
           .may_reset = options_.reset.has_value(),

@@ -22,6 +22,7 @@ struct ConsumerOptions {
   std::optional<client::StartPosition> reset = client::StartPosition();
   bool commits_automatically = true;
   client::Isolation isolation = client::Isolation::kReadUncommitted;
+  int32_t fetch_bytes = 4 << 20;
 };
 
 class Consumer {

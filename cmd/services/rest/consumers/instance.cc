@@ -1,6 +1,7 @@
 #include "cmd/services/rest/consumers/instance.h"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "cmd/platform/os/worker_thread.h"
@@ -138,13 +139,14 @@ void Instance::serve(Task& task) {
 }
 
 void Instance::read(Task& task) {
-  RecordPage page(options_.format, decoder_ ? &*decoder_ : nullptr, task.bytes_max);
-  const Result<> filled = fill(page, task);
-  if (page.count() > 0) return deliver(page, task);
+  ReadMemory::Claim claim;
+  RecordPage page(options_.format, decoder_ ? &*decoder_ : nullptr, task.bytes_max, around_.memory);
+  const Result<> filled = fill(page, task, claim);
+  if (page.count() > 0) return deliver(page, task, *claim);
   respond(task, filled ? page.take() : filled.error());
 }
 
-Result<> Instance::fill(RecordPage& page, Task& task) {
+Result<> Instance::fill(RecordPage& page, Task& task, ReadMemory::Claim& claim) {
   Time deadline = task.deadline;
   for (;;) {
     if (page.count() == 0) {
@@ -152,12 +154,17 @@ Result<> Instance::fill(RecordPage& page, Task& task) {
       Result<> prepared = consumer_->prepare();
       joining_read_ = nullptr;
       if (!prepared || !task.reply) return prepared;
+      auto granted = around_.memory.claim();
+      if (!granted) return granted.error();
+      claim = std::move(*granted);
     }
     const size_t count = page.count();
     const bool has_enough = count > 0 && page.bytes() >= options_.min_bytes;
-    const wire::DurationMs left_ms = (deadline - Steady::now()) / milliseconds(1) + 1;
+    const bool pauses = count == 0 && !around_.memory.allows_waiting();
+    const wire::DurationMs wait_ms = std::clamp<wire::DurationMs>(
+        (deadline - Steady::now()) / milliseconds(1) + 1, 0, kFetchWaitMs);
     const wire::Status polled =
-        consumer_->poll(has_enough ? 0 : std::clamp<wire::DurationMs>(left_ms, 0, kFetchWaitMs),
+        consumer_->poll(has_enough || pauses ? 0 : wait_ms,
                         [&page](const client::FetchedRecord& record) { return page.add(record); });
     if (!page.left_out().empty()) return consumer_->seek(page.left_out());
     if (!polled.ok()) return polled.error();
@@ -166,12 +173,15 @@ Result<> Instance::fill(RecordPage& page, Task& task) {
     if ((has_enough && page.count() == count) || Steady::now() >= deadline ||
         while_waiting() != client::Cancellation::kNone)
       return {};
+    if (page.count() == 0) claim.reset();
+    if (page.count() == 0 && pauses) std::this_thread::sleep_for(milliseconds(wait_ms));
   }
 }
 
-void Instance::deliver(RecordPage& page, Task& task) {
+void Instance::deliver(RecordPage& page, Task& task, http::MemoryShare::Claim& claim) {
   const auto delivery = std::make_shared<Delivery>();
   http::ServerResponse response = response_of(page.take(), task.content_type);
+  claim.shrink_to(response.body.front().size());
   response.receipt = std::make_shared<http::Receipt>([delivery](bool is_written) {
     const std::lock_guard lock(delivery->mutex);
     delivery->is_written = is_written;

@@ -45,6 +45,7 @@ class Instance {
         registry;                          // REQUIRES: it is there for a format with a schema
     std::chrono::milliseconds idle_limit;  // without a request for so long, it closes
     const std::atomic<bool>& is_stopping;  // then no call waits any more
+    ReadMemory memory;
   };
 
   // Blocks, to connect.
@@ -77,8 +78,8 @@ class Instance {
   std::optional<Task> next_task();
   void serve(Task& task);
   void read(Task& task);
-  Result<> fill(RecordPage& page, Task& task);
-  void deliver(RecordPage& page, Task& task);
+  Result<> fill(RecordPage& page, Task& task, ReadMemory::Claim& claim);
+  void deliver(RecordPage& page, Task& task, http::MemoryShare::Claim& claim);
   client::Cancellation while_waiting();
 
   const InstanceOptions options_;

@@ -77,9 +77,8 @@ Result<> Instances::reserve(const Key& key) {
   }
   if (instances_.size() >= limits_.count_max) {
     return Problem{Code::kTooManyConsumers,
-                   fmt::format("this proxy has {} consumers. DELETE those that are done, or raise "
-                               "odradek.rest.proxy.max.consumers",
-                               instances_.size())};
+                   fmt::format("this proxy has {} consumers. DELETE those that are done, or {}",
+                               instances_.size(), limits_.way_to_more)};
   }
   instances_[key];
   return {};
@@ -96,12 +95,13 @@ Result<Body> Instances::create(const Call& call) {
     os::SystemRandom random;
     options->name = "rest-consumer-" + wire::Uuid::random(random).to_string();
   }
+  options->consumer.fetch_bytes = memory_.page_bytes();
   const std::string name = options->name;
   const Key key{call.access.user, group, name};
   if (auto reserved = reserve(key); !reserved) return reserved.error();
-  auto instance = Instance::start(
-      std::move(*options),
-      {call.access.client.options(), call.access.registry, limits_.idle_limit, is_stopping_});
+  auto instance =
+      Instance::start(std::move(*options), {call.access.client.options(), call.access.registry,
+                                            limits_.idle_limit, is_stopping_, memory_});
   const std::lock_guard lock(mutex_);
   if (!instance.ok()) {
     instances_.erase(key);

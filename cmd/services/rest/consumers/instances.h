@@ -19,13 +19,17 @@ namespace rest {
 class Instances {
  public:
   struct Limits {
-    size_t count_max = 500;                         // odradek.rest.proxy.max.consumers
+    size_t count_max = 500;
+    std::string_view way_to_more = "raise odradek.rest.proxy.max.consumers";
     std::chrono::milliseconds idle_limit{300'000};  // odradek.rest.proxy.consumer.timeout.ms
   };
 
   // REQUIRES: `is_stopping` outlives this, and is true when this is destroyed.
-  Instances(Limits limits, const std::atomic<bool>& is_stopping)
-      : limits_(limits), is_stopping_(is_stopping) {}
+  Instances(Limits limits, ReadMemory memory, const std::atomic<bool>& is_stopping)
+      : limits_(limits), memory_(std::move(memory)), is_stopping_(is_stopping) {}
+
+  // Reads without an instance take from it, too.
+  const ReadMemory& memory() const { return memory_; }
 
   // POST /consumers/GROUP.
   Result<Body> create(const Call& call);
@@ -42,6 +46,7 @@ class Instances {
   Result<> reserve(const Key& key);
 
   const Limits limits_;
+  const ReadMemory memory_;
   const std::atomic<bool>& is_stopping_;
   std::mutex mutex_;
   std::map<Key, std::unique_ptr<Instance>> instances_;  // guarded by mutex_

@@ -38,8 +38,12 @@ registry::RecordDecoder make_decoder(registry::RegistryClient registry) {
       });
 }
 
-RecordPage::RecordPage(Format format, registry::RecordDecoder* decoder, size_t bytes_max)
-    : format_(format), decoder_(decoder), bytes_max_(bytes_max) {
+RecordPage::RecordPage(Format format, registry::RecordDecoder* decoder, size_t bytes_max,
+                       const ReadMemory& memory)
+    : format_(format),
+      decoder_(decoder),
+      bytes_max_(bytes_max),
+      json_bytes_max_(static_cast<size_t>(memory.page_bytes())) {
   json_.array();
 }
 
@@ -78,7 +82,7 @@ Result<> RecordPage::write(const client::FetchedRecord& fetched) {
 bool RecordPage::add(const client::FetchedRecord& fetched) {
   const wire::RecordView& record = fetched.record;
   const size_t bytes = record.key.value_or("").size() + record.value.value_or("").size();
-  const bool fits = count_ == 0 || (bytes_ + bytes <= bytes_max_ && json_.size() < kJsonBytesMax);
+  const bool fits = count_ == 0 || (bytes_ + bytes <= bytes_max_ && json_.size() < json_bytes_max_);
   if (fits) {
     const Result<> written = write(fetched);
     if (written) {

@@ -9,6 +9,7 @@
 #include "cmd/services/registry/reading/record_codec.h"
 #include "cmd/services/rest/media_types.h"
 #include "cmd/services/rest/problem.h"
+#include "cmd/services/rest/read_memory.h"
 #include "wire/json/json_writer.h"
 
 namespace rest {
@@ -18,11 +19,9 @@ registry::RecordDecoder make_decoder(registry::RegistryClient registry);
 
 class RecordPage {
  public:
-  // A page takes no further record once its JSON has this size.
-  static constexpr size_t kJsonBytesMax = size_t{4} << 20;
-
   // `bytes_max` counts keys and values.  `decoder` is for a format with a schema, and outlives this.
-  RecordPage(Format format, registry::RecordDecoder* decoder, size_t bytes_max);
+  RecordPage(Format format, registry::RecordDecoder* decoder, size_t bytes_max,
+             const ReadMemory& memory);
 
   // False if the record is not taken: the page is full, or the record does not have the format.
   // The first record is taken whatever its size, or the consumer could never pass it.
@@ -45,6 +44,7 @@ class RecordPage {
   const Format format_;
   registry::RecordDecoder* const decoder_;
   const size_t bytes_max_;
+  const size_t json_bytes_max_;
   wire::JsonWriter json_;
   size_t count_ = 0;
   size_t bytes_ = 0;

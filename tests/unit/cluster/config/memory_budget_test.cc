@@ -26,11 +26,19 @@ TEST(MemoryBudget, AllSharesTogetherLeaveRoomForTheProgram) {
               (mib - 12) * kBudgetMiB);
     EXPECT_GE(budget.files, mib * kBudgetMiB * (mib < 512 ? 1 : 3) / 4);
   }
-  EXPECT_EQ(budget_for(128).files, 0);
+  const MemoryBudget with_disk = budget_for(128);
+  EXPECT_EQ(with_disk.files, 0);
+  EXPECT_LE(with_disk.queued_bytes_max() + with_disk.responses + with_disk.http_requests +
+                with_disk.http_responses + with_disk.cleaner + with_disk.tail_cache +
+                with_disk.disk_reads + with_disk.direct_writes + with_disk.coordinators +
+                with_disk.decompression,
+            (128 - 12) * kBudgetMiB);
 }
 
 TEST(MemoryBudget, ALargeMachineHasTheDefaultsOfTheProperties) {
   EXPECT_EQ(budget_for(4'096).cleaner, 128 * kBudgetMiB);
+  EXPECT_EQ(budget_for(4'096).decompression, 256 * kBudgetMiB);
+  EXPECT_EQ(budget_for(4'096).queued_bytes_max(), 256 * kBudgetMiB);
   EXPECT_EQ(budget_for(128).cleaner, 8 * kBudgetMiB);
 }
 

@@ -13,6 +13,7 @@
 
 #include "wire/base/big_endian.h"
 #include "wire/base/random.h"
+#include "wire/records/record_batch_builder.h"
 
 namespace wire {
 namespace {
@@ -286,6 +287,39 @@ TEST(Lz4, IsReadByTheLibrarysOwnReader) {
   EXPECT_EQ(LZ4F_decompress(context, back.data(), &out, packed.data(), &in, nullptr), 0U);
   LZ4F_freeDecompressionContext(context);
   EXPECT_TRUE(back == plain);
+}
+
+class LittleMemory : public EveryCodec {
+ protected:
+  LittleMemory() { set_held_inflation_max(size_t{4} << 20); }
+  ~LittleMemory() override { set_held_inflation_max(SIZE_MAX); }
+
+  // Returns the number of records that have come back as they were.
+  static Result<int> build_and_walk(int count, const std::string& value) {
+    RecordBatchBuilder builder({.compression = {.type = GetParam(), .level = std::nullopt}});
+    for (int i = 0; i < count; ++i) builder.append(i, "key", value);
+    EXPECT_GT(builder.plain_size(), static_cast<size_t>(count) * value.size());
+    int equal = 0;
+    const Status walked = for_each_record_view(RecordBatchView::trusted(builder.build()), kNoLimit,
+                                               [&](const RecordView& record) {
+                                                 equal += record.value == value ? 1 : 0;
+                                                 return true;
+                                               });
+    if (!walked.ok()) return walked.error();
+    return equal;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(Codecs, LittleMemory, testing::ValuesIn(kCodecs));
+
+TEST_P(LittleMemory, ALargeBatchOfSmallRecordsIsBuiltAndReadInPieces) {
+  EXPECT_EQ(build_and_walk(90, sample(100'000, 1)).value(), 90);
+}
+
+TEST_P(LittleMemory, WhatMustBeHeldAsAWholeIsRefused) {
+  const std::string large(size_t{5} << 20, 'x');
+  EXPECT_TRUE(exceeds_inflate_limit(build_and_walk(1, large).error()));
+  const Bytes packed = compress({.type = GetParam(), .level = std::nullopt}, bytes(large));
+  EXPECT_TRUE(exceeds_inflate_limit(decompress(GetParam(), packed.span(), kNoLimit).error()));
 }
 
 }  // namespace

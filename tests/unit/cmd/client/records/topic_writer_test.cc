@@ -122,7 +122,7 @@ class TopicWriting : public testing::Test {
   Caller caller_{test_hooks(), manual_time()};
   const std::unique_ptr<Client> client_ =
       Client::connect({.bootstrap = fmt::format("127.0.0.1:{}", node_.port())}, caller_).value();
-  LeaderSlots slots_{1, std::chrono::milliseconds(0)};
+  LeaderSlots slots_{1, 1'000, std::chrono::milliseconds(0)};
   TopicWriter writer_{*client_,
                       {.topic = "t",
                        .is_idempotent = true,
@@ -145,6 +145,16 @@ TEST_F(TopicWriting, SendsNothingToALeaderThatHoldsUpAllItsSlots) {
 
   held.emplace(slots_, leader + 1);
   EXPECT_THAT(write({{0, {batch_of("b")}}}), ElementsAre("b NONE"));
+}
+
+TEST(LeaderSlots, ALeaderThatHoldsManyBytesGetsNoMore) {
+  LeaderSlots slots(10, 1'000, std::chrono::milliseconds(0));
+  std::optional<LeaderSlots::Slot> held(std::in_place, slots, 1, 5'000);
+  EXPECT_TRUE(held->is_taken());
+  EXPECT_FALSE(LeaderSlots::Slot(slots, 1, 1).is_taken());
+  EXPECT_TRUE(LeaderSlots::Slot(slots, 2, 1).is_taken());
+  held.reset();
+  EXPECT_TRUE(LeaderSlots::Slot(slots, 1, 1).is_taken());
 }
 
 TEST_F(TopicWriting, ARetryKeepsItsSequenceAndAnAbandonedBatchEndsTheProducerId) {

@@ -147,24 +147,36 @@ TEST_F(HttpServerTest, ABodyThatGetsNoMemoryInTimeIsRefused) {
   EXPECT_TRUE(requests_.empty());
 }
 
-TEST_F(HttpServerTest, ALargeResponseWithoutMemoryIsRefusedAndNotConfirmed) {
+TEST_F(HttpServerTest, ABodyThatExceedsTheShareHoldsUpNoSmallerOne) {
+  const auto memory = std::make_shared<http::MemoryShare>(200'000);
+  const http::MemoryShare::Claim huge(memory, 1'000'000, [] {});
+  EXPECT_FALSE(http::MemoryShare::Claim(memory, 1'000'000, [] {}).was_granted_at_once());
+  start_with({.timeout_ms = kNeverMs, .request_memory = memory});
+  const int socket = client();
+  send(socket, large_post("/large"));
+  EXPECT_THAT(receive(socket, "/large\n"), StartsWith("HTTP/1.1 200"));
+}
+
+TEST_F(HttpServerTest, ALargeResponseWithoutMemoryIsRefusedUnlessItsSenderCountsIt) {
   const auto memory = std::make_shared<http::MemoryShare>(1);
   std::optional<http::MemoryShare::Claim> all(std::in_place, memory, 1, [] {});
   start_with({.timeout_ms = kNeverMs, .response_memory = memory});
   const int socket = client();
   const auto confirmations = std::make_shared<std::atomic<int>>();
-  const auto get_large = [&](std::string_view end) {
+  const auto get_large = [&](std::shared_ptr<http::Receipt> receipt, std::string_view end) {
     send(socket, "GET /later HTTP/1.1\r\n\r\n");
     wait_for_later();
     http::ServerResponse response = http::plain_response(200, std::string(100'000, 'x'));
-    response.receipt = std::make_shared<http::Receipt>(
-        [confirmations](bool is_written) { *confirmations += is_written ? 1 : 0; });
+    response.receipt = std::move(receipt);
     std::exchange(later_, {}).front()(std::move(response));
     return receive(socket, end);
   };
-  EXPECT_THAT(get_large("more memory\n"), StartsWith("HTTP/1.1 503"));
+  EXPECT_THAT(get_large(nullptr, "more memory\n"), StartsWith("HTTP/1.1 503"));
+  auto receipt = std::make_shared<http::Receipt>(
+      [confirmations](bool is_written) { *confirmations += is_written ? 1 : 0; });
+  EXPECT_THAT(get_large(std::move(receipt), "x\n"), StartsWith("HTTP/1.1 200"));
   all.reset();
-  EXPECT_THAT(get_large("x\n"), StartsWith("HTTP/1.1 200"));
+  EXPECT_THAT(get_large(nullptr, "x\n"), StartsWith("HTTP/1.1 200"));
   send(socket, "GET /next HTTP/1.1\r\n\r\n");
   receive(socket, "/next\n");
   EXPECT_EQ(*confirmations, 1);
