@@ -27,7 +27,7 @@ MemoryBudget divide_memory(const BrokerConfig& config, int64_t machine_bytes) {
       .http_responses = basis / 16,
       .cleaner = set_or("log.cleaner.dedupe.buffer.size", std::min(basis / 16, 128 * kMiB)),
       .tail_cache = std::min(basis / 32, 64 * kMiB),
-      .decompression = set_or("odradek.decompression.max.bytes", std::min(basis / 16, 256 * kMiB))};
+      .decompression = set_or("odradek.decompression.max.bytes", std::min(total / 16, 256 * kMiB))};
   if (!keeps_files) {
     budget.disk_reads = std::min(basis / 32, 64 * kMiB);
     budget.direct_writes = std::min(basis / 32, 256 * kMiB);

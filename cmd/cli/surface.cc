@@ -8,6 +8,7 @@
 #include "cluster/config/sources/properties.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/client/duration.h"
 #include "cmd/client/errors.h"
 #include "cmd/client/wait.h"
@@ -96,11 +97,15 @@ void add_connection(CLI::App& command, Surface& surface) {
       .add_option("-b,--bootstrap-server,--bootstrap", surface.bootstrap,
                   "A broker, host:port; several separated by commas (default: bootstrap.servers of "
                   "-X or --command-config, else $ODRADEK_BOOTSTRAP, else localhost:9092)")
+      ->type_name("HOST:PORT")
+      ->group(kConnectionGroup)
       ->check(not_empty);
   command
       .add_option(
           "--wait", surface.wait,
           "How long to wait for a broker, a topic or a group that is not there yet: 30s, 2m")
+      ->type_name("DURATION")
+      ->group(kConnectionGroup)
       ->check([](const std::string& text) {
         return client::parse_duration(text)
                    ? std::string()
@@ -114,18 +119,23 @@ void add_properties(CLI::App& command, Surface& surface) {
   command
       .add_option("--command-config", surface.command_config,
                   "A file with properties of the client, as for Kafka's tools")
+      ->type_name("FILE")
+      ->group(kConnectionGroup)
       ->check(not_empty);
   command
       .add_option("-X", surface.configs,
                   "One property, which overrides the file: client.id=nightly, sasl.username=anna; "
                   "also $ODRADEK_USER, $ODRADEK_PASSWORD, $ODRADEK_SASL_MECHANISM, $ODRADEK_CA")
+      ->type_name("NAME=VALUE")
+      ->group(kConnectionGroup)
       ->allow_extra_args(false);
 }
 
 void add_surface(CLI::App& command, Surface& surface) {
   add_connection(command, surface);
   command.add_option("-o,--output", surface.output, "table or json")
-      ->check(CLI::IsMember({"table", "json"}))
+      ->type_name("FORMAT")
+      ->check(one_of({"table", "json"}))
       ->capture_default_str();
 }
 

@@ -34,6 +34,9 @@ int fail(const wire::Error& error);
 // The check of an option that takes 0 or more, or -1 for its default.  Returns what is wrong, or an empty text.
 std::string check_not_negative(const std::string& text);
 
+// The heading of the options that most commands share.
+inline constexpr const char* kConnectionGroup = "Connection";
+
 struct Surface {
   std::string bootstrap;  // -b; empty if it was not given
   std::string wait = "0s";

@@ -3,9 +3,11 @@
 // Not thread-safe: the clients of one Caller are used by one thread at a time.  It outlives them.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 
 #include "wire/base/types.h"
 
@@ -46,6 +48,12 @@ class Caller {
   bool has_cancelled() const { return cancellation() != Cancellation::kNone; }
   void warn(const std::string& text) const { hooks_.warn(text); }
 
+  // The gate is asked when a response to a fetch begins to arrive, and may wait.  If it refuses, the
+  // fetch fails with THROTTLING_QUOTA_EXCEEDED.  An empty gate admits all.
+  using FetchGate = std::function<bool(size_t bytes)>;
+  void set_fetch_gate(FetchGate gate) { fetch_gate_ = std::move(gate); }
+  bool admits_fetched(size_t bytes) const { return !fetch_gate_ || fetch_gate_(bytes); }
+
   const Time& time() const { return time_; }
   // A monotonic clock.  Time in which the process was stopped does not count: the broker had no chance to respond.
   wire::DurationMs awake_ms() const;
@@ -62,6 +70,7 @@ class Caller {
 
   const Hooks hooks_;
   const Time time_;
+  FetchGate fetch_gate_;
   wire::DurationMs stopped_ms_ = 0;
   wire::DurationMs grace_ms_ = 3'000;
 };

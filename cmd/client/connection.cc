@@ -5,6 +5,7 @@
 #include <climits>
 #include <cstring>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include <fmt/core.h>
@@ -370,10 +371,20 @@ wire::Result<wire::Reader> BrokerConnection::exchange(wire::Writer& frame, wire:
   if (tls_ == nullptr && prefix[0] == 0x15 && prefix[1] == 0x03) {
     return failure(fmt::format("{} speaks TLS: set security.protocol to SSL or SASL_SSL", peer_));
   }
+  if (std::ranges::equal(prefix, std::string_view("HTTP"))) {
+    return wire::Error{
+        wire::ErrorCode::kCorruptMessage,
+        fmt::format("{} speaks HTTP: give the port of a Kafka listener, by default 9092", peer_)};
+  }
   wire::Reader prefix_reader(wire::Bytes::unowned(prefix));
   int32_t size = 0;
   prefix_reader.read(size);
   if (size < 4 || size > kAnswerBytesMax) return broken(key);
+  if (key == wire::ApiKey::kFetch && !caller_.admits_fetched(static_cast<size_t>(size))) {
+    has_failed_ = true;
+    return wire::Error{wire::ErrorCode::kThrottlingQuotaExceeded,
+                       "there is no memory for more records"};
+  }
   std::string body(static_cast<size_t>(size), '\0');
   if (auto received = receive_all(reinterpret_cast<uint8_t*>(body.data()), body.size(), key, 0);
       !received.ok()) {

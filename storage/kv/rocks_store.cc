@@ -41,7 +41,10 @@ StoreMemory divide_store_memory(size_t bytes) {
   // What is not yet in a table is replayed from the log at every start: 4 MiB are some ten
   // milliseconds.
   const size_t buffer_bytes = std::min(bytes / 8, 4 * kMiB);
-  return {cache_bytes, buffer_bytes, static_cast<int>((bytes - cache_bytes) / buffer_bytes)};
+  // A write that waits stalls all partitions, so a hanging disk may exceed a small share.
+  constexpr int kBuffersMin = 16;
+  const auto buffers = static_cast<int>((bytes - cache_bytes) / buffer_bytes);
+  return {cache_bytes, buffer_bytes, std::max(buffers, kBuffersMin)};
 }
 
 rocksdb::Slice slice(std::string_view text) {

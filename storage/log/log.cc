@@ -140,6 +140,7 @@ wire::Status Log::delete_first_segments(size_t count) {
   if (count == 0) return {};
   const wire::Offset base = segments_[count].base_offset();
   wire::log::info("{}: deleting {} segments below offset {}", name().to_string(), count, base);
+  if (auto status = producers_.prepare_deletion_below(base); !status) return status;
   for (size_t i = 0; i < count; ++i) {
     if (auto status = segments_.delete_files(segments_[i]); !status)
       return folder_.fail(status.error());

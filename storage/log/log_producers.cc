@@ -46,6 +46,12 @@ int64_t LogProducers::snapshot_bytes() const {
   return static_cast<int64_t>(states_.size() * kSnapshotEntrySize);
 }
 
+// A write that finds no room takes the directory offline.
+bool LogProducers::has_room_for_snapshot() const {
+  const auto space = folder_.directory().space();
+  return !space || space->free_bytes > 2 * snapshot_bytes();
+}
+
 bool LogProducers::needs_snapshot() const {
   // Snapshots of many producers must not take more of the disk's time than the records do.
   return sliced_ == nullptr &&
@@ -82,11 +88,12 @@ wire::Status LogProducers::take_snapshot() {
 }
 
 wire::Status LogProducers::begin_snapshot() {
-  if (states_.size() <= kProducersPerSlice || has_snapshot_at(segments_.end_offset))
+  const LogDirectory& directory = folder_.directory();
+  // Another thread than the shard loads and closes the logs.
+  const bool has_turns = directory.is_queuing() || !directory.services().queues_calls;
+  if (states_.size() <= kProducersPerSlice || !has_turns || has_snapshot_at(segments_.end_offset))
     return take_snapshot();
-  const auto space = folder_.directory().space();
-  is_snapshot_owed_ = sliced_ != nullptr ||
-                      (space && space->free_bytes - reserved_bytes(*space) < snapshot_bytes());
+  is_snapshot_owed_ = sliced_ != nullptr || !has_room_for_snapshot();
   if (is_snapshot_owed_) return {};
   auto file = create_file(folder_.path_of(kSlicedSnapshotFile));
   if (!file) return folder_.fail(file.error());
@@ -95,6 +102,12 @@ wire::Status LogProducers::begin_snapshot() {
       SlicedSnapshot{segments_.end_offset, SnapshotEncoder(states_.table()), std::move(*file)});
   continue_snapshot();
   return {};
+}
+
+wire::Status LogProducers::prepare_deletion_below(wire::Offset offset) {
+  const bool is_missing = sliced_ != nullptr || is_snapshot_owed_;
+  if (!is_missing || (!snapshots_.empty() && snapshots_.back() > offset)) return {};
+  return has_room_for_snapshot() ? take_snapshot() : wire::Status();
 }
 
 wire::Status LogProducers::write_slice(SlicedSnapshot& snapshot) {

@@ -41,6 +41,8 @@ class LogProducers {
   // The same, but many producers are written in slices on later turns, so that no client waits for
   // them.  That snapshot is left out if the disk lacks room for it, or the log changes below it.
   wire::Status begin_snapshot();
+  // Takes such a snapshot at once if no other would know the producers of the deleted segments.
+  wire::Status prepare_deletion_below(wire::Offset offset);
   // Keeps only the snapshots in (above, up_to].
   void keep_snapshots(wire::Offset above, wire::Offset up_to);
   // Unless it is the newest.
@@ -78,6 +80,7 @@ class LogProducers {
   };
 
   int64_t snapshot_bytes() const;
+  bool has_room_for_snapshot() const;
   wire::Result<std::shared_ptr<File>> create_file(const std::string& path);
   wire::Status write_slice(SlicedSnapshot& snapshot);
   void continue_snapshot();

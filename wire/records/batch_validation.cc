@@ -197,12 +197,11 @@ class RecordInspection {
   Bytes build() { return builder_->build(); }
 
  private:
-  // A topic that stores batches without compression needs all of one in memory.
+  // Without compression, or with a weaker codec, the new batch may be as large as its records.
   size_t inflate_limit() const {
-    const bool is_held = options_.target_compression.has_value() &&
-                         options_.target_compression->type == CompressionType::kNone;
-    return is_held ? std::min(options_.inflate_limit, held_inflation_max())
-                   : options_.inflate_limit;
+    return needs_recompression(batch_, options_) && batch_.is_compressed()
+               ? std::min(options_.inflate_limit, held_inflation_max())
+               : options_.inflate_limit;
   }
 
   void visit(const RecordView& record) {

@@ -54,7 +54,7 @@ class Compressor {
 
   virtual ~Compressor() = default;
 
-  // Appends to `packed`.  A zstd frame tells its plain size only if it is made of one piece.
+  // Appends to `packed`.  REQUIRES: it is the same string for all pieces.
   virtual void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) = 0;
 
   // The arguments are those of compress().  REQUIRES: the type is not kNone.

@@ -15,6 +15,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/move_plan.h"
@@ -311,7 +312,7 @@ CLI::Option* add_throttle(CLI::App& verb, ChangeOptions& options) {
   return verb
       .add_option("--throttle", options.throttle,
                   "Bytes a second that each broker sends or receives for the moves")
-      ->check(CLI::PositiveNumber);
+      ->check(at_least(1));
 }
 
 }  // namespace
@@ -339,7 +340,7 @@ void add_cluster_changes(CLI::App& cluster, int& exit_code) {
   auto* to = moved->add_option("--to", options.brokers, "Ids of brokers (default: all that run)")
                  ->delimiter(',');
   auto* replicas = moved->add_option("--replicas", options.replicas, "How many each partition gets")
-                       ->check(CLI::PositiveNumber);
+                       ->check(at_least(1));
   auto* throttle = add_throttle(*moved, options);
   auto* cancelled =
       moved->add_flag("--cancel", options.cancel, "Leave what is under way where it was")

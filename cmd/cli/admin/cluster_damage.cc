@@ -10,6 +10,7 @@
 #include "cmd/cli/admin/accept_replica.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/damage.h"
@@ -226,7 +227,7 @@ void add_cluster_damage(CLI::App& cluster, int& exit_code) {
                                     "Make the replica on this broker the leader, even if it is "
                                     "suspect: the records that it lacks are lost")
                        ->type_name("BROKER")
-                       ->check(CLI::NonNegativeNumber)
+                       ->check(at_least(0))
                        ->needs(partition);
   verb->add_flag("--dry-run", options.dry_run, "Show what --accept would lose, and change nothing")
       ->needs(accepted);

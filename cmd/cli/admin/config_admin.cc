@@ -10,6 +10,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/admin/configs.h"
 #include "wire/base/text.h"
@@ -105,7 +106,7 @@ int change(client::Client& client, const ConfigOptions& options,
 void add_resource(CLI::App& command, ConfigOptions& options) {
   command.add_option("type", options.type, "topic, broker, group or client-metrics")
       ->required()
-      ->check(CLI::IsMember({"topic", "broker", "group", "client-metrics"}));
+      ->check(one_of({"topic", "broker", "group", "client-metrics"}));
   command.add_option("name", options.name, "Its name; of brokers a number, or default")->required();
 }
 

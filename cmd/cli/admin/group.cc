@@ -13,6 +13,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/admin/group_members.h"
 #include "cmd/client/admin/groups.h"
@@ -454,10 +455,12 @@ Examples:
                 "  odradek group reset-offsets workers --type share --to start -t tweets\n",
                 reset_offsets);
   add_name(*reset, options);
-  auto* to = reset->add_option(
-      "--to", options.to,
-      "start, end, current, an offset, -N (before the end), @time, group:NAME, file:PATH of lines "
-      "topic,partition,offset");
+  auto* to = reset
+                 ->add_option("--to", options.to,
+                              "start, end, current, an offset, -N (before the end), @time, "
+                              "group:NAME, file:PATH of lines "
+                              "topic,partition,offset")
+                 ->type_name("POSITION");
   auto* shift = reset->add_option("--shift-by", options.shift_by,
                                   "So many records on, or back if it is below 0");
   to->excludes(shift);
@@ -465,7 +468,7 @@ Examples:
   reset
       ->add_option("--type", options.type,
                    "Of a group that does not exist yet: consumer (the default) or share")
-      ->check(CLI::IsMember({"consumer", "share"}));
+      ->check(one_of({"consumer", "share"}));
   reset->add_flag("--dry-run", options.dry_run, "Show what would be set, and set nothing");
   auto* deleted = verbs.add("delete", "Delete groups and their offsets",
                             "  odradek group delete analytics reports\n", remove_groups);

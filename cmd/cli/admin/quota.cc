@@ -133,7 +133,8 @@ void add_quota(CLI::App& app, int& exit_code) {
   quota->require_subcommand(1);
   quota->footer(R"(
 producer_byte_rate, consumer_byte_rate, request_percentage and controller_mutation_rate are of users
-and clients, connection_creation_rate is of addresses. "default" stands for whoever has none of its own.
+and clients, connection_creation_rate is of addresses. "default" stands for whoever has none of
+its own.
 
 Examples:
   odradek quota set --client-id loader producer_byte_rate=1048576

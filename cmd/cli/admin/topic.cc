@@ -386,6 +386,7 @@ void add_configs(CLI::App& command, TopicOptions& options) {
   command
       .add_option("-c,--config", options.configs,
                   "name=value of a topic config; may be given again")
+      ->type_name("NAME=VALUE")
       ->allow_extra_args(false);
 }
 
@@ -410,7 +411,9 @@ void add_changes(Verbs<TopicOptions>& verbs) {
                             alter);
   add_names(*altered, options);
   add_configs(*altered, options);
-  altered->add_option("--unset", options.unset, "Name of a config; may be given again")->take_all();
+  altered->add_option("--unset", options.unset, "Name of a config; may be given again")
+      ->type_name("NAME")
+      ->take_all();
 
   auto* grown = verbs.add("add-partitions", "Raise the number of partitions",
                           "  odradek topic add-partitions tweets -p 6\n", add_more);
@@ -431,7 +434,9 @@ void add_changes(Verbs<TopicOptions>& verbs) {
                             "  odradek topic trim tweets --before @2026-01-31T00:00:00Z\n",
                             trim);
   add_names(*trimmed, options);
-  trimmed->add_option("--before", options.before, "An offset, end, or @time")->required();
+  trimmed->add_option("--before", options.before, "An offset, end, or @time")
+      ->type_name("POSITION")
+      ->required();
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "cmd/cli/terminal/password.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/admin/scram.h"
 #include "cmd/client/errors.h"
@@ -137,9 +138,9 @@ Examples:
   creating
       ->add_option("--mechanism", options.mechanism,
                    "Only this one (default: SCRAM-SHA-256, and SCRAM-SHA-512 if the user has it)")
-      ->check(CLI::IsMember({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
+      ->check(one_of({"SCRAM-SHA-256", "SCRAM-SHA-512"}));
   creating->add_option("--iterations", options.iterations, "How often it is salted")
-      ->check(CLI::Range(client::kScramIterationsMin, 16384))
+      ->check(number_from(client::kScramIterationsMin, 16384))
       ->capture_default_str();
   auto* deleting =
       verbs.add("delete", "Delete a user", "  odradek user delete anna\n", delete_user);

@@ -18,10 +18,12 @@ void add_broker_options(CLI::App& command, BrokerOptions& options) {
   command
       .add_option("-c,--config", options.files,
                   "A properties file, as Apache Kafka's server.properties; may be given again")
+      ->type_name("FILE")
       ->take_all();
   command
       .add_option("--set", options.settings,
                   "key=value, over files and environment; may be given again")
+      ->type_name("NAME=VALUE")
       ->take_all();
   command.add_flag("!--no-environment", options.environment, "Take nothing from KAFKA_* variables");
 }

@@ -14,6 +14,7 @@
 #include "cluster/membership/formatter.h"
 #include "cmd/cli/broker/dev_checks.h"
 #include "cmd/cli/broker/test_mark.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/client/errors.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/machine_memory.h"
@@ -334,25 +335,25 @@ std::string ClusterLayout::client_address(int id) const {
 
 void add_cluster_options(CLI::App& command, const char* brokers, UpOptions& options) {
   command.add_option(brokers, options.brokers, "How many brokers")
-      ->check(CLI::Range(1, kNodesMax))
+      ->check(number_from(1, kNodesMax))
       ->capture_default_str();
   command
       .add_option("--controllers", options.controllers,
                   "How many nodes are controllers; beyond the brokers they are that alone "
                   "(default: up to 3)")
-      ->check(CLI::Range(1, kNodesMax));
+      ->check(number_from(1, kNodesMax));
   add_dev_options(command, options.broker);
   command
       .add_option("--ports", options.ports,
                   "One port for each broker, separated by commas; 0: any that is free")
       ->delimiter(',')
       ->allow_extra_args(false)
-      ->check(CLI::Range(0, static_cast<int>(kPortsEnd) - 1))
+      ->check(port_from(1))
       ->excludes("--port");
   command
       .add_option("--first-node-id", options.first_node_id,
                   "The id of the first node; the others follow")
-      ->check(CLI::Range(0, 1'000'000))
+      ->check(number_from(0, 1'000'000))
       ->capture_default_str();
 }
 

@@ -29,6 +29,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/network_facts.h"
 #include "wire/base/log.h"
@@ -70,7 +71,7 @@ void add_service_option(CLI::App& command, const char* name, const char* service
       ->take_all()
       ->default_str(usual_port)
       // `up --schema-registry 3` would be one broker.
-      ->check(CLI::IsMember({0}) | CLI::Range(80, UINT16_MAX));
+      ->check(port_from(80));
 }
 
 }  // namespace
@@ -371,16 +372,20 @@ int dev(const DevOptions& options) {
 
 void add_dev_options(CLI::App& command, DevOptions& options) {
   command.add_option("--port", options.port, "Port for clients; 0: any that is free")
+      ->type_name("PORT")
+      ->check(port_from(1))
       ->capture_default_str();
-  auto* data =
-      command.add_option("--data", options.data, "Directory of the data")->capture_default_str();
+  auto* data = command.add_option("--data", options.data, "Directory of the data")
+                   ->type_name("FOLDER")
+                   ->capture_default_str();
   command
       .add_option(
           "--parent", options.parents,
           "A process whose end stops the broker, however it ends: a test runner's id; may be "
           "given again")
+      ->type_name("PID")
       ->take_all()
-      ->check(CLI::PositiveNumber);
+      ->check(at_least(1));
   command.add_flag("--memory", options.memory, "Keep everything in memory")->excludes(data);
   command.add_flag("--secure", options.secure,
                    "TLS and a login, with an authority and a user made up for it: prints what "
@@ -404,12 +409,14 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
       .add_option("--seed", options.seed,
                   "Start with the topics and records of this folder: files such as orders.json, "
                   "or what `odradek export` wrote")
-      ->check(CLI::ExistingDirectory);
+      ->type_name("FOLDER")
+      ->check(existing_folder());
   command.add_flag("--remove-disconnected-members", options.remove_disconnected_members,
                    "When a consumer joins a group, remove the members whose clients have closed "
                    "their connections. Apache Kafka waits for their session timeout");
   add_report_options(command, options.report);
   command.add_option("--set", options.settings, "key=value, over the defaults; may be given again")
+      ->type_name("NAME=VALUE")
       ->take_all();
   command.add_option("--log-level", options.log_level, "trace, debug, info, warn, error or off")
       ->capture_default_str();
@@ -419,13 +426,18 @@ void add_dev(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand(
       "dev", "Run a broker for a laptop or a test: loopback, no setup, no waiting");
   command->footer(R"(
-Differs from `serve` in: listeners on 127.0.0.1 and ::1 (the controller's on any free port),
-log.dirs and odradek.state.dir under --data, odradek.durability=relaxed, odradek.log.hints=true,
-odradek.advertised.rescue=auto, odradek.http.listener=127.0.0.1:9644 (another port if that is in
-use, or if --port is not 9092), odradek.http.console=true (the web console on that port, if that is
-on loopback), odradek.shards=1, odradek.scrub.bytes.per.second=0,
-group.initial.rebalance.delay.ms=100, one replica of internal topics. Each can be set back with
---set. Listeners that you set replace that of --port; the controller's is added to them.
+It differs from `serve` in these settings, each of which --set can change:
+  - It listens on 127.0.0.1 and ::1. Listeners that you set replace that of --port.
+  - log.dirs and odradek.state.dir are under --data, and internal topics have one replica.
+  - It does not wait for the disk (odradek.durability=relaxed), does not check old files
+    (odradek.scrub.bytes.per.second=0), and has one thread for requests (odradek.shards=1).
+  - It serves the web console (odradek.http.console=true) and takes faults
+    (odradek.test.faults=true) on 127.0.0.1:9644. That is odradek.http.listener, which gets another
+    port if that one is in use, or if --port is not 9092.
+  - It explains the mistakes of clients (odradek.log.hints=true), and gives them an address that
+    they can reach (odradek.advertised.rescue=auto).
+  - A new group waits only briefly (group.initial.rebalance.delay.ms=100), and older data get the
+    newer kinds of group (odradek.raise.group.features=true).
 
 Examples:
   odradek dev

@@ -206,7 +206,9 @@ Examples:
   odradek healthcheck -c server.properties
 )");
   auto flags = std::make_shared<HealthFlags>();
-  command->add_option("-c,--config", flags->config, "The broker's properties")->required();
+  command->add_option("-c,--config", flags->config, "The broker's properties")
+      ->type_name("FILE")
+      ->required();
   command->add_flag("!--no-environment", flags->environment, "Take nothing from KAFKA_* variables");
   command->add_flag("--ready", flags->ready,
                     "Ask /readyz at odradek.http.listener: fail if it is fenced or cut off");

@@ -262,7 +262,9 @@ Examples:
       app.get_name() == "kafka-storage" ? DefaultOf::kKafka : DefaultOf::kServe;
   const auto flags = std::make_shared<FormatFlags>();
   CLI::App* formatting = storage->add_subcommand("format", "Give log directories an identity");
-  formatting->add_option("-c,--config", flags->config, "The node's properties")->required();
+  formatting->add_option("-c,--config", flags->config, "The node's properties")
+      ->type_name("FILE")
+      ->required();
   formatting->add_option("-t,--cluster-id", flags->cluster_id, "The id of the cluster")->required();
   formatting->add_flag("-g,--ignore-formatted", flags->ignore_formatted,
                        "Pass over directories that are formatted");
@@ -288,7 +290,9 @@ Examples:
 
   const auto config = std::make_shared<std::string>();
   CLI::App* looking = storage->add_subcommand("info", "What is in the log directories");
-  looking->add_option("-c,--config", *config, "The node's properties")->required();
+  looking->add_option("-c,--config", *config, "The node's properties")
+      ->type_name("FILE")
+      ->required();
   looking->callback([config, default_of, &exit_code] { exit_code = info(*config, default_of); });
 
   CLI::App* drawing = storage->add_subcommand("random-uuid", "Print an id for a new cluster");

@@ -17,6 +17,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/standard_streams.h"
+#include "cmd/cli/value_rules.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -123,6 +124,8 @@ void add_command(CLI::App& up, const char* verb, const char* what, int& exit_cod
         return is_number || text == "all" ? "" : "it is a node's number or `all`, not " + text;
       });
   command->add_option("--port", options->port, "Port of the cluster's first broker")
+      ->type_name("PORT")
+      ->check(port_from(1))
       ->envname(kRunPortVariable)
       ->capture_default_str();
   command->callback([options, verb, &exit_code] {

@@ -16,6 +16,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/compose/compose_file.h"
 #include "cmd/cli/compose/conversion.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -122,10 +123,11 @@ Examples:
   print
       ->add_option("--brokers", printed->brokers,
                    "How many, 3 or 5 in one cluster; each has the next port")
-      ->check(CLI::IsMember({1, 3, 5}))
+      ->check(one_of({"1", "3", "5"}))
       ->capture_default_str();
   print->add_option("--port", printed->port, "Port on the host")
-      ->check(CLI::Range(1, 65535))
+      ->type_name("PORT")
+      ->check(number_from(1, 65535))
       ->capture_default_str();
   print->callback([printed, &exit_code] {
     if (printed->port + printed->brokers - 1 > UINT16_MAX) {

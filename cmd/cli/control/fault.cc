@@ -161,14 +161,16 @@ void add_fault_options(CLI::App& command, FaultOptions& options) {
   add("--transactional-id", "transactional_id", "Only for this transactional id");
   add("--client,--client-id", "client_id", "Only for clients with this client.id");
   add("--error", "error", "The request is not served, and gets this error: NOT_COORDINATOR");
-  command.add_option_function<std::string>(
-      "--delay",
-      [&fault](const std::string& value) {
-        const auto delay_ms = client::parse_duration(value);
-        if (!delay_ms) throw CLI::ValidationError("--delay", "it takes a duration: 500ms, 2s");
-        fault["delay_ms"] = *delay_ms;
-      },
-      "The response comes so much later: 500ms, 2s");
+  command
+      .add_option_function<std::string>(
+          "--delay",
+          [&fault](const std::string& value) {
+            const auto delay_ms = client::parse_duration(value);
+            if (!delay_ms) throw CLI::ValidationError("--delay", "it takes a duration: 500ms, 2s");
+            fault["delay_ms"] = *delay_ms;
+          },
+          "The response comes so much later: 500ms, 2s")
+      ->type_name("DURATION");
   command.add_flag_callback(
       "--drop-connection", [&fault] { fault["drop_connection"] = true; },
       "The request is not served, and its connection is closed");

@@ -14,6 +14,7 @@
 #include "cmd/cli/control/control_client.h"
 #include "cmd/cli/control/report_text.h"
 #include "cmd/cli/terminal/print.h"
+#include "cmd/cli/value_rules.h"
 
 namespace cli {
 namespace {
@@ -108,13 +109,13 @@ void add_report(CLI::App& app, int& exit_code) {
   command
       ->add_option("action", options->action,
                    "Print the report, turn recording on or off, or forget what was recorded")
-      ->check(CLI::IsMember({"show", "start", "stop", "clear"}))
+      ->check(one_of({"show", "start", "stop", "clear"}))
       ->capture_default_str();
   add_control_options(*command, options->control);
   // This command has more formats than the others.
   command->remove_option(command->get_option("--output"));
   command->add_option("-o,--output", options->format, "text (or table), json or markdown")
-      ->check(CLI::IsMember({"text", "table", "json", "markdown"}))
+      ->check(one_of({"text", "table", "json", "markdown"}))
       ->capture_default_str();
   command->callback([options, &exit_code] { exit_code = run_report_command(*options); });
 }

@@ -13,6 +13,7 @@
 #include "cmd/broker/testing/intercept/report/verdict.h"
 #include "cmd/cli/control/report_text.h"
 #include "cmd/cli/terminal/print.h"
+#include "cmd/cli/value_rules.h"
 #include "storage/fs/posix_file_system.h"
 #include "wire/base/text.h"
 
@@ -48,7 +49,7 @@ void add_report_options(CLI::App& command, ReportOptions& options) {
       .add_flag("--report{auto}", options.format,
                 "At the end, print the APIs, errors and bugs of each client, and whether Kafka 4 "
                 "serves it. --report=json and --report=markdown choose another format than text")
-      ->check(CLI::IsMember({"auto", "text", "json", "markdown"}));
+      ->check(one_of({"auto", "text", "json", "markdown"}));
   command
       .add_option("--report-file", options.file,
                   "Write that report to this file; the endings .json and .md choose the format")

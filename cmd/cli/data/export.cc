@@ -92,8 +92,10 @@ Examples:
   command
       ->add_option("--since", flags->since,
                    "Only records from this time on: 2h (ago), 2026-01-31T12:00:00Z, @MILLISECONDS")
+      ->type_name("TIME")
       ->check(check_export_time);
   command->add_option("--until", flags->until, "Only records before this time")
+      ->type_name("TIME")
       ->check(check_export_time);
   command->add_option("--last", flags->last, "Only the last N records of each partition")
       ->check(check_not_negative);

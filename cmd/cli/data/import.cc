@@ -105,6 +105,7 @@ Examples:
   command->add_flag("--accept-configs", flags->accepts_configs,
                     "Also write to topics whose configs replace timestamps or delete the records");
   command->add_option("--rename", flags->renames, "OLD=NEW, of a topic; may be given again")
+      ->type_name("OLD=NEW")
       ->allow_extra_args(false);
   command->callback([flags, &exit_code] {
     exit_code = run_transfer(

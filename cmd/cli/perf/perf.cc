@@ -11,6 +11,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/perf/measurement.h"
 #include "cmd/cli/terminal/output.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/cli/verbs.h"
 #include "cmd/client/records/producer.h"
 #include "cmd/client/records/reader.h"
@@ -195,16 +196,16 @@ int perf_latency(client::Client& client, const PerfOptions& options) {
 void add_topic_and_count(CLI::App& command, PerfOptions& options, int64_t count) {
   command.add_option("topic", options.topic, "Topic")->required();
   command.add_option("-n,--count", options.count, "So many records")
-      ->check(CLI::PositiveNumber)
+      ->check(at_least(1))
       ->default_str(std::to_string(count));
 }
 
 void add_record(CLI::App& command, PerfOptions& options) {
   command.add_option("-s,--size", options.size, "Bytes of a record's value")
-      ->check(CLI::Range(int64_t{0}, int64_t{512} << 20))
+      ->check(number_from(int64_t{0}, int64_t{512} << 20))
       ->capture_default_str();
   command.add_option("-z,--codec", options.codec, "none, gzip, snappy, lz4 or zstd")
-      ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}))
+      ->check(one_of({"none", "gzip", "snappy", "lz4", "zstd"}))
       ->capture_default_str();
 }
 
@@ -232,13 +233,13 @@ Examples:
   add_record(*producing, options);
   producing
       ->add_option("--batch-bytes", options.batch_bytes, "A batch that has grown to this goes out")
-      ->check(CLI::NonNegativeNumber)
+      ->check(at_least(0))
       ->capture_default_str();
   producing->add_option("--rate", options.rate, "Records a second; 0: as many as it goes")
-      ->check(CLI::NonNegativeNumber)
+      ->check(at_least(0))
       ->capture_default_str();
   producing->add_option("--acks", options.acks, "all, 1 or 0")
-      ->check(CLI::IsMember({"all", "1", "0"}))
+      ->check(one_of({"all", "1", "0"}))
       ->capture_default_str();
   auto* consuming = verbs.add("consume", "Read records",
                               "  odradek perf consume bench -n 1000000\n", perf_consume);

@@ -13,6 +13,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/container/image_command.h"
 #include "cmd/cli/list_options.h"
+#include "cmd/cli/program/help_page.h"
 #include "cmd/cli/suggestion.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/standard_streams.h"
@@ -32,56 +33,67 @@ Examples:
   odradek consume tweets -o start -e     # everything there is, then exit
   odradek group describe analytics       # how far a group is behind
 
+Kafka's own tools are commands, too, with their usual options: kafka-topics, kafka-console-consumer
+and the others, as well as kcat and rpk. `odradek help shims` lists them.
+
 Exit codes: 0 done; 1 the cluster refused, or something else went wrong; 2 wrong usage, or
 INVALID_REQUEST; 3 no broker answers; 4 there is no such topic, partition, group or transactional
 id; 128 and more: a signal or a closed pipe ended the command before it was done.
 
 -b HOST:PORT names the cluster (default: $ODRADEK_BOOTSTRAP, else localhost:9092); --wait 30s waits
-for what is not there yet; -o json prints JSON. Every command has its own --help.
+for what is not there yet; -o json prints tables as JSON. `odradek help COMMAND` explains a command.
 )";
 
 struct Command {
   std::string_view name;
+  const char* group = nullptr;
   void (*add)(CLI::App& app, int& exit_code) = nullptr;
   // In its place, for a command that lists the tools.
   void (*add_with_tools)(CLI::App& app, int& exit_code, Tools tools) = nullptr;
 };
 
+constexpr const char* kBrokerCommands = "Commands that run a broker";
+constexpr const char* kDataCommands = "Commands for topics and records";
+constexpr const char* kClusterCommands = "Commands for a cluster";
+constexpr const char* kTestCommands = "Commands for tests";
+constexpr const char* kInspectCommands = "Commands that examine and measure";
+constexpr const char* kSetupCommands = "Commands for containers and shells";
+
 // In the order of the help.
 constexpr std::array kCommands = {
-    Command{"dev", add_dev},
-    Command{"up", add_up},
-    Command{"run", add_run},
-    Command{"serve", add_serve},
-    Command{"storage", add_storage},
-    Command{"config", add_config},
-    Command{"topic", add_topic},
-    Command{"produce", add_produce},
-    Command{"consume", add_consume},
-    Command{"export", add_export},
-    Command{"import", add_import},
-    Command{"schema", add_schema},
-    Command{"group", add_group},
-    Command{"cluster", add_cluster},
-    Command{"txn", add_txn},
-    Command{"quota", add_quota},
-    Command{"user", add_user},
-    Command{"acl", add_acl},
-    Command{"fault", add_fault},
-    Command{"tap", add_tap},
-    Command{"report", add_report},
-    Command{"clock", add_clock},
-    Command{"reset", add_reset},
-    Command{"perf", add_perf},
-    Command{"compose", add_compose},
-    Command{"image", add_image},
-    Command{"container", add_container},
-    Command{"doctor", add_doctor},
-    Command{"healthcheck", add_healthcheck},
-    Command{"log", add_log},
-    Command{"shims", nullptr, add_shims},
-    Command{"completion", nullptr, add_completion},
-    Command{"version", add_version},
+    Command{"dev", kBrokerCommands, add_dev},
+    Command{"up", kBrokerCommands, add_up},
+    Command{"run", kBrokerCommands, add_run},
+    Command{"serve", kBrokerCommands, add_serve},
+    Command{"storage", kBrokerCommands, add_storage},
+    Command{"topic", kDataCommands, add_topic},
+    Command{"produce", kDataCommands, add_produce},
+    Command{"consume", kDataCommands, add_consume},
+    Command{"export", kDataCommands, add_export},
+    Command{"import", kDataCommands, add_import},
+    Command{"schema", kDataCommands, add_schema},
+    Command{"group", kDataCommands, add_group},
+    Command{"txn", kDataCommands, add_txn},
+    Command{"cluster", kClusterCommands, add_cluster},
+    Command{"config", kClusterCommands, add_config},
+    Command{"quota", kClusterCommands, add_quota},
+    Command{"user", kClusterCommands, add_user},
+    Command{"acl", kClusterCommands, add_acl},
+    Command{"fault", kTestCommands, add_fault},
+    Command{"tap", kTestCommands, add_tap},
+    Command{"report", kTestCommands, add_report},
+    Command{"clock", kTestCommands, add_clock},
+    Command{"reset", kTestCommands, add_reset},
+    Command{"doctor", kInspectCommands, add_doctor},
+    Command{"healthcheck", kInspectCommands, add_healthcheck},
+    Command{"log", kInspectCommands, add_log},
+    Command{"perf", kInspectCommands, add_perf},
+    Command{"compose", kSetupCommands, add_compose},
+    Command{"image", kSetupCommands, add_image},
+    Command{"container", kSetupCommands, add_container},
+    Command{"shims", kSetupCommands, nullptr, add_shims},
+    Command{"completion", kSetupCommands, nullptr, add_completion},
+    Command{"version", kSetupCommands, add_version},
 };
 
 // What the program says of a command line that it does not understand.
@@ -114,24 +126,27 @@ void parse_words(CLI::App& app, const std::vector<std::string>& words) {
 }
 
 int run_verb_or_tool(int argc, char** argv, Tools tools) {
-  const std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
+  std::vector<std::string> words(argv + std::min(argc, 1), argv + argc);
   if (const Tool* tool = argc > 0 ? find_tool(tools, argv[0]) : nullptr) {
     return tool->run(words);
+  }
+  if (!words.empty() && words[0] == "help") {
+    words.erase(words.begin());
+    words.emplace_back("--help");
   }
   if (const Tool* tool = words.empty() ? nullptr : find_tool(tools, words[0])) {
     return tool->run({words.begin() + 1, words.end()});
   }
   CLI::App app("Odradek: a broker that speaks Apache Kafka's protocol and keeps its files.",
                "odradek");
-  app.footer(kExamples);
-#if CLI11_VERSION_MAJOR * 100 + CLI11_VERSION_MINOR >= 206
-  app.get_formatter()->enable_footer_formatting(false);  // it would reflow the examples
-#endif
+  use_plain_help(app);
   app.require_subcommand(1);
-  app.set_help_all_flag("--help-all", "Help of every command");
-  app.set_version_flag("--version", std::string("odradek ") + version::number());
+  app.set_help_all_flag("--help-all", "Print the help of all commands below this one");
+  app.set_version_flag("--version", std::string("odradek ") + version::number(),
+                       "Print the version");
   int exit_code = 0;
   add_commands(app, exit_code, tools, words.empty() ? "" : words[0]);
+  app.footer(kExamples);  // Only now, or the commands would inherit it.
   try {
     parse_words(app, words);
   } catch (const CLI::ParseError& error) {
@@ -152,6 +167,7 @@ int run(int argc, char** argv, Tools tools) {
 
 int run_single_command(const SingleCommand& single, const std::vector<std::string>& words) {
   CLI::App app(single.description, single.program);
+  use_plain_help(app);
   int exit_code = 0;
   add_commands(app, exit_code, {}, single.command);
   std::vector<std::string> with_command = words;
@@ -175,6 +191,8 @@ void add_commands(CLI::App& app, int& exit_code, Tools tools, std::string_view a
     } else {
       command.add_with_tools(app, exit_code, tools);
     }
+    CLI::App* const added = app.get_subcommand(std::string(command.name));
+    if (!added->get_group().empty()) added->group(command.group);  // Else it is hidden.
   }
 }
 

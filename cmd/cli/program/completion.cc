@@ -11,6 +11,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/program/cli.h"
 #include "cmd/cli/terminal/output.h"
+#include "cmd/cli/value_rules.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -67,7 +68,7 @@ Examples:
   odradek completion bash > /etc/bash_completion.d/odradek
 )");
   auto shell = std::make_shared<std::string>();
-  command->add_option("shell", *shell, "bash")->required()->check(CLI::IsMember({"bash"}));
+  command->add_option("shell", *shell, "bash")->required()->check(one_of({"bash"}));
   command->callback([shell, tools, &app, &exit_code] {
     std::printf("%s", bash_completion(app, tools).c_str());
     exit_code = kDone;

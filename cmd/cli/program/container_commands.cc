@@ -11,6 +11,7 @@
 #include "cmd/cli/container/written_file.h"
 #include "cmd/cli/fixture/session.h"
 #include "cmd/cli/program/cli.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/mounts.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -91,7 +92,7 @@ void add_configure(CLI::App& command, const std::shared_ptr<ContainerFlags>& fla
   verb->add_option("--cluster-id", flags->cluster_id, "Found: the id of the cluster");
   verb->add_flag("--id-refused", flags->is_id_refused, "Found: the controller does not tell it");
   verb->add_option("--zookeeper", flags->zookeeper, "Found there instead: a real one, or nothing")
-      ->check(CLI::IsMember({"real", "silent"}));
+      ->check(one_of({"real", "silent"}));
   verb->callback([flags, verb, &exit_code] { exit_code = configure_container(*flags, *verb); });
 }
 

@@ -16,6 +16,7 @@
 #include "cmd/cli/terminal/escape.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/client/records/group_reader.h"
 #include "cmd/services/registry/reading/record_codec.h"
 #include "wire/base/utf8.h"
@@ -265,8 +266,8 @@ void add_consume(CLI::App& app, int& exit_code) {
   command->footer(R"(
 Formats: %t topic, %p partition, %o offset, %T timestamp, %k key, %K its length, %s value, %S its
 length, %h headers; \n and \t.
-In JSON, a key or value that is not UTF-8 is in base64, and "key_encoding" or "value_encoding" says so.
-On a terminal, control characters are escaped; a pipe or a file gets the exact bytes.
+In JSON, a key or value that is not UTF-8 is in base64, and "key_encoding" or "value_encoding"
+says so. On a terminal, control characters are escaped; a pipe or a file gets the exact bytes.
 
 It prints only committed records. -e waits 3 s, or for --wait, for open transactions. If one stays
 open and hides the records of other producers, the exit code is 1.
@@ -305,7 +306,7 @@ Examples:
   command
       ->add_option("--isolation-level", options->isolation,
                    "read_uncommitted also prints the records of aborted and open transactions")
-      ->check(CLI::IsMember({"read_uncommitted", "read_committed"}))
+      ->check(one_of({"read_uncommitted", "read_committed"}))
       ->default_str("read_committed");
   command->add_flag("--decode", options->decode,
                     "Print Avro, Protobuf and JSON Schema as JSON, by the schema registry");

@@ -23,6 +23,7 @@
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/client/records/producer.h"
 #include "cmd/dataset/encoded_topic.h"
 #include "cmd/dataset/files/key_lines.h"
@@ -428,7 +429,7 @@ void add_input_format_options(CLI::App& command, ProduceOptions& options) {
           "What a value is. lines: the bytes of a line (default); json: an element of an "
           "array, or an object; jsonl: a line of JSON; csv, tsv: a row, as an object; text: a "
           "line that is not empty. All but lines may be gzip")
-      ->check(CLI::IsMember({"lines", "json", "jsonl", "csv", "tsv", "text"}))
+      ->check(one_of({"lines", "json", "jsonl", "csv", "tsv", "text"}))
       ->excludes("--json");
   command.add_option("--key-field", options.key_field, "The field or column that is the key");
   command

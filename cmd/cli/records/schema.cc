@@ -13,6 +13,7 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/cli/terminal/print.h"
 #include "cmd/cli/terminal/warnings.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/text_file.h"
 #include "cmd/services/registry/reading/registry_properties.h"
 #include "wire/base/text.h"
@@ -195,7 +196,7 @@ class SchemaVerbs {
     add_registry_option(command, options_->url);
     add_properties(command, options_->surface);
     command.add_option("-o,--output", options_->output, "table or json")
-        ->check(CLI::IsMember({"table", "json"}))
+        ->check(one_of({"table", "json"}))
         ->capture_default_str();
     command.callback([verb, options = options_, &exit_code = exit_code_] {
       const auto registry = registry_of(*options);
@@ -215,7 +216,7 @@ class SchemaVerbs {
     command
         .add_option("--type", options_->type,
                     "avro, json or protobuf (default: by the file's name)")
-        ->check(CLI::IsMember({"avro", "json", "protobuf"}, CLI::ignore_case));
+        ->check(any_case_of({"avro", "json", "protobuf"}));
     command
         .add_option("--reference", options_->references,
                     "NAME=SUBJECT or NAME=SUBJECT@VERSION: a type, $ref or import that another "
@@ -253,7 +254,7 @@ Examples:
                 "  odradek schema show orders-value\n  odradek schema show --id 1\n", show_schema);
   verbs.add_version(show, "Instead of the latest");
   show.add_option("--id", verbs.options().id, "Instead of a subject")
-      ->check(CLI::NonNegativeNumber)
+      ->check(at_least(0))
       ->excludes("--version");
   verbs.add_file(verbs.add("register", "Add a schema to a subject",
                            "  odradek schema register orders-value order.avsc\n", register_file));

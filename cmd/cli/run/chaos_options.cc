@@ -8,6 +8,7 @@
 
 #include "cmd/broker/testing/chaos/schedule.h"
 #include "cmd/cli/terminal/escape.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/client/errors.h"
 #include "cmd/platform/os/system_random.h"
 #include "wire/base/log.h"
@@ -107,12 +108,12 @@ void add_chaos_options(CLI::App& command) {
   command.add_option("--chaos-rounds")
       ->description("Run the command up to N times with other events, until a round fails")
       ->type_name("N")
-      ->check(CLI::Range(1, kChaosRoundsMax))
+      ->check(number_from(1, kChaosRoundsMax))
       ->group(kChaosGroup);
   command.add_option("--chaos-seed")
       ->description("The schedule of the first round; a random one by default")
       ->type_name("N")
-      ->check(CLI::Range(int64_t{1}, kChaosSeedMax))
+      ->check(number_from(int64_t{1}, kChaosSeedMax))
       ->group(kChaosGroup);
   command.add_option("--chaos-events")
       ->description("Only these kinds of event, such as lost-ack,rebalance")

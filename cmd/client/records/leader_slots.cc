@@ -3,7 +3,7 @@
 namespace client {
 
 LeaderSlots::Slot::Slot(LeaderSlots& slots, wire::NodeId leader, size_t bytes)
-    : slots_(slots), bytes_(bytes) {
+    : slots_(slots), bytes_(bytes > slots.bytes_ ? 0 : bytes) {
   std::unique_lock lock(slots.mutex_);
   Holders& holders = slots.holders_[leader];
   while (holders.taken_at.size() == slots.count_ || holders.bytes >= slots.bytes_) {

@@ -27,6 +27,7 @@ class LeaderSlots {
   class Slot {
    public:
     // Waits for a free slot of this leader, but only until the oldest one has been held for `patience`.
+    // More bytes than a leader may have do not count, or one large write would hold up all small ones.
     // REQUIRES: `slots` outlives this.
     Slot(LeaderSlots& slots, wire::NodeId leader, size_t bytes = 0);
     ~Slot();

@@ -7,26 +7,30 @@ namespace http {
 MemoryShare::Claim::Claim(std::shared_ptr<MemoryShare> share, size_t bytes,
                           wire::Callback<void()> on_granted)
     : share_(std::move(share)),
-      lane_(bytes > share_->limit_bytes() / 2 ? share_->large_ : share_->usual_),
+      lane_(share_->lane_for(bytes)),
       bytes_(bytes),
       on_granted_(std::move(on_granted)) {
   const std::lock_guard lock(share_->mutex_);
-  was_granted_at_once_ = lane_.used_bytes < lane_.limit_bytes;
+  was_granted_at_once_ = lane_->used_bytes < lane_->limit_bytes;
   if (was_granted_at_once_) {
-    lane_.used_bytes += bytes_;
+    lane_->used_bytes += bytes_;
   } else {
-    lane_.waiting.push_back(this);
+    lane_->waiting.push_back(this);
   }
 }
 
 MemoryShare::Claim::~Claim() {
   const std::lock_guard lock(share_->mutex_);
-  if (lane_.waiting.remove(this) == 0) lane_.release(bytes_);
+  if (lane_->waiting.remove(this) == 0) lane_->release(bytes_);
 }
 
-void MemoryShare::Claim::shrink_to(size_t bytes) {
+void MemoryShare::Claim::resize(size_t bytes) {
   const std::lock_guard lock(share_->mutex_);
-  if (bytes < bytes_) lane_.release(std::exchange(bytes_, bytes) - bytes);
+  Lane& old_lane = *lane_;
+  Lane& usual = share_->usual_;
+  if (share_->lane_for(bytes) == &usual && usual.used_bytes < usual.limit_bytes) lane_ = &usual;
+  lane_->used_bytes += bytes;
+  old_lane.release(std::exchange(bytes_, bytes));
 }
 
 void MemoryShare::Lane::release(size_t bytes) {

@@ -29,15 +29,17 @@ class MemoryShare {
     Claim& operator=(const Claim&) = delete;
 
     bool was_granted_at_once() const { return was_granted_at_once_; }
-    // Gives back what it holds beyond `bytes`.  REQUIRES: it is granted.
-    void shrink_to(size_t bytes);
+    // It may also grow, which never waits.  A large claim that has become small ends its turn if the
+    // share has room.  REQUIRES: it is granted.
+    void resize(size_t bytes);
 
    private:
     friend class MemoryShare;
 
     const std::shared_ptr<MemoryShare> share_;
-    Lane& lane_;
-    size_t bytes_;  // guarded by the share's mutex
+    // The share's mutex guards these two.
+    Lane* lane_;
+    size_t bytes_;
     wire::Callback<void()> on_granted_;
     bool was_granted_at_once_ = false;
   };
@@ -56,6 +58,8 @@ class MemoryShare {
     size_t used_bytes = 0;
     std::list<Claim*> waiting = {};  // It is empty while there is room.
   };
+
+  Lane* lane_for(size_t bytes) { return bytes > limit_bytes() / 2 ? &large_ : &usual_; }
 
   mutable std::mutex mutex_;  // It guards the rest.
   Lane usual_;

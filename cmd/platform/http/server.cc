@@ -427,8 +427,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
 
   void call_handler() {
     request_.body = std::move(parser_->get().body());
-    if (claim_)
-      claim_->shrink_to(loop_.options_.memory_for_body(request_.body.size(), request_.body));
+    if (claim_) claim_->resize(loop_.options_.memory_for_body(request_.body.size(), request_.body));
     // The connection keeps its place until the handler responds, which bounds the handler's queue.
     timeout_.expires_at(asio::steady_timer::time_point::max());
     loop_.handler_(std::move(request_),

@@ -55,6 +55,7 @@ http::ServerResponse response_of(Result<Body> result, std::string_view content_t
   if (result) {
     response.status = result->json.empty() ? 204 : result->status;
     response.body.push_back(std::move(result->json));
+    response.receipt = std::move(result->receipt);
     return response;
   }
   const Problem& problem = result.error();

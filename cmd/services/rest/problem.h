@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -63,6 +64,7 @@ using Result = wire::Result<T, Problem>;
 struct Body {
   std::string json;  // empty: 204
   int status = 200;
+  std::shared_ptr<http::Receipt> receipt = nullptr;
 };
 
 Result<Body> no_content_or_error(const wire::Status& status);

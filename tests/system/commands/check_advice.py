@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import harness
+from help_page import commands_in
 
 ROOT = Path(harness.ROOT)
 PROGRAM_FOLDERS = ('cmd', 'cluster', 'storage', 'wire')
@@ -40,12 +41,10 @@ class Help:
 def help_of(verbs: tuple[str, ...]) -> Help:
     done = subprocess.run([harness.Odradek.program, *verbs, '--help'], check=False, capture_output=True, text=True, timeout=60)
     text = done.stdout + done.stderr
-    listed = ''.join(re.findall(r'(?mi)^Subcommands:\n((?:  .*\n)+)', text))
-    names = re.findall(r'(?m)^  ([\w-]+(?:, [\w-]+)*)', listed)
     # Only where an option is defined: an example or another option's text may be wrong, too.
     defined = ' '.join(re.findall(r'(?m)^ {0,8}(-[^\s]+(?: {1,3}--[^\s]+)*)', text))
-    return Help(frozenset(name for line in names for name in line.split(', ')), frozenset(re.findall(r'--?[A-Za-z][\w.-]*', defined)),
-                re.search(r'(?mi)^Positionals:', text) is not None)
+    return Help(frozenset(commands_in(text)), frozenset(re.findall(r'--?[A-Za-z][\w.-]*', defined)),
+                re.search(r'(?m)^Arguments:', text) is not None)
 
 
 @functools.lru_cache(maxsize=None)

@@ -21,6 +21,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 import harness
 from harness import expect
+from help_page import commands_in, required_in
 
 PROGRAM = os.path.abspath(harness.Odradek.program)
 HOME = os.path.join(harness.ROOT, 'build', 'compat', 'commands', 'client')
@@ -167,12 +168,10 @@ def refusing_address() -> Iterator[str]:
 
 def verbs(path: Sequence[str] = ()) -> Iterator[Command]:
     text = run([*path, '--help'], {}).stdout
-    children = re.search(r'^subcommands:\n(.*?)(\n\n|\Z)', text, re.M | re.S | re.I)
-    for name in re.findall(r'^  ([a-z][a-z-]*)', children.group(1), re.M) if children else []:
+    for name in commands_in(text):
         yield from verbs([*path, name])
     if re.search(r'^ +--command-config ', text, re.M):
-        required = re.findall(r'^  +(?:-\w, *)?([\w-]+) .*REQUIRED', text, re.M)
-        values = [(name + ' ' if name.startswith('-') else '') + VALUES.get(name, '1') for name in required]
+        values = [(name + ' ' if name.startswith('-') else '') + VALUES.get(name, '1') for name in required_in(text)]
         yield Command(' '.join([*path, *values]), '-b', '--command-config', f' --wait {PATIENCE_SECONDS * 2}s')
 
 

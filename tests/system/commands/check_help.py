@@ -13,6 +13,7 @@ import sys
 from collections.abc import Iterator
 
 import harness
+from help_page import commands_in
 import machines
 from machines import Failed, Machine
 
@@ -96,9 +97,8 @@ def examples(verbs: tuple[str, ...] = ()) -> Iterator[str]:
     text = harness.odradek(*verbs, '--help').stdout
     for block in re.findall(r'(?m)^Examples?:\n((?:  .*\n)+)', text):
         yield from (line.strip() for line in block.replace('\\\n', '').splitlines())
-    for block in re.findall(r'(?m)^Subcommands:\n((?:  .*\n)+)', text):
-        for verb in re.findall(r'(?m)^  ([\w-]+)', block):
-            yield from examples((*verbs, verb))
+    for verb in commands_in(text):
+        yield from examples((*verbs, verb))
 
 
 def start(machine: Machine, kind: str) -> machines.Terminal:

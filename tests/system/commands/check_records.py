@@ -17,6 +17,7 @@ from collections.abc import Callable, Iterator
 from typing import IO
 
 import harness
+from help_page import commands_in
 from waiting import poll
 
 PROGRAM = harness.Odradek.program
@@ -197,8 +198,7 @@ class Broker:
 
 
 def all_verbs(broker: Broker, verb: str = '') -> list[str]:
-    section = broker.run(f'{verb} --help').decode().lower().partition('subcommands:\n')[2].partition('\n\n')[0]
-    below = [f'{verb} {name}'.strip() for name in re.findall(r'^  ([a-z][\w-]*)', section, re.MULTILINE)]
+    below = [f'{verb} {name}'.strip() for name in commands_in(broker.run(f'{verb} --help').decode())]
     return [leaf for name in below for leaf in all_verbs(broker, name)] or [verb]
 
 

@@ -68,6 +68,16 @@ TEST_F(SlicedSnapshotTest, TheNextCheckpointMakesUpForOneThatWasLeftOut) {
   EXPECT_EQ(producers_in_snapshot(kProducers + 1), kProducers + 1);
 }
 
+TEST_F(SlicedSnapshotTest, AKillAfterTheDeletionOfTheirBatchesLosesNoProducer) {
+  ASSERT_TRUE(log_->roll().ok());
+  add_producer(kProducers);
+  log_->note_high_watermark(log_->log_end_offset());
+  ASSERT_TRUE(log_->increment_log_start_offset(kProducers).value());
+  ASSERT_EQ(log_->apply_retention().value(), 1U);
+  log_ = open();
+  EXPECT_EQ(log_->producers().size(), kProducers + 1);
+}
+
 TEST_F(SlicedSnapshotTest, ACloseWritesAllAtOnce) {
   ASSERT_TRUE(log_->roll().ok());
   disk_.run_one();

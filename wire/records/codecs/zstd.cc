@@ -124,6 +124,8 @@ class ZstdCompressor final : public Compressor {
   ZstdCompressor& operator=(const ZstdCompressor&) = delete;
 
   void add(std::span<const uint8_t> plain, Piece piece, std::string& packed) override {
+    if (pieces_++ == 0) frame_at_ = packed.size();
+    plain_bytes_ += plain.size();
     ZSTD_inBuffer input{plain.data(), plain.size(), 0};
     size_t unwritten = 0;
     do {
@@ -135,10 +137,28 @@ class ZstdCompressor final : public Compressor {
       CHECK(ZSTD_isError(unwritten) == 0);
       packed.resize(output.pos);
     } while (input.pos < input.size || (piece == Piece::kLast && unwritten > 0));
+    if (piece == Piece::kLast && pieces_ > 1 && plain_bytes_ <= UINT32_MAX) add_plain_size(packed);
   }
 
  private:
+  // kafka-python reads at most 1 MiB of a frame that does not tell its size.  The library has left that
+  // field out, which follows the magic number and two descriptors (RFC 8878, 3.1.1.1).
+  void add_plain_size(std::string& packed) const {
+    constexpr size_t kDescriptorAt = 4;
+    constexpr size_t kSizeAt = 6;
+    constexpr uint8_t kHasSizeOfFourBytes = 0x80;
+    CHECK(packed[frame_at_ + kDescriptorAt] == 0);
+    packed[frame_at_ + kDescriptorAt] = static_cast<char>(kHasSizeOfFourBytes);
+    std::string size;
+    for (size_t byte = 0; byte < sizeof(uint32_t); ++byte)
+      size += static_cast<char>(plain_bytes_ >> (8 * byte));
+    packed.insert(frame_at_ + kSizeAt, size);
+  }
+
   ZSTD_CCtx* context_;
+  size_t pieces_ = 0;
+  size_t frame_at_ = 0;
+  size_t plain_bytes_ = 0;
 };
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "cmd/services/rest/consumers/instance.h"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 #include "cmd/platform/os/worker_thread.h"
@@ -139,55 +138,48 @@ void Instance::serve(Task& task) {
 }
 
 void Instance::read(Task& task) {
-  ReadMemory::Claim claim;
+  ReadClaim claim(around_.memory, caller_);
   RecordPage page(options_.format, decoder_ ? &*decoder_ : nullptr, task.bytes_max, around_.memory);
   const Result<> filled = fill(page, task, claim);
-  if (page.count() > 0) return deliver(page, task, *claim);
+  if (page.count() > 0) return deliver(page, task, claim);
   respond(task, filled ? page.take() : filled.error());
 }
 
-Result<> Instance::fill(RecordPage& page, Task& task, ReadMemory::Claim& claim) {
+Result<> Instance::fill(RecordPage& page, Task& task, ReadClaim& claim) {
   Time deadline = task.deadline;
   for (;;) {
     if (page.count() == 0) {
+      claim.release();
       joining_read_ = &task;
       Result<> prepared = consumer_->prepare();
       joining_read_ = nullptr;
       if (!prepared || !task.reply) return prepared;
-      auto granted = around_.memory.claim();
-      if (!granted) return granted.error();
-      claim = std::move(*granted);
     }
     const size_t count = page.count();
     const bool has_enough = count > 0 && page.bytes() >= options_.min_bytes;
-    const bool pauses = count == 0 && !around_.memory.allows_waiting();
-    const wire::DurationMs wait_ms = std::clamp<wire::DurationMs>(
-        (deadline - Steady::now()) / milliseconds(1) + 1, 0, kFetchWaitMs);
+    const wire::DurationMs left_ms = (deadline - Steady::now()) / milliseconds(1) + 1;
     const wire::Status polled =
-        consumer_->poll(has_enough || pauses ? 0 : wait_ms,
+        consumer_->poll(has_enough ? 0 : std::clamp<wire::DurationMs>(left_ms, 0, kFetchWaitMs),
                         [&page](const client::FetchedRecord& record) { return page.add(record); });
     if (!page.left_out().empty()) return consumer_->seek(page.left_out());
-    if (!polled.ok()) return polled.error();
+    if (!polled.ok()) return claim.problem_of(polled.error());
     if (count == 0 && page.count() > 0)
       deadline = std::min(deadline, Steady::now() + kGatheringMax);
     if ((has_enough && page.count() == count) || Steady::now() >= deadline ||
         while_waiting() != client::Cancellation::kNone)
       return {};
-    if (page.count() == 0) claim.reset();
-    if (page.count() == 0 && pauses) std::this_thread::sleep_for(milliseconds(wait_ms));
   }
 }
 
-void Instance::deliver(RecordPage& page, Task& task, http::MemoryShare::Claim& claim) {
+void Instance::deliver(RecordPage& page, Task& task, ReadClaim& claim) {
   const auto delivery = std::make_shared<Delivery>();
-  http::ServerResponse response = response_of(page.take(), task.content_type);
-  claim.shrink_to(response.body.front().size());
-  response.receipt = std::make_shared<http::Receipt>([delivery](bool is_written) {
+  Body body = *page.take();
+  body.receipt = claim.receipt_for(body, [delivery](bool is_written) {
     const std::lock_guard lock(delivery->mutex);
     delivery->is_written = is_written;
     delivery->ended.notify_one();
   });
-  (*task.reply)(std::move(response));
+  (*task.reply)(response_of(std::move(body), task.content_type));
   // The server closes a connection that makes no progress.
   std::unique_lock lock(delivery->mutex);
   while (!delivery->is_written && !around_.is_stopping)

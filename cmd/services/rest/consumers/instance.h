@@ -78,8 +78,8 @@ class Instance {
   std::optional<Task> next_task();
   void serve(Task& task);
   void read(Task& task);
-  Result<> fill(RecordPage& page, Task& task, ReadMemory::Claim& claim);
-  void deliver(RecordPage& page, Task& task, http::MemoryShare::Claim& claim);
+  Result<> fill(RecordPage& page, Task& task, ReadClaim& claim);
+  void deliver(RecordPage& page, Task& task, ReadClaim& claim);
   client::Cancellation while_waiting();
 
   const InstanceOptions options_;

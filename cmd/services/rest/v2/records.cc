@@ -1,8 +1,5 @@
 // v2: GET /topics/T/partitions/N/records?offset=N, which reads without a consumer instance.
 #include <algorithm>
-#include <chrono>
-#include <thread>
-#include <utility>
 
 #include "cmd/client/wait.h"
 #include "cmd/services/rest/consumers/instances.h"
@@ -17,32 +14,28 @@ constexpr int64_t kUsualReadWaitMs = 1'000;
 constexpr int64_t kReadWaitMsMax = 30'000;
 constexpr int64_t kPollMs = 250;
 
-Result<Body> read_page(Call& call, const client::Positions& start, wire::DurationMs timeout_ms,
-                       RecordPage& page) {
-  const ReadMemory& memory = call.instances.memory();
-  client::RecordReader reader(call.access.client,
-                              {.partition_fetch_bytes = std::min(memory.page_bytes(), 1 << 20),
-                               .may_reset = false,
-                               .is_bounded = true});
+Result<> fill_page(Call& call, const client::Positions& start, wire::DurationMs timeout_ms,
+                   RecordPage& page, ReadClaim& claim) {
+  client::RecordReader reader(
+      call.access.client,
+      {.partition_fetch_bytes = std::min(call.instances.memory().page_bytes(), 1 << 20),
+       .may_reset = false,
+       .is_bounded = true});
   reader.assign(start);
   WaitPermit permit(call.wait_slots.of_reads, 0);
   const client::Wait wait(call.access.client.caller(), timeout_ms);
-  for (wire::DurationMs wait_ms = 0;;) {
-    if (!memory.allows_waiting())
-      std::this_thread::sleep_for(std::chrono::milliseconds(std::exchange(wait_ms, 0)));
-    const auto claim = memory.claim();
-    if (!claim) return claim.error();
-    reader.set_max_wait(static_cast<int32_t>(wait_ms));
+  for (reader.set_max_wait(0);;) {
     const wire::Status polled =
         reader.poll([&page](const client::FetchedRecord& record) { return page.add(record); });
     if (!polled.ok() && polled.error().code == wire::ErrorCode::kOffsetOutOfRange)
       return Problem{Code::kRefusedByKafka, "the partition has no such offset. GET its offsets"};
-    if (!polled.ok()) return polled.error();
+    if (!polled.ok()) return claim.problem_of(polled.error());
     const wire::DurationMs waited_ms = wait.waited_ms();
     if (page.count() > 0 || !page.left_out().empty() || waited_ms >= timeout_ms ||
         !permit.allows(waited_ms))
-      return page.take();
-    wait_ms = std::min(timeout_ms - waited_ms, kPollMs);
+      return {};
+    claim.release();
+    reader.set_max_wait(static_cast<int32_t>(std::min(timeout_ms - waited_ms, kPollMs)));
   }
 }
 
@@ -64,10 +57,15 @@ Result<Body> get_records(Call& call) {
   const auto found =
       find_partition(call.access.client, partition.topic, partition.partition, Code::kNoSuchTopic);
   if (!found) return found.error();
-  RecordPage page(format, nullptr, static_cast<size_t>(bytes_max->value_or(INT64_MAX)),
-                  call.instances.memory());
-  return read_page(call, {{partition, *offset}},
-                   std::min(timeout_ms->value_or(kUsualReadWaitMs), kReadWaitMsMax), page);
+  const ReadMemory& memory = call.instances.memory();
+  ReadClaim claim(memory, call.access.client.caller());
+  RecordPage page(format, nullptr, static_cast<size_t>(bytes_max->value_or(INT64_MAX)), memory);
+  const auto filled =
+      fill_page(call, {{partition, *offset}},
+                std::min(timeout_ms->value_or(kUsualReadWaitMs), kReadWaitMsMax), page, claim);
+  Result<Body> body = filled ? page.take() : filled.error();
+  if (body) body->receipt = claim.receipt_for(*body, [](bool /*is_written*/) {});
+  return body;
 }
 
 }  // namespace rest::v2

@@ -10,6 +10,7 @@
 #include <snappy.h>
 #include <sys/resource.h>
 #include <zlib.h>
+#include <zstd.h>
 
 #include "wire/base/big_endian.h"
 #include "wire/base/random.h"
@@ -320,6 +321,16 @@ TEST_P(LittleMemory, WhatMustBeHeldAsAWholeIsRefused) {
   EXPECT_TRUE(exceeds_inflate_limit(build_and_walk(1, large).error()));
   const Bytes packed = compress({.type = GetParam(), .level = std::nullopt}, bytes(large));
   EXPECT_TRUE(exceeds_inflate_limit(decompress(GetParam(), packed.span(), kNoLimit).error()));
+}
+
+TEST(Compressor, AZstdFrameOfSeveralPiecesTellsItsSize) {
+  const std::string piece = sample(200'000, 1);
+  const auto compressor = Compressor::create({.type = CompressionType::kZstd, .level = 3});
+  std::string packed;
+  compressor->add(bytes(piece), Compressor::Piece::kNotLast, packed);
+  compressor->add(bytes(piece), Compressor::Piece::kLast, packed);
+  EXPECT_EQ(ZSTD_getFrameContentSize(packed.data(), packed.size()), 400'000U);
+  EXPECT_EQ(decompress(CompressionType::kZstd, bytes(packed), kNoLimit)->view(), piece + piece);
 }
 
 }  // namespace

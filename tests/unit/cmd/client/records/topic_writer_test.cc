@@ -149,7 +149,8 @@ TEST_F(TopicWriting, SendsNothingToALeaderThatHoldsUpAllItsSlots) {
 
 TEST(LeaderSlots, ALeaderThatHoldsManyBytesGetsNoMore) {
   LeaderSlots slots(10, 1'000, std::chrono::milliseconds(0));
-  std::optional<LeaderSlots::Slot> held(std::in_place, slots, 1, 5'000);
+  const LeaderSlots::Slot large(slots, 1, 5'000);
+  std::optional<LeaderSlots::Slot> held(std::in_place, slots, 1, 1'000);
   EXPECT_TRUE(held->is_taken());
   EXPECT_FALSE(LeaderSlots::Slot(slots, 1, 1).is_taken());
   EXPECT_TRUE(LeaderSlots::Slot(slots, 2, 1).is_taken());

@@ -157,6 +157,18 @@ TEST_F(HttpServerTest, ABodyThatExceedsTheShareHoldsUpNoSmallerOne) {
   EXPECT_THAT(receive(socket, "/large\n"), StartsWith("HTTP/1.1 200"));
 }
 
+TEST(MemoryShare, ALargeClaimThatTurnsOutSmallEndsItsTurn) {
+  const auto memory = std::make_shared<http::MemoryShare>(1'000);
+  http::MemoryShare::Claim first(memory, 900, [] {});
+  bool is_granted = false;
+  const http::MemoryShare::Claim second(memory, 900, [&is_granted] { is_granted = true; });
+  first.resize(600);
+  EXPECT_FALSE(is_granted);
+  first.resize(100);
+  EXPECT_TRUE(is_granted);
+  EXPECT_EQ(memory->used_bytes(), 1'000U);
+}
+
 TEST_F(HttpServerTest, ALargeResponseWithoutMemoryIsRefusedUnlessItsSenderCountsIt) {
   const auto memory = std::make_shared<http::MemoryShare>(1);
   std::optional<http::MemoryShare::Claim> all(std::in_place, memory, 1, [] {});
