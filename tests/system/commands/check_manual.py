@@ -174,6 +174,19 @@ def two_disks(network: Network) -> None:
         expect_tweets(machine, 100)
 
 
+def second_disk(network: Network) -> None:
+    """A disk is added to a running service, and takes over a replica."""
+    node = service_with_records(network)
+    node.write(CONFIG, node.read(CONFIG).decode() + MANUAL.properties('Several disks'))
+    stray = '/var/lib/odradek/logs/gone-0.0123456789abcdef0123456789abcdef-stray'
+    node.run(f'cp -a /var/lib/odradek/logs/tweets-0 {stray}; systemctl restart odradek; odradek cluster health --wait 30s')
+    node.run(MANUAL.sh('Move a replica to another disk'))
+    soon(node, 'ls -d /var/lib/odradek/{logs,disks/2/logs}/tweets-0 2>/dev/null', r'\A/var/lib/odradek/disks/2/logs/tweets-0$')
+    expect_records_and_offsets(node)
+    expect(node, MANUAL.sh('Stray directories'), 'gone-0')
+    node.run(f'test ! -e {stray}')
+
+
 def growth(network: Network) -> None:
     first = service_with_records(network)
     first.run('for topic in __transaction_state __share_group_state; do odradek topic create $topic -p 1 -c min.insync.replicas=1; done')
@@ -392,7 +405,7 @@ def main() -> int:
         return 0
     stories = {story.__name__: on_network(story)
                for story in (growth, migration, static_quorum, added_controllers, single_node, two_disks, monitor, local_broker, security,
-                             secured_cluster)}
+                             secured_cluster, second_disk)}
     tally = harness.Tally()
     tally.run_all(stories, at_once=3)
     if all(tally.results) and not sys.argv[1:]:
