@@ -2,17 +2,19 @@
 """check_metrics.py PROMTOOL HOME [--java]: a broker is used for a while, then looked at through its HTTP port.  So are three, of which one is killed.
 
 Every metric that the dashboard or an alert of docs/operate names must be there, with its labels; promtool must find nothing
-to say.  The closing line is `N passed, N failed`.
+to say.  The manual's tables of metrics and properties must be current.  The closing line is `N passed, N failed`.
 """
 import os
 import re
 import signal
 import sys
+from pathlib import Path
 
 import client_telemetry
 import harness
 import probes
 import queries
+import reference_tables
 import wide_cluster
 from harness import expect, odradek, run_program, wait_until
 from monitored import Monitored, parse
@@ -119,6 +121,7 @@ def main():
         'wide': lambda: wide_cluster.check_wide_cluster(home, pages),
         'dashboard': lambda: queries.check_dashboard(''.join(pages), promtool, home),
         'alerts': lambda: queries.check_alerts(''.join(pages), promtool),
+        'manual': lambda: reference_tables.check_pages(Path(home, 'manual')),
         'cluster': lambda: check_cluster(Cluster(home)),
         'probes': lambda: probes.check_probes(home),
         'promtool': lambda: check_format(promtool, pages),
