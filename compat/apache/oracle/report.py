@@ -73,12 +73,9 @@ def api_lines(apache, counts, differing):
 
 
 def exception_lines():
-    yield '| exception | where | why |'
-    yield '|---|---|---|'
-    for name, where, reason in exceptions.TREATED:
-        yield '| %s | %s | %s |' % (name, where, reason)
-    for rule in exceptions.EXCEPTIONS:
-        yield '| %s | %s | %s |' % (rule.name, rule.apis if isinstance(rule.apis, str) else ', '.join(rule.apis), rule.reason)
+    rules = [(rule.name, rule.apis if isinstance(rule.apis, str) else ', '.join(rule.apis), rule.reason) for rule in exceptions.EXCEPTIONS]
+    for name, where, reason in [*exceptions.TREATED, *rules]:
+        yield '- **%s** (%s). %s' % (name, 'all APIs' if where == 'all' else where, reason)
 
 
 def recorded_versions(broker):
@@ -96,16 +93,14 @@ def emulated_releases() -> str:
 def page(apache, counts, differing):
     lines = [
         '# Compatibility with Apache Kafka', '',
-        'Generated: `./dev oracle --write-doc` runs the comparison and writes this page; `./dev oracle --check-doc` fails if the page is out of date.', '',
-        '## APIs', '',
-        'The versions are those on listeners for clients. Odradek also supports the lower versions of Apache Kafka 3.9, the last release for clients before 2.1.', '',
-        '`./dev oracle` sends the same random requests, valid and invalid, to Apache Kafka %s and to Odradek, and compares the responses field by field.' % harness.RELEASE,
-        '"Compared" counts the requests of one run, and "differ" those whose responses differ in another way than the exceptions below.',
-        'The APIs of consumer, share and streams groups and of client telemetry have a run of their own, `./dev oracle --groups`,',
-        'in which members also time out, are fenced and return.', '']
-    lines += api_lines(apache, counts, differing)
-    lines += ['', '%s requests compared, %d differ.' % ('{:,}'.format(sum(counts.values())), sum(differing.values())), '', '## Exceptions', '',
-              'The comparison allows these differences:', '']
+        'Will your client notice that it talks to Odradek? To find out, `./dev oracle` sends the same random requests, valid and invalid, to Apache Kafka %s and' % harness.RELEASE,
+        'to Odradek, and compares the responses field by field. Of the %s requests of the last run, %d got responses that differ in another way than the'
+        % ('{:,}'.format(sum(counts.values())), sum(differing.values())),
+        '[exceptions](#exceptions) below.', '',
+        "This page also has the results of [other projects' test suites](#test-suites), and the [versions of each API](#apis). For what an operator notices, see",
+        '[How Odradek differs from Apache Kafka](../differences.md).', '',
+        '## Exceptions', '',
+        'The comparison allows these differences:', '']
     lines += exception_lines()
     lines += ['', emulated_releases(), '', '## Test suites', '',
               "These are other projects' tests and tools. The table counts the tests that pass, as `./dev check --doc` has recorded them with",
@@ -114,7 +109,14 @@ def page(apache, counts, differing):
               'For librdkafka, for Sarama, and for franz-go on three nodes, we run and count only the tests that Apache Kafka passes in the same setup.', '']
     lines += suite_table.lines(suite_results.suites(), suite_results.results())
     lines += ['', "[compat/README.md](../../compat/README.md) says how to run these suites.",
-              '[compat/results.tsv](../../compat/results.tsv) has the result of each run.']
+              '[compat/results.tsv](../../compat/results.tsv) has the result of each run.', '',
+              '## APIs', '',
+              'The versions are those on listeners for clients. Odradek also supports the lower versions of Apache Kafka 3.9, the last release for clients before 2.1.', '',
+              '"Compared" counts the requests of one run, and "differ" those whose responses differ in another way than the exceptions.',
+              'The APIs of consumer, share and streams groups and of client telemetry have a run of their own, `./dev oracle --groups`,',
+              'in which members also time out, are fenced and return.', '']
+    lines += api_lines(apache, counts, differing)
+    lines += ['', '`./dev oracle --write-doc` runs the comparison and writes this page; `./dev oracle --check-doc` fails if the page is out of date.']
     return '\n'.join(lines) + '\n'
 
 
