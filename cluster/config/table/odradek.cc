@@ -7,11 +7,12 @@ namespace {
 constexpr ConfigDef kOdradekRows[] = {
     {"odradek.durability", Type::kString, "fsync", one_of("fsync, relaxed, memory"),
      Update::kReadOnly, Effect::kYes,
-     "What acks=all promises: the records are on disk (fsync), in the kernel's memory as with "
-     "Apache Kafka (relaxed), or in this process alone (memory)."},
+     "Where a replica must have a record before acks=all is acknowledged: on its disk (fsync), in "
+     "the page cache as with Apache Kafka (relaxed), or only in the broker's memory (memory)."},
     {"odradek.state.dir", Type::kString, kNull, any(), Update::kReadOnly, Effect::kYes,
-     "Directory of the database of offsets and groups, which is made anew from the logs if it is "
-     "missing. If not set, __cluster_metadata-0/coordinators in metadata.log.dir."},
+     "The directory of the database that caches offsets and groups. If it is missing, the broker "
+     "rebuilds it from the logs. The default is __cluster_metadata-0/coordinators in "
+     "metadata.log.dir."},
     {"odradek.scrub.bytes.per.second", Type::kLong, "4194304", at_least(0), Update::kClusterWide,
      Effect::kYes,
      "How fast the scrub reads each log directory in search of damage. 0 turns it off. Unless this "
@@ -21,16 +22,16 @@ constexpr ConfigDef kOdradekRows[] = {
      "The least time between the starts of two passes of the scrub over a log directory."},
     {"odradek.cluster.id", Type::kString, kNull, valid(Valid::Kind::kNotEmpty), Update::kReadOnly,
      Effect::kYes,
-     "Id of the cluster that a node which is alone founds on empty log directories. If not set, a "
-     "random one. Directories that have an id keep it."},
+     "The id of the cluster that a single node creates on empty log directories. The default is a "
+     "random id. Directories that have an id keep it."},
     {"odradek.create.topics", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "Topics to create at the start unless they exist: "
      "name[:partitions[:replicas[:cleanup.policy]]], separated by commas, semicolons or line "
      "breaks. A topic that needs more brokers is created when they are there."},
     {"odradek.create.topics.min.brokers", Type::kInt, "1", at_least(1), Update::kReadOnly,
      Effect::kYes,
-     "The topics of odradek.create.topics are created when so many brokers are unfenced, so that "
-     "their partitions are spread over all of them."},
+     "The broker creates the topics of odradek.create.topics only when this many brokers are "
+     "unfenced, so that their partitions are spread over all of them."},
     {"odradek.seed.dir", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "A folder of topics and records that the cluster loads once, and after each reset. The broker "
      "is ready when they are there. The option --seed sets it."},
@@ -38,24 +39,25 @@ constexpr ConfigDef kOdradekRows[] = {
      "Set by the brokers: how far the seed of odradek.seed.dir is loaded."},
     {"odradek.internal.topics.wait.ms", Type::kLong, "-1", at_least(-1), Update::kReadOnly,
      Effect::kYes,
-     "How long after the start of the last broker the topics of offsets and transactions wait for "
-     "as many brokers as they are to have replicas. Then they are created with a replica on each "
-     "broker that there is. -1: for ever, as with Apache Kafka."},
+     "How long the creation of the topics for offsets and transactions waits for as many brokers "
+     "as their replication factor, counted from the start of the last broker. After that time, "
+     "they get one replica on each broker. -1 waits forever, as Apache Kafka does."},
     {"odradek.replicate.by.default", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
      "Whether a topic gets up to three replicas unless default.replication.factor is set, needs "
      "two of three in sync unless min.insync.replicas is set, and follows edits of that property. "
      "With odradek.as.version and in kafka-server-start the default is false, as in Apache Kafka."},
     {"odradek.internal.topics.grow", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
      "Whether the internal topics and _schemas get more replicas when brokers join, up to their "
-     "replication factor. If that is not set, they begin with a replica on each broker that there "
-     "is, and reach three. The default follows odradek.replicate.by.default."},
+     "replication factor. If that factor is not set, they begin with one replica on each broker, "
+     "and grow to three. The default follows odradek.replicate.by.default."},
     {"odradek.fast.fencing.enable", Type::kBoolean, "true", any(), Update::kReadOnly, Effect::kYes,
-     "Whether a controller fences a broker at once when its port is refused and the connection of "
-     "its heartbeats is closed. If false, only after broker.session.timeout.ms."},
+     "Whether a controller fences a broker as soon as its port refuses connections and the "
+     "connection of its heartbeats is closed. If false, the controller waits for "
+     "broker.session.timeout.ms."},
     {"odradek.raise.group.features", Type::kBoolean, "false", any(), Update::kReadOnly,
      Effect::kYes,
-     "Whether a node that is alone raises group.version, share.version and streams.version at its "
-     "start to the levels that a new cluster with its metadata.version has."},
+     "Whether a single node raises group.version, share.version and streams.version at its start, "
+     "to the levels that a new cluster with its metadata.version has."},
     {"odradek.group.remove.disconnected.members", Type::kBoolean, "false", any(), Update::kReadOnly,
      Effect::kYes,
      "Whether a join removes the group's dynamic members that have no connection and have missed a "
@@ -66,17 +68,17 @@ constexpr ConfigDef kOdradekRows[] = {
      "in-sync replicas. odradek dev and odradek up set it."},
     {"odradek.advertised.host", Type::kString, kNull, valid(Valid::Kind::kNotEmpty),
      Update::kReadOnly, Effect::kYes,
-     "What clients outside call the machine that publishes this container's ports; they are told "
-     "it "
-     "where advertised.listeners is auto. If not set, they are told its loopback address, which is "
-     "right for clients on that machine."},
+     "The name by which other machines reach the host that publishes this container's ports. Where "
+     "advertised.listeners is auto, the broker advertises it to clients outside. The default is "
+     "the loopback address, which is right for clients on that host."},
     {"odradek.advertised.rescue", Type::kString, "false", one_of_any_case("false, auto, true"),
      Update::kReadOnly, Effect::kYes,
-     "Correct a listener that cannot be right. auto: a client that cannot reach the advertised "
-     "loopback address or container name is told an address that it can reach, unless the listener "
-     "has TLS. A listener on loopback in Odradek's image listens on every address, but not in a "
-     "pod, in the host's network, or on a node with TLS, logins or ACLs. true: in any container, "
-     "and an advertised localhost becomes 127.0.0.1 or ::1."},
+     "Whether the broker corrects listeners that cannot work. With auto, a client that cannot "
+     "reach the advertised loopback address or container name receives an address that it can "
+     "reach, unless the listener has TLS. In Odradek's image, a listener on loopback then listens "
+     "on every address, but not in a pod, in the host's network, or on a node with TLS, logins or "
+     "ACLs. With true, that happens in any container, and an advertised localhost becomes "
+     "127.0.0.1 or ::1."},
     {"odradek.loopback.ipv6", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether the listeners for clients and the HTTP ports also listen on ::1 "
      "if they are on 127.0.0.1. odradek dev and odradek up set it."},
@@ -95,10 +97,10 @@ constexpr ConfigDef kOdradekRows[] = {
      "A listener with TLS, whose keys and ssl.* settings odradek.http.listener uses. If empty, "
      "that port speaks plain HTTP."},
     {"odradek.http.hosts", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
-     "Names by which odradek.http.listener is called, beside the advertised ones and the "
-     "machine's: "
-     "a request for another may come from a foreign web page. Health and metrics need only public "
-     "names here. *: any name."},
+     "Further host names by which clients may reach odradek.http.listener, besides the advertised "
+     "names and the machine's own. The broker refuses other names, because such a request may come "
+     "from a foreign web page. Health checks and metrics need an entry only for public names. * "
+     "admits any name."},
     {"odradek.http.remote.logins", Type::kBoolean, "false", any(), Update::kReadOnly, Effect::kYes,
      "Whether an HTTP port without TLS takes passwords from other addresses than the machine's "
      "own. "
@@ -106,12 +108,12 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.http.max.connections", Type::kInt, "32", at_least(1), Update::kReadOnly, Effect::kYes,
      "Connections to odradek.http.listener. A further one replaces an idle one, or gets a 503."},
     {"odradek.http.timeout.ms", Type::kInt, "15000", at_least(100), Update::kReadOnly, Effect::kYes,
-     "How long a connection to odradek.http.listener may go without a whole request, or without "
-     "reading more of its answer."},
+     "How long a client of odradek.http.listener may take to send a request, or to read more of "
+     "the response."},
     {"odradek.http.metrics.max.series", Type::kInt, "50000", at_least(0), Update::kReadOnly,
      Effect::kYes,
-     "Series of topics, partitions and groups in one answer of /metrics; "
-     "odradek_metrics_omitted_series says how many there are beyond."},
+     "The most series of topics, partitions and groups in one response of /metrics. "
+     "odradek_metrics_omitted_series counts those that are left out."},
     {"odradek.schema.registry.listener", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
      "HOST:PORT of the schema registry, or several; port 0: any free one. If empty, there is none. "
      "It asks for a login if a listener does, and keeps its schemas in the topic _schemas."},
@@ -177,33 +179,34 @@ constexpr ConfigDef kOdradekRows[] = {
      "The topics that a reset creates, in the form of odradek.create.topics. If empty, those of "
      "odradek.create.topics."},
     {"odradek.jaas.file", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
-     "A file of logins in the form of JAAS, with a context KafkaServer: what "
-     "-Djava.security.auth.login.config in KAFKA_OPTS names. Properties like "
-     "listener.name.NAME.plain.sasl.jaas.config count first."},
+     "A JAAS file with the context KafkaServer, like the one that "
+     "-Djava.security.auth.login.config names for Apache Kafka. Properties such as "
+     "listener.name.NAME.plain.sasl.jaas.config take precedence."},
     {"odradek.ssl.key.location", Type::kString, kNull, any(), Update::kReadOnly, Effect::kYes,
      "A PEM file with the private key, for a ssl.keystore.location that is a PEM file with only "
      "the certificates. Both are read again when they change."},
     {"odradek.scram.users", Type::kPassword, "", any(), Update::kReadOnly, Effect::kYes,
-     "Users that a new cluster begins with, one a line, as --add-scram of kafka-storage has them: "
-     "SCRAM-SHA-256=[name=anna,password=secret]. Later kafka-configs and `odradek user` change "
-     "them."},
+     "The users of a new cluster, one on each line, in the form of kafka-storage's --add-scram: "
+     "`SCRAM-SHA-256=[name=anna,password=secret]`. Change them later with kafka-configs or "
+     "`odradek user`."},
     {"odradek.shards", Type::kInt, kNull, between(1, 64), Update::kReadOnly, Effect::kYes,
-     "Threads that serve clients and other brokers. 1: one has everything. With more, one has the "
-     "partitions and the others the connections. Not set: as many as the process may use "
-     "processors, at most 7; on two processors 1."},
+     "The number of threads that serve clients and other brokers. With more than one, one thread "
+     "serves the partitions and the others handle the connections. The default is one for each "
+     "processor, at most 7, and 1 on two processors."},
     {"odradek.max.memory.bytes", Type::kLong, kNull, at_least(33554432), Update::kReadOnly,
      Effect::kYes,
      "The memory that the node divides among requests, responses, HTTP, the log cleaner and its "
      "caches. If not set, the machine's memory or the container's limit, whichever is less."},
     {"odradek.max.inflight.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
      Effect::kYes,
-     "Bytes that requests received in part or not yet answered may hold, of all connections; "
-     "beyond that large requests are received one after the other. If not set, a quarter of the "
-     "memory that this process may use. queued.max.request.bytes, if set, takes its place."},
+     "The memory for the requests that all connections are receiving or processing. Beyond it, "
+     "large requests are received one after the other. The default is a quarter of "
+     "odradek.max.memory.bytes. If queued.max.request.bytes is set, it takes the place of this "
+     "property."},
     {"odradek.connection.max.inflight.bytes", Type::kLong, "8388608", at_least(65536),
      Update::kReadOnly, Effect::kYes,
-     "Bytes of requests and answers that one connection may hold before it is no longer read. One "
-     "request may be larger."},
+     "The memory for the requests and responses of one connection. At the limit, the broker reads "
+     "no further request from that connection. A single request may be larger."},
     {"odradek.max.unsent.bytes", Type::kLong, kNull, at_least(1048576), Update::kReadOnly,
      Effect::kYes,
      "Bytes of memory that responses may hold until their clients have read them, of all "
@@ -213,8 +216,8 @@ constexpr ConfigDef kOdradekRows[] = {
      "for "
      "30 s is disconnected. If not set, an eighth of the memory that this process may use."},
     {"odradek.quota.max.clients", Type::kInt, "20000", at_least(1), Update::kReadOnly, Effect::kYes,
-     "Users and client ids whose use is remembered, of each kind of quota; beyond that those not "
-     "heard of for longest start anew."},
+     "How many users and client ids the broker tracks for each kind of quota. Beyond that, it "
+     "forgets the usage of the least recently seen."},
     {"odradek.tcp.congestion.control", Type::kString, "", any(), Update::kReadOnly, Effect::kYes,
      "TCP congestion control of the listeners' connections, by its name in Linux (bbr, cubic). If "
      "empty, the system's, but cubic for clients on this machine, where bbr costs half of the "
@@ -225,9 +228,9 @@ constexpr ConfigDef kOdradekRows[] = {
      "of its records may take a sixteenth of the memory."},
     {"odradek.downconversion.max.bytes", Type::kLong, "33554432", at_least(1048576),
      Update::kReadOnly, Effect::kYes,
-     "Bytes that records converted for consumers older than 0.11 may hold until they are sent, of "
-     "all such consumers; beyond that they get their records later. A batch that becomes larger "
-     "than this is refused to them."},
+     "The memory for records that the broker has converted for consumers older than 0.11, and not "
+     "yet sent. At the limit, such consumers wait. The broker refuses them a single batch that "
+     "becomes larger than the limit."},
 };
 
 }  // namespace

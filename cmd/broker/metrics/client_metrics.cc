@@ -29,7 +29,7 @@ void write_telemetry_counts(const api::Services::Clients& clients, std::vector<s
                "Series of clients; odradek.telemetry.max.series limits them.",
                uint64_t{clients.telemetry_series->values().size()}, page);
   Family dropped("odradek_telemetry_dropped_points_total", MetricType::kCounter,
-                 "Data points of clients that have no series, by reason.");
+                 "Data points of clients that the broker has dropped, by reason.");
   const cluster::telemetry::DropCounts& counts = clients.telemetry_series->dropped();
   dropped.sample({{"reason", "too_many"}}, counts[cluster::telemetry::kTooMany]);
   dropped.sample({{"reason", "too_large"}}, counts[cluster::telemetry::kTooLarge]);

@@ -52,7 +52,8 @@ void write_disks(std::span<const storage::LogDirectory* const> directories,
   Family offline("kafka_log_logmanager_logdirectoryoffline", MetricType::kGauge,
                  "1 if the log directory has failed.");
   Family state("odradek_log_directory_state", MetricType::kGauge,
-               "1 for the state that the log directory is in, and 0 for the others.");
+               "1 for the log directory's current state (working, slow, hanging or offline), and 0 "
+               "for the others.");
   Family wait("odradek_log_directory_wait_seconds", MetricType::kGauge,
               "The age of the oldest read, and of the oldest write or sync, that is in progress.");
   Family size("odradek_log_directory_size_bytes", MetricType::kGauge,
@@ -60,8 +61,8 @@ void write_disks(std::span<const storage::LogDirectory* const> directories,
   Family usable("odradek_log_directory_free_bytes", MetricType::kGauge,
                 "The space that this node can still use in the log directory.");
   Family strays("odradek_log_directory_strays", MetricType::kGauge,
-                "Folders of no replica, such as those of topics that were deleted while this "
-                "broker was down.");
+                "Directories that belong to no replica, such as those of topics that were deleted "
+                "while this broker was down.");
   Family syncs("kafka_log_logflushstats_logflushrateandtimems", MetricType::kHistogram,
                "Syncs of logs and of the journal, in milliseconds.");
   for (const auto& [path, disk] : disks) {

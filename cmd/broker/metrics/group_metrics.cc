@@ -126,13 +126,14 @@ void GroupMetrics::finish(std::vector<std::string>& page) {
                  page);
   if (knows_offsets_) {
     write_metric("kafka_coordinator_group_groupmetadatamanager_numoffsets", MetricType::kGauge,
-                 "Offsets that these groups have committed.", offsets_, page);
+                 "Committed offsets of the groups that this broker coordinates.", offsets_, page);
   }
-  write_metric(
-      "odradek_groups_with_unknown_lag", MetricType::kGauge,
-      "Groups for which this page lacks the lag of a partition, so that their sum is too low.",
-      groups - complete_groups_, page);
-  Family of_type("odradek_groups", MetricType::kGauge, "These groups, by type and state.");
+  write_metric("odradek_groups_with_unknown_lag", MetricType::kGauge,
+               "Groups for which the lag of a partition is unknown, so that the sum of their lag "
+               "is too low.",
+               groups - complete_groups_, page);
+  Family of_type("odradek_groups", MetricType::kGauge,
+                 "Groups that this broker coordinates, by type and state.");
   for (const auto& [both, count] : of_type_and_state_) {
     const size_t blank = both.find(' ');
     of_type.sample({{"type", both.substr(0, blank)}, {"state", both.substr(blank + 1)}}, count);

@@ -35,13 +35,14 @@ void write_requests(const api::RequestMetrics& metrics, std::vector<std::string>
   Family requests("kafka_network_requestmetrics_requests_total", MetricType::kCounter,
                   "Requests received, by API and version.");
   Family errors("kafka_network_requestmetrics_errors_total", MetricType::kCounter,
-                "Error codes in answers, by API; NONE is not counted.");
+                "Error codes in responses, by API. NONE is not counted.");
   Family request_bytes("kafka_network_requestmetrics_requestbytes_total", MetricType::kCounter,
                        "Bytes of requests, by API.");
   Family response_bytes("kafka_network_requestmetrics_responsebytes_total", MetricType::kCounter,
-                        "Bytes of answers, by API.");
+                        "Bytes of responses, by API.");
   Family total("kafka_network_requestmetrics_totaltimems", MetricType::kHistogram,
-               "From the last byte of a request to the last byte of its answer, in milliseconds.");
+               "The time from the last byte of a request to the last byte of its response, in "
+               "milliseconds.");
   for (const api::RequestMetrics::Api& api : metrics.apis()) {
     if (std::all_of(api.of_version.begin(), api.of_version.end(), [](auto n) { return n == 0; }))
       continue;
@@ -74,23 +75,25 @@ void write_network(const NetworkFacts& facts, std::vector<std::string>& page) {
   write_metric("kafka_server_socket_server_metrics_outgoing_byte_total", MetricType::kCounter,
                "Bytes written to clients.", facts.bytes_out, page);
   write_metric("odradek_connections_refused_total", MetricType::kCounter,
-               "Connections closed for what the client did, or for a limit; each has its log line.",
+               "Connections that the broker has closed because of a client's error or a limit. The "
+               "log has the reasons.",
                facts.refused, page);
   write_metric("odradek_request_memory_bytes", MetricType::kGauge,
-               "Held by requests that are received in part or not yet answered.",
+               "The memory of requests that are being received or processed.",
                uint64_t{facts.request_memory}, page);
   write_metric("odradek_answer_memory_bytes", MetricType::kGauge,
-               "Held by answers that clients have not read yet.", uint64_t{facts.response_memory},
-               page);
+               "The memory of responses that clients have not read yet.",
+               uint64_t{facts.response_memory}, page);
   Family turns("odradek_event_loop_turntimems", MetricType::kHistogram,
-               "Turns of the event loop, in whole milliseconds. Clients wait for the end of each.");
+               "The duration of each iteration (turn) of the event loop, in milliseconds. A long "
+               "turn delays clients.");
   turns.histogram_ms({"shard", "0"}, facts.turns);
   page.push_back(turns.take());
 }
 
 void write_process(const os::ProcessFacts& facts, std::vector<std::string>& page) {
   Family build("odradek_build_info", MetricType::kGauge,
-               "1, with the version and the commit of this program.");
+               "Always 1. The labels have the version and the commit of this program.");
   build.sample({{"version", version::number()}, {"commit", version::commit()}}, uint64_t{1});
   page.push_back(build.take());
   write_metric("process_cpu_seconds_total", MetricType::kCounter,
@@ -132,7 +135,7 @@ void write_node(const api::Services& services, std::vector<std::string>& page) {
     write_metric("kafka_controller_kafkacontroller_fencedbrokercount", MetricType::kGauge,
                  "Brokers that are registered and fenced.", fenced, page);
     write_metric("kafka_server_kafkaserver_brokerstate", MetricType::kGauge,
-                 "0: not running, 2: recovery, 3: running, 6: stopping.",
+                 "The broker's state: 0 is not running, 2 recovering, 3 running, and 6 stopping.",
                  static_cast<uint64_t>(state_of(services.image->broker(services.node_id))), page);
   }
   if (services.records.log_directories != nullptr) {

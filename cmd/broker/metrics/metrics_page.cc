@@ -191,7 +191,7 @@ class MetricsPage::Scrape : public std::enable_shared_from_this<Scrape> {
     done_ = true;
     listed_ = {};
     write_metric("odradek_metrics_omitted_series", MetricType::kGauge,
-                 "Series that this page goes without: odradek.http.metrics.max.series.",
+                 "Series that are left out because of odradek.http.metrics.max.series.",
                  uint64_t{budget_.omitted()}, page_);
     const auto self = shared_from_this();  // who is answered may ask again, for the next page
     auto page = std::exchange(page_, {});

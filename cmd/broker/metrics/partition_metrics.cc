@@ -83,7 +83,7 @@ void PartitionMetrics::write_cluster_counts(std::vector<std::string>& page) cons
   gauge("kafka_controller_kafkacontroller_offlinepartitionscount",
         "Partitions of the cluster that have no leader.", counts_.without_leader);
   gauge("kafka_controller_kafkacontroller_preferredreplicaimbalancecount",
-        "Partitions of the cluster that another than their first replica leads.",
+        "Partitions of the cluster whose leader is not the preferred replica.",
         counts_.not_preferred);
 }
 
@@ -98,15 +98,16 @@ void PartitionMetrics::write_counts(std::vector<std::string>& page) const {
   gauge("kafka_server_replicamanager_offlinereplicacount",
         "Replicas of this broker that cannot be used.", counts_.offline_here);
   gauge("kafka_server_replicamanager_underreplicatedpartitions",
-        "Partitions led here, a replica of which is not in sync.", counts_.under_replicated);
+        "Partitions that this broker leads with a replica that is not in sync.",
+        counts_.under_replicated);
   gauge("kafka_server_replicamanager_underminisrpartitioncount",
-        "Partitions led here with fewer in-sync replicas than min.insync.replicas.",
+        "Partitions that this broker leads with fewer in-sync replicas than min.insync.replicas.",
         counts_.under_min_insync);
   gauge("kafka_server_replicamanager_atminisrpartitioncount",
-        "Partitions led here with just as many in-sync replicas as min.insync.replicas.",
+        "Partitions that this broker leads with exactly min.insync.replicas in-sync replicas.",
         counts_.at_min_insync);
   gauge("kafka_server_replicamanager_reassigningpartitions",
-        "Partitions led here that move to other brokers.", counts_.reassigning);
+        "Partitions that this broker leads and that are being reassigned.", counts_.reassigning);
   gauge("kafka_server_replicamanager_produceridcount",
         "Producer ids that the replicas of this broker keep, summed over the replicas.",
         counts_.producer_ids);

@@ -69,19 +69,22 @@ class PartitionMetrics {
     void add(Labels labels, const cluster::replica::Traffic& traffic);
 
     Family messages_in{"kafka_server_brokertopicmetrics_messagesin_total", MetricType::kCounter,
-                       "Records appended; without a topic: of all."};
-    Family bytes_in{"kafka_server_brokertopicmetrics_bytesin_total", MetricType::kCounter,
-                    "Bytes of records appended; without a topic: of all."};
-    Family bytes_out{"kafka_server_brokertopicmetrics_bytesout_total", MetricType::kCounter,
-                     "Bytes of records sent to consumers; without a topic: of all."};
+                       "Records appended. The series without a topic is the sum of all topics."};
+    Family bytes_in{
+        "kafka_server_brokertopicmetrics_bytesin_total", MetricType::kCounter,
+        "Bytes of records appended. The series without a topic is the sum of all topics."};
+    Family bytes_out{
+        "kafka_server_brokertopicmetrics_bytesout_total", MetricType::kCounter,
+        "Bytes of records sent to consumers. The series without a topic is the sum of all topics."};
     Family produces{"kafka_server_brokertopicmetrics_totalproducerequests_total",
-                    MetricType::kCounter, "Produces, one for each partition of a request."};
+                    MetricType::kCounter,
+                    "Produce requests, counted once for each of their partitions."};
     Family failed_produces{"kafka_server_brokertopicmetrics_failedproducerequests_total",
-                           MetricType::kCounter, "Produces that were refused."};
+                           MetricType::kCounter, "Produce requests that have failed."};
     Family fetches{"kafka_server_brokertopicmetrics_totalfetchrequests_total", MetricType::kCounter,
-                   "Fetches of consumers, one for each partition of a request."};
+                   "Fetch requests of consumers, counted once for each of their partitions."};
     Family failed_fetches{"kafka_server_brokertopicmetrics_failedfetchrequests_total",
-                          MetricType::kCounter, "Fetches of consumers that were refused."};
+                          MetricType::kCounter, "Fetch requests of consumers that have failed."};
   };
 
   void add_log(std::string_view topic, const std::string& partition,
@@ -100,7 +103,7 @@ class PartitionMetrics {
   Family high_watermark_{"kafka_topic_partition_current_offset", MetricType::kGauge,
                          "The high watermark of a partition that this broker leads."};
   Family under_replicated_{"kafka_cluster_partition_underreplicated", MetricType::kGauge,
-                           "1: led here, and a replica is not in sync."};
+                           "1 if this broker leads the partition, and a replica is not in sync."};
 };
 
 }  // namespace metrics

@@ -65,7 +65,8 @@ void write_scrubs(std::span<const cluster::replica::ScrubProgress> scrubs,
   Family passes("odradek_scrub_passes_total", MetricType::kCounter,
                 "Passes over all logs that the scrub has finished.");
   Family findings("odradek_scrub_findings_total", MetricType::kCounter,
-                  "Damaged places and lost segments that passes of the scrub have met.");
+                  "Damaged places and lost segments that the scrub has found. Each pass counts "
+                  "unrepaired damage again.");
   for (const cluster::replica::ScrubProgress& scrub : scrubs) {
     const Label directory{"logdirectory", scrub.directory};
     read.sample({directory}, scrub.read_bytes);

@@ -7,8 +7,9 @@ namespace metrics {
 
 void write_replication(const ReplicationFacts& facts, std::vector<std::string>& page) {
   // Kafka has the time of elections with it, which is not measured here.
-  Family elections("kafka_controller_controllerstats_leaderelectionrateandtimems",
-                   MetricType::kSummary, "Partitions that another replica has come to lead.");
+  Family elections(
+      "kafka_controller_controllerstats_leaderelectionrateandtimems", MetricType::kSummary,
+      "Leader elections that this node has seen since its start. Only the count is reported.");
   elections.part("_count", {}, facts.elections);
   page.push_back(elections.take());
   write_metric("kafka_controller_controllerstats_uncleanleaderelections_total",
@@ -18,15 +19,17 @@ void write_replication(const ReplicationFacts& facts, std::vector<std::string>& 
   if (!facts.replicas) return;
   const ReplicationFacts::Replicas& replicas = *facts.replicas;
   write_metric("kafka_server_replicamanager_isrshrinks_total", MetricType::kCounter,
-               "Times that this broker, as leader, took replicas out of the in-sync ones.",
+               "Times that this broker, as leader, has removed replicas from the in-sync replicas.",
                replicas.in_sync_shrinks, page);
   write_metric("kafka_server_replicamanager_isrexpands_total", MetricType::kCounter,
-               "Times that this broker, as leader, took a replica into the in-sync ones.",
+               "Times that this broker, as leader, has added a replica to the in-sync replicas.",
                replicas.in_sync_expands, page);
   write_metric("kafka_server_replicamanager_failedisrupdates_total", MetricType::kCounter,
-               "Such changes that the controller has refused.", replicas.in_sync_failures, page);
-  Family lag("kafka_server_replicafetchermanager_maxlag", MetricType::kGauge,
-             "Records that the replica which is furthest behind its leader lacks.");
+               "Changes of the in-sync replicas that the controller has refused.",
+               replicas.in_sync_failures, page);
+  Family lag(
+      "kafka_server_replicafetchermanager_maxlag", MetricType::kGauge,
+      "The lag in records of the follower on this broker that is furthest behind its leader.");
   lag.sample({{"clientid", "Replica"}}, replicas.lag_max);
   page.push_back(lag.take());
   write_scrubs(facts.scrubs, page);
@@ -38,7 +41,8 @@ void write_controller_events(const cluster::controller::ControllerCounts& counts
                MetricType::kGauge, "Operations that this controller has begun.",
                counts.operations_started, page);
   write_metric("kafka_controller_kafkacontroller_eventqueueoperationstimedoutcount",
-               MetricType::kGauge, "Operations whose time was over before they could begin.",
+               MetricType::kGauge,
+               "Operations of this controller that have timed out before they could begin.",
                counts.operations_timed_out, page);
   write_metric("kafka_controller_kafkacontroller_newactivecontrollerscount", MetricType::kGauge,
                "Controllers that this node has seen become the active one.",
