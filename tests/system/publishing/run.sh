@@ -9,6 +9,7 @@ if ! command -v actionlint >/dev/null; then
   PATH=$PATH:$(install_once actionlint 1.7.12 micromamba create -y -q -p ./env -c conda-forge --no-deps actionlint=1.7.12)/env/bin
 fi
 actionlint .github/workflows/*.yml
+sed -n '/^```yaml workflow$/,/^```$/ { /^```/!p }' docs/develop/ci.md | actionlint -
 
 venv publishing pytest==9.2.0 packaging==26.4
 exec "$python" -m pytest -q -p no:cacheprovider tests/system/publishing "$@"

@@ -19,6 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
+from shown_output import missing_lines
 
 HERE = Path(__file__).resolve().parent
 HOME = Path(harness.ROOT, 'build', 'compat', 'run-chaos', 'cases')
@@ -233,10 +234,8 @@ def follow_the_guide(case: str) -> None:
             code, output = execute(['bash', '-ec', text], folder / f'log-{number}', ROUNDS_TO_FIND)
             harness.expect_equal(f'the exit code of {text}{output[-4000:]}', code, {'passes': 0, 'fails': 1}[label])
         else:
-            for line in text.splitlines():
-                # Numbers differ from run to run, and "..." stands for what the page leaves out.
-                pattern = '.*'.join(re.sub(r'\d+', r'\\d+', r'\s+'.join(map(re.escape, part.split()))) for part in line.split('...'))
-                harness.expect(re.search(pattern, output), f'the guide shows "{line}", and the output is:\n{output[-4000:]}')
+            missing = missing_lines(text, output)
+            harness.expect(not missing, f'the guide shows {missing}, and the output is:\n{output[-4000:]}')
 
 
 def cases(long: bool, rounds: int, seed: int, brokers: int) -> Iterator[Case]:

@@ -92,11 +92,21 @@ def the_examples_pass() -> None:
     Path('test_orders.py').write_text(blocks(PAGE, 'python run')[0])
     Path('seed').mkdir()
     Path('seed/customers.json').write_text('[{"id": 1}]')
-    output = sh(blocks('README.md', 'sh run')[0])
-    assert output.count('1 passed') == 5 and 'kafka-python' in output, output
+    output = sh('odradek run --brokers 3 --seed ./seed --report -- pytest')
+    assert '1 passed' in output and 'kafka-python' in output, output
     Path('summary').write_text('earlier\n')
-    sh('export GITHUB_STEP_SUMMARY=$PWD/summary\n' + ''.join(blocks(PAGE, 'sh run')))
+    output = sh('export GITHUB_STEP_SUMMARY=$PWD/summary\n' + ''.join(blocks(PAGE, 'sh run')))
+    assert output.count('1 passed') == 7, output
     assert re.match(r'(?s)earlier\n.*\|.*python', Path('summary').read_text())
+
+
+@check
+def the_test_steps_of_the_workflow_pass() -> None:
+    Path('test_orders.py').write_text(blocks(PAGE, 'python run')[0])
+    releases, chaos = re.findall(r'(?m)^ +run: (odradek .*)', blocks('docs/develop/ci.md', 'yaml workflow')[0])
+    assert sh(f'GITHUB_STEP_SUMMARY=$PWD/summary; export GITHUB_STEP_SUMMARY; {releases}').count('1 passed') == 2
+    assert 'kafka-python' in Path('summary').read_text()
+    assert sh(chaos).count('1 passed') == 5
 
 
 @check

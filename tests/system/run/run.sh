@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh [CHECK...]: `odradek run` around kafka-python, tox, nox, shells and terminals, and its examples in the README and the manual.
+# run.sh [CHECK...]: `odradek run` around kafka-python, tox, nox, shells and terminals, and its examples in the manual.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 source tests/lib/venv.sh
