@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The tests of docs/develop/testing.md, with Apache Kafka's own clients. */
+/** The tests of docs/develop/testing-failures.md, with Apache Kafka's own clients. */
 @Timeout(60)
 @OdradekTest(topics = "orders:1")
 class OrdersTest {

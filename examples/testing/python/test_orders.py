@@ -1,4 +1,4 @@
-"""docs/develop/testing.md shows these tests."""
+"""docs/develop/testing-failures.md shows these tests."""
 import pytest
 from clients import committed, member, send, stored, take
 from confluent_kafka import KafkaException, Producer
