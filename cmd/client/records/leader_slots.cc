@@ -12,7 +12,7 @@ LeaderSlots::Slot::Slot(LeaderSlots& slots, wire::NodeId leader, size_t bytes)
     slots.freed_.wait_until(lock, deadline);
   }
   holders_ = &holders;
-  holders.bytes += bytes;
+  holders.bytes += bytes_;
   place_ = holders.taken_at.insert(holders.taken_at.end(), std::chrono::steady_clock::now());
 }
 

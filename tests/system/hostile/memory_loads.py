@@ -7,12 +7,13 @@ import concurrent.futures
 import http.client
 import json
 import random
+import re
 import struct
 import time
 from compression import zstd
 from typing import NamedTuple
 
-from raw_client import RawClient, RefusedError, array, crc32c, fetch_request, int32, int64, produce_request, record_batch, string, varint
+from raw_client import RawClient, RefusedError, array, crc32c, int16, int32, int64, produce_request, record_batch, string, varint
 from waiting import poll
 
 V2 = 'application/vnd.kafka.v2+json'
@@ -60,6 +61,12 @@ def batch_of(pairs, codec=0, producer_id=-1):
     return struct.pack('>qiibI', 0, 9 + len(checked), -1, 2, crc32c(checked)) + checked
 
 
+def zstd_request(topic, pairs):
+    """Version 7 of Produce has the layout of version 3, and takes zstd."""
+    request = produce_request(topic, batch_of(pairs, ZSTD))
+    return request[:6] + int16(7) + request[8:]
+
+
 def error_of(response, topic):
     return struct.unpack_from('>h', response, 4 + 2 + len(topic) + 4 + 4)[0]
 
@@ -102,7 +109,8 @@ def large_posts(ports, factor):
 
     def post(_):
         status, text = call(ports.rest, 'POST', '/topics/rows', body, JSON_RECORDS)
-        expect(status == 200 and text.count(b'"error_code":null') == records, f'a post got {status}: {text[:200]}')
+        expect(status == 200, f'a post got {status}: {text}')
+        expect(text.count(b'"error_code":null') == records, f'a post got {re.findall(rb'"error":"[^"]*', text)[:1]}')
     in_parallel(60, 60 * factor, post)
     expect(end_offset(client, 'rows') == 60 * factor * records, 'the posted records are not stored exactly once')
     return f'{60 * factor} posts of 7 MB'
@@ -112,8 +120,8 @@ def compaction(ports, factor):
     """Six million updates, and a batch that inflates to 200 MB.  One record of that size is refused."""
     client, topic = RawClient(ports.kafka), 'counters'
     client.create_topic(topic, cleanup_policy='compact', segment_ms='2000', min_cleanable_dirty_ratio='0.3')
-    write(client, topic, produce_request(topic, batch_of([(b'%d' % key, bytes(100_000)) for key in range(299_990, 302_000)], ZSTD)))
-    code = error_of(client.call(produce_request(topic, batch_of([(b'huge', bytes(200_000_000))], ZSTD))), topic)
+    write(client, topic, zstd_request(topic, [(b'%d' % key, bytes(100_000)) for key in range(299_990, 302_000)]))
+    code = error_of(client.call(zstd_request(topic, [(b'huge', bytes(200_000_000))])), topic)
     expect(code == INVALID_RECORD, f'a record of 200 MB got error {code}')
     requests = [produce_request(topic, batch_of([(b'%d' % key, b'1') for key in range(first, first + 20_000)])) for first in range(0, 300_000, 20_000)]
     for request in requests * 20 * factor:
@@ -131,8 +139,11 @@ def batches(client, topic):
     """Yields the base offset and the number of records of each."""
     offset, end = 0, end_offset(client, topic)
     while offset < end:
-        response = client.call(fetch_request(topic, offset, 1 << 20))
-        at = 4 + 4 + 2 + len(topic) + 4 + 4 + 26
+        # Version 10 of Fetch is the first that takes zstd.
+        partition = struct.pack('>iiqqi', 0, -1, offset, -1, 1 << 20)
+        body = struct.pack('>iiiibii', -1, 0, 1, 1 << 20, 0, 0, -1) + array([string(topic) + array([partition])]) + array([])
+        response = client.request(1, 10, body).body
+        at = 4 + 2 + 4 + 4 + 2 + len(topic) + 4 + 4 + 34
         expect(at < len(response), f'{topic} has nothing at offset {offset}')
         while at + 61 <= len(response):
             base, size, last_delta, count = struct.unpack_from('>qi11xi30xi', response, at)

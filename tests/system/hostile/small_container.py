@@ -47,7 +47,8 @@ class Container:
             'listeners': f'PLAINTEXT://127.0.0.1:{kafka},CONTROLLER://127.0.0.1:{controller}',
             'advertised.listeners': f'PLAINTEXT://127.0.0.1:{kafka}', 'controller.quorum.voters': f'1@127.0.0.1:{controller}',
             'odradek.max.memory.bytes': limit_mib * MIB, 'odradek.durability': durability, 'log.cleaner.backoff.ms': 500,
-            'log.retention.check.interval.ms': 1000, 'log.segment.delete.delay.ms': 0, 'odradek.http.listener': f'127.0.0.1:{console}',
+            'log.retention.ms': -1, 'log.retention.check.interval.ms': 1000, 'log.segment.delete.delay.ms': 0,
+            'odradek.http.listener': f'127.0.0.1:{console}',
             'odradek.rest.proxy.listener': f'127.0.0.1:{rest}', 'odradek.schema.registry.listener': f'127.0.0.1:{registry}'})
         self.ports = memory_loads.Ports(kafka, console, rest, registry)
         self.pids, self.peak_bytes, self.has_ended = [], 0, threading.Event()
