@@ -1,5 +1,7 @@
 #include "cmd/client/records/partitioner.h"
 
+#include <cstdlib>
+
 namespace client {
 namespace {
 
@@ -36,12 +38,43 @@ uint32_t crc32(std::string_view text) {
   return ~crc;
 }
 
+// Sarama takes the hash for a signed number, and drops the sign.
+uint32_t fnv1a(std::string_view text) {
+  constexpr uint32_t kOffsetBasis = 2'166'136'261;
+  constexpr uint32_t kPrime = 16'777'619;
+  uint32_t hash = kOffsetBasis;
+  for (const char byte : text) hash = (hash ^ static_cast<uint8_t>(byte)) * kPrime;
+  return static_cast<uint32_t>(std::abs(int64_t{static_cast<int32_t>(hash)}));
+}
+
 }  // namespace
+
+const char* partitioner_name(Partitioner partitioner) {
+  if (partitioner == Partitioner::kMurmur2) return "murmur2";
+  return partitioner == Partitioner::kCrc32 ? "crc32" : "fnv1a";
+}
+
+std::optional<Partitioner> partitioner_by_name(std::string_view name) {
+  for (const Partitioner partitioner : kPartitioners) {
+    if (name == partitioner_name(partitioner)) return partitioner;
+  }
+  return std::nullopt;
+}
 
 wire::PartitionIndex partition_of_key(Partitioner partitioner, std::string_view key,
                                       size_t partition_count) {
-  const uint32_t hash =
-      partitioner == Partitioner::kMurmur2 ? murmur2(key) & 0x7FFFFFFF : crc32(key);
+  uint32_t hash = 0;
+  switch (partitioner) {
+    case Partitioner::kMurmur2:
+      hash = murmur2(key) & 0x7FFFFFFF;
+      break;
+    case Partitioner::kCrc32:
+      hash = crc32(key);
+      break;
+    case Partitioner::kFnv1a:
+      hash = fnv1a(key);
+      break;
+  }
   return static_cast<wire::PartitionIndex>(hash % partition_count);
 }
 

@@ -176,8 +176,8 @@ wire::Result<wire::PartitionIndex> TopicWriter::partition_for(const OutgoingReco
                                    record.partition, partition_count())};
   }
   if (record.partition >= 0) return record.partition;
-  // Java hashes an empty key, too. librdkafka's default takes it for no key.
-  if (record.key && (!record.key->empty() || options_.partitioner == Partitioner::kMurmur2))
+  // Java and Sarama hash an empty key, too. librdkafka's default takes it for no key.
+  if (record.key && (!record.key->empty() || options_.partitioner != Partitioner::kCrc32))
     return partition_of_key(options_.partitioner, *record.key, leaders_.size());
   for (size_t skipped = 0; skipped < leaders_.size(); ++skipped, ++sticky_) {
     if (leaders_[sticky_ % leaders_.size()] != wire::kNoNode) break;
