@@ -12,6 +12,7 @@
 #include "wire/base/number.h"
 #include "wire/base/utf8.h"
 #include "wire/json/json_input.h"
+#include "wire/json/json_scan.h"
 
 namespace wire {
 namespace {
@@ -73,9 +74,21 @@ void append_json(const Json& value, JsonStyle style, size_t depth, std::string& 
 
 }  // namespace
 
-// Takes the events of nlohmann::json::sax_parse().
+// Takes the events of nlohmann::json::sax_parse(), or those that read_ordinary() finds.
 class Json::Builder {
  public:
+  // Reads ordinary JSON several times as fast as the library, which counts for each record of a file.
+  // Returns false for any other text.  The library then reads it, or says what is wrong.
+  bool read_ordinary(std::string_view text) {
+    const JsonScan scan = scan_json(text);
+    if (scan.state != JsonScan::State::kComplete ||
+        !std::ranges::all_of(text.substr(scan.size), is_json_blank) || !is_utf8(text))
+      return false;
+    bool is_read = true;
+    while (is_read && !text.empty()) is_read = take_token(text);
+    return is_read;
+  }
+
   bool null() { return put(Json()); }
   bool boolean(bool value) { return put(Json::boolean(value)); }
   bool number_integer(int64_t value) { return put(Json::number(value)); }
@@ -95,15 +108,21 @@ class Json::Builder {
     return true;
   }
   bool end_object() {
-    index(*open_.back());
-    return end_array();
+    end_array();
+    index(last_value());
+    return true;
   }
   bool end_array() {
     // The spare room of a long list is never touched, so it costs less than a copy.
-    constexpr size_t kShrunkItemsMax = 1'000;
-    std::vector<Json>& items = open_.back()->own_items();
-    if (items.size() <= kShrunkItemsMax) items.shrink_to_fit();
-    open_.pop_back();
+    constexpr size_t kCopiedItemsMax = 1'000;
+    std::vector<Json>& items = levels_[--depth_];
+    std::vector<Json>& own = last_value().own_items();
+    if (items.size() > kCopiedItemsMax) {
+      own.swap(items);
+    } else {
+      own.assign(std::make_move_iterator(items.begin()), std::make_move_iterator(items.end()));
+      items.clear();
+    }
     return true;
   }
   bool parse_error(size_t /*position*/, const std::string& /*token*/,
@@ -116,29 +135,98 @@ class Json::Builder {
   const std::string& problem() const { return problem_; }
 
  private:
-  bool put(Json value) {
+  // REQUIRES: the text is the rest of a complete value.
+  bool take_token(std::string_view& text) {
+    const char first = text.front();
+    if (first == '"') return take_string(text);
+    if (first == '-' || (first >= '0' && first <= '9')) return take_number(text);
+    text.remove_prefix(first == 'f' ? 5 : first == 't' || first == 'n' ? 4 : 1);
+    switch (first) {
+      case '{':
+        return open(Json::object());
+      case '[':
+        return open(Json::array());
+      case '}':
+        return end_object();
+      case ']':
+        return end_array();
+      case 't':
+      case 'f':
+        return boolean(first == 't');
+      case 'n':
+        return null();
+      default:
+        return true;
+    }
+  }
+
+  bool take_string(std::string_view& text) {
+    size_t end = 1;
+    bool has_escapes = false;
+    for (; text[end] != '"'; ++end) {
+      if (text[end] != '\\') continue;
+      has_escapes = true;
+      ++end;
+    }
+    if (has_escapes && !read_json_bytes(text.substr(0, end + 1), unescaped_)) return false;
+    const std::string_view read = has_escapes ? *unescaped_ : text.substr(1, end - 1);
+    text.remove_prefix(end + 1);
+    while (!text.empty() && is_json_blank(text.front())) text.remove_prefix(1);
+    if (!text.starts_with(':')) return put(Json::string(read));
+    name_ = read;
+    return true;
+  }
+
+  // The library refuses a number beyond a double, and reads -0 as 0.
+  bool take_number(std::string_view& text) {
+    constexpr size_t kFiniteBytesMax = 300;
+    size_t size = 1;
+    while (size < text.size() && (text[size] == '.' || (text[size] >= '0' && text[size] <= '9')))
+      ++size;
+    const std::string_view digits = text.substr(0, size);
+    text.remove_prefix(size);
+    return !text.starts_with('e') && !text.starts_with('E') && digits != "-0" &&
+           size <= kFiniteBytesMax && put({Kind::kNumber, std::string(digits)});
+  }
+
+  Json& last_value() { return depth_ == 0 ? root_ : levels_[depth_ - 1].back(); }
+
+  bool put(Json&& value) {
     if (++values_ > kJsonValuesMax) {
       problem_ = fmt::format("it has more than {} JSON values", kJsonValuesMax);
       return false;
     }
-    value.name_ = std::exchange(name_, {});
-    (open_.empty() ? root_ : open_.back()->own_items().emplace_back()) = std::move(value);
+    if (depth_ == 0) {
+      root_ = std::move(value);
+    } else {
+      levels_[depth_ - 1].emplace_back(std::move(value)).name_ = std::move(name_);
+      name_.clear();
+    }
     return true;
   }
 
   bool open(Json container) {
-    if (open_.size() == kJsonDepthMax) {
+    if (depth_ == kJsonDepthMax) {
       problem_ = fmt::format("its JSON is nested deeper than {} levels", kJsonDepthMax);
       return false;
     }
     if (!put(std::move(container))) return false;
-    open_.push_back(open_.empty() ? &root_ : &open_.back()->own_items().back());
+    if (depth_++ == levels_.size()) levels_.emplace_back().reserve(kScannedMembersMax);
     return true;
+  }
+
+  static bool has_repeated_name(const std::vector<Json>& members) {
+    for (auto member = members.begin(); member != members.end(); ++member) {
+      if (std::ranges::find(members.begin(), member, member->name_, &Json::name_) != member)
+        return true;
+    }
+    return false;
   }
 
   // A repeated name keeps its first position and its last value.
   void index(Json& object) {
     std::vector<Json>& members = object.own_items();
+    if (members.size() <= kScannedMembersMax && !has_repeated_name(members)) return;
     const auto name_at = [&members](uint32_t at) -> const std::string& {
       return members[at].name_;
     };
@@ -168,7 +256,10 @@ class Json::Builder {
   }
 
   Json root_;
-  std::vector<Json*> open_;  // only the innermost one grows, so these stay valid
+  // The first `depth_` of these have the items of the open arrays and objects.
+  std::vector<std::vector<Json>> levels_;
+  size_t depth_ = 0;
+  std::optional<std::string> unescaped_;
   std::string name_;
   std::vector<uint32_t> order_;
   size_t values_ = 0;
@@ -176,6 +267,7 @@ class Json::Builder {
 };
 
 Result<Json> Json::parse(std::string_view text, Comments comments) {
+  if (Builder ordinary; ordinary.read_ordinary(text)) return ordinary.take();
   // The library takes a zero byte for the end of the text.
   if (text.find('\0') != std::string_view::npos)
     return Error{ErrorCode::kInvalidRequest, "it is not JSON: it has a zero byte"};
@@ -249,15 +341,19 @@ void append_quoted(std::string_view text, std::string& to) {
   constexpr std::string_view kEscaped = "\"\\\b\t\n\f\r";
   constexpr std::string_view kLetters = "\"\\btnfr";
   to += '"';
-  for (const char c : text) {
-    if (static_cast<uint8_t>(c) >= ' ' && c != '"' && c != '\\') {
-      to += c;
-    } else if (const size_t at = kEscaped.find(c); at != std::string_view::npos) {
+  size_t plain_begin = 0;
+  for (size_t position = 0; position < text.size(); ++position) {
+    const char c = text[position];
+    if (static_cast<uint8_t>(c) >= ' ' && c != '"' && c != '\\') continue;
+    to += text.substr(plain_begin, position - plain_begin);
+    plain_begin = position + 1;
+    if (const size_t at = kEscaped.find(c); at != std::string_view::npos) {
       to += {'\\', kLetters[at]};
     } else {
       to += fmt::format("\\u{:04X}", static_cast<int>(c));
     }
   }
+  to += text.substr(plain_begin);
   to += '"';
 }
 
