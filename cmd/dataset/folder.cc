@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/dataset/schema_tree.h"
 #include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
 #include "wire/base/text.h"
@@ -66,11 +67,9 @@ class FolderReader {
     if (!manifest) return client::wrong(path + ": " + manifest.error().detail);
     folder_.manifest = *std::move(manifest);
     for (auto& [name, entry] : folder_.manifest.schemas.versions) {
-      auto schema = os::read_text(root_ / kSchemasFolder / entry.file);
-      if (!schema) return schema.error();
-      // Git may have changed the line ends.
-      std::erase(*schema, '\r');
-      entry.content.text = *std::move(schema);
+      auto read = read_schema_file(root_ / kSchemasFolder, entry.file, entry.content.type);
+      if (!read) return read.error();
+      entry.content.text = std::move(read->content.text);
     }
     return {};
   }

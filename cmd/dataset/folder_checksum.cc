@@ -7,14 +7,17 @@
 #include <fmt/core.h>
 
 #include "cmd/dataset/folder.h"
+#include "cmd/dataset/named_schemas.h"
 #include "wire/base/crc32c.h"
 
 namespace dataset {
 
 wire::Result<std::string> folder_checksum(const std::string& path) {
   constexpr size_t kBufferBytes = size_t{64} << 10;
-  const auto folder = read_folder(path);
+  auto folder = read_folder(path);
   if (!folder) return folder.error();
+  if (const auto listed = list_schemas_by_their_names(path, *folder); !listed)
+    return listed.error();
   const std::filesystem::path root(path);
   std::set<std::filesystem::path> names = {kManifestFile};
   for (const auto& [topic, file] : folder->files) {

@@ -110,12 +110,16 @@ class ManifestParser {
     place_.clear();
     if (auto checked = check_topic_name(json.name()); !checked) fail(checked.error().detail);
     place_ = fmt::format("topic \"{}\": ", json.name());
-    check_members(
-        json, {"partitions", "replication_factor", "configs", "groups", "content", "key",
-               "key_separator", "columns", "header", "key_subject", "value_subject", "message"});
+    check_members(json, {"partitions", "replication_factor", "partitioner", "configs", "groups",
+                         "content", "key", "key_separator", "columns", "header", "key_subject",
+                         "value_subject", "message"});
     TopicEntry& topic = manifest_.topics[json.name()];
     topic.partitions = number(json["partitions"], kPartitionsMax);
     topic.replication_factor = static_cast<int16_t>(number(json["replication_factor"], INT16_MAX));
+    topic.partitioner = client::partitioner_by_name(text(json["partitioner"]));
+    if (!topic.partitioner && !json["partitioner"].is_null())
+      refuse(json["partitioner"],
+             R"("murmur2" for Java, "crc32" for librdkafka or "fnv1a" for Sarama)");
     read_file_options(json, topic);
     for (const Json& config : members(json["configs"])) topic.configs[config.name()] = text(config);
     for (const Json& group : members(json["groups"])) {
@@ -183,6 +187,7 @@ void write_file_options(const TopicEntry& topic, wire::JsonWriter& json) {
 void write_topic_entry(const TopicEntry& topic, wire::JsonWriter& json) {
   if (topic.partitions > 0) json.field("partitions", topic.partitions);
   if (topic.replication_factor > 0) json.field("replication_factor", topic.replication_factor);
+  if (topic.partitioner) json.field("partitioner", client::partitioner_name(*topic.partitioner));
   write_file_options(topic, json);
   write_strings("configs", topic.configs, json);
   if (topic.groups.empty()) return;

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/client/records/partitioner.h"
 #include "cmd/services/registry/state/content.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
@@ -16,7 +17,7 @@
 namespace dataset {
 
 // The newest format.  A manifest is written in it, unless it states format 1.
-inline constexpr int64_t kFormatVersion = 2;
+inline constexpr int64_t kFormatVersion = 3;
 inline constexpr int32_t kPartitionsMax = 100'000;  // of one topic
 
 using TopicConfigs = std::map<std::string, std::string>;
@@ -33,6 +34,7 @@ struct TopicEntry {
   int16_t replication_factor = -1;
   TopicConfigs configs;
   std::map<std::string, GroupPositions> groups;
+  std::optional<client::Partitioner> partitioner;  // of the application's producers
 
   // How its file is read.
   Content content = Content::kUnsaid;

@@ -1,27 +1,14 @@
 #include "cmd/dataset/partitioning.h"
 
 #include <algorithm>
-#include <array>
-#include <cstdlib>
 
 #include <fmt/core.h>
 
-#include "cmd/client/records/partitioner.h"
 #include "cmd/dataset/manifest.h"
 #include "wire/base/crc32c.h"
 
 namespace dataset {
 namespace {
-
-constexpr std::array kKeyHashes = {KeyHash::kMurmur2, KeyHash::kCrc32, KeyHash::kFnv1a};
-
-int32_t fnv1a(std::string_view bytes) {
-  constexpr uint32_t kOffsetBasis = 2'166'136'261;
-  constexpr uint32_t kPrime = 16'777'619;
-  uint32_t hash = kOffsetBasis;
-  for (const char byte : bytes) hash = (hash ^ static_cast<uint8_t>(byte)) * kPrime;
-  return static_cast<int32_t>(hash);
-}
 
 uint32_t checksum_of_key(std::string_view key, wire::PartitionIndex partition) {
   return wire::crc32c({reinterpret_cast<const uint8_t*>(key.data()), key.size()}) +
@@ -30,34 +17,22 @@ uint32_t checksum_of_key(std::string_view key, wire::PartitionIndex partition) {
 
 }  // namespace
 
-const char* name_of(KeyHash hash) {
-  if (hash == KeyHash::kMurmur2) return "murmur2";
-  return hash == KeyHash::kCrc32 ? "crc32" : "fnv1a";
-}
-
-wire::PartitionIndex partition_by(KeyHash hash, std::string_view key, int32_t partitions) {
-  using client::Partitioner;
-  if (hash == KeyHash::kFnv1a) return std::abs(fnv1a(key) % partitions);
-  return client::partition_of_key(
-      hash == KeyHash::kMurmur2 ? Partitioner::kMurmur2 : Partitioner::kCrc32, key,
-      static_cast<size_t>(partitions));
-}
-
 bool Partitioning::may_have_had(std::string_view key, wire::PartitionIndex partition) const {
   // librdkafka sends an empty key to any partition.
   if (key.empty()) return true;
   if (partitioners.empty())
     return key_checksums.empty() || key_checksums.contains(checksum_of_key(key, partition));
-  return std::ranges::all_of(
-      partitioners, [&](KeyHash hash) { return partition_by(hash, key, partitions) == partition; });
+  return std::ranges::all_of(partitioners, [&](Partitioner hash) {
+    return partition_by(hash, key, partitions) == partition;
+  });
 }
 
 PartitioningSurvey::PartitioningSurvey(int32_t partitions)
-    : found_{partitions, {kKeyHashes.begin(), kKeyHashes.end()}, {}} {}
+    : found_{partitions, {client::kPartitioners.begin(), client::kPartitioners.end()}, {}} {}
 
 void PartitioningSurvey::add(std::string_view key, wire::PartitionIndex partition) {
   if (key.empty()) return;
-  std::erase_if(found_.partitioners, [&](KeyHash hash) {
+  std::erase_if(found_.partitioners, [&](Partitioner hash) {
     return partition_by(hash, key, found_.partitions) != partition;
   });
   if (found_.key_checksums.size() <= kChecksumsMax)
@@ -83,9 +58,8 @@ wire::Result<Partitioning> parse_partitioning(std::string_view text) {
   }
   Partitioning parsed{static_cast<int32_t>(partitions), {}, {}};
   for (const wire::Json& name : (*root)["partitioners"].items()) {
-    const auto* const hash = std::ranges::find_if(
-        kKeyHashes, [&](KeyHash each) { return name.is_string() && name.text() == name_of(each); });
-    if (hash == kKeyHashes.end()) {
+    const auto hash = client::partitioner_by_name(name.text());
+    if (!hash) {
       return schema::invalid(fmt::format(
           R"(a partitioner is "murmur2", "crc32" or "fnv1a", not {})", wire::excerpt(name)));
     }
@@ -103,7 +77,8 @@ wire::Result<Partitioning> parse_partitioning(std::string_view text) {
 std::string partitioning_text(const Partitioning& partitioning) {
   wire::JsonWriter json;
   json.object().field("partitions", partitioning.partitions).array("partitioners");
-  for (const KeyHash hash : partitioning.partitioners) json.value(name_of(hash));
+  for (const Partitioner hash : partitioning.partitioners)
+    json.value(client::partitioner_name(hash));
   json.end();
   if (!partitioning.key_checksums.empty()) json.array("key_checksums");
   for (const uint32_t checksum : partitioning.key_checksums) json.value(int64_t{checksum});

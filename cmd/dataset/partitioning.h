@@ -11,22 +11,24 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/client/records/partitioner.h"
 #include "wire/base/result.h"
 #include "wire/base/types.h"
 
 namespace dataset {
 
-// The default partitioners of Java, of librdkafka, and of Sarama and kafka-go.
-enum class KeyHash : uint8_t { kMurmur2, kCrc32, kFnv1a };
+using client::Partitioner;
 
-const char* name_of(KeyHash hash);
 // REQUIRES: partitions > 0.
-wire::PartitionIndex partition_by(KeyHash hash, std::string_view key, int32_t partitions);
+inline wire::PartitionIndex partition_by(Partitioner partitioner, std::string_view key,
+                                         int32_t partitions) {
+  return client::partition_of_key(partitioner, key, static_cast<size_t>(partitions));
+}
 
 struct Partitioning {
   int32_t partitions = 0;
   // Each of these puts every exported key where it was.  A few keys may fit several by chance.
-  std::vector<KeyHash> partitioners;
+  std::vector<Partitioner> partitioners;
   // Without a partitioner, these are the checksums of the keys with their partitions.  The set is
   // empty if the keys were too many.
   std::set<uint32_t> key_checksums;

@@ -81,8 +81,8 @@ class Schema {
   // The `message` with which encode() writes the type that `data` has.
   virtual std::string message_of(std::string_view /*data*/) const { return {}; }
   // The JSON that a cell of CSV stands for, by the type of the field that its column names.
-  // Empty: the value lacks the field.
-  virtual std::string cell_json(std::string_view column, std::string_view cell,
+  // Empty: the value lacks the field.  No `cell` stands for NULL.
+  virtual std::string cell_json(std::string_view column, std::optional<std::string_view> cell,
                                 std::string_view message) const = 0;
 };
 

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/dataset/encoding/patch.h"
 #include "cmd/dataset/files/key_lines.h"
 #include "cmd/dataset/files/record_file.h"
 #include "cmd/dataset/manifest.h"
@@ -42,12 +43,29 @@ void check_items(std::string_view input) {
   CHECK(items.next().empty());
 }
 
+// Only the library reads a text with a comment.
+void check_tree(std::string_view input) {
+  const auto own = wire::Json::parse(input);
+  if (!own || input.starts_with(wire::kUtf8Mark)) return;
+  const auto other = wire::Json::parse("/**/" + std::string(input), wire::Json::Comments::kSkip);
+  CHECK(other && json_text(*own) == json_text(*other));
+}
+
+void check_patches(std::string_view input) {
+  const std::string_view base = input.substr(0, input.size() / 2);
+  const std::string_view rest = input.substr(base.size());
+  CHECK(*dataset::apply_patch(base, dataset::make_patch(base, rest)) == rest);
+  // The patch for an empty target has only the checksum, behind which any bytes are read as steps.
+  (void)dataset::apply_patch(base, dataset::make_patch(base, "").append(rest));
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);
   for (const dataset::RecordFile::Options& options :
        {dataset::RecordFile::Options{FileFormat::kJson},
+        {FileFormat::kJsonLines, "a.b"},
         {FileFormat::kJsonLines},
         {FileFormat::kJsonValues},
         {FileFormat::kCsv},
@@ -60,6 +78,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     CHECK(!whole || whole == read_values(input, options, 1 + size / 16));
   }
   check_items(input);
+  check_tree(input);
+  check_patches(input);
   if (const auto separator = dataset::likely_key_separator(input))
     CHECK(dataset::split_key_line(input, {&*separator, 1}).has_value());
   if (const auto manifest = dataset::parse_manifest(input)) {

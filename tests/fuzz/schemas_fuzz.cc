@@ -6,7 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "cmd/dataset/encoding/stored_part.h"
+#include "cmd/schema/names.h"
 #include "cmd/schema/schema.h"
+#include "wire/base/utf8.h"
 
 namespace {
 
@@ -28,6 +31,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
   std::string_view input(reinterpret_cast<const char*>(bytes) + 1, size - 1);
   const std::string_view text = take_part(input);
   const std::string other_text(take_part(input));
+  (void)names_in(type, text);
   std::vector<schema::Import> imports;
   auto parsed = parse(type, text, imports, Origin::kStored);
   if (!parsed) imports.push_back({"other", other_text});
@@ -52,5 +56,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
   if (const auto json = own.decode(input); !json && json.error().detail.starts_with("libprotobuf"))
     std::abort();
   if (const auto data = own.encode(input, "")) (void)own.decode(*data);
+  (void)dataset::read_stored_part(own, input, dataset::Part::kKey);
+  if (wire::is_utf8(input)) (void)own.cell_json("a", input, "");
   return 0;
 }

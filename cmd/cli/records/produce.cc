@@ -17,6 +17,7 @@
 #include "cmd/cli/commands.h"
 #include "cmd/cli/data/transfer.h"
 #include "cmd/cli/records/format.h"
+#include "cmd/cli/records/produce_encoding.h"
 #include "cmd/cli/records/produce_input.h"
 #include "cmd/cli/records/record_properties.h"
 #include "cmd/cli/schema_options.h"
@@ -25,9 +26,9 @@
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/cli/value_rules.h"
 #include "cmd/client/records/producer.h"
+#include "cmd/client/records/topic_sample.h"
 #include "cmd/dataset/encoded_topic.h"
 #include "cmd/dataset/files/key_lines.h"
-#include "cmd/services/registry/reading/record_codec.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -56,17 +57,17 @@ struct ProduceOptions {
   std::string format;
   std::string key_field;
   dataset::CsvOptions csv;
-  bool encode = false;
-  std::string key_subject;
-  std::string value_subject;
-  std::string message;
-  std::string registry;
+  std::string partitioner;
+  EncodingOptions encoding;
 
   bool is_literal() const { return literal || format == "lines"; }
-  bool uses_registry() const { return encode || !value_subject.empty() || !key_subject.empty(); }
+  bool may_have_keys() const {
+    return json || !key.empty() || !key_separator.empty() || !key_field.empty();
+  }
 };
 
-wire::Result<client::ProducerOptions> producer_options(const ProduceOptions& options,
+wire::Result<client::ProducerOptions> producer_options(client::Client& client,
+                                                       const ProduceOptions& options,
                                                        client::ClientProperties properties) {
   if (!options.codec.empty()) {
     if (!wire::compression_by_name(options.codec)) {
@@ -83,6 +84,13 @@ wire::Result<client::ProducerOptions> producer_options(const ProduceOptions& opt
   }
   client::ProducerOptions producer{.topic = options.topic, .is_idempotent = true};
   if (auto read = read_producer_properties(properties, producer); !read.ok()) return read.error();
+  if (const auto named = client::partitioner_by_name(options.partitioner)) {
+    producer.partitioner = *named;
+  } else if (options.may_have_keys() && options.partition < 0 &&
+             !properties.contains("partitioner")) {
+    producer.partitioner =
+        client::partitioner_of_topic(client, options.topic).value_or(producer.partitioner);
+  }
   return producer;
 }
 
@@ -91,84 +99,50 @@ class RecordEdits {
  public:
   static wire::Result<RecordEdits> create(const ProduceOptions& options,
                                           const client::ClientProperties& properties) {
-    RecordEdits records(options);
+    decltype(client::OutgoingRecord::headers) headers;
     for (const std::string& header : options.headers) {
       const size_t equals = header.find('=');
       if (equals == std::string::npos)
         return client::wrong("a header is name=value, not \"" + header + "\"");
-      records.headers_.emplace_back(header.substr(0, equals), header.substr(equals + 1));
+      headers.emplace_back(header.substr(0, equals), header.substr(equals + 1));
     }
+    auto encoding = ProduceEncoding::create(options.encoding, options.topic,
+                                            options.may_have_keys(), properties);
+    if (!encoding.ok()) return encoding.error();
+    RecordEdits records(options, *std::move(encoding));
+    records.headers_ = std::move(headers);
     // A backslash that begins no escape stands for itself.
     records.key_separator_ = unescape(options.key_separator).value_or(options.key_separator);
-    if (auto found = records.find_schemas(properties); !found.ok()) return found.error();
     return records;
   }
 
-  const std::optional<registry::RecordEncoder>& value_encoder() const { return value_encoder_; }
+  ProduceEncoding& encoding() { return encoding_; }
+  bool encodes_values() const { return encoding_.encodes(dataset::Part::kValue); }
 
   // An empty line is no JSON and has no key, and many files end with one.
   bool skips(const client::OutgoingRecord& record) const {
     const bool is_line = !options_.json && (options_.format.empty() || options_.format == "lines");
     const bool needs_key = !key_separator_.empty() && !takes_lines_without_key();
-    return is_line && (value_encoder_ || needs_key) && record.value &&
+    return is_line && (encodes_values() || needs_key) && record.value &&
            wire::trim(*record.value).empty() &&
-           (value_encoder_ || record.value->find(key_separator_) == std::string::npos);
+           (encodes_values() || record.value->find(key_separator_) == std::string::npos);
   }
 
-  wire::Status apply(client::OutgoingRecord& record, const ProduceInput& input) const {
+  wire::Status apply(client::OutgoingRecord& record, const ProduceInput& input) {
     if (!key_separator_.empty()) {
       if (auto split = split_key(record, input); !split.ok()) return split;
     }
     if (!record.key && !options_.key.empty()) record.key = options_.key;
     if (!options_.keeps_partitions) record.partition = options_.partition;
     record.headers.insert(record.headers.end(), headers_.begin(), headers_.end());
-    if (auto encoded = encode(key_encoder_, "key", record.key, input); !encoded.ok())
-      return encoded;
-    if (value_encoder_ && (options_.format == "csv" || options_.format == "tsv")) {
-      auto typed = value_encoder_->typed_row(*record.value);
-      if (!typed.ok()) return client::wrong(input.place() + ": " + typed.error().detail);
-      record.value = *std::move(typed);
-    }
-    return encode(value_encoder_, "value", record.value, input);
+    const wire::Status encoded = encoding_.encode(record, input.file());
+    if (encoded.ok()) return {};
+    return client::wrong(fmt::format("{}, {}", input.place(), encoded.error().detail));
   }
 
  private:
-  explicit RecordEdits(const ProduceOptions& options) : options_(options) {}
-
-  wire::Status find_schemas(const client::ClientProperties& properties) {
-    std::string value_subject = options_.value_subject;
-    if (value_subject.empty() && options_.encode) value_subject = options_.topic + "-value";
-    if (value_subject.empty() && !options_.message.empty())
-      return client::wrong("--message needs --encode or --value-subject");
-    if (value_subject.empty() && options_.key_subject.empty()) {
-      if (options_.registry.empty()) return {};
-      return client::wrong("--schema-registry needs --encode, --key-subject or --value-subject");
-    }
-    const auto registry = connect_registry(options_.registry, properties);
-    if (!registry.ok()) return registry.error();
-    const auto find = [&](const std::string& subject, const std::string& message,
-                          std::optional<registry::RecordEncoder>& into) -> wire::Status {
-      if (subject.empty()) return {};
-      auto encoder = registry::RecordEncoder::of_subject(*registry, subject, message);
-      if (!encoder.ok()) return encoder.error();
-      into = *std::move(encoder);
-      return {};
-    };
-    if (auto found = find(options_.key_subject, "", key_encoder_); !found.ok()) return found;
-    return find(value_subject, options_.message, value_encoder_);
-  }
-
-  static wire::Status encode(const std::optional<registry::RecordEncoder>& encoder,
-                             const char* part, std::optional<std::string>& bytes,
-                             const ProduceInput& input) {
-    if (!encoder || !bytes) return {};
-    auto encoded = encoder->encode(*bytes, warn_once);
-    if (!encoded.ok())
-      return client::wrong(
-          fmt::format("{}, the {}: {}", input.place(), part, encoded.error().detail));
-    bytes = *std::move(encoded);
-    return {};
-  }
+  RecordEdits(const ProduceOptions& options, ProduceEncoding encoding)
+      : options_(options), encoding_(std::move(encoding)) {}
 
   bool takes_lines_without_key() const {
     return options_.allows_missing_keys || !options_.key.empty();
@@ -192,29 +166,30 @@ class RecordEdits {
     }
     record.key = line.substr(0, cut);
     line.erase(0, cut + key_separator_.size());
-    if (auto read = read_null(key_encoder_, "key", record.key, input); !read.ok()) return read;
-    return read_null(value_encoder_, "value", record.value, input);
+    if (auto read = read_null(dataset::Part::kKey, record.key, input); !read.ok()) return read;
+    return read_null(dataset::Part::kValue, record.value, input);
   }
 
-  // Kafka's console consumer prints null for none, and `kcat -Z` NULL.  For an encoder, null is JSON.
-  wire::Status read_null(const std::optional<registry::RecordEncoder>& encoder, const char* part,
-                         std::optional<std::string>& bytes, const ProduceInput& input) const {
+  // Kafka's console consumer prints null for none, and `kcat -Z` NULL.  Where a schema encodes
+  // JSON, null cannot be a text, and Confluent's serializers write none for it.
+  wire::Status read_null(dataset::Part part, std::optional<std::string>& bytes,
+                         const ProduceInput& input) const {
     if (options_.null_marker) {
       if (bytes == options_.null_marker) bytes.reset();
       return {};
     }
-    if (options_.is_literal() || encoder || (bytes != "null" && bytes != "NULL")) return {};
+    if (!options_.literal && encoding_.encodes(part) && bytes == "null") bytes.reset();
+    if (options_.is_literal() || (bytes != "null" && bytes != "NULL")) return {};
     return client::wrong(
         fmt::format("{0}: the {1} is {2}, which consumers print if a record has none. For none, "
                     "give --null-marker {2}. For text, give --literal",
-                    input.place(), part, *bytes));
+                    input.place(), dataset::part_name(part), *bytes));
   }
 
   const ProduceOptions& options_;
   std::string key_separator_;
   decltype(client::OutgoingRecord::headers) headers_;
-  std::optional<registry::RecordEncoder> key_encoder_;
-  std::optional<registry::RecordEncoder> value_encoder_;
+  ProduceEncoding encoding_;
 };
 
 wire::Status check_unknown_field(const ProduceOptions& options, const std::string& name) {
@@ -227,7 +202,7 @@ wire::Status check_unknown_field(const ProduceOptions& options, const std::strin
 
 // Nothing: the bytes of each line.
 wire::Result<std::optional<dataset::RecordFile::Options>> input_format(
-    const ProduceOptions& options, const RecordEdits& edits) {
+    const ProduceOptions& options, RecordEdits& edits) {
   using dataset::FileFormat;
   std::optional<dataset::RecordFile::Options> chosen;
   if (!options.delimiter.empty() && !options.format.empty() && options.format != "lines") {
@@ -252,9 +227,9 @@ wire::Result<std::optional<dataset::RecordFile::Options>> input_format(
     chosen = {.format = name->format, .key_field = options.key_field, .csv = options.csv};
     chosen->csv.warn = warn_once;
     return chosen;
-  } else if (edits.value_encoder() && options.format.empty() && options.key_separator.empty() &&
+  } else if (edits.encodes_values() && options.format.empty() && options.key_separator.empty() &&
              options.delimiter.empty()) {
-    chosen = {edits.value_encoder()->takes_arrays() ? FileFormat::kJsonValues : FileFormat::kJson,
+    chosen = {edits.encoding().takes_arrays() ? FileFormat::kJsonValues : FileFormat::kJson,
               options.key_field};
     return chosen;
   }
@@ -263,7 +238,7 @@ wire::Result<std::optional<dataset::RecordFile::Options>> input_format(
 }
 
 wire::Result<ProduceInput::Options> input_options(const ProduceOptions& options,
-                                                  const RecordEdits& edits) {
+                                                  RecordEdits& edits) {
   ProduceInput::Options input;
   auto format = input_format(options, edits);
   if (!format.ok()) return format.error();
@@ -271,7 +246,7 @@ wire::Result<ProduceInput::Options> input_options(const ProduceOptions& options,
   input.doubts_lines = options.format.empty() && !options.literal;
   // A schema or a key field shows that the user knows the fields of the objects.
   input.doubts_values =
-      !options.literal && !options.json && !edits.value_encoder() && options.key_field.empty();
+      !options.literal && !options.json && !edits.encodes_values() && options.key_field.empty();
   input.keys = options.key_separator.empty() ? LineKeys::kNone : LineKeys::kSeparated;
   const auto delimiter = unescape(options.delimiter);
   if (!delimiter || delimiter->empty() != options.delimiter.empty())
@@ -292,7 +267,7 @@ bool is_regular_file(int fd) {
 // Reads the records of the input, and sends them.
 class RecordSender {
  public:
-  RecordSender(client::Client& client, const ProduceOptions& options, const RecordEdits& edits,
+  RecordSender(client::Client& client, const ProduceOptions& options, RecordEdits& edits,
                client::ProducerOptions settings)
       : client_(client), options_(options), edits_(edits), settings_(std::move(settings)) {}
 
@@ -301,7 +276,9 @@ class RecordSender {
     source.before_waiting = [this] { return flush(); };
     shows_progress_ = is_regular_file(source.fd);
     if (const off_t start = shows_progress_ ? ::lseek(source.fd, 0, SEEK_CUR) : -1; start >= 0) {
+      edits_.encoding().memo().begin_first_reading();
       if (auto checked = read(source, "checking "); !checked.ok()) return checked;
+      edits_.encoding().memo().begin_second_reading();
       if (::lseek(source.fd, start, SEEK_SET) != start)
         return client::wrong(fmt::format("cannot read the input again: {}", std::strerror(errno)));
     }
@@ -382,17 +359,17 @@ class RecordSender {
     const auto chosen = client::partition_of_key(settings_.partitioner, key, partitions_);
     if (chosen == named) return {};
     has_moved_key_ = true;
-    return client::wrong(
-        fmt::format("{}: the key is from partition {}, but would go to partition {}, where its "
-                    "producer may not "
-                    "send it. Give {}--repartition to place the keys anew",
-                    input.place(), named, chosen,
-                    std::cmp_less(named, partitions_) ? "--keep-partitions, or " : ""));
+    return client::wrong(fmt::format(
+        "{}: the key is from partition {}, but would go to partition {}, where its "
+        "producer may not "
+        "send it. Name its --partitioner, or give {}--repartition to place the keys anew",
+        input.place(), named, chosen,
+        std::cmp_less(named, partitions_) ? "--keep-partitions, or " : ""));
   }
 
   client::Client& client_;
   const ProduceOptions& options_;
-  const RecordEdits& edits_;
+  RecordEdits& edits_;
   const client::ProducerOptions settings_;
   std::unique_ptr<client::Producer> producer_;  // null while a file is checked
   wire::Status sent_;                           // after a failure nothing more is sent
@@ -405,7 +382,7 @@ class RecordSender {
 
 int produce(client::Client& client, const ProduceOptions& options,
             const client::ClientProperties& properties) {
-  auto settings = producer_options(options, properties);
+  auto settings = producer_options(client, options, properties);
   if (!settings.ok()) return fail(settings.error());
   auto edits = RecordEdits::create(options, properties);
   if (!edits.ok()) return fail(edits.error());
@@ -431,7 +408,8 @@ void add_input_format_options(CLI::App& command, ProduceOptions& options) {
           "line that is not empty. All but lines may be gzip")
       ->check(one_of({"lines", "json", "jsonl", "csv", "tsv", "text"}))
       ->excludes("--json");
-  command.add_option("--key-field", options.key_field, "The field or column that is the key");
+  command.add_option("--key-field", options.key_field,
+                     "The column or field that is the key, such as id or customer.id");
   command
       .add_option("--columns", options.csv.columns,
                   "Their names, for CSV without a header: id,item")
@@ -478,15 +456,19 @@ void add_input_format_options(CLI::App& command, ProduceOptions& options) {
 
 void add_encoding_options(CLI::App& command, ProduceOptions& options) {
   command.add_flag(
-      "--encode", options.encode,
-      "Values are JSON in any layout: encode them by the latest schema of TOPIC-value");
-  command.add_option("--value-subject", options.value_subject, "The same with another subject");
-  command.add_option("--key-subject", options.key_subject, "The same for keys");
-  command.add_option("--message", options.message,
+      "--encode", options.encoding.encode,
+      "Encode JSON or CSV by the latest schema of TOPIC-value, and keys by that of TOPIC-key");
+  command.add_option("--value-subject", options.encoding.value_subject,
+                     "The same with another subject for values");
+  command.add_option_function<std::string>(
+      "--key-subject",
+      [&options](const std::string& subject) { options.encoding.key_subject = subject; },
+      "The subject for keys; '' leaves them plain");
+  command.add_option("--message", options.encoding.message,
                      "The message of a Protobuf schema for values (default: its first)");
   command.add_flag("--allow-plain", options.allows_plain,
                    "Write plain keys and values to a topic whose records have a schema");
-  add_registry_option(command, options.registry);
+  add_registry_option(command, options.encoding.registry);
 }
 
 }  // namespace
@@ -526,6 +508,13 @@ Examples:
       ->take_all();
   command->add_option("-p,--partition", options->partition, "Partition (default: by key)")
       ->check(check_not_negative);
+  command
+      ->add_option(
+          "--partitioner", options->partitioner,
+          "How keys choose partitions: murmur2 as in Java, crc32 as in librdkafka, or fnv1a "
+          "as in Sarama (default: as the topic's keys show, or else murmur2)")
+      ->check(CLI::IsMember({"murmur2", "crc32", "fnv1a"}))
+      ->excludes("--partition");
   command->add_flag("--json", options->json, "Lines are JSON, as `consume -f json` prints them")
       ->excludes(separator);
   command->add_option(
@@ -538,12 +527,12 @@ Examples:
   add_encoding_options(*command, *options);
   command->callback([options, &exit_code] {
     const auto all = with_registry_properties(kProducerProperties);
-    exit_code =
-        with_client(options->surface,
-                    options->uses_registry() ? client::PropertyNames(all) : kProducerProperties,
-                    [&](client::Client& client, const client::ClientProperties& properties) {
-                      return produce(client, *options, properties);
-                    });
+    exit_code = with_client(
+        options->surface,
+        options->encoding.uses_registry() ? client::PropertyNames(all) : kProducerProperties,
+        [&](client::Client& client, const client::ClientProperties& properties) {
+          return produce(client, *options, properties);
+        });
   });
 }
 

@@ -96,6 +96,7 @@ class InputOfFormat final : public ProduceInput {
     return read.error();
   }
   std::string place() const override { return dataset::place_in_file(options_.path, file_.line()); }
+  const dataset::RecordFile* file() const override { return &file_; }
   bool is_cut() const override { return is_cut_ || pieces_.is_cut(); }
 
  private:

@@ -31,6 +31,8 @@ class ProduceInput {
 
   // Null at the end.  The record is valid until the next call.
   virtual wire::Result<client::OutgoingRecord*> next() = 0;
+  // The reader of the last record.  It is null for lines.
+  virtual const dataset::RecordFile* file() const { return nullptr; }
   // Where the last record is, such as "line 7".
   virtual std::string place() const = 0;
   // Whether an interrupt has ended the input.

@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 
 #include "cmd/cli/commands.h"
+#include "cmd/cli/records/schema_imports.h"
 #include "cmd/cli/schema_options.h"
 #include "cmd/cli/surface.h"
 #include "cmd/cli/terminal/output.h"
@@ -100,7 +101,8 @@ wire::Result<std::string> type_of_file(const SchemaOptions& options) {
       "--type takes avro, json or protobuf. Only .avsc, .schema.json and .proto tell it");
 }
 
-wire::Result<std::string> request_body(const SchemaOptions& options) {
+wire::Result<std::string> request_body(const RegistryClient& registry, const SchemaOptions& options,
+                                       NewImports new_imports) {
   const auto type = type_of_file(options);
   if (!type) return type.error();
   const auto text = options.file == "-" ? std::string(std::istreambuf_iterator<char>(std::cin), {})
@@ -110,6 +112,15 @@ wire::Result<std::string> request_body(const SchemaOptions& options) {
   if (wire::trim(*text).empty()) return client::wrong(options.file + " is empty");
   wire::JsonWriter json;
   json.object().field("schemaType", *type).field("schema", *text).array("references");
+  if (options.references.empty() && options.file != "-") {
+    const auto found = references_of_file(registry, options.file, *schema::type_by_name(*type),
+                                          *text, new_imports);
+    if (!found) return found.error();
+    for (const registry::Reference& each : *found) {
+      json.object().field("name", each.name).field("subject", each.subject);
+      json.field("version", each.version).end();
+    }
+  }
   for (const std::string& reference : options.references) {
     const size_t equals = reference.find('=');
     if (equals == std::string::npos)
@@ -124,8 +135,8 @@ wire::Result<std::string> request_body(const SchemaOptions& options) {
 }
 
 wire::Result<wire::Json> post_file(const RegistryClient& registry, const SchemaOptions& options,
-                                   const std::string& path) {
-  auto body = request_body(options);
+                                   const std::string& path, NewImports new_imports) {
+  auto body = request_body(registry, options, new_imports);
   if (!body) return body.error();
   return registry.call({"POST",
                         fmt::format("{}?verbose=true&normalize={}", path, options.normalize),
@@ -133,7 +144,8 @@ wire::Result<wire::Json> post_file(const RegistryClient& registry, const SchemaO
 }
 
 wire::Result<int> register_file(const RegistryClient& registry, const SchemaOptions& options) {
-  const auto registered = post_file(registry, options, subject_path(options.subject) + "/versions");
+  const auto registered = post_file(registry, options, subject_path(options.subject) + "/versions",
+                                    NewImports::kRegister);
   if (!registered) return registered.error();
   if (options.output == "json") return print_document(*registered);
   // Older registries tell only the id.
@@ -147,7 +159,8 @@ wire::Result<int> register_file(const RegistryClient& registry, const SchemaOpti
 wire::Result<int> check_file(const RegistryClient& registry, const SchemaOptions& options) {
   const auto verdict = post_file(registry, options,
                                  "/compatibility" + subject_path(options.subject) + "/versions" +
-                                     (options.version.empty() ? "" : "/" + options.version));
+                                     (options.version.empty() ? "" : "/" + options.version),
+                                 NewImports::kRefuse);
   if (!verdict) return verdict.error();
   const bool is_compatible = (*verdict)["is_compatible"].is_true();
   if (options.output == "json") {
@@ -220,7 +233,7 @@ class SchemaVerbs {
     command
         .add_option("--reference", options_->references,
                     "NAME=SUBJECT or NAME=SUBJECT@VERSION: a type, $ref or import that another "
-                    "subject has; may be given again")
+                    "subject has; may be given again (default: the imported files near the schema)")
         ->take_all();
     command.add_flag("--normalize", options_->normalize,
                      "Sort the parts whose order has no meaning");

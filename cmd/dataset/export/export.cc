@@ -35,6 +35,7 @@ struct PartCounts {
   int64_t all = 0;
   int64_t without_schema = 0;  // but with what may be its id
   int64_t likely = 0;          // of these, those that are not the 8 bytes of a number
+  int64_t undecoded = 0;       // with a schema, and yet in base64
   bool is_denied = false;      // the registry has refused to show a schema
 };
 
@@ -211,6 +212,12 @@ class Export {
   // A few binary values may begin like an id by chance, but not most of a topic.
   wire::Status check_missing_schemas(const std::string& topic, const PartCounts& counts,
                                      const char* noun) const {
+    if (counts.undecoded > 0) {
+      warn_(
+          fmt::format("topic \"{}\" has {} that their schema cannot show as JSON, so they stay "
+                      "bytes in base64. An edit of that schema does not reach them",
+                      topic, counted(counts.undecoded, noun)));
+    }
     if (counts.without_schema == 0) return {};
     const std::string found = fmt::format("topic \"{}\" has {} with what may be a schema's id",
                                           topic, counted(counts.without_schema, noun));
@@ -260,8 +267,11 @@ class Export {
       if (!*name) continue;
       std::optional<RecordText>& text = part == Part::kKey ? texts.front() : texts.back();
       text = texts_->of(record, part, **name);
-      note_of(notes, part) = {(*name)->text(), text.has_value(), text ? text->message : ""};
-      if (!text) continue;
+      note_of(notes, part) = text ? std::move(text->note) : SchemaNote{.name = (*name)->text()};
+      if (!text) {
+        ++(part == Part::kKey ? keys_ : values_).undecoded;
+        continue;
+      }
       if (!decoded) decoded = record;
       (part == Part::kKey ? decoded->key : decoded->value) = text->json;
     }

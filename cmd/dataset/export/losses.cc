@@ -15,6 +15,7 @@ namespace {
 std::string loss_in_topic(const TopicEntry& last, const TopicEntry& next) {
   if (last.describes_file() && !next.describes_file())
     return R"(settings by hand, such as "value_subject")";
+  if (last.partitioner && !next.partitioner) return R"(the "partitioner")";
   for (const auto& [config, value] : last.configs) {
     if (!next.configs.contains(config)) return "the config " + wire::log::printable(config);
   }
@@ -35,7 +36,7 @@ class ExportReader {
  public:
   ExportReader(const ExportedFile& file, ReadBytes read)
       : schemas_(file.schemas),
-        encoder_(schemas_, TopicEncoder::Ids::kOfFolder, [](const std::string&) {}),
+        encoder_(schemas_, memo_, TopicEncoder::Ids::kOfFolder, [](const std::string&) {}),
         file_(file.path, std::move(read), {.format = FileFormat::kRecords}) {}
 
   RecordFile& file() { return file_; }
@@ -49,6 +50,7 @@ class ExportReader {
 
  private:
   FolderSchemas schemas_;
+  EncodingMemo memo_;  // stays idle
   TopicEncoder encoder_;
   RecordFile file_;
 };

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "cmd/dataset/encoding/patch.h"
+#include "cmd/dataset/encoding/stored_part.h"
 #include "wire/json/json_scan.h"
 
 namespace dataset {
@@ -13,21 +15,26 @@ std::optional<RecordText> RecordTexts::of(const wire::RecordView& record, Part p
   if (schema == nullptr || !bytes) return std::nullopt;
   const std::string_view header = schema_header(record, part);
   if (header.empty() && leading_id(*bytes) != schemas_.versions.at(name).id) return std::nullopt;
-  const std::string data = std::string(indexes_in_header(header))
-                               .append(bytes->substr(header.empty() ? kIdPrefixBytes : 0));
+  std::string data = std::string(indexes_in_header(header))
+                         .append(bytes->substr(header.empty() ? kIdPrefixBytes : 0));
   // The header keeps the indexes, so it must have them all.
   if (schema->type() == schema::Type::kProtobuf && !header.empty() &&
       indexes_in_header(header).empty())
     return std::nullopt;
-  auto json = schema->decode(data);
-  // In a file, null is a tombstone.
-  if (!json || *json == "null" ||
-      wire::scan_json(*json += '\n').state != wire::JsonScan::State::kComplete)
+  auto readable = read_stored_part(*schema, data, part);
+  if (!readable ||
+      wire::scan_json(readable->json += '\n').state != wire::JsonScan::State::kComplete)
     return std::nullopt;
-  RecordText text{.json = {}, .message = schema->message_of(data)};
-  wire::append_compact(*json, text.json);
-  const auto again = schema->encode(text.json, text.message);
-  if (!again || *again != data) return std::nullopt;
+  RecordText text{.json = {}, .note = {.name = name.text(), .is_decoded = true}};
+  wire::append_compact(readable->json, text.json);
+  // In a file, null is a tombstone.
+  if (text.json == "null") return std::nullopt;
+  text.note.suffix = data.substr(data.size() - readable->window_size);
+  data.resize(data.size() - readable->window_size);
+  text.note.message = schema->message_of(data);
+  // Some producers write what their schema does not allow.  Then the patch is for the JSON itself.
+  const auto again = schema->encode(text.json, text.note.message);
+  if (!again || *again != data) text.note.patch = make_patch(again ? *again : text.json, data);
   return text;
 }
 

@@ -1,4 +1,4 @@
-// Decodes keys and values for an export, if an import would encode them to the same bytes.
+// Decodes keys and values for an export, with the notes by which an import gets the same bytes back.
 #pragma once
 
 #include <map>
@@ -11,8 +11,8 @@
 namespace dataset {
 
 struct RecordText {
-  std::string json;     // compact
-  std::string message;  // see Schema::encode()
+  std::string json;  // compact
+  SchemaNote note;
 };
 
 class RecordTexts {

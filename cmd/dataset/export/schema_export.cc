@@ -4,6 +4,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/dataset/encoding/stored_part.h"
 #include "wire/base/log.h"
 #include "wire/base/percent_encoding.h"
 
@@ -44,12 +45,11 @@ int32_t leading_schema_id(const wire::RecordView& record, Part part) {
   return leading_id((part == Part::kKey ? record.key : record.value).value_or(""));
 }
 
-// Kafka Streams appends to a key the start of its window, and a sequence number or the end.
 std::optional<wire::Result<registry::Decoded>> decode_windowed_key(registry::RecordDecoder& decoder,
                                                                    const std::string& topic,
                                                                    wire::RecordView record) {
   const std::string_view key = *record.key;
-  for (const size_t suffix : {size_t{8}, size_t{12}, size_t{16}}) {
+  for (const size_t suffix : kWindowSizes) {
     if (key.size() <= kIdPrefixBytes + suffix) break;
     record.key = key.substr(0, key.size() - suffix);
     if (auto decoded = decoder.decode(topic, record, Part::kKey); decoded && decoded->ok())

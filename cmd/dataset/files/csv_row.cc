@@ -32,6 +32,7 @@ CsvRow parse_csv_row(std::string_view text, char separator, CsvPadding padding) 
     const size_t first = text.find_first_not_of(' ', at);
     if (first < text.size() && text[first] == '"') {
       at = read_quoted_cell(text, first, cell);
+      if (cell.empty()) row.empty_strings.push_back(row.cells.size() - 1);
       if (separator != ' ') at = text.find_first_not_of(' ', at);
     } else {
       const size_t begin = at;

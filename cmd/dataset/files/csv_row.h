@@ -19,6 +19,8 @@ struct CsvRow {
   State state = State::kIncomplete;
   size_t size = 0;  // with its \n, or up to the fault
   CsvCells cells;
+  // The columns with "", in their order.  Any other empty cell is NULL to PostgreSQL.
+  std::vector<size_t> empty_strings = {};
 
   bool is_complete() const { return state == State::kComplete; }
   bool is_blank() const;

@@ -73,15 +73,20 @@ class CsvValues final : public Values {
     if (auto checked = check_row(); !checked) return checked.error();
     if (next_row_number_) ++*next_row_number_;
     object_.clear();
+    cells_.clear();
     for (size_t column = 0; column < names_.size(); ++column) {
       if (names_[column].empty()) continue;
       object_ += object_.empty() ? '{' : ',';
       wire::append_quoted(names_[column], object_);
       object_ += ':';
-      wire::append_quoted(row_.cells[column], object_);
+      const std::string& cell = row_.cells[column];
+      wire::append_quoted(cell, object_);
+      const bool is_null = cell.empty() && !std::ranges::binary_search(row_.empty_strings, column);
+      cells_.push_back(
+          {names_[column], is_null ? std::nullopt : std::optional<std::string_view>(cell)});
     }
     object_ += '}';
-    return FileValue{object_, row_line_};
+    return FileValue{.text = object_, .line = row_line_, .cells = cells_};
   }
 
  private:
@@ -313,6 +318,7 @@ class CsvValues final : public Values {
   CsvRow row_;
   int64_t row_line_ = 0;
   std::string object_;
+  std::vector<NamedCell> cells_;
 };
 
 }  // namespace

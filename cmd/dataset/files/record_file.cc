@@ -34,6 +34,17 @@ bool seem_to_be_headers(const KeyLine& line, std::string_view separator) {
          split_key_line(line.value, separator);
 }
 
+// A dot leads into an object, unless a member has the dot in its name.
+JsonMember find_member_by_path(std::string_view json, std::string_view path) {
+  const JsonMember whole{path, wire::find_json_member(json, path)};
+  for (size_t dot = path.find('.'); whole.json.empty() && dot != std::string_view::npos;
+       dot = path.find('.', dot + 1)) {
+    const std::string_view outer = wire::find_json_member(json, path.substr(0, dot));
+    if (outer.starts_with('{')) return find_member_by_path(outer, path.substr(dot + 1));
+  }
+  return whole;
+}
+
 std::unique_ptr<Values> values_of(TextInput& input, const RecordFile::Options& options) {
   if (!options.key_separator.empty()) return line_values(input);
   CsvOptions csv = options.csv;
@@ -108,12 +119,12 @@ wire::Status RecordFile::take_value() {
   current_.notes.clear();
   if (!options_.key_separator.empty()) return take_key_and_value();
   if (options_.key_field.empty()) return {};
-  const std::string_view key = wire::find_json_member(value_.text, options_.key_field);
+  key_member_ = find_member_by_path(value_.text, options_.key_field);
+  const std::string_view key = key_member_.json;
   if (!key.empty() && wire::read_json_bytes(key, record.key)) return {};
-  return client::wrong(fmt::format("the key \"{}\" is {} {}",
-                                   wire::log::printable(options_.key_field),
-                                   key.empty() ? "missing at the top level of" : "not Unicode in",
-                                   wire::log::printable(value_.text)));
+  return client::wrong(fmt::format(
+      "the key \"{}\" is {} {}", wire::log::printable(options_.key_field),
+      key.empty() ? "missing in" : "not Unicode in", wire::log::printable(value_.text)));
 }
 
 wire::Status RecordFile::take_key_and_value() {

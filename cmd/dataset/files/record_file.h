@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -34,11 +35,16 @@ struct DataFileName {
 // Of "orders.json" or "orders.CSV.gz".  Nothing if the ending is not that of a format.
 std::optional<DataFileName> parse_file_name(std::string_view name);
 
+struct JsonMember {
+  std::string_view name;
+  std::string_view json;  // empty if there is no such member
+};
+
 class RecordFile {
  public:
   struct Options {
     FileFormat format = FileFormat::kJson;
-    std::string key_field = {};  // of each value; empty: records have no key
+    std::string key_field = {};  // of each value, such as customer.id; empty: no keys
     RecordParser::Options records = {};
     // Not empty: each line has a key, this, and a value.  A key or value `null` is none.
     std::string key_separator = {};
@@ -55,6 +61,10 @@ class RecordFile {
   const Options& options() const { return options_; }
   // The JSON or the line of the last record.
   std::string_view text() const { return value_.text; }
+  // The cells of the last row of CSV.
+  std::span<const NamedCell> cells() const { return value_.cells; }
+  // The member of the last value that `key_field` names.
+  const JsonMember& key_member() const { return key_member_; }
   int64_t line() const { return value_.line; }
   // An error in the last record.
   wire::Error error(std::string_view why) const { return input_.error(value_.line, why); }
@@ -69,6 +79,7 @@ class RecordFile {
   const std::unique_ptr<Values> values_;
   RecordParser parser_;
   FileValue value_;
+  JsonMember key_member_;
   FileRecord current_;
   bool has_headers_column_ = false;  // a line has had NO_HEADERS
   std::string doubtful_key_;         // the last one that looks like headers

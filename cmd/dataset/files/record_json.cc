@@ -61,6 +61,19 @@ void append_part(std::string_view name, std::optional<std::string_view> bytes,
   if (schema.name) append_bytes_member(std::string(name) + "_schema", schema.name, to += ',');
   if (!schema.message.empty())
     append_bytes_member(std::string(name) + "_message", schema.message, to += ',');
+  const auto append_base64 = [&](std::string_view ending, const std::string& note) {
+    if (!note.empty())
+      to += fmt::format(R"(,"{}{}":"{}")", name, ending, wire::encode_base64(note));
+  };
+  append_base64("_suffix", schema.suffix);
+  append_base64("_patch", schema.patch);
+}
+
+// Returns "schema" for "key_schema" and "value_schema", and so on.  Empty for any other name.
+std::string_view note_in_name(std::string_view name) {
+  if (!name.starts_with("key_") && !name.starts_with("value_")) return {};
+  const std::string_view note = name.substr(name.find('_') + 1);
+  return note == "schema" || note == "message" || note == "patch" || note == "suffix" ? note : "";
 }
 
 // The JSON of the members that have a key or a value; empty if they are absent.
@@ -86,7 +99,10 @@ struct EncodedBytes {
 
   // For the key or the value of a record.  A tombstone needs no schema.
   wire::Status read_part(const char* name, NullableBytes& into, SchemaNote& schema) const {
-    if (encoding != kSchemaEncoding) return read(name, into);
+    if (encoding != kSchemaEncoding) {
+      if (schema.suffix.empty()) return read(name, into);
+      return client::wrong(fmt::format(R"("{0}_suffix" needs "{0}_encoding": "schema")", name));
+    }
     if (!schema.name) {
       return client::wrong(fmt::format(
           "\"{0}_encoding\" is \"schema\", which needs \"{0}_schema\" and the schemas of its data "
@@ -104,6 +120,21 @@ struct EncodedBytes {
     return {};
   }
 };
+
+wire::Status read_note(std::string_view name, std::string_view json, SchemaNote& into) {
+  const std::string_view note = note_in_name(name);
+  if (note == "schema") return EncodedBytes{json}.read("schema", into.name);
+  NullableBytes text;
+  if (auto read = EncodedBytes{json}.read("message", text); !read || !text) return read;
+  if (note == "message") {
+    into.message = *std::move(text);
+    return {};
+  }
+  auto bytes = wire::decode_base64(*text);
+  if (!bytes) return client::wrong(fmt::format("\"{}\" is not base64. Restore or delete it", name));
+  (note == "patch" ? into.patch : into.suffix) = *std::move(bytes);
+  return {};
+}
 
 struct KeyAndValue {
   EncodedBytes key;
@@ -250,20 +281,11 @@ wire::Status RecordParser::read_member(std::string_view name, std::string_view j
   // Where the record was read.
   if (name == "topic" || name == "offset" || name == "tstype" || name == "broker") return {};
   // Only a data folder has what the notes refer to.
-  if (options_.check_unknown_member) {
-    const bool is_note = name == "position" || name == "key_schema" || name == "value_schema" ||
-                         name == "key_message" || name == "value_message";
-    return is_note ? wire::Status() : report_unknown(name);
-  }
+  if (name != "position" && note_in_name(name).empty()) return report_unknown(name);
+  if (options_.check_unknown_member) return {};
   if (name == "position") return read_json_number(name, json, into.notes.position.emplace());
-  SchemaNote& schema = name.starts_with("key") ? into.notes.key_schema : into.notes.value_schema;
-  if (name == "key_schema") return EncodedBytes{json}.read("key_schema", schema.name);
-  if (name == "value_schema") return EncodedBytes{json}.read("value_schema", schema.name);
-  if (name != "key_message" && name != "value_message") return report_unknown(name);
-  NullableBytes message;
-  wire::Status read = EncodedBytes{json}.read("message", message);
-  schema.message = message.value_or("");
-  return read;
+  return read_note(name, json,
+                   name.starts_with("key") ? into.notes.key_schema : into.notes.value_schema);
 }
 
 // [{"key": ..., "value": ...}], {"name": "value"}, or kcat's ["name", "value"].

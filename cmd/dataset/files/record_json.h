@@ -22,9 +22,13 @@ using Warn = std::function<void(const std::string&)>;
 // The schema of a key or a value.
 struct SchemaNote {
   std::optional<std::string>
-      name;                 // SUBJECT/VERSION, if the bytes or a header have that schema's id
-  bool is_decoded = false;  // the record has JSON, which the schema turns into the bytes
-  std::string message;      // of Protobuf, if it is decoded; empty: the first
+      name;                  // SUBJECT/VERSION, if the bytes or a header have that schema's id
+  bool is_decoded = false;   // the record has JSON, which the schema turns into the bytes
+  std::string message = {};  // of Protobuf, if it is decoded; empty: the first
+  // This turns the encoded JSON into the producer's own bytes (cmd/dataset/encoding/patch.h).
+  std::string patch = {};
+  std::string suffix =
+      {};  // follows the encoded JSON, as the window in a key of Kafka Streams does
 };
 
 // What an export says of a record beside its contents.
@@ -40,6 +44,8 @@ struct RecordNotes {
       note->name.reset();
       note->is_decoded = false;
       note->message.clear();
+      note->patch.clear();
+      note->suffix.clear();
     }
   }
 };

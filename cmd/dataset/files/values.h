@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,10 +15,16 @@
 
 namespace dataset {
 
+struct NamedCell {
+  std::string_view column;
+  std::optional<std::string_view> text;  // nothing for an empty cell without quotes
+};
+
 struct FileValue {
   std::string_view text;  // empty at the end; valid until the next value is read
   int64_t line = 0;       // in which it begins
   std::span<const std::string_view> items = {};  // as wire::scan_json() finds them; may be empty
+  std::span<const NamedCell> cells = {};         // of a row of CSV
 };
 
 class Values {

@@ -74,9 +74,9 @@ wire::Status check_unread_files(const Folder& folder, const Warn& warn) {
 wire::Status check_unlisted_schemas(const Folder& folder, const std::set<std::string>& topics,
                                     const Warn& warn) {
   for (const std::string& path : folder.unlisted_schemas) {
-    const std::string found =
-        fmt::format(R"({} is left out: "schemas" of odradek.json does not list it)",
-                    wire::log::printable(path));
+    const std::string found = fmt::format(
+        R"({} is left out: "schemas" of odradek.json does not list it, and no schema imports it)",
+        wire::log::printable(path));
     for (const auto& [topic, file] : folder.files) {
       if (!topics.contains(topic) || file.format == FileFormat::kRecords) continue;
       const std::string subject =

@@ -9,8 +9,10 @@
 
 #include "cmd/client/admin/groups.h"
 #include "cmd/client/records/reader.h"
+#include "cmd/client/records/topic_sample.h"
 #include "cmd/dataset/encoded_topic.h"
 #include "cmd/dataset/import/forgotten_files.h"
+#include "cmd/dataset/named_schemas.h"
 #include "cmd/dataset/topic_choice.h"
 #include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
@@ -53,6 +55,7 @@ wire::Status Import::check() {
   wire::Status status = choose(*std::move(folder));
   if (status) status = examine_cluster();
   if (status) status = check_groups();
+  memo_.begin_first_reading();
   for (Topic& topic : topics_) {
     if (status) status = check_records(topic);
     if (status) status = topic.target.check();
@@ -66,6 +69,13 @@ wire::Status Import::check() {
 
 wire::Status Import::choose(Folder folder) {
   Manifest& manifest = folder.manifest;
+  stated_format_ = manifest.stated_format;
+  if (options_.has_schemas) {
+    const auto has_found = list_schemas_by_their_names(options_.folder, folder);
+    if (!has_found) return has_found.error();
+    // No earlier format has loaded such files, so nobody expects plain values.
+    if (*has_found) stated_format_ = kFormatVersion;
+  }
   std::set<std::string> all;
   for (const auto& [name, entry] : manifest.topics) all.insert(name);
   for (const auto& [name, file] : folder.files) all.insert(name);
@@ -84,7 +94,6 @@ wire::Status Import::choose(Folder folder) {
     if (auto legal = check_topic_name(new_name); !legal) return legal;
   }
   folder_schemas_.emplace(manifest.schemas);
-  stated_format_ = manifest.stated_format;
   for (const auto& [name, entry] : manifest.schemas.versions) {
     const bool is_of_topic = (name.subject.ends_with("-key") || name.subject.ends_with("-value")) &&
                              chosen->contains(name.subject.substr(0, name.subject.rfind('-')));
@@ -116,8 +125,8 @@ wire::Status Import::add_topic(const std::string& name, const std::string& targe
   topics_.push_back(
       {name, entry, TargetTopic(client_, target, entry, options_.purpose, options_.harmful_configs),
        NextRecords(entry.groups),
-       TopicEncoder(*folder_schemas_, options_.has_schemas ? Ids::kOfRegistry : Ids::kOfFolder,
-                    warn_)});
+       TopicEncoder(*folder_schemas_, memo_,
+                    options_.has_schemas ? Ids::kOfRegistry : Ids::kOfFolder, warn_)});
   topics_.back().partitioning = *std::move(partitioning);
   if (found == folder.files.end()) {
     if (folder.exported_topics.contains(name)) {
@@ -166,6 +175,8 @@ wire::Status Import::examine_cluster() {
       if (auto allowed = options_.check_append(name); !allowed) return allowed;
       if (!topic.misfit.empty()) return client::wrong(topic.misfit);
       if (options_.has_schemas) topic.encoded_parts = encoded_parts(client_, name);
+      if (!topic.entry.partitioner && topic.file && topic.file->has_keys())
+        topic.entry.partitioner = client::partitioner_of_topic(client_, name);
     }
     if (options_.purpose == Purpose::kSeed || topic.entry.groups.empty()) continue;
     if (topic.target.has_old_records()) {
@@ -206,6 +217,7 @@ wire::Status Import::for_each_record(Topic& topic, TopicFile::Visit visit) {
   if (!topic.file) return {};
   topic.moved_records = 0;
   return topic.file->for_each([&](FileRecord& next, const RecordFile& file) -> wire::Status {
+    if (!topic.is_checked) topic.encoder.check_stored_bytes(next, file);
     if (auto encoded = topic.encoder.encode(next, file); !encoded)
       return file.error(encoded.error().detail);
     if (auto checked = check_plain_line(topic, next); !checked)
@@ -230,7 +242,8 @@ wire::Status Import::check_records(Topic& topic) {
                                                 .partitions = topic.target.partitions(),
                                                 .has_groups = !topic.entry.groups.empty(),
                                                 .misplaced = options_.misplaced_keys,
-                                                .purpose = options_.purpose});
+                                                .purpose = options_.purpose,
+                                                .partitioner = topic.entry.partitioner});
   auto read = for_each_record(topic, [&](FileRecord& next, const RecordFile& file) -> wire::Status {
     const client::OutgoingRecord& record = next.record;
     topic.next_records.add(record.partition, next.notes.position);
@@ -243,6 +256,7 @@ wire::Status Import::check_records(Topic& topic) {
       topic.key_ids.emplace(*name, leading_id(*record.key));
     return {};
   });
+  topic.is_checked = true;
   if (read && topic.moved_records > 0) {
     warn_(fmt::format("topic \"{}\": the key chooses another partition than the line for {} of {}",
                       topic.target.name(), counted(topic.moved_records, "record"),
@@ -301,6 +315,7 @@ std::vector<TouchedTopic> Import::topics() const {
 
 wire::Result<Summary> Import::write() {
   wire::Status status = schemas_ ? schemas_->write() : wire::Status();
+  memo_.begin_second_reading();
   for (const Topic& topic : topics_) {
     if (status && schemas_) status = check_key_ids(topic);
   }
@@ -316,8 +331,9 @@ wire::Result<Summary> Import::write() {
 
 wire::Status Import::write_topic(Topic& topic) {
   topic.is_begun = true;
-  const auto options = topic.target.prepare();
+  auto options = topic.target.prepare();
   if (!options) return options.error();
+  options->partitioner = topic.placement->partitioner();
   std::map<int64_t, wire::Offset> offsets;
   std::set<client::TopicPartition> partitions;
   for (const auto& [group, positions] : topic.entry.groups) {

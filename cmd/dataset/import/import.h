@@ -68,6 +68,7 @@ class Import {
     std::set<std::pair<std::string, int32_t>> key_ids = {};
     std::set<Part> encoded_parts = {};  // of the records that the target has already
     bool is_begun = false;
+    bool is_checked = false;
   };
   using Offsets = std::map<client::TopicPartition, wire::Offset>;
 
@@ -109,6 +110,7 @@ class Import {
   const Warn warn_;
   std::optional<FolderSchemas> folder_schemas_;
   int64_t stated_format_ = 0;
+  EncodingMemo memo_;  // of all topics, which check() and write() read in one order
   std::list<Topic> topics_;
   std::optional<registry::RegistryClient> registry_;
   std::optional<SchemaImport> schemas_;     // none: records keep their ids

@@ -24,12 +24,14 @@ bool KeyPlacement::is_resized() const {
          options_.partitions != source_partitions();
 }
 
-wire::PartitionIndex KeyPlacement::likely_partition(std::string_view key) const {
-  if (options_.partitions < 1) return -1;
+Partitioner KeyPlacement::partitioner() const {
   const bool is_known = options_.source && !options_.source->partitioners.empty();
-  return partition_by(
-      is_known ? std::ranges::min(options_.source->partitioners) : KeyHash::kMurmur2, key,
-      options_.partitions);
+  return options_.partitioner.value_or(is_known ? std::ranges::min(options_.source->partitioners)
+                                                : Partitioner::kMurmur2);
+}
+
+wire::PartitionIndex KeyPlacement::likely_partition(std::string_view key) const {
+  return options_.partitions < 1 ? -1 : partition_by(partitioner(), key, options_.partitions);
 }
 
 wire::Status KeyPlacement::check_resizing() const {
@@ -55,8 +57,10 @@ wire::Status KeyPlacement::check_resizing() const {
 
 wire::Result<wire::PartitionIndex> KeyPlacement::own_partition(std::string_view key) const {
   const wire::PartitionIndex likely = likely_partition(key);
-  if (options_.misplaced == MisplacedKeys::kRepartition || options_.partitions <= 1) return likely;
-  const auto agrees = [&](KeyHash hash) {
+  if (options_.partitioner || options_.misplaced == MisplacedKeys::kRepartition ||
+      options_.partitions <= 1)
+    return likely;
+  const auto agrees = [&](Partitioner hash) {
     return partition_by(hash, key, options_.partitions) == likely;
   };
   if (options_.source && !options_.source->partitioners.empty() &&

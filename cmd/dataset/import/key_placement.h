@@ -30,13 +30,17 @@ class KeyPlacement {
     bool has_groups = false;
     MisplacedKeys misplaced = MisplacedKeys::kUnsaid;
     Purpose purpose = Purpose::kImport;
+    // That of the target's producers, if odradek.json names it or the target's keys show it.
+    std::optional<Partitioner> partitioner = {};
   };
 
   explicit KeyPlacement(Options options) : options_(std::move(options)) {}
 
   // Returns whether the record leaves the partition of its line.  An error names the way out.
   wire::Result<bool> place(FileRecord& next) const;
-  // Uses Java's partitioner, unless the source has had another.  Returns -1 if the producer chooses.
+  // Returns that of the target, or else that of the source, or else Java's.
+  Partitioner partitioner() const;
+  // Uses partitioner().  Returns -1 if the producer chooses.
   wire::PartitionIndex likely_partition(std::string_view key) const;
 
  private:

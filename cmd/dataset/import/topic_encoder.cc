@@ -2,15 +2,40 @@
 
 #include <fmt/core.h>
 
-#include "cmd/schema/cell.h"
+#include "cmd/dataset/encoding/patch.h"
+#include "cmd/dataset/encoding/stored_part.h"
+#include "wire/base/big_endian.h"
 #include "wire/base/log.h"
-#include "wire/base/utf8.h"
-#include "wire/json/json_scan.h"
 
 namespace dataset {
+namespace {
 
-wire::Result<registry::RecordEncoder> TopicEncoder::encoder_of(const SchemaVersion& name,
-                                                               const std::string& message) const {
+constexpr size_t kKeptSchemasMax = 256;
+
+// Moves the schema's id, and the indexes of a Protobuf message, out of the bytes if a header has them.
+wire::Result<std::string> without_what_the_header_has(std::string bytes, FileRecord& record,
+                                                      Part part) {
+  const std::span<char> header = schema_header(record.record, part);
+  if (header.empty()) return bytes;
+  const std::string_view indexes = indexes_in_header({header.data(), header.size()});
+  if (std::string_view(bytes).substr(kIdPrefixBytes).starts_with(indexes))
+    return bytes.substr(kIdPrefixBytes + indexes.size());
+  return schema::invalid(
+      fmt::format("its header names another message than \"{}_message\"", part_name(part)));
+}
+
+}  // namespace
+
+wire::Result<schema::SchemaPtr> TopicEncoder::parsed(const SchemaVersion& name) {
+  if (const auto known = parsed_.find(name); known != parsed_.end()) return known->second;
+  auto result = schemas_.all().parse(name);
+  if (parsed_.size() == kKeptSchemasMax) parsed_.clear();
+  if (result) parsed_.emplace(name, *result);
+  return result;
+}
+
+wire::Result<PartEncoder> TopicEncoder::encoder_of(const SchemaVersion& name, Part part,
+                                                   const std::string& message) {
   const SchemaEntry& entry = schemas_.all().versions.at(name);
   const std::string shown = wire::log::printable(name.text());
   // A field that they would encrypt must not be written in the clear.
@@ -23,24 +48,29 @@ wire::Result<registry::RecordEncoder> TopicEncoder::encoder_of(const SchemaVersi
     return schema::invalid(
         fmt::format("with --no-schemas, the schema {} needs an \"id\" in odradek.json", shown));
   }
-  auto parsed = schemas_.all().parse(name);
-  if (!parsed) return parsed.error();
-  return registry::RecordEncoder::of_schema(shown, entry.id.value_or(0), *std::move(parsed),
-                                            message);
+  auto found = parsed(name);
+  if (!found) return found.error();
+  auto encoder =
+      registry::RecordEncoder::of_schema(shown, entry.id.value_or(0), *std::move(found), message);
+  if (!encoder) return encoder.error();
+  return PartEncoder(part, *std::move(encoder), warn_);
 }
 
 wire::Result<bool> TopicEncoder::use_subject(Part part, const std::string& subject,
                                              const std::string& message,
                                              const registry::RegistryClient* registry) {
-  const auto own = schemas_.latest(subject);
-  if (!own && registry == nullptr) return false;
-  if (own && ids_ == Ids::kOfFolder && !schemas_.all().versions.at(*own).id) return false;
-  auto encoder = own ? encoder_of(*own, message)
-                     : registry::RecordEncoder::of_subject(*registry, subject, message);
+  if (const auto own = schemas_.latest(subject)) {
+    if (ids_ == Ids::kOfFolder && !schemas_.all().versions.at(*own).id) return false;
+    auto encoder = encoder_of(*own, part, message);
+    if (!encoder) return encoder.error();
+    subjects_.emplace(part, Subject{*std::move(encoder), own->text()});
+    return true;
+  }
+  if (registry == nullptr) return false;
+  auto encoder = registry::RecordEncoder::of_subject(*registry, subject, message);
   if (!encoder && encoder.error().code == wire::ErrorCode::kResourceNotFound) return false;
   if (!encoder) return encoder.error();
-  subjects_.emplace(part,
-                    Subject{*std::move(encoder), own ? std::optional(own->text()) : std::nullopt});
+  subjects_.emplace(part, Subject{{part, *std::move(encoder), warn_}, std::nullopt});
   return true;
 }
 
@@ -50,15 +80,19 @@ wire::Status TopicEncoder::encode(FileRecord& record, const RecordFile& file) {
     return {};
   for (const Part part : kParts) {
     SchemaNote& note = note_of(record.notes, part);
+    std::optional<std::string>& bytes = bytes_of(record, part);
     if (note.is_decoded) {
-      if (auto encoded = encode_noted(record, part); !encoded) return encoded;
+      auto encoded = memo_.encoded(file.text(), [&] { return encode_noted(record, part); });
+      if (!encoded)
+        return schema::invalid(fmt::format("the {}: {}", part_name(part), encoded.error().detail));
+      bytes = *std::move(encoded);
     }
     const auto subject = subjects_.find(part);
-    std::optional<std::string>& bytes = bytes_of(record, part);
-    if (subject == subjects_.end() || !bytes || note.name || !schema_id_in(record, part).empty())
+    if (subject == subjects_.end() || note.name ||
+        !PartEncoder::prepare(record.record, part, &file))
       continue;
-    auto encoded = part == Part::kKey ? encode_key(subject->second, *bytes, file)
-                                      : encode_value(subject->second, *bytes, file);
+    auto encoded =
+        memo_.encoded(*bytes, [&] { return subject->second.encoder.encode(*bytes, &file); });
     if (!encoded) {
       return schema::invalid(fmt::format(
           R"(the {0}: {1}. To load {0}s without a schema, give the topic "{0}_subject": "" in odradek.json)",
@@ -70,74 +104,65 @@ wire::Status TopicEncoder::encode(FileRecord& record, const RecordFile& file) {
   return {};
 }
 
-wire::Status TopicEncoder::encode_noted(FileRecord& record, Part part) {
-  constexpr size_t kEncodersMax = 256;
+wire::Result<std::string> TopicEncoder::encode_noted(FileRecord& record, Part part) {
   const SchemaNote& note = note_of(record.notes, part);
   auto known = noted_.find({*note.name, note.message});
   if (known == noted_.end()) {
     const auto name = schemas_.find(*note.name);
-    auto encoder = name ? encoder_of(*name, note.message) : name.error();
+    auto encoder = name ? encoder_of(*name, part, note.message) : name.error();
     if (!encoder) return encoder.error();
-    if (noted_.size() == kEncodersMax) noted_.clear();
+    if (noted_.size() == kKeptSchemasMax) noted_.clear();
     known = noted_.emplace(std::pair(*note.name, note.message), *std::move(encoder)).first;
   }
-  std::string& bytes = *bytes_of(record, part);
-  auto encoded = encode_json(known->second, bytes);
-  if (!encoded)
-    return schema::invalid(fmt::format("the {}: {}", part_name(part), encoded.error().detail));
-  bytes = *std::move(encoded);
-  const std::span<char> header = schema_header(record.record, part);
-  if (header.empty()) return {};
-  const std::string_view indexes = indexes_in_header({header.data(), header.size()});
-  if (!std::string_view(bytes).substr(kIdPrefixBytes).starts_with(indexes)) {
-    return schema::invalid(fmt::format(
-        "the header of the {0} names another message than \"{0}_message\"", part_name(part)));
+  const std::string& json = *bytes_of(record, part);
+  auto bytes = known->second.encode_json(json);
+  if (!note.patch.empty() && !bytes) {
+    bytes = restore_misfit(note, json, bytes.error());
+  } else if (!note.patch.empty()) {
+    const auto original = apply_patch(std::string_view(*bytes).substr(kIdPrefixBytes), note.patch);
+    if (!original) return original.error();
+    if (*original) bytes->replace(kIdPrefixBytes, std::string::npos, **original);
   }
-  bytes.erase(0, kIdPrefixBytes + indexes.size());
-  return {};
+  if (!bytes) return bytes;
+  *bytes += note.suffix;
+  return without_what_the_header_has(*std::move(bytes), record, part);
 }
 
-wire::Result<std::string> TopicEncoder::encode_key(const Subject& subject, const std::string& key,
-                                                   const RecordFile& file) {
-  const std::string& field = file.options().key_field;
-  if (field.empty()) return encode_text(subject.encoder, key);
-  const bool is_cell = is_table(file.options().format);
-  const std::string_view json = wire::find_json_member(file.text(), field);
-  auto alone = encode_json(subject.encoder, json);
-  if (!alone && is_cell) alone = encode_json(subject.encoder, schema::cell_as_literal(key));
-  if (alone || json.starts_with('{')) return alone;
-  // The schema of a key is often a record with this one field.
-  wire::Result<std::string> object = fmt::format("{{{}:{}}}", schema::cell_as_string(field), json);
-  if (is_cell) object = subject.encoder.typed_row(*object);
-  auto wrapped = object ? encode_json(subject.encoder, *object) : object;
-  return wrapped ? wrapped : alone;
+// An unedited record comes back even if its producer has not kept to the schema.
+wire::Result<std::string> TopicEncoder::restore_misfit(const SchemaNote& note,
+                                                       std::string_view json,
+                                                       const wire::Error& misfit) {
+  const auto original = apply_patch(json, note.patch);
+  if (!original) return original.error();
+  const SchemaVersion name = *schemas_.find(*note.name);
+  const auto found = parsed(name);
+  // The schema may be edited, too.
+  if (!*original || !found || !(*found)->decode(**original)) return misfit;
+  std::string bytes(kIdPrefixBytes, '\0');
+  wire::store_big_endian(reinterpret_cast<uint8_t*>(bytes.data()) + 1,
+                         schemas_.all().versions.at(name).id.value_or(0));
+  return bytes + **original;
 }
 
-wire::Result<std::string> TopicEncoder::encode_value(const Subject& subject,
-                                                     const std::string& value,
-                                                     const RecordFile& file) {
-  const FileFormat format = file.options().format;
-  if (format == FileFormat::kText || format == FileFormat::kRecords)
-    return encode_text(subject.encoder, value);
-  if (!is_table(format)) return encode_json(subject.encoder, value);
-  const auto row = subject.encoder.typed_row(value);
-  return row ? encode_json(subject.encoder, *row) : row;
-}
-
-wire::Result<std::string> TopicEncoder::encode_json(const registry::RecordEncoder& encoder,
-                                                    std::string_view json) {
-  return encoder.encode(json, [this](const std::string& text) {
-    if (!std::exchange(has_warned_, true)) warn_(text);
-  });
-}
-
-// The text is JSON, or else a string without its quotes.
-wire::Result<std::string> TopicEncoder::encode_text(const registry::RecordEncoder& encoder,
-                                                    std::string_view text) {
-  auto as_json = encode_json(encoder, text);
-  if (as_json || !wire::is_utf8(text)) return as_json;
-  auto as_string = encode_json(encoder, schema::cell_as_string(text));
-  return as_string || !text.starts_with('{') ? as_string : as_json;
+void TopicEncoder::check_stored_bytes(FileRecord& record, const RecordFile& file) {
+  for (const Part part : kParts) {
+    const SchemaNote& note = note_of(record.notes, part);
+    const std::optional<std::string>& bytes = bytes_of(record, part);
+    if (has_warned_of_bytes_ || !note.name || note.is_decoded || !bytes) continue;
+    const auto name = schemas_.find(*note.name);
+    // Only Avro's bytes lose their meaning when the schema changes.
+    if (!name || schemas_.all().versions.at(*name).content.type != schema::Type::kAvro) continue;
+    const size_t id_size = schema_header(record.record, part).empty() ? kIdPrefixBytes : 0;
+    const auto found = parsed(*name);
+    if (!found || bytes->size() < id_size ||
+        read_stored_part(**found, std::string_view(*bytes).substr(id_size), part))
+      continue;
+    has_warned_of_bytes_ = true;
+    warn_(file.error(fmt::format("the {} is in base64, and schemas/{} does not decode it. If you "
+                                 "have edited that file, restore it and add a new version",
+                                 part_name(part), schemas_.all().versions.at(*name).file))
+              .detail);
+  }
 }
 
 }  // namespace dataset

@@ -8,7 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "cmd/dataset/files/record_file.h"
+#include "cmd/dataset/encoding/encoding_memo.h"
+#include "cmd/dataset/encoding/part_encoder.h"
 #include "cmd/dataset/import/folder_schemas.h"
 
 namespace dataset {
@@ -18,9 +19,9 @@ class TopicEncoder {
   // Whether the import registers the folder's schemas, and then replaces the ids.
   enum class Ids : bool { kOfFolder, kOfRegistry };
 
-  // REQUIRES: schemas outlives this.
-  TopicEncoder(const FolderSchemas& schemas, Ids ids, Warn warn)
-      : schemas_(schemas), ids_(ids), warn_(std::move(warn)) {}
+  // REQUIRES: schemas and memo outlive this.
+  TopicEncoder(const FolderSchemas& schemas, EncodingMemo& memo, Ids ids, Warn warn)
+      : schemas_(schemas), memo_(memo), ids_(ids), warn_(std::move(warn)) {}
 
   // Encodes this part of all records by the latest version of the subject, which is the folder's or else
   // that of `registry`.  That may be null.  False if neither has the subject.
@@ -31,32 +32,32 @@ class TopicEncoder {
 
   // `file` has just read the record.
   wire::Status encode(FileRecord& record, const RecordFile& file);
+  // Warns once if a key or value is in base64, and the Avro schema that it names does not decode it.
+  void check_stored_bytes(FileRecord& record, const RecordFile& file);
 
  private:
   struct Subject {
-    registry::RecordEncoder encoder;
+    PartEncoder encoder;
     std::optional<std::string> version;  // if it is of the folder
   };
 
-  wire::Result<registry::RecordEncoder> encoder_of(const SchemaVersion& name,
-                                                   const std::string& message) const;
-  wire::Status encode_noted(FileRecord& record, Part part);
-  wire::Result<std::string> encode_key(const Subject& subject, const std::string& key,
-                                       const RecordFile& file);
-  wire::Result<std::string> encode_value(const Subject& subject, const std::string& value,
-                                         const RecordFile& file);
-  wire::Result<std::string> encode_json(const registry::RecordEncoder& encoder,
-                                        std::string_view json);
-  wire::Result<std::string> encode_text(const registry::RecordEncoder& encoder,
-                                        std::string_view text);
+  wire::Result<PartEncoder> encoder_of(const SchemaVersion& name, Part part,
+                                       const std::string& message);
+  // Returns the schema of a version that a record names.
+  wire::Result<schema::SchemaPtr> parsed(const SchemaVersion& name);
+  wire::Result<std::string> encode_noted(FileRecord& record, Part part);
+  wire::Result<std::string> restore_misfit(const SchemaNote& note, std::string_view json,
+                                           const wire::Error& misfit);
 
   const FolderSchemas& schemas_;
+  EncodingMemo& memo_;
   const Ids ids_;
   const Warn warn_;
-  bool has_warned_ = false;
+  bool has_warned_of_bytes_ = false;
   std::map<Part, Subject> subjects_;
   // By the version and the message that records name.
-  std::map<std::pair<std::string, std::string>, registry::RecordEncoder> noted_;
+  std::map<std::pair<std::string, std::string>, PartEncoder> noted_;
+  std::map<SchemaVersion, schema::SchemaPtr> parsed_;
 };
 
 }  // namespace dataset

@@ -1,32 +1,13 @@
 #include "cmd/schema/avro/avro.h"
 
-#include <algorithm>
 #include <memory>
 
-#include "cmd/schema/avro/decimal.h"
+#include "cmd/schema/avro/cells.h"
 #include "cmd/schema/avro/types.h"
 #include "cmd/schema/cell.h"
 
 namespace schema::avro {
 namespace {
-
-std::string json_of_cell(const Node& type, std::string_view cell) {
-  const auto has = [&type](const auto& is_wanted) {
-    if (type.kind != Kind::kUnion) return is_wanted(type);
-    return std::ranges::any_of(type.parts, [&](const Node* part) { return is_wanted(*part); });
-  };
-  const auto is_text = [](const Node& each) {
-    return each.kind == Kind::kString ||
-           ((each.kind == Kind::kBytes || each.kind == Kind::kFixed) && !scale_of(each));
-  };
-  // 20250131 is not a count of days.
-  const auto is_word = [](const Node& each) {
-    return each.kind == Kind::kEnum || (*each.source)["logicalType"].text() == "date";
-  };
-  if (has(is_text)) return cell_as_string(cell);
-  if (cell.empty()) return {};
-  return has(is_word) ? cell_as_string(cell) : cell_as_literal(cell);
-}
 
 struct AvroSchema final : Schema {
   Type type() const override { return Type::kAvro; }
@@ -46,11 +27,11 @@ struct AvroSchema final : Schema {
     if (!encoded) return encoded.error();
     return std::move(encoded->data);
   }
-  std::string cell_json(std::string_view column, std::string_view cell,
-                        std::string_view) const override {
+  std::string cell_json(std::string_view column, Cell cell, std::string_view) const override {
     const Node& root = *types.root;
     const auto found = root.positions.find(column);
-    if (root.kind != Kind::kRecord || found == root.positions.end()) return cell_as_string(cell);
+    if (root.kind != Kind::kRecord || found == root.positions.end())
+      return cell_as_string(cell.value_or(""));
     return json_of_cell(*root.fields[found->second].type, cell);
   }
 
@@ -71,6 +52,10 @@ wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json,
   const auto value = Json::parse(json);
   if (!value) return value.error();
   return encode(*static_cast<const AvroSchema&>(schema).types.root, *value, decimals);
+}
+
+wire::Result<std::string> decode_readable(const Schema& schema, std::string_view data) {
+  return decode(*static_cast<const AvroSchema&>(schema).types.root, data, Dialect::kReadable);
 }
 
 wire::Result<std::string> decode_as_avro_c(const Schema& schema, std::string_view data) {

@@ -7,6 +7,8 @@ namespace schema::avro {
 
 wire::Result<SchemaPtr> parse(std::string_view text, const std::vector<Import>& imports,
                               Origin origin);
+// Schema::decode(), with dates and times as text.  REQUIRES: the schema is Avro's.
+wire::Result<std::string> decode_readable(const Schema& schema, std::string_view data);
 
 struct Encoded {
   std::string data;

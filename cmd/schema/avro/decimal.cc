@@ -28,6 +28,11 @@ void negate(std::string& bytes) {
   multiply_and_add(bytes, 1, 1);
 }
 
+bool has_precision_for(const Node& type, std::string_view unscaled) {
+  const int64_t digits = std::ssize(unscaled) - (unscaled.starts_with('-') ? 1 : 0);
+  return digits <= (*type.source)["precision"].integer().value_or(kDecimalDigitsMax);
+}
+
 }  // namespace
 
 std::optional<size_t> scale_of(const Node& type) {
@@ -79,24 +84,29 @@ std::optional<std::string> unscaled_text(std::string_view number, size_t scale) 
   return digits.append(static_cast<size_t>(zeros), '0');
 }
 
-std::optional<std::string> decimal_bytes(std::string_view number, const Node& type) {
-  const auto unscaled = unscaled_text(number, *scale_of(type));
-  if (!unscaled) return std::nullopt;
-  const bool is_negative = unscaled->starts_with('-');
-  const std::string_view digits = std::string_view(*unscaled).substr(is_negative ? 1 : 0);
-  const int64_t precision = (*type.source)["precision"].integer().value_or(kDecimalDigitsMax);
-  if (std::ssize(digits) > std::min(precision, kDecimalDigitsMax)) return std::nullopt;
-  std::string bytes(kDecimalBytesMax, '\0');
+std::optional<std::string> unscaled_bytes(std::string_view unscaled) {
+  const bool is_negative = unscaled.starts_with('-');
+  const std::string_view digits = unscaled.substr(is_negative ? 1 : 0);
+  if (std::ssize(digits) > kDecimalDigitsMax) return std::nullopt;
+  // A byte holds more than two digits, and the sign may need another.
+  std::string bytes(digits.size() / 2 + 1, '\0');
   for (const char digit : digits) multiply_and_add(bytes, 10, static_cast<unsigned>(digit - '0'));
   if (is_negative) negate(bytes);
-  const size_t size = type.kind == Kind::kFixed ? type.size : 1;
   const char filler = has_sign(bytes) ? '\xFF' : '\0';
-  while (bytes.size() > std::max<size_t>(size, 1) && bytes.front() == filler &&
+  while (bytes.size() > 1 && bytes.front() == filler &&
          has_sign(std::string_view(bytes).substr(1)) == has_sign(bytes)) {
     bytes.erase(0, 1);
   }
-  if (type.kind == Kind::kFixed && bytes.size() != size) return std::nullopt;
   return bytes;
+}
+
+std::optional<std::string> decimal_bytes(std::string_view number, const Node& type) {
+  const auto unscaled = unscaled_text(number, *scale_of(type));
+  auto bytes =
+      unscaled && has_precision_for(type, *unscaled) ? unscaled_bytes(*unscaled) : std::nullopt;
+  if (!bytes || type.kind != Kind::kFixed) return bytes;
+  if (bytes->size() > type.size || type.size > kDecimalBytesMax) return std::nullopt;
+  return bytes->insert(0, type.size - bytes->size(), has_sign(*bytes) ? '\xFF' : '\0');
 }
 
 }  // namespace schema::avro

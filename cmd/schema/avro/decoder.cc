@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "cmd/schema/avro/decimal.h"
+#include "cmd/schema/avro/times.h"
 #include "cmd/schema/avro/types.h"
 #include "cmd/schema/varint.h"
 #include "wire/base/utf8.h"
@@ -42,7 +43,8 @@ class Decoder {
  public:
   Decoder(std::string_view data, Dialect dialect)
       : data_(data),
-        is_plain_(dialect == Dialect::kPlain),
+        is_readable_(dialect == Dialect::kReadable),
+        is_plain_(dialect == Dialect::kPlain || is_readable_),
         is_avro_c_(dialect == Dialect::kAvroC) {}
 
   wire::Result<std::string> run(const Node& root) {
@@ -102,11 +104,12 @@ class Decoder {
     json_ += byte == "\1" ? "true" : "false";
   }
 
-  void whole_number(Kind kind) {
+  void whole_number(const Node& type) {
     const int64_t number = integer();
-    if (kind == Kind::kInt && !std::in_range<int32_t>(number))
+    if (type.kind == Kind::kInt && !std::in_range<int32_t>(number))
       fail(fmt::format("{} is no int", number));
-    json_ += std::to_string(number);
+    const auto time = is_readable_ ? time_text(number, logical_type_of(type)) : std::nullopt;
+    time ? wire::append_quoted(*time, json_) : void(json_ += std::to_string(number));
   }
 
   void string() {
@@ -196,7 +199,7 @@ class Decoder {
         return boolean();
       case Kind::kInt:
       case Kind::kLong:
-        return whole_number(type.kind);
+        return whole_number(type);
       case Kind::kFloat:
         return real<float, uint32_t>();
       case Kind::kDouble:
@@ -221,6 +224,7 @@ class Decoder {
   }
 
   std::string_view data_;
+  const bool is_readable_;
   const bool is_plain_;
   const bool is_avro_c_;
   std::string json_;

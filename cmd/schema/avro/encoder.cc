@@ -40,10 +40,12 @@ bool is_json_number(const std::string& text) {
 
 // From 2.0, 1e3, "12", or a date or time.
 std::optional<int64_t> converted_integer(const Node& type, const Json& json) {
-  const std::string& logical_type = (*type.source)["logicalType"].text();
-  // "20250131" is not a count of days.
-  if (json.is_string() && !time_example(logical_type).empty())
-    return time_number(json.text(), logical_type);
+  const std::string_view logical_type = logical_type_of(type);
+  if (json.is_string() && !time_example(logical_type).empty()) {
+    // "20250131" is not a count of days, but Debezium's types also take their numbers in quotes.
+    const auto time = time_number(json.text(), logical_type);
+    if (time || type.source->find("logicalType") != nullptr) return time;
+  }
   const auto digits = is_json_number(json.text()) ? unscaled_text(json.text(), 0) : std::nullopt;
   int64_t number = 0;
   return digits && absl::SimpleAtoi(*digits, &number) ? std::optional(number) : std::nullopt;

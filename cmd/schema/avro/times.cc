@@ -1,6 +1,7 @@
 #include "cmd/schema/avro/times.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <absl/time/time.h>
 
@@ -35,12 +36,32 @@ constexpr TimeType kTimeTypes[] = {
     {"timestamp-nanos", kZonedForm, absl::Nanoseconds(1)},
 };
 
+// By their "connect.name".  Debezium's timestamps have no zone.
+constexpr std::pair<std::string_view, std::string_view> kDebeziumTypes[] = {
+    {"io.debezium.time.Date", "date"},
+    {"io.debezium.time.Time", "time-millis"},
+    {"io.debezium.time.MicroTime", "time-micros"},
+    {"io.debezium.time.Timestamp", "local-timestamp-millis"},
+    {"io.debezium.time.MicroTimestamp", "local-timestamp-micros"},
+    {"io.debezium.time.NanoTimestamp", "local-timestamp-nanos"},
+};
+
 const TimeType* find_time_type(std::string_view name) {
   const auto* const found = std::ranges::find(kTimeTypes, name, &TimeType::name);
   return found == std::end(kTimeTypes) ? nullptr : found;
 }
 
 }  // namespace
+
+std::string_view logical_type_of(const Node& type) {
+  const Json& source = *type.source;
+  if (const Json* const stated = source.find("logicalType")) return stated->text();
+  const std::string& connect_name = source["connect.name"].text();
+  for (const auto& [name, logical_type] : kDebeziumTypes) {
+    if (name == connect_name) return logical_type;
+  }
+  return {};
+}
 
 std::string_view time_example(std::string_view logical_type) {
   const TimeType* const type = find_time_type(logical_type);
@@ -59,6 +80,21 @@ std::optional<int64_t> time_number(const std::string& text, std::string_view log
   absl::Duration rest;
   const int64_t number = absl::IDivDuration(time - absl::UnixEpoch(), type->unit, &rest);
   return rest == absl::ZeroDuration() ? std::optional(number) : std::nullopt;
+}
+
+std::optional<std::string> time_text(int64_t number, std::string_view logical_type) {
+  constexpr absl::Time kYear1 = absl::FromUnixSeconds(-62'135'596'800);
+  constexpr absl::Time kYear10000 = absl::FromUnixSeconds(253'402'300'800);
+  const TimeType* const type = find_time_type(logical_type);
+  if (type == nullptr) return std::nullopt;
+  const absl::Time time = absl::UnixEpoch() + type->unit * number;
+  const bool is_in_range = logical_type.starts_with("time-")
+                               ? number >= 0 && time < absl::UnixEpoch() + absl::Hours(24)
+                               : time >= kYear1 && time < kYear10000;
+  if (!is_in_range) return std::nullopt;
+  if (!logical_type.starts_with("timestamp-"))
+    return absl::FormatTime(type->form.format, time, absl::UTCTimeZone());
+  return absl::FormatTime(kLocalForm.format, time, absl::UTCTimeZone()) + 'Z';
 }
 
 }  // namespace schema::avro

@@ -99,6 +99,8 @@ bool are_equal(const Node& first, const Node& second, Notes notes);
 enum class Dialect : uint8_t {
   // A union with several branches beside null names the branch: {"string":"a"}.  Decimals are numbers.
   kPlain,
+  // The same, with dates and times as the text of RFC 3339.
+  kReadable,
   // As Avro's library for C prints it: all unions name their branch, decimals are bytes, and the text is ASCII.
   kAvroC,
   // The JSON encoding of Avro's specification: all unions have the full name of their branch, and decimals are bytes.

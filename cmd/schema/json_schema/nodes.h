@@ -8,6 +8,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -65,6 +66,18 @@ class Pattern {
   std::shared_ptr<const Backtracking> backtracking_;  // for what RE2 lacks, such as lookahead
 };
 
+// Keeps the first patterns of a schema compiled, which takes longer than to check a whole record.
+// Any thread may use it.
+class PatternCache {
+ public:
+  // REQUIRES: the text outlives this.
+  Pattern compiled(const std::string& text) const;
+
+ private:
+  mutable std::mutex mutex_;
+  mutable std::map<std::string_view, Pattern> patterns_;
+};
+
 struct Node;
 
 // What an object or an array may have beyond its listed properties or positions.
@@ -116,7 +129,9 @@ const Node& resolved(const Node& node);
 
 std::vector<std::string> compare(const Node& reader, const Node& writer, Policy policy);
 // INVALID_REQUEST has the path in the value and the keyword.  "format" is only a note, as the drafts allow.
-wire::Status validate(const Node& root, const Json& value);
+wire::Status validate(const Node& root, const Json& value, const PatternCache& patterns);
+// The same verdict, without the cost of a message.
+bool is_allowed(const Node& root, const Json& value, const PatternCache& patterns);
 
 // With the rounding of decimal fractions in mind: 0.3 is a multiple of 0.1.
 bool is_multiple(long double value, long double of);

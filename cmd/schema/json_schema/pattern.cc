@@ -84,4 +84,13 @@ std::optional<bool> Pattern::is_found_in(std::string_view text) const {
   return result >= 0;
 }
 
+Pattern PatternCache::compiled(const std::string& text) const {
+  constexpr size_t kPatternsKeptMax = 64;  // each may take 256 KiB
+  const std::lock_guard lock(mutex_);
+  if (const auto known = patterns_.find(text); known != patterns_.end()) return known->second;
+  Pattern pattern(text);
+  if (patterns_.size() < kPatternsKeptMax) patterns_.emplace(text, pattern);
+  return pattern;
+}
+
 }  // namespace schema::json_schema

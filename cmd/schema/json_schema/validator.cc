@@ -32,11 +32,16 @@ bool has_type(const Json& value, const Node& node) {
 
 class Validator {
  public:
+  explicit Validator(const PatternCache& cache) : cache_(cache) {}
+
+  bool passes(const Node& root, const Json& value) {
+    return check(root, value) && steps_ <= kStepsMax && unknown_.empty();
+  }
+
   wire::Status run(const Node& root, const Json& value) {
-    const bool is_valid = check(root, value);
+    if (passes(root, value)) return {};
     if (steps_ > kStepsMax) return invalid("the value is too large or too deep for its schema");
     if (!unknown_.empty()) return invalid(unknown_);
-    if (is_valid) return {};
     std::string path;
     for (auto name = path_.rbegin(); name != path_.rend(); ++name) (path += '/') += *name;
     const Json& demand = (*broken_)[keyword_];
@@ -116,7 +121,9 @@ class Validator {
 
   bool matches(const std::string& pattern, std::string_view text) {
     constexpr size_t kStepsOfPattern = 200;
-    const auto [known, is_new] = patterns_.try_emplace(pattern, pattern);
+    auto known = patterns_.find(pattern);
+    const bool is_new = known == patterns_.end();
+    if (is_new) known = patterns_.emplace(pattern, cache_.compiled(pattern)).first;
     const Pattern& compiled = known->second;
     steps_ += (is_new ? kStepsOfPattern : pattern.size() / kBytesPerStep) + compiled.cost_of(text);
     if (steps_ > kStepsMax) return false;
@@ -217,6 +224,7 @@ class Validator {
     return check_range(node, value, static_cast<long double>(items.size()), "minItems", "maxItems");
   }
 
+  const PatternCache& cache_;
   size_t steps_ = 0;
   size_t depth_ = 0;
   std::map<std::string_view, Pattern> patterns_;
@@ -230,8 +238,12 @@ class Validator {
 
 }  // namespace
 
-wire::Status validate(const Node& root, const Json& value) {
-  return Validator().run(root, value);
+wire::Status validate(const Node& root, const Json& value, const PatternCache& patterns) {
+  return Validator(patterns).run(root, value);
+}
+
+bool is_allowed(const Node& root, const Json& value, const PatternCache& patterns) {
+  return Validator(patterns).passes(root, value);
 }
 
 bool is_multiple(long double value, long double of) {

@@ -7,11 +7,13 @@
 
 #include "cmd/schema/cell.h"
 #include "cmd/schema/protobuf/cost.h"
+#include "cmd/schema/protobuf/decimals.h"
 #include "cmd/schema/protobuf/json_printer.h"
 #include "cmd/schema/protobuf/json_reader.h"
 #include "cmd/schema/protobuf/wire_format.h"
 #include "cmd/schema/schema.h"
 #include "cmd/schema/varint.h"
+#include "wire/base/base64.h"
 #include "wire/json/tree/json.h"
 
 namespace schema::protobuf {
@@ -83,12 +85,15 @@ bool has_all_fields(const Layout& layout, const NamedType& message, std::string_
   return true;
 }
 
+wire::Status check_limits(const Layout& layout, const pb::Descriptor& type, std::string_view data) {
+  if (data.size() <= kDecodedBytesMax) return check_cost(layout, type, data);
+  return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
+}
+
 wire::Result<std::string> decode_message(const Layout& layout, const NamedType& message,
                                          std::string_view data) {
-  if (data.size() > kDecodedBytesMax)
-    return invalid(fmt::format("it has more than {} bytes", kDecodedBytesMax));
   const pb::Descriptor& type = *layout.descriptor_of(&message);
-  if (auto fits = check_cost(layout, type, data); !fits) return fits.error();
+  if (auto fits = check_limits(layout, type, data); !fits) return fits.error();
   return print_json(layout, type, data);
 }
 
@@ -111,18 +116,46 @@ const NamedType* message_named(const Layout& layout, std::string_view name) {
                       : layout.model().find_type(name, file.full_name);
 }
 
-std::string json_of_cell(const Layout& layout, const pb::FieldDescriptor& field,
+// PostgreSQL writes 2025-01-31 12:30:00+01, which RFC 3339 has with a T and the zone's minutes.
+std::string timestamp_of_cell(std::string_view cell) {
+  constexpr size_t kDateBytes = 10;
+  constexpr size_t kZoneBytes = 3;
+  std::string text(cell);
+  if (text.size() <= kDateBytes + kZoneBytes) return text;
+  if (text[kDateBytes] == ' ') text[kDateBytes] = 'T';
+  if (text.find_last_of("+-") == text.size() - kZoneBytes) text += ":00";
+  return text;
+}
+
+std::string json_of_cell(const Layout& layout, const pb::FieldDescriptor& field, Cell cell);
+
+// Reads a singular field, or one item of a repeated one.
+std::string json_of_item(const Layout& layout, const pb::FieldDescriptor& field,
                          std::string_view cell) {
   using Type = pb::FieldDescriptor;
-  const bool is_text = !field.is_repeated() && field.cpp_type() == Type::CPPTYPE_STRING;
-  if (cell.empty() && !is_text) return {};
-  if (field.is_repeated()) return cell_as_literal(cell);
-  const pb::Descriptor* const message = field.message_type();
-  if (message != nullptr && layout.shape_of(*message) == Shape::kFirstField)
-    return json_of_cell(layout, *message->field(0), cell);
+  if (const pb::Descriptor* const message = field.message_type()) {
+    const Shape shape = layout.shape_of(*message);
+    if (shape == Shape::kFirstField) return json_of_cell(layout, *message->field(0), cell);
+    if (cell.empty()) return {};
+    return shape == Shape::kTimestamp ? cell_as_string(timestamp_of_cell(cell))
+                                      : cell_as_literal(cell);
+  }
+  if (const auto bytes = field.type() == Type::TYPE_BYTES ? bytes_in_cell(cell) : std::nullopt)
+    return cell_as_string(wire::encode_base64(*bytes));
+  if (cell.empty() && field.cpp_type() != Type::CPPTYPE_STRING) return {};
   // A number may stand in quotes.
-  return message != nullptr || field.cpp_type() == Type::CPPTYPE_BOOL ? cell_as_literal(cell)
-                                                                      : cell_as_string(cell);
+  return field.cpp_type() == Type::CPPTYPE_BOOL ? cell_as_boolean(cell) : cell_as_string(cell);
+}
+
+std::string json_of_cell(const Layout& layout, const pb::FieldDescriptor& field, Cell cell) {
+  // NULL leaves a field unset, but a required text must have a value.
+  if (!cell && !field.is_required()) return {};
+  const std::string_view text = cell.value_or("");
+  if (!field.is_repeated()) return json_of_item(layout, field, text);
+  if (text.empty()) return {};
+  if (field.is_map()) return cell_as_literal(text);
+  return cell_as_array(text,
+                       [&](std::string_view item) { return json_of_item(layout, field, item); });
 }
 
 }  // namespace
@@ -159,7 +192,8 @@ wire::Result<std::string> encode(const Layout& layout, std::string_view json,
   const auto data = serialize_json(layout, *layout.descriptor_of(type), *tree);
   if (!data) return data.error();
   // What is written must be readable.
-  if (auto read = decode_message(layout, *type, *data); !read) return read.error();
+  if (auto fits = check_limits(layout, *layout.descriptor_of(type), *data); !fits)
+    return fits.error();
   if (indexes == Indexes{0}) indexes.clear();
   std::string record;
   append_varint(std::ssize(indexes), record);
@@ -175,15 +209,20 @@ std::string message_of(const Layout& layout, std::string_view data) {
   return message != nullptr ? message->full_name : "";
 }
 
-std::string cell_json(const Layout& layout, std::string_view column, std::string_view cell,
+wire::Result<std::string> decode_readable(const Layout& layout, std::string_view data) {
+  auto json = decode(layout, data);
+  const pb::Descriptor* const type =
+      layout.descriptor_of(message_named(layout, message_of(layout, data)));
+  if (!json || type == nullptr) return json;
+  return with_decimals_as_numbers(layout, *type, *std::move(json));
+}
+
+std::string cell_json(const Layout& layout, std::string_view column, Cell cell,
                       std::string_view message) {
   const pb::Descriptor* const type = layout.descriptor_of(message_named(layout, message));
-  for (int at = 0; type != nullptr && at < type->field_count(); ++at) {
-    const Field& field = layout.field_of(*type->field(at));
-    if (field.name == column || json_name_of(field) == column)
-      return json_of_cell(layout, *type->field(at), cell);
-  }
-  return cell_as_string(cell);
+  const pb::FieldDescriptor* const field =
+      type != nullptr ? layout.find_field(*type, column) : nullptr;
+  return field != nullptr ? json_of_cell(layout, *field, cell) : cell_as_string(cell.value_or(""));
 }
 
 }  // namespace schema::protobuf

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "cmd/schema/cell.h"
 #include "cmd/schema/protobuf/layout.h"
 
 namespace schema::protobuf {
@@ -18,7 +19,9 @@ wire::Result<std::string> encode(const Layout& layout, std::string_view json,
                                  std::string_view message);
 // See Schema for these two.
 std::string message_of(const Layout& layout, std::string_view data);
-std::string cell_json(const Layout& layout, std::string_view column, std::string_view cell,
+std::string cell_json(const Layout& layout, std::string_view column, Cell cell,
                       std::string_view message);
+// As decode(), with decimals as numbers.
+wire::Result<std::string> decode_readable(const Layout& layout, std::string_view data);
 
 }  // namespace schema::protobuf

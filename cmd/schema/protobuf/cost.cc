@@ -12,9 +12,7 @@ namespace {
 
 class CostWalk {
  public:
-  explicit CostWalk(const Layout& layout)
-      : layout_(layout),
-        any_(layout.descriptor_of(layout.model().built_in().find_type("google.protobuf.Any"))) {}
+  explicit CostWalk(const Layout& layout) : layout_(layout), any_(layout.any_type()) {}
 
   wire::Status visit(const pb::Descriptor& type, std::string_view data, size_t depth) {
     const NamedType& named = layout_.type_of(type);
@@ -23,7 +21,7 @@ class CostWalk {
     };
     if (depth > kMessageDepthMax)
       return invalid(fmt::format("it has more than {} levels", kMessageDepthMax));
-    if (auto fits = spend(size_of(type)); !fits) return fits;
+    if (auto fits = spend(object_bytes(type)); !fits) return fits;
     std::string_view any_parts[2];
     std::set<int> seen;
     while (!data.empty()) {
@@ -71,16 +69,9 @@ class CostWalk {
     return size * (field->enum_type() != nullptr ? kBytesPerValue / 2 : sizeof(uint64_t));
   }
 
-  size_t size_of(const pb::Descriptor& type) {
-    const auto [known, is_new] = sizes_.try_emplace(&type);
-    if (is_new) known->second = object_bytes(type);
-    return known->second;
-  }
-
   const Layout& layout_;
   const pb::Descriptor* const any_;  // null if the schema has none
   size_t bytes_ = 0;
-  wire::HashMap<const pb::Descriptor*, size_t> sizes_;
 };
 
 }  // namespace

@@ -2,20 +2,21 @@
 
 #include <cmath>
 #include <limits>
-#include <map>
-#include <set>
 #include <utility>
+#include <vector>
 
 #include <fmt/core.h>
 #include <google/protobuf/duration.pb.h>
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/timestamp.pb.h>
 #include <google/protobuf/util/json_util.h>
+#include <google/protobuf/util/time_util.h>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "cmd/schema/protobuf/cost.h"
+#include "cmd/schema/protobuf/decimals.h"
 #include "cmd/schema/schema.h"
 
 namespace schema::protobuf {
@@ -30,10 +31,27 @@ bool takes_null(const Layout& layout, const FieldDescriptor& field) {
 
 // The library knows the text of a Timestamp or a Duration only for its own types.
 template <typename WellKnown>
-bool read_time(pb::Message& message, const Json& json) {
-  WellKnown time;
-  return pb::util::JsonStringToMessage(json_text(json), &time).ok() &&
-         message.ParseFromString(time.SerializeAsString());
+void copy_time(const WellKnown& time, pb::Message& message) {
+  message.GetReflection()->SetInt64(&message, message.GetDescriptor()->field(0), time.seconds());
+  message.GetReflection()->SetInt32(&message, message.GetDescriptor()->field(1), time.nanos());
+}
+
+bool read_duration(pb::Message& message, const Json& json) {
+  pb::Duration time;
+  if (!pb::util::JsonStringToMessage(json_text(json), &time).ok()) return false;
+  copy_time(time, message);
+  return true;
+}
+
+bool read_timestamp(pb::Message& message, const Json& json) {
+  using pb::util::TimeUtil;
+  pb::Timestamp time;
+  if (!TimeUtil::FromString(json.text(), &time) ||
+      time.seconds() < TimeUtil::kTimestampMinSeconds ||
+      time.seconds() > TimeUtil::kTimestampMaxSeconds)
+    return false;
+  copy_time(time, message);
+  return true;
 }
 
 // A float is not read as a double, which would round it twice.
@@ -166,8 +184,10 @@ class JsonReader {
     if (shape == Shape::kFirstField) return read_field(message, *type.field(0), json);
     if (shape == Shape::kValue) return read_value(message, json);
     if (is_text(shape)) return read_text(message, shape, json);
-    if (!json.is_object())
+    if (!json.is_object()) {
+      if (is_decimal(layout_, type) && read_decimal(message, json.text())) return {};
       return invalid(fmt::format("{} is no {}", excerpt(json), layout_.type_of(type).full_name));
+    }
     return shape == Shape::kAny ? read_any(message, json)
                                 : read_fields(message, json, has_type_member);
   }
@@ -188,8 +208,8 @@ class JsonReader {
     if (auto fits = spend(kBytesPerCall + kBytesPerCharacter * json.text().size()); !fits)
       return fits;
     if (json.is_string() && (shape == Shape::kFieldMask  ? read_field_mask(message, json.text())
-                             : shape == Shape::kDuration ? read_time<pb::Duration>(message, json)
-                                                         : read_time<pb::Timestamp>(message, json)))
+                             : shape == Shape::kDuration ? read_duration(message, json)
+                                                         : read_timestamp(message, json)))
       return {};
     return invalid(
         fmt::format("{} is no {}", excerpt(json), layout_.type_of(*message.GetDescriptor()).name));
@@ -216,38 +236,29 @@ class JsonReader {
     return {};
   }
 
-  const FieldDescriptor* find_field(const pb::Descriptor& type, std::string_view name) {
-    const auto [fields, is_new] = fields_.try_emplace(&type);
-    for (int at = 0; is_new && at < type.field_count(); ++at) {
-      const Field& field = layout_.field_of(*type.field(at));
-      // The schema's names come first, because decoded records have them.
-      fields->second[field.name] = type.field(at);
-      fields->second.emplace(json_name_of(field), type.field(at));
-    }
-    const auto found = fields->second.find(name);
-    return found == fields->second.end() ? nullptr : found->second;
-  }
-
   wire::Status read_fields(pb::Message& message, const Json& json, bool has_type_member) {
     const pb::Descriptor& type = *message.GetDescriptor();
-    std::set<const void*> taken;  // fields and oneofs
+    // By the index of the field.  The first field of a oneof stands for all of them.
+    std::vector<bool> is_taken(static_cast<size_t>(type.field_count()));
     for (const Json& member : json.items()) {
       if (has_type_member && member.name() == "@type") continue;
-      const FieldDescriptor* const field = find_field(type, member.name());
+      const FieldDescriptor* const field = layout_.find_field(type, member.name());
       if (field == nullptr)
         return invalid(
             fmt::format("{} has no field {:.80}", layout_.type_of(type).full_name, member.name()));
       if (member.is_null() && (field->is_repeated() || !takes_null(layout_, *field))) continue;
-      const void* const oneof = field->containing_oneof();
-      wire::Status status = taken.insert(oneof != nullptr ? oneof : field).second
-                                ? read_field(message, *field, member)
-                                : invalid("this field, or its oneof, has a value already");
+      const pb::OneofDescriptor* const oneof = field->containing_oneof();
+      const auto slot = static_cast<size_t>((oneof != nullptr ? oneof->field(0) : field)->index());
+      wire::Status status = is_taken[slot]
+                                ? invalid("this field, or its oneof, has a value already")
+                                : read_field(message, *field, member);
+      is_taken[slot] = true;
       if (status) continue;
       path_.insert(0, "/" + member.name());
       return status;
     }
     for (int at = 0; at < type.field_count(); ++at) {
-      if (type.field(at)->is_required() && !taken.contains(type.field(at)))
+      if (type.field(at)->is_required() && !is_taken[static_cast<size_t>(at)])
         return invalid(
             fmt::format("the field {} is required", layout_.full_name_of(*type.field(at))));
     }
@@ -288,8 +299,6 @@ class JsonReader {
   }
 
   const Layout& layout_;
-  std::map<const pb::Descriptor*, std::map<std::string, const FieldDescriptor*, std::less<>>>
-      fields_;  // by both names
   size_t bytes_ = 0;
   std::string path_;  // of the problem
 };

@@ -86,8 +86,13 @@ class Layout::Builder {
     layout_.descriptors_[&message] = &built;
     layout_.sources_[&built] = {&message, &message.fields, shape_of_type(message)};
     for (int at = 0; at < built.field_count(); ++at) {
-      if (const Fields* const entry = layout_.field_of(*built.field(at)).map_entry())
+      const Field& field = layout_.field_of(*built.field(at));
+      if (const Fields* const entry = field.map_entry())
         layout_.sources_[built.field(at)->message_type()] = {&message, entry};
+      // The schema's names come first, because decoded records have them.
+      layout_.fields_by_name_[{&built, field.name}] = built.field(at);
+      const std::string& json_name = layout_.json_names_.emplace_back(json_name_of(field));
+      layout_.fields_by_name_.try_emplace({&built, json_name}, built.field(at));
     }
   }
 
@@ -176,6 +181,7 @@ wire::Result<std::unique_ptr<const Layout>> Layout::build(const Model& model) {
   for (const File& file : model.files()) builder.add_file(file);
   if (!builder.error().empty())
     return invalid("libprotobuf refuses the schema: " + builder.error());
+  layout->any_type_ = layout->descriptor_of(model.built_in().find_type("google.protobuf.Any"));
   return std::unique_ptr<const Layout>(std::move(layout));
 }
 
@@ -186,6 +192,12 @@ const pb::Descriptor* Layout::descriptor_of(const NamedType* message) const {
 
 const pb::Descriptor* Layout::packed_type(std::string_view url) const {
   return descriptor_of(model_.find_type(url.substr(url.rfind('/') + 1)));
+}
+
+const pb::FieldDescriptor* Layout::find_field(const pb::Descriptor& message,
+                                              std::string_view name) const {
+  const auto found = fields_by_name_.find(std::pair(&message, name));
+  return found == fields_by_name_.end() ? nullptr : found->second;
 }
 
 const Field& Layout::field_of(const pb::FieldDescriptor& field) const {

@@ -5,9 +5,12 @@
 // A Layout does not change, and any thread may use it.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
+#include <string>
 #include <string_view>
+#include <utility>
 
 #include <google/protobuf/dynamic_message.h>
 
@@ -46,12 +49,16 @@ class Layout {
   const pb::Descriptor* descriptor_of(const NamedType* message) const;
   // The same for the type that the URL in an Any names.
   const pb::Descriptor* packed_type(std::string_view url) const;
+  // Null if the schema does not import google.protobuf.Any.
+  const pb::Descriptor* any_type() const { return any_type_; }
 
   // For the entry of a map, the message that has the map.
   const NamedType& type_of(const pb::Descriptor& message) const {
     return *sources_.at(&message).type;
   }
   Shape shape_of(const pb::Descriptor& message) const { return sources_.at(&message).shape; }
+  // Finds a field by its own name, or else by its JSON name.  Returns null if there is none.
+  const pb::FieldDescriptor* find_field(const pb::Descriptor& message, std::string_view name) const;
   const Field& field_of(const pb::FieldDescriptor& field) const;
   std::string full_name_of(const pb::FieldDescriptor& field) const;
   // REQUIRES: the type of the field is an enum.
@@ -76,6 +83,10 @@ class Layout {
   wire::HashMap<const NamedType*, const pb::Descriptor*> descriptors_;
   wire::HashMap<const pb::Descriptor*, Source> sources_;
   std::map<const NamedType*, FieldIndex> constants_;
+  std::deque<std::string> json_names_;  // which the keys of fields_by_name_ point to
+  wire::HashMap<std::pair<const pb::Descriptor*, std::string_view>, const pb::FieldDescriptor*>
+      fields_by_name_;
+  const pb::Descriptor* any_type_ = nullptr;
 };
 
 }  // namespace schema::protobuf

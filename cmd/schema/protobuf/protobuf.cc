@@ -103,9 +103,12 @@ class ProtobufSchema final : public Schema {
     return layout() ? protobuf::message_of(**layout(), data) : "";
   }
   // Without a layout, encode() reports the problem.
-  std::string cell_json(std::string_view column, std::string_view cell,
+  std::string cell_json(std::string_view column, Cell cell,
                         std::string_view message) const override {
     return layout() ? protobuf::cell_json(**layout(), column, cell, message) : "";
+  }
+  wire::Result<std::string> decode_readable(std::string_view data) const {
+    return layout() ? protobuf::decode_readable(**layout(), data) : layout().error();
   }
 
  private:
@@ -128,6 +131,10 @@ class ProtobufSchema final : public Schema {
 };
 
 }  // namespace
+
+wire::Result<std::string> decode_readable(const Schema& schema, std::string_view data) {
+  return static_cast<const ProtobufSchema&>(schema).decode_readable(data);
+}
 
 wire::Result<SchemaPtr> parse(std::string_view text, const std::vector<Import>& imports,
                               Origin origin) {

@@ -5,6 +5,8 @@
 
 namespace schema::protobuf {
 
+// Schema::decode(), with Confluent's decimals as numbers.  REQUIRES: the schema is Protobuf's.
+wire::Result<std::string> decode_readable(const Schema& schema, std::string_view data);
 wire::Result<SchemaPtr> parse(std::string_view text, const std::vector<Import>& imports,
                               Origin origin);
 

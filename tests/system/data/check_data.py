@@ -3,11 +3,13 @@ import os
 import sys
 import tempfile
 
+import any_producer
 import backups
 import copies
 import foreign_files
 import harness
 import mixtures
+import ordinary_input
 import other_clusters
 import placement
 import seeds
@@ -18,7 +20,7 @@ def main() -> int:
     harness.Odradek.prepare()
     harness.end_all_on_signals()
     stories = [*seeds.STORIES, *copies.STORIES, *foreign_files.STORIES, *other_clusters.STORIES, *team.STORIES,
-               *backups.STORIES, *placement.STORIES, *mixtures.STORIES]
+               *backups.STORIES, *placement.STORIES, *mixtures.STORIES, *any_producer.STORIES, *ordinary_input.STORIES]
     if sys.argv[1:] == ['--apache']:
         stories = [copies.from_apache_and_back]
     elif sys.argv[1:]:

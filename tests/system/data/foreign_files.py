@@ -103,8 +103,10 @@ def an_export_keeps_format_1_for_the_files_that_stay() -> None:
 
 def plain_values_do_not_get_among_encoded_ones() -> None:
     start = f'dev --memory --port 0 --schema-registry 0 {SEED}'
-    save({'seed/orders.json': [{'id': 3}, {'note': 'x'}], 'seed/schemas/orders-value.avsc': ORDER})
+    save({'seed/orders.json': [{'id': 3}, {'note': 'x'}], 'seed/schemas/orders-value.txt': ORDER})
     odradek(None, start, 1, 'would not encode')
+    Path('seed/schemas/orders-value.txt').rename('seed/schemas/orders-value.avsc')
+    odradek(None, start, 1, 'does not fit orders-value')
     manifest = {'schemas': [{'subject': 'orders-value', 'version': 1, 'file': 'orders-value.avsc'}]}
     save({'seed/odradek.json': manifest})
     odradek(None, start, 1, 'does not fit orders-value')

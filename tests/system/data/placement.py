@@ -3,7 +3,7 @@ import json
 from pathlib import Path
 
 from confluent_kafka import Producer
-from data_steps import SECONDS, Local, equal, odradek, records
+from data_steps import SECONDS, Local, equal, odradek, records, save
 from seeds import SEED
 
 # These are librdkafka's names for the partitioners of Java, of itself and of Sarama.
@@ -71,4 +71,25 @@ def another_number_of_partitions() -> None:
     expect_one_partition_for_each(Local(f'dev --memory {SEED}').bootstrap, 'users', partitioner, KEYS)
 
 
-STORIES = [edited_keys_go_to_their_own_partitions, chosen_partitions_come_back, another_number_of_partitions]
+def writers_follow_the_keys_of_a_topic() -> None:
+    at = Local().bootstrap
+    for topic in PARTITIONERS:
+        odradek(at, f'topic create {topic} -p 6')
+        write(at, topic, topic, KEYS)
+        odradek(at, f'produce {topic} -K :', given=''.join(f'{key}:value\n' for key in KEYS))
+        save({f'more/{topic}.json': [{'id': key} for key in KEYS], 'more/odradek.json': {'topics': {topic: {'key': 'id'}}}})
+        odradek(at, f'import more -t {topic} --append')
+        found = records(at, topic)
+        equal((len(found), len({(record[0], record[2]) for record in found})), (3 * len(KEYS), len(KEYS)))
+
+
+def a_new_topic_gets_the_named_partitioner() -> None:
+    save({'seed/users.json': [{'id': key} for key in KEYS], 'seed/odradek.json': {'topics': {'users': {'key': 'id', 'partitioner': 'crc32'}}}})
+    at = Local(f'dev --memory --set num.partitions=6 {SEED}').bootstrap
+    odradek(at, 'produce copy seed/users.json --format json --key-field id --partitioner crc32')
+    for topic in 'users', 'copy':
+        expect_one_partition_for_each(at, topic, 'consistent_random', KEYS)
+
+
+STORIES = [edited_keys_go_to_their_own_partitions, chosen_partitions_come_back, another_number_of_partitions, writers_follow_the_keys_of_a_topic,
+           a_new_topic_gets_the_named_partitioner]

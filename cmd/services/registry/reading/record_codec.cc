@@ -59,14 +59,19 @@ std::optional<wire::Result<Decoded>> RecordDecoder::decode(std::string_view topi
   const auto failure = [&name](const wire::Error& error) {
     return wire::Error{error.code, fmt::format("schema {}: {}", name->text, error.detail)};
   };
-  const auto schema = find(name->is_guid ? "/schemas/guids/" + name->text
-                                         : fmt::format("/schemas/ids/{}?subject={}-{}", name->text,
-                                                       wire::percent_encoded(topic), word));
-  if (!schema) return failure(schema.error());
-  auto json = indexes.empty() ? to_json_(**schema, *bytes)
-                              : to_json_(**schema, std::string(indexes) + std::string(*bytes));
+  Recent& recent = part == Part::kKey ? recent_key_ : recent_value_;
+  if (recent.name != name->text || recent.topic != topic) {
+    auto found = find(name->is_guid ? "/schemas/guids/" + name->text
+                                    : fmt::format("/schemas/ids/{}?subject={}-{}", name->text,
+                                                  wire::percent_encoded(topic), word));
+    if (!found) return failure(found.error());
+    recent = {std::string(topic), name->text, *std::move(found)};
+  }
+  const schema::Schema& schema = *recent.schema;
+  auto json = indexes.empty() ? to_json_(schema, *bytes)
+                              : to_json_(schema, std::string(indexes) + std::string(*bytes));
   if (!json) return failure(json.error());
-  return Decoded{name->text, (*schema)->type(), *std::move(json)};
+  return Decoded{name->text, schema.type(), *std::move(json)};
 }
 
 wire::Result<schema::SchemaPtr> RecordDecoder::find(const std::string& target) {
@@ -128,20 +133,6 @@ bool RecordEncoder::takes_arrays() const {
   // A JSON Schema may refuse only the empty array.
   const auto root = wire::Json::parse(*schema_->text(schema::Form::kCanonical));
   return !root || (*root)["type"].text() != "object";
-}
-
-wire::Result<std::string> RecordEncoder::typed_row(std::string_view row) const {
-  const auto cells = wire::Json::parse(row);
-  if (!cells) return cells.error();
-  std::string json = "{";
-  for (const wire::Json& cell : cells->items()) {
-    const std::string typed = schema_->cell_json(cell.name(), cell.text(), message_);
-    if (typed.empty()) continue;
-    if (json.size() > 1) json += ',';
-    wire::append_quoted(cell.name(), json);
-    (json += ':') += typed;
-  }
-  return json + '}';
 }
 
 wire::Result<std::string> RecordEncoder::encode_data(std::string_view json,

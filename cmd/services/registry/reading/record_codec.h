@@ -46,6 +46,13 @@ class RecordDecoder {
     Time until;
   };
 
+  // The schema of the last key or value, which the next one nearly always has, too.
+  struct Recent {
+    std::string topic;
+    std::string name;
+    schema::SchemaPtr schema;
+  };
+
   wire::Result<schema::SchemaPtr> find(const std::string& target);
 
   RegistryClient registry_;
@@ -53,6 +60,8 @@ class RecordDecoder {
   std::map<std::string, Known> known_;
   size_t known_bytes_ = 0;
   std::optional<Known> outage_;
+  Recent recent_key_;
+  Recent recent_value_;
 };
 
 class RecordEncoder {
@@ -66,8 +75,10 @@ class RecordEncoder {
 
   // False if the schema is for objects or scalars, so that an array can only be a list of values.
   bool takes_arrays() const;
-  // Gives the cells of a row of CSV, which is an object of strings, the types of their fields.
-  wire::Result<std::string> typed_row(std::string_view row) const;
+  // See Schema::cell_json().
+  std::string cell_json(std::string_view column, std::optional<std::string_view> cell) const {
+    return schema_->cell_json(column, cell, message_);
+  }
 
   // As in Avro's own JSON, a string has the bytes of a decimal, and not its digits.
   void read_decimals_as_bytes() { has_decimals_as_bytes_ = true; }

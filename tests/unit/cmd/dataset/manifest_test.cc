@@ -6,10 +6,12 @@ namespace dataset {
 namespace {
 
 TEST(DataManifest, ReadsWhatItWrites) {
-  const auto first = parse_manifest(R"({"topics": {"a": {"partitions": 2, "key": "id",
+  const auto first =
+      parse_manifest(R"({"topics": {"a": {"partitions": 2, "key": "id", "partitioner": "crc32",
       "configs": {"retention.ms": -1}, "groups": {"g": {"0": 7, "1": "end"}}}}})");
   const TopicEntry topic = parse_manifest(*manifest_text(*first))->topics.at("a");
   EXPECT_EQ(topic.key_field, "id");
+  EXPECT_EQ(topic.partitioner, client::Partitioner::kCrc32);
   EXPECT_EQ(topic.configs.at("retention.ms"), "-1");
   EXPECT_TRUE(topic.groups.at("g") == (GroupPositions{{0, 7}, {1, kEndPosition}}));
 }
@@ -21,7 +23,8 @@ TEST(DataManifest, IsWrittenInTheNewestFormatUnlessItStatesFormat1) {
 
 TEST(DataManifest, SaysWhatIsWrong) {
   for (const auto& [text, why] : std::map<std::string, std::string>{
-           {R"({"format": 3, "new": 1})", "newer Odradek"},
+           {R"({"format": 4, "new": 1})", "newer Odradek"},
+           {R"({"topics": {"a": {"partitioner": "java"}}})", "\"crc32\" for librdkafka"},
            {"{\n,}", "line 2"},
            {R"({"topics": {"a": {"partitons": 3}}})", "\"partitons\" is none of"},
            {R"({"topics": {"a": {"partitions": 0}}})", "from 1 to"},

@@ -23,9 +23,10 @@ TEST(KeyErrors, NameAKeyBeforeTheJson) {
     EXPECT_THAT(error_of_first_json_record(text), testing::Not(names_key));
 }
 
-TEST(KeyErrors, SayThatAFieldMustBeAtTheTopLevel) {
-  EXPECT_THAT(error_of_first_json_record(R"({"user":{"id":1}})", "user.id"),
-              testing::HasSubstr("top level"));
+TEST(KeyErrors, NameThePathOfAMissingField) {
+  for (const char* text : {R"({"user":{"di":1}})", R"({"user":1})", R"({"id":1})"})
+    EXPECT_THAT(error_of_first_json_record(text, "user.id"),
+                testing::HasSubstr("\"user.id\" is missing"));
 }
 
 }  // namespace

@@ -10,7 +10,7 @@ namespace {
 constexpr int32_t kSourcePartitions = 6;
 
 // Surveys keys that `hash` has placed, and reads the result back from its text.
-KeyPlacement::Options placement_after_export(KeyHash hash, size_t keys) {
+KeyPlacement::Options placement_after_export(Partitioner hash, size_t keys) {
   PartitioningSurvey survey(kSourcePartitions);
   for (size_t number = 0; number < keys; ++number) {
     const std::string key = std::to_string(number);
@@ -32,15 +32,16 @@ std::string placed(const KeyPlacement::Options& options, const std::string& key,
 }
 
 TEST(KeyPlacement, FollowsThePartitionerOfTheSource) {
-  for (const KeyHash hash : {KeyHash::kMurmur2, KeyHash::kCrc32, KeyHash::kFnv1a}) {
+  for (const Partitioner hash : {Partitioner::kMurmur2, Partitioner::kCrc32, Partitioner::kFnv1a}) {
     const std::string own = std::to_string(partition_by(hash, "new", kSourcePartitions));
     for (wire::PartitionIndex line = -1; line < kSourcePartitions; ++line)
-      EXPECT_EQ(placed(placement_after_export(hash, 50), "new", line), own) << name_of(hash);
+      EXPECT_EQ(placed(placement_after_export(hash, 50), "new", line), own)
+          << client::partitioner_name(hash);
   }
 }
 
 TEST(KeyPlacement, OffersToKeepOnlyPartitionsThatTheTopicHas) {
-  KeyPlacement::Options options = placement_after_export(KeyHash::kCrc32, 50);
+  KeyPlacement::Options options = placement_after_export(Partitioner::kCrc32, 50);
   options.partitions = kSourcePartitions + 1;
   EXPECT_THAT(placed(options, "a", 1), testing::HasSubstr("--keep-partitions"));
   options.partitions = kSourcePartitions - 1;
@@ -64,11 +65,11 @@ TEST(KeyPlacement, KeepsThePartitionsOfAFileThatNoExportDescribes) {
 }
 
 TEST(KeyPlacement, NeedsConsentForAnotherNumberOfPartitions) {
-  KeyPlacement::Options options = placement_after_export(KeyHash::kCrc32, 50);
+  KeyPlacement::Options options = placement_after_export(Partitioner::kCrc32, 50);
   options.partitions = 11;
   EXPECT_THAT(placed(options, "7", 0), testing::HasSubstr("--repartition"));
   options.misplaced = MisplacedKeys::kRepartition;
-  EXPECT_EQ(placed(options, "7", 0), std::to_string(partition_by(KeyHash::kCrc32, "7", 11)));
+  EXPECT_EQ(placed(options, "7", 0), std::to_string(partition_by(Partitioner::kCrc32, "7", 11)));
   options.has_groups = true;
   EXPECT_THAT(placed(options, "7", 0), testing::HasSubstr("--no-groups"));
 }
@@ -78,6 +79,14 @@ TEST(KeyPlacement, KeepsAllLinesIfTheChosenKeysWereTooMany) {
   for (size_t number = 0; number <= PartitioningSurvey::kChecksumsMax; ++number)
     survey.add(std::to_string(number), 0);
   EXPECT_EQ(placed({.source = survey.result(), .partitions = 2}, "new", 1), "1");
+}
+
+TEST(KeyPlacement, PrefersThePartitionerOfTheTarget) {
+  KeyPlacement::Options options = placement_after_export(Partitioner::kMurmur2, 50);
+  options.partitioner = Partitioner::kCrc32;
+  for (const char* key : {"a", "b", "c", "d"})
+    EXPECT_EQ(placed(options, key, -1),
+              std::to_string(partition_by(Partitioner::kCrc32, key, kSourcePartitions)));
 }
 
 }  // namespace

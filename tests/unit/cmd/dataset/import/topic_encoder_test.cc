@@ -25,7 +25,10 @@ Schemas schemas_for_encoding() {
   list("text", schema::Type::kAvro, R"(["null", "string"])");
   list("proto", schema::Type::kProtobuf,
        R"(syntax = "proto3"; package p; message A {} message B { int32 n = 1; })");
-  list("json", schema::Type::kJson, "{}");
+  list("json", schema::Type::kJson, R"({"properties": {"a": {"type": "integer"}}})");
+  list("parcel", schema::Type::kAvro, R"({"type": "record", "name": "P", "fields": [
+      {"name": "day", "type": {"type": "int", "logicalType": "date"}},
+      {"name": "tags", "type": {"type": "array", "items": "string"}}]})");
   return schemas;
 }
 
@@ -33,7 +36,8 @@ Schemas schemas_for_encoding() {
 std::string encoded_record(std::string_view text, const RecordFile::Options& options,
                            const char* key_subject = "", const char* value_subject = "") {
   const FolderSchemas schemas(schemas_for_encoding());
-  TopicEncoder encoder(schemas, TopicEncoder::Ids::kOfFolder, [](const std::string&) {});
+  EncodingMemo memo;
+  TopicEncoder encoder(schemas, memo, TopicEncoder::Ids::kOfFolder, [](const std::string&) {});
   EXPECT_TRUE(encoder.use_subject(Part::kKey, key_subject, "", nullptr).ok());
   EXPECT_TRUE(encoder.use_subject(Part::kValue, value_subject, "", nullptr).ok());
   RecordFile file("", bytes_in_pieces(text), options);
@@ -51,12 +55,17 @@ std::string exported_line(const char* subject, const std::string& value,
   if (!header.empty()) record.headers = {{"__value_schema_id", header}};
   const auto text = RecordTexts(schemas).of(record, Part::kValue, {subject, 1});
   RecordNotes notes;
-  notes.value_schema = {subject + "/1"s, text.has_value(), text ? text->message : ""};
+  notes.value_schema = text ? text->note : SchemaNote{.name = subject + "/1"s};
   if (text) record.value = text->json;
   std::string line;
   append_record_line(0, record, notes, line);
   EXPECT_EQ(encoded_record(line, {FileFormat::kRecords}), "none|" + value) << line;
   return line;
+}
+
+std::string edited(std::string line, std::string_view from, std::string_view to) {
+  line.replace(line.find(from), from.size(), to);
+  return encoded_record(line, {FileFormat::kRecords});
 }
 
 TEST(TopicEncoder, EncodesValuesAndKeysByTheirSubjects) {
@@ -81,13 +90,68 @@ TEST(RecordTexts, AreDecodedIfTheyEncodeToTheSameBytes) {
               HasSubstr(R"({"n":5})"));
 }
 
-TEST(RecordTexts, StayBytesOtherwise) {
+TEST(TopicEncoder, TakesAKeyFromANestedField) {
+  const RecordFile::Options options{FileFormat::kJson, "user.id"};
+  EXPECT_THAT(encoded_record(R"({"user": {"id": 3}})", options, "row"),
+              testing::StartsWith("\0\0\0\0\1\6|"s));
+  EXPECT_THAT(encoded_record(R"({"user": {"id": 3}, "user.id": "a"})", options),
+              testing::StartsWith("a|"));
+}
+
+TEST(TopicEncoder, WritesATombstoneForANullWithAKey) {
+  EXPECT_EQ(encoded_record("null\n", {FileFormat::kJson}, "", "text"), "none|\0\0\0\0\2\0"s);
+  EXPECT_EQ(
+      encoded_record("k|null", {.format = FileFormat::kJson, .key_separator = "|"}, "", "text"),
+      "k|none");
+}
+
+TEST(RecordTexts, KeepTheBytesOfAnyProducer) {
+  using testing::HasSubstr;
+  EXPECT_THAT(exported_line("row", "\0\0\0\0\1\x86\0"s), HasSubstr(R"("value":{"id":3})"));
+  EXPECT_THAT(exported_line("proto", "\0\0\0\0\3\2\2\x10\7\x08\5"s),
+              HasSubstr(R"("value":{"n":5})"));
+  EXPECT_THAT(exported_line("proto", "\x08\0"s, "\1" + std::string(16, 'g') + "\2\2"),
+              HasSubstr(R"("value":{"n":0})"));
+  EXPECT_THAT(exported_line("json", "\0\0\0\0\4{\"a\": 1, \"b\": \"\\u00fc\"}\n"s),
+              HasSubstr(R"("value":{"a":1,"b":"\u00fc"})"));
+}
+
+TEST(RecordTexts, AreEncodedAnewOnlyIfEdited) {
+  const std::string value =
+      "\0\0\0\0\5\2\1\x10\x0e"
+      "fragile\0"s;
+  const std::string line = exported_line("parcel", value);
+  EXPECT_THAT(line, testing::HasSubstr(R"("value":{"day":"1970-01-02","tags":["fragile"]})"));
+  EXPECT_EQ(edited(line, R"("day":"1970-01-02",)", R"( "day" : 1, )"), "none|" + value);
+  EXPECT_EQ(edited(line, "fragile", "box"), "none|\0\0\0\0\5\2\2\6box\0"s);
+  EXPECT_THAT(edited(line, "1970-01-02", "soon"), testing::HasSubstr("no date"));
+}
+
+TEST(RecordTexts, ComeBackIfTheirProducerHasBrokenTheSchema) {
+  const std::string line = exported_line("json", "\0\0\0\0\4{\"a\": \"one\"}"s);
+  EXPECT_EQ(edited(line, R"("one")", "1"), "none|\0\0\0\0\4{\"a\":1}"s);
+  EXPECT_THAT(edited(line, "one", "two"), testing::HasSubstr("does not fit"));
+}
+
+TEST(RecordTexts, KeepTheWindowOfAnEditedKey) {
+  const Schemas schemas = schemas_for_encoding();
+  const std::string key = "\0\0\0\0\1\6window.."s;
+  wire::RecordView record;
+  record.key = key;
+  const auto text = RecordTexts(schemas).of(record, Part::kKey, {"row", 1});
+  ASSERT_TRUE(text);
+  record.key = text->json;
+  RecordNotes notes;
+  notes.key_schema = text->note;
+  std::string line;
+  append_record_line(0, record, notes, line);
+  EXPECT_EQ(edited(line, R"({"id":3})", R"({"id":4})"), "\0\0\0\0\1\x08window..|none"s);
+}
+
+TEST(RecordTexts, StayBytesIfJsonCannotShowThem) {
   const auto in_base64 = testing::HasSubstr(R"("value_encoding":"base64")");
   EXPECT_THAT(exported_line("row", "\0\0\0\0\1\6window.."s), in_base64);
-  EXPECT_THAT(exported_line("row", "\0\0\0\0\1\x86\0"s), in_base64);
   EXPECT_THAT(exported_line("text", "\0\0\0\0\2\0"s), in_base64);
-  EXPECT_THAT(exported_line("proto", "\0\0\0\0\3\2\2\x10\5"s), in_base64);
-  EXPECT_THAT(exported_line("json", "\0\0\0\0\4{\"a\": 1}"s), in_base64);
 }
 
 }  // namespace
