@@ -43,7 +43,7 @@ function controlsOf (running, down, login, fixture) {
     for (const node of among.filter(each => down.has(each))) process.emitWarning(`node ${node} is down, so ${consequence}`, 'OdradekWarning')
   }
 
-  const call = (node, method, path, body, seconds = path === 'reset' ? SEED_SECONDS : HTTP_SECONDS) => new Promise((resolve, reject) => {
+  const contentOf = (node, method, path, body, seconds = path === 'reset' ? SEED_SECONDS : HTTP_SECONDS) => new Promise((resolve, reject) => {
     const text = body ? JSON.stringify(body, checkedForJson) : ''
     const request = http.request(`http://${running().get(node)}/api/v1/${path}`, {
       method,
@@ -55,17 +55,19 @@ function controlsOf (running, down, login, fixture) {
       const chunks = []
       response.on('data', chunk => chunks.push(chunk)).on('error', reject).on('end', () => {
         const content = Buffer.concat(chunks).toString()
+        if (response.statusCode === 200) return resolve(content)
         const parsed = content.startsWith('{') ? JSON.parse(content) : { error: '', message: content }
         if (response.statusCode === 413 && !parsed.error) {
           parsed.message = `the request has ${text.length} bytes, which is more than the HTTP port takes: use a Kafka client`
         }
-        response.statusCode === 200 ? resolve(parsed) : reject(Object.assign(new Error(parsed.message), { code: parsed.error, status: response.statusCode }))
+        reject(Object.assign(new Error(parsed.message), { code: parsed.error, status: response.statusCode }))
       })
     })
     request.on('timeout', () => request.destroy(new Error(`timed out after ${seconds} s`)))
     request.on('error', error => reject(new Error(`node ${node} does not respond to ${method} ${path}: ${error.message}`)))
     request.end(text)
   })
+  const call = async (...request) => JSON.parse(await contentOf(...request))
   const unless = pattern => error => {
     if (!pattern.test(error.code)) throw error
   }
@@ -217,7 +219,7 @@ function controlsOf (running, down, login, fixture) {
   }
 
   return {
-    ...recordsOf(async (path, body) => call(nodes()[0], 'POST', path, body), timedOut),
+    ...recordsOf(async (path, body) => call(nodes()[0], 'POST', path, body), async query => contentOf(nodes()[0], 'GET', `record${queryOf(query)}`), timedOut),
     group: id => groupOf(id, { nodes, call, queryOf, timedOut }),
     summary: taking(0, 'summary', summary),
     faults: { fail: taking(2, 'fail', fail), clear: taking(0, 'faults.clear', clear) },

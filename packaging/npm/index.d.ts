@@ -89,11 +89,17 @@ export interface SendOptions {
   key?: Data
   /** An array of values repeats the header. */
   headers?: Record<string, Data | Data[]> | Map<string, Data | Data[]> | Array<[string, Data]>
-  /** By default the one that Java's producer chooses for the key. */
+  /** By default the one that the topic's producers choose for the key, or else Java's. */
   partition?: number
   /** A number is milliseconds since 1970. Now by default. */
   timestamp?: number | Date | null
 }
+/** Keys and values are what JSON can hold, and the latest schema of a subject encodes them. */
+export type EncodingOptions = Omit<SendOptions, 'key'> & {
+  key?: unknown
+  /** By default TOPIC-key, if there is such a subject. An empty one leaves the key plain. */
+  keySubject?: string
+} & ({ encode: true, valueSubject?: string } | { valueSubject: string } | { keySubject: string })
 export interface Sent {
   partition: number
   offset: number
@@ -105,6 +111,12 @@ export interface StoredRecord extends Sent {
   /** Null in a tombstone. */
   value: Bytes | null
   headers: Array<[string, Bytes | null]>
+}
+
+/** A key or value that names a schema is what JSON.parse() makes of its JSON, with a BigInt for a long number. */
+export interface DecodedRecord<Value = any, Key = any> extends Omit<StoredRecord, 'key' | 'value'> {
+  key: Key
+  value: Value
 }
 
 export interface Partition {
@@ -150,8 +162,11 @@ export interface Controls {
   tap (filter?: Filter & { api?: string | string[] }): Promise<Tap>
   /** Resolves when the record is acknowledged. A value of null is a tombstone. A missing topic is created as for any producer. */
   send (topic: string, value: Data, options?: SendOptions): Promise<Sent>
+  /** With `encode: true`, the subject TOPIC-value encodes the value. */
+  send (topic: string, value: unknown, options: EncodingOptions): Promise<Sent>
   /** All committed records of the topic, once there are at least `count` (1); by partition and offset. Waits up to 10 s by default. */
   awaitRecords (topic: string, count?: number, timeout?: Duration): Promise<StoredRecord[]>
+  awaitRecords<Value = any, Key = any> (topic: string, count: number, timeout: Duration | undefined, options: { decode: true }): Promise<Array<DecodedRecord<Value, Key>>>
   /** The group need not exist yet. */
   group (id: string): Group
   /** The topics, the groups with the reasons why they may read nothing, and the open transactions; or, within 3 s, why these are not known. */

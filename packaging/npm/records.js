@@ -1,7 +1,8 @@
 // Sends and awaits records through a broker's HTTP port, so that it needs no Kafka client.
 'use strict'
 const { types } = require('util')
-const { countOf, entriesOf, isAbsent, millisecondsOf, optionsOf, refuse, taking } = require('./arguments')
+const { countOf, entriesOf, flagOf, isAbsent, millisecondsOf, optionsOf, refuse, taking } = require('./arguments')
+const { decodedRecords, encodedBy } = require('./schemas')
 
 // Taken now, because a test may replace the timers with fakes.
 const { setTimeout } = require('timers')
@@ -41,20 +42,34 @@ function oneAtATime (request) {
 
 const pause = () => new Promise(resolve => setTimeout(resolve, 20))
 
-// `post` takes a path of the JSON API and a body.  `timedOut` resolves to the error of a wait.
-function recordsOf (post, timedOut) {
-  const produce = oneAtATime(record => post('produce', record))
+// Returns the members that a request may have for the key.  The next ones count if the subject of the first is missing.
+function keyChoices (topic, key, keySubject, encodesValue) {
+  if (keySubject) return [encodedBy(keySubject, 'key', key)]
+  if (!encodesValue || keySubject === '' || key === null || types.isUint8Array(key)) return [encoded('key', key)]
+  // Most topics have plain keys.
+  return [encodedBy(`${topic}-key`, 'key', key), ...typeof key === 'string' ? [encoded('key', key)] : []]
+}
+
+// `post` takes a path of the JSON API and a body, and `readPart` the query for a key or value.  `timedOut` resolves to the error of a wait.
+function recordsOf (post, readPart, timedOut) {
+  const produce = oneAtATime(([record, fallback]) => post('produce', record).catch(error => {
+    if (!fallback || error.code !== 'RESOURCE_NOT_FOUND') throw error
+    return post('produce', fallback)
+  }))
   const read = oneAtATime(query => post('records', query))
 
   async function send (topic, value, options = {}) {
-    const { key = null, headers, partition, timestamp } = optionsOf('send', options, ['key', 'headers', 'partition', 'timestamp'])
-    const record = { topic, create_topic: true, headers: encodedHeaders(headers ?? []), ...encoded('key', key), ...encoded('value', value) }
+    const { key = null, headers, partition, timestamp, encode, keySubject, valueSubject } =
+      optionsOf('send', options, ['key', 'headers', 'partition', 'timestamp', 'encode', 'keySubject', 'valueSubject'])
+    const subject = valueSubject || (flagOf('encode', encode) && `${topic}-value`)
+    const record = { topic, create_topic: true, headers: encodedHeaders(headers ?? []), ...subject ? encodedBy(subject, 'value', value) : encoded('value', value) }
     if (!isAbsent(partition)) record.partition = countOf('partition', partition)
     if (!isAbsent(timestamp)) record.timestamp = countOf('timestamp', types.isDate(timestamp) ? timestamp.getTime() : timestamp)
-    return produce(record)
+    return produce(keyChoices(topic, key, keySubject, subject).map(members => ({ ...record, ...members })))
   }
 
-  async function awaitRecords (topic, count = 1, timeout = 10000) {
+  async function awaitRecords (topic, count = 1, timeout = 10000, options = {}) {
+    const decodes = flagOf('decode', optionsOf('awaitRecords', options, ['decode']).decode)
     countOf('the count of awaitRecords', count)
     const deadline = now() + millisecondsOf(timeout)
     const records = []
@@ -67,7 +82,10 @@ function recordsOf (post, timedOut) {
       })
       if (!step) continue
       records.push(...step.records.map(recordOf))
-      if (records.length >= count && step.remaining === 0) return records.sort((one, other) => one.partition - other.partition || one.offset - other.offset)
+      if (records.length >= count && step.remaining === 0) {
+        records.sort((one, other) => one.partition - other.partition || one.offset - other.offset)
+        return decodes ? decodedRecords(topic, records, read, readPart) : records
+      }
       if (now() > deadline) {
         const unread = step.remaining > 0 ? `, and up to ${step.remaining} that are not read yet: raise the timeout` : ''
         throw await timedOut(`${topic} has ${records.length} of ${count} records after ${millisecondsOf(timeout)} ms${unread}`, { topic })
@@ -78,7 +96,7 @@ function recordsOf (post, timedOut) {
     }
   }
 
-  return { send: taking(3, 'send', send), awaitRecords: taking(3, 'awaitRecords', awaitRecords) }
+  return { send: taking(3, 'send', send), awaitRecords: taking(4, 'awaitRecords', awaitRecords) }
 }
 
 module.exports = { recordsOf }

@@ -18,7 +18,8 @@ from odradek import _mode, _records, _releases, program
 from odradek._arguments import Folder, Topics, flag_of, http_url_of, seed_of, settings_of, text_of
 from odradek._container import MESSAGE, Container
 from odradek._groups import Group
-from odradek._records import Data, Headers, Record, Sent, Timestamp
+from odradek._records import Headers, Record, Sent, Timestamp
+from odradek._schemas import Encoding
 from odradek._scratch import Scratch, may_use_ram_disk, remove_home
 from odradek.controls import SEED_SECONDS, BrokerError, Clock, Duration, Faults, Ports, Tap, _wait, _wait_async
 
@@ -137,25 +138,35 @@ class Program:
         self._taps.append(tap)
         return tap
 
-    def send(self, topic: str, value: Data, key: Data = None, *, headers: Headers = None, partition: Optional[int] = None,
-             timestamp: Timestamp = None) -> Sent:
-        """Returns when the record is acknowledged.  A value of None is a tombstone.  A missing topic is created as for any producer."""
-        return _records.send(self._http(), topic, value, key, headers, partition, timestamp)
+    def send(self, topic: str, value: Any, key: Any = None, *, headers: Headers = None, partition: Optional[int] = None,
+             timestamp: Timestamp = None, encode: bool = False, key_subject: Optional[str] = None, value_subject: Optional[str] = None) -> Sent:
+        """Returns when the record is acknowledged.  A value of None is a tombstone.  A missing topic is created as for any producer.
 
-    async def send_async(self, topic: str, value: Data, key: Data = None, *, headers: Headers = None, partition: Optional[int] = None,
-                         timestamp: Timestamp = None) -> Sent:
+        Keys and values are str or bytes.  With `encode` they are what JSON can hold: the latest schema of TOPIC-value encodes the value, and
+        that of TOPIC-key the key, if there is one.  `value_subject` and `key_subject` name other subjects.
+        """
+        encoding = Encoding(flag_of('encode', encode), key_subject, value_subject)
+        return _records.send(self._http(), topic, value, key, headers, partition, timestamp, encoding)
+
+    async def send_async(self, topic: str, value: Any, key: Any = None, *, headers: Headers = None, partition: Optional[int] = None,
+                         timestamp: Timestamp = None, encode: bool = False, key_subject: Optional[str] = None, value_subject: Optional[str] = None) -> Sent:
         """As `send`, while other tasks of asyncio run."""
-        return await asyncio.wrap_future(_sender_of(os.getpid()).submit(self.send, topic, value, key, headers=headers, partition=partition, timestamp=timestamp))
+        return await asyncio.wrap_future(_sender_of(os.getpid()).submit(
+            self.send, topic, value, key, headers=headers, partition=partition, timestamp=timestamp, encode=encode, key_subject=key_subject,
+            value_subject=value_subject))
 
-    def await_records(self, topic: str, count: int = 1, timeout: Duration = 10) -> List[Record]:
-        """All committed records of the topic, once there are at least `count`; by partition and offset."""
-        reading = _records.Reading(self._http(), topic, count, timeout)
+    def await_records(self, topic: str, count: int = 1, timeout: Duration = 10, *, decode: bool = False) -> List[Record]:
+        """All committed records of the topic, once there are at least `count`; by partition and offset.
+
+        With `decode`, each key and value that names a schema is what `json.loads` makes of its JSON.
+        """
+        reading = _records.Reading(self._http(), topic, count, timeout, flag_of('decode', decode))
         _wait(reading.step, 'await_records')
         return reading.records
 
-    async def await_records_async(self, topic: str, count: int = 1, timeout: Duration = 10) -> List[Record]:
+    async def await_records_async(self, topic: str, count: int = 1, timeout: Duration = 10, *, decode: bool = False) -> List[Record]:
         """As `await_records`, while other tasks of asyncio run."""
-        reading = _records.Reading(self._http(), topic, count, timeout)
+        reading = _records.Reading(self._http(), topic, count, timeout, flag_of('decode', decode))
         await _wait_async(reading.step)
         return reading.records
 

@@ -4,6 +4,7 @@ import datetime
 import time
 from typing import Any, Dict, Iterable, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Tuple, Union
 
+from odradek._schemas import Decoder, Encoding, encoded_by
 from odradek.controls import BrokerError, Duration, Ports, _milliseconds, _Refused
 
 Data = Union[None, str, bytes, bytearray, memoryview]
@@ -23,8 +24,8 @@ class Sent(NamedTuple):
 class _Fields(NamedTuple):
     partition: int
     offset: int
-    key: Optional[bytes]
-    value: Optional[bytes]  # None in a tombstone
+    key: Any  # bytes or None, unless it is decoded
+    value: Any  # the same; None in a tombstone
 
 
 class Record(_Fields):
@@ -41,7 +42,7 @@ def _encoded(name: str, data: Data, what: str) -> Dict[str, Optional[str]]:
     if data is None:
         return {name: None}
     if not isinstance(data, (str, bytes, bytearray, memoryview)):
-        raise TypeError('%s takes str, bytes or None, not %s: serialize it, as with json.dumps()' % (what, type(data).__name__))
+        raise TypeError('%s takes str, bytes or None, not %s: serialize it, as with json.dumps(), or give encode=True for a schema' % (what, type(data).__name__))
     return {name + '_base64': base64.b64encode(data.encode() if isinstance(data, str) else data).decode()}
 
 
@@ -68,8 +69,33 @@ def _record_of(found: Dict[str, Any]) -> Record:
     return record
 
 
-def send(ports: Ports, topic: str, value: Data, key: Data, headers: Headers, partition: Optional[int], timestamp: Timestamp) -> Sent:
-    record: Dict[str, Any] = {'topic': topic, 'headers': list(_encoded_headers(headers)), **_encoded('key', key, 'key'), **_encoded('value', value, 'value')}
+def _decoded_record(decoder: Decoder, plain: Record) -> Record:
+    place = plain.partition, plain.offset
+    record = Record(*place, decoder.decoded(*place, 'key', plain.key), decoder.decoded(*place, 'value', plain.value))
+    record.headers, record.timestamp = plain.headers, plain.timestamp
+    return record
+
+
+def _produce(ports: Ports, record: Dict[str, Any], key: Any, value: Any, encoding: Encoding) -> Any:
+    def post(members: Dict[str, Any]) -> Any:
+        return ports.call(ports.nodes()[0], 'POST', 'produce', {**record, **members, 'create_topic': True})
+
+    value_subject = encoding.value_subject or (record['topic'] + '-value' if encoding.encode else None)
+    record = {**record, **(encoded_by(value_subject, 'value', value) if value_subject else _encoded('value', value, 'value'))}
+    if encoding.key_subject:
+        return post(encoded_by(encoding.key_subject, 'key', key))
+    if value_subject and encoding.key_subject is None and not isinstance(key, (type(None), bytes, bytearray, memoryview)):
+        try:
+            return post(encoded_by(record['topic'] + '-key', 'key', key))
+        except _Refused as refusal:
+            # Most topics have plain keys.  If the value's subject is the missing one, the next request says so.
+            if refusal.name != 'RESOURCE_NOT_FOUND' or not isinstance(key, str):
+                raise
+    return post(_encoded('key', key, 'key'))
+
+
+def send(ports: Ports, topic: str, value: Any, key: Any, headers: Headers, partition: Optional[int], timestamp: Timestamp, encoding: Encoding) -> Sent:
+    record: Dict[str, Any] = {'topic': topic, 'headers': list(_encoded_headers(headers))}
     if isinstance(timestamp, datetime.datetime):
         timestamp = round(timestamp.timestamp() * 1000)
     for name, number, form in ('partition', partition, 'an int'), ('timestamp', timestamp, 'a datetime, or milliseconds since 1970 as an int'):
@@ -78,15 +104,16 @@ def send(ports: Ports, topic: str, value: Data, key: Data, headers: Headers, par
         if not isinstance(number, int):
             raise TypeError('%s takes %s, not %r' % (name, form, number))
         record[name] = number
-    sent = ports.call(ports.nodes()[0], 'POST', 'produce', {**record, 'create_topic': True})
+    sent = _produce(ports, record, key, value, encoding)
     return Sent(sent['partition'], sent['offset'])
 
 
 class Reading:
     """One call of `await_records`, in short steps, so that asyncio can cancel it."""
 
-    def __init__(self, ports: Ports, topic: str, count: int, timeout: Duration) -> None:
+    def __init__(self, ports: Ports, topic: str, count: int, timeout: Duration, decode: bool) -> None:
         self.records: List[Record] = []
+        self._decoder = Decoder(ports, topic) if decode else None
         self._ports = ports
         self._topic = topic
         self._count = count
@@ -110,6 +137,8 @@ class Reading:
         self.records += map(_record_of, step['records'])
         if len(self.records) >= self._count and not step['remaining']:
             self.records.sort(key=lambda record: record[:2])
+            if self._decoder:
+                self.records = [_decoded_record(self._decoder, record) for record in self.records]
             return True
         if time.monotonic() > self._deadline:
             unread = ', and up to %d that are not read yet: raise the timeout' % step['remaining'] if step['remaining'] else ''

@@ -82,6 +82,9 @@ class Ports:
                 warnings.warn('node %d is down, so %s' % (node, consequence), RuntimeWarning, stacklevel=3)
 
     def call(self, node: int, method: str, path: str, body: Optional[Dict[str, Any]] = None, seconds: float = HTTP_SECONDS) -> Any:
+        return json.loads(self.content(node, method, path, body, seconds))
+
+    def content(self, node: int, method: str, path: str, body: Optional[Dict[str, Any]] = None, seconds: float = HTTP_SECONDS) -> bytes:
         headers = {'Content-Type': 'application/json'}
         login = self._login()
         if login:
@@ -98,7 +101,7 @@ class Ports:
         finally:
             connection.close()
         if status == 200:
-            return json.loads(content)
+            return content
         if status == 413 and not content.startswith(b'{'):
             raise BrokerError('the request has %d bytes, which is more than the HTTP port takes: use a Kafka client' % len(text or b''))
         refusal = json.loads(content) if content.startswith(b'{') else {'error': '', 'message': content.decode(errors='replace')}

@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
 
 /** The JSON of the broker's HTTP port. A library for it could clash with the application's. */
 final class Json {
+    /** Stands for a null that {@link #write} must not leave out. */
+    static final Object NULL = new Object();
+
     private final String text;
     private int at;
 
@@ -27,6 +30,7 @@ final class Json {
 
     /** Takes maps, lists, strings, numbers and booleans. Leaves out members that are null. */
     static String write(Object value) {
+        if (value == NULL) return "null";
         if (value instanceof String) return quote((String) value);
         if (value instanceof List) return ((List<?>) value).stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
         if (!(value instanceof Map)) return value.toString();

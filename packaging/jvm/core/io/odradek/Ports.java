@@ -73,6 +73,10 @@ final class Ports {
         return call(node, "GET", path, null);
     }
 
+    String getText(int node, String path) {
+        return content(node, "GET", path, null, TIMEOUT_MS);
+    }
+
     Map<String, Object> post(int node, String path, Map<String, ?> body) {
         return call(node, "POST", path, Json.write(body));
     }
@@ -119,6 +123,10 @@ final class Ports {
     }
 
     private Map<String, Object> call(int node, String method, String path, String body, int timeoutMs) {
+        return Json.parseObject(content(node, method, path, body, timeoutMs));
+    }
+
+    private String content(int node, String method, String path, String body, int timeoutMs) {
         if (!runs(node)) throw new OdradekException("node " + node + " does not run; these do: " + running());
         try {
             HttpURLConnection connection = send(URI.create(urls.get(node - firstNode) + "/api/v1/" + path), method, body, timeoutMs);
@@ -127,7 +135,7 @@ final class Ports {
             try (InputStream content = isDone ? connection.getInputStream() : connection.getErrorStream()) {
                 text = content == null ? connection.getResponseMessage() : new String(content.readAllBytes(), StandardCharsets.UTF_8);
             }
-            if (isDone) return Json.parseObject(text);
+            if (isDone) return text;
             Map<String, Object> refusal = text.startsWith("{") ? Json.parseObject(text) : Map.of("error", "", "message", text);
             throw new OdradekException(connection.getResponseCode(), (String) refusal.get("error"), (String) refusal.get("message"), null);
         } catch (IOException error) {

@@ -39,22 +39,35 @@ final class RecordCodec<K, V> {
         return new ProducerRecord<>(topic, record.partition(), record.timestamp(), key, value, headers);
     }
 
-    @SuppressWarnings("unchecked") // the constructor is that of ConsumerRecord
     ConsumerRecord<K, V> decode(ConsumerRecord<byte[], byte[]> record) {
         try {
             K key = record.key() == null ? null : keys.deserializer().deserialize(record.topic(), record.headers(), record.key());
             V value = record.value() == null ? null : values.deserializer().deserialize(record.topic(), record.headers(), record.value());
-            List<Object> fields = new ArrayList<>();
-            Collections.addAll(fields, record.topic(), record.partition(), record.offset(), record.timestamp(), record.timestampType(),
-                    record.serializedKeySize(), record.serializedValueSize(), key, value, record.headers(), record.leaderEpoch());
-            if (CONSTRUCTOR.getParameterCount() > FIELDS) fields.add(CHECKSUM_AT, null);
-            return (ConsumerRecord<K, V>) CONSTRUCTOR.newInstance(fields.toArray());
-        } catch (ReflectiveOperationException | RuntimeException failure) {
+            return withParts(record, key, value);
+        } catch (RuntimeException failure) {
             throw new OdradekException("the record at " + placeOf(record) + " cannot be deserialized: " + failure, failure);
         }
     }
 
+    /** Returns a copy of the record with this key and value. */
+    @SuppressWarnings("unchecked") // the constructor is that of ConsumerRecord
+    static <K, V> ConsumerRecord<K, V> withParts(ConsumerRecord<byte[], byte[]> record, K key, V value) {
+        List<Object> fields = new ArrayList<>();
+        Collections.addAll(fields, record.topic(), record.partition(), record.offset(), record.timestamp(), record.timestampType(),
+                record.serializedKeySize(), record.serializedValueSize(), key, value, record.headers(), record.leaderEpoch());
+        if (CONSTRUCTOR.getParameterCount() > FIELDS) fields.add(CHECKSUM_AT, null);
+        try {
+            return (ConsumerRecord<K, V>) CONSTRUCTOR.newInstance(fields.toArray());
+        } catch (ReflectiveOperationException failure) {
+            throw new OdradekException("this release of kafka-clients has an unknown ConsumerRecord: " + failure, failure);
+        }
+    }
+
     static String placeOf(ConsumerRecord<?, ?> record) {
-        return "offset " + record.offset() + " of " + record.topic() + "-" + record.partition();
+        return placeOf(record.topic(), record.partition(), record.offset());
+    }
+
+    static String placeOf(String topic, int partition, long offset) {
+        return "offset " + offset + " of " + topic + "-" + partition;
     }
 }

@@ -19,6 +19,11 @@ public final class Records extends TypedRecords<String, String> {
         return using(Serdes.ByteArray(), Serdes.ByteArray());
     }
 
+    /** Returns a view whose keys and values are JSON, which the broker's schema registry encodes and decodes. */
+    public EncodedRecords encoded() {
+        return new EncodedRecords(odradek, timeout, properties, null, null);
+    }
+
     /** Returns a view with these serializers. The caller configures and closes them. */
     public <K, V> TypedRecords<K, V> using(Serde<K> keys, Serde<V> values) {
         return new TypedRecords<>(odradek, new RecordCodec<>(keys, values), timeout, properties);

@@ -83,7 +83,7 @@ public class TypedRecords<K, V> {
 
     /** Returns the first record of the topic, at every call. Between partitions, the older timestamp is first. */
     public ConsumerRecord<K, V> await(String topic) {
-        return codec.decode(read(topic, Map.of(), 1, 1, readDeadline()).oldest(1).get(0));
+        return decode(read(topic, Map.of(), 1, 1, readDeadline()).oldest(1)).get(0);
     }
 
     /** Returns all records of the topic, once there are at least {@code count}; by partition and offset. */
@@ -189,7 +189,7 @@ public class TypedRecords<K, V> {
         return new Deadline(timeout != null ? timeout : Waits.defaultTimeout(usual));
     }
 
-    private List<ConsumerRecord<K, V>> decode(List<ConsumerRecord<byte[], byte[]>> records) {
+    List<ConsumerRecord<K, V>> decode(List<ConsumerRecord<byte[], byte[]>> records) {
         return records.stream().map(codec::decode).collect(Collectors.toList());
     }
 
