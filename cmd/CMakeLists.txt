@@ -21,6 +21,8 @@ add_batch(cmd commands cli)
 add_batch(cmd commands schema/protobuf)
 # The registry parses all its records before it serves, which takes much longer with -Os.
 add_batch(cmd node services/registry/state)
+# The validator runs for each record of `produce` and `import`.
+add_batch(cmd node schema/json_schema)
 add_batch(cmd small_catching schema)
 add_batch(cmd small services/registry)
 add_batch(cmd small client)

@@ -104,6 +104,8 @@ struct Node {
   // False: it comes from a keyword without "type", and says nothing about values of other types.
   bool is_typed = true;
   bool is_integer = false;
+  // False spares each value the search for keywords such as "minimum", "pattern" and "uniqueItems".
+  bool has_limits = false;
   // The branches; the positions of an array; if, then and else; or the one of not and $ref.
   std::vector<const Node*> parts = {};
   const Node* items = nullptr;  // for all of an array

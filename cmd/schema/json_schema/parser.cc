@@ -90,6 +90,12 @@ const char* expected_instead(const Json& json, Value value) {
   return nullptr;
 }
 
+bool is_limit(const std::string& keyword) {
+  return keyword.starts_with("min") || keyword.starts_with("max") ||
+         keyword.starts_with("exclusive") || keyword == "multipleOf" || keyword == "pattern" ||
+         keyword == "uniqueItems";
+}
+
 class Parser {
  public:
   Parser(Graph& graph, Origin origin) : graph_(graph), origin_(origin) {}
@@ -246,6 +252,7 @@ class Parser {
 
   Node& read_typed(Kind kind, const Json& json) {
     Node& node = add(kind, json);
+    node.has_limits = std::ranges::any_of(json.items(), is_limit, &Json::name);
     if (kind == Kind::kObject) read_object(node);
     if (kind == Kind::kArray) read_array(node);
     return node;

@@ -19,7 +19,7 @@ bool has_type(const Json& value, const Node& node) {
       return node.kind == Kind::kBoolean;
     case Json::Kind::kNumber:
       return node.kind == Kind::kNumber &&
-             (!node.is_integer || std::trunc(value.real()) == value.real());
+             (!node.is_integer || value.integer() || std::trunc(value.real()) == value.real());
     case Json::Kind::kString:
       return node.kind == Kind::kString;
     case Json::Kind::kArray:
@@ -86,6 +86,17 @@ class Validator {
     return text;
   }
 
+  bool is_listed(const std::vector<Json>& list, const Json& value) {
+    if (value.is_string()) {
+      steps_ += list.size() * (1 + value.text().size() / kBytesPerStep);
+      return steps_ <= kStepsMax && std::ranges::any_of(list, [&value](const Json& each) {
+               return each.is_string() && each.text() == value.text();
+             });
+    }
+    const std::string text = comparable(value);
+    return std::ranges::any_of(list, [&](const Json& each) { return comparable(each) == text; });
+  }
+
   bool check_untyped(const Node& node, const Json& value) {
     const auto allows = [&](const Node* part) { return part == nullptr || check(*part, value); };
     bool is_valid = node.kind == Kind::kAnything;
@@ -96,25 +107,23 @@ class Validator {
     if (node.kind == Kind::kOneOf) is_valid = std::ranges::count_if(node.parts, allows) == 1;
     if (node.kind == Kind::kNot) is_valid = !allows(node.parts.front());
     if (node.kind == Kind::kConst) is_valid = comparable(value) == comparable(node["const"]);
-    if (node.kind == Kind::kEnum) {
-      is_valid = std::ranges::any_of(
-          node["enum"].items(),
-          [this, text = comparable(value)](const Json& each) { return comparable(each) == text; });
-    }
+    if (node.kind == Kind::kEnum) is_valid = is_listed(node["enum"].items(), value);
+    if (is_valid) return true;
     const bool is_list_of_types = node.kind == Kind::kAnyOf && node["anyOf"].is_null();
-    return is_valid || fail(node, is_list_of_types ? "type" : name_of(node.kind), value);
+    return fail(node, is_list_of_types ? "type" : name_of(node.kind), value);
   }
 
   bool check_typed(const Node& node, const Json& value) {
     if (!has_type(value, node)) return !node.is_typed || fail(node, "type", value);
-    if (node.kind == Kind::kString) return check_string(node, value);
-    if (node.kind == Kind::kNumber) return check_number(node, value);
+    if (node.kind == Kind::kString) return !node.has_limits || check_string(node, value);
+    if (node.kind == Kind::kNumber) return !node.has_limits || check_number(node, value);
     if (node.kind == Kind::kObject) return check_object(node, value);
     return node.kind != Kind::kArray || check_array(node, value);
   }
 
   bool check_range(const Node& node, const Json& value, long double size, std::string_view lower,
                    std::string_view upper) {
+    if (!node.has_limits) return true;
     if (node[lower].is_number() && size < node[lower].real()) return fail(node, lower, value);
     return !node[upper].is_number() || size <= node[upper].real() || fail(node, upper, value);
   }
@@ -169,7 +178,7 @@ class Validator {
     }
     // "unevaluatedProperties" beside other subschemas would need their properties, too.
     const bool may_be_evaluated =
-        node.source->find("additionalProperties") == nullptr &&
+        !is_covered && node.source->find("additionalProperties") == nullptr &&
         std::ranges::any_of(std::array{"allOf", "anyOf", "oneOf", "if", "$ref"},
                             [&node](const char* keyword) { return !node[keyword].is_null(); });
     if (is_covered || may_be_evaluated) return true;
@@ -212,7 +221,8 @@ class Validator {
     for (size_t at = 0; at < items.size(); ++at) {
       const Node* const schema = at < node.parts.size() ? node.parts[at] : others;
       if (schema != nullptr && !check_inside(*schema, items[at], std::to_string(at))) return false;
-      if (node["uniqueItems"].is_true() && !seen.insert(comparable(items[at])).second)
+      if (node.has_limits && node["uniqueItems"].is_true() &&
+          !seen.insert(comparable(items[at])).second)
         return fail(node, "uniqueItems", value);
     }
     if (node.contains != nullptr) {

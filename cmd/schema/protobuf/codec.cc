@@ -191,10 +191,14 @@ wire::Result<std::string> encode(const Layout& layout, std::string_view json,
   if (!tree) return tree.error();
   const auto data = serialize_json(layout, *layout.descriptor_of(type), *tree);
   if (!data) return data.error();
-  // What is written must be readable.
-  if (auto fits = check_limits(layout, *layout.descriptor_of(type), *data); !fits)
-    return fits.error();
-  if (indexes == Indexes{0}) indexes.clear();
+  // What is written must be readable.  serialize_json() sees to that for a small record, unless an
+  // Any may have bytes that it does not look into.
+  constexpr size_t kSmallBytesMax = size_t{4} << 10;
+  if (data->size() > kSmallBytesMax || layout.any_type() != nullptr) {
+    if (auto fits = check_limits(layout, *layout.descriptor_of(type), *data); !fits)
+      return fits.error();
+  }
+  if (indexes.size() == 1 && indexes.front() == 0) indexes.clear();
   std::string record;
   append_varint(std::ssize(indexes), record);
   for (const int64_t index : indexes) append_varint(index, record);

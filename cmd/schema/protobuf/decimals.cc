@@ -73,28 +73,24 @@ bool is_decimal(const Layout& layout, const pb::Descriptor& type) {
   using Type = pb::FieldDescriptor;
   // Clients register this file as a reference, so the name alone proves nothing.
   const auto has = [&type](int index, Type::Type wanted) {
-    return type.field(index)->type() == wanted && !type.field(index)->is_repeated();
+    const Type& field = *type.field(index);
+    return field.number() == index + 1 && field.type() == wanted && !field.is_repeated();
   };
   return type.field_count() == 3 && layout.type_of(type).full_name == "confluent.type.Decimal" &&
          has(0, Type::TYPE_BYTES) && has(1, Type::TYPE_UINT32) && has(2, Type::TYPE_INT32);
 }
 
-bool read_decimal(pb::Message& decimal, std::string_view number) {
+std::optional<DecimalFields> decimal_fields(std::string_view number) {
   // The scale counts the written digits, so 1.50 stays 1.50.  An exponent may need more.
   const std::string_view mantissa = number.substr(0, number.find_first_of("eE"));
   size_t scale = mantissa.size() - std::min(mantissa.find('.'), mantissa.size() - 1) - 1;
-  if (mantissa.empty() || scale > kDecimalScaleMax) return false;
+  if (mantissa.empty() || scale > kDecimalScaleMax) return std::nullopt;
   auto unscaled = avro::unscaled_text(number, scale);
   while (!unscaled && scale < kDecimalScaleMax) unscaled = avro::unscaled_text(number, ++scale);
   const auto bytes = unscaled ? avro::unscaled_bytes(*unscaled) : std::nullopt;
-  if (!bytes) return false;
+  if (!bytes) return std::nullopt;
   const size_t digits = unscaled->size() - (unscaled->starts_with('-') ? 1 : 0);
-  const pb::Descriptor& type = *decimal.GetDescriptor();
-  const pb::Reflection& access = *decimal.GetReflection();
-  access.SetString(&decimal, type.field(0), *bytes);
-  access.SetUInt32(&decimal, type.field(1), static_cast<uint32_t>(digits));
-  access.SetInt32(&decimal, type.field(2), static_cast<int32_t>(scale));
-  return true;
+  return DecimalFields{*bytes, digits, scale};
 }
 
 std::string with_decimals_as_numbers(const Layout& layout, const pb::Descriptor& type,

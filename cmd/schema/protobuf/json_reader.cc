@@ -1,5 +1,7 @@
 #include "cmd/schema/protobuf/json_reader.h"
 
+#include <algorithm>
+#include <bit>
 #include <cmath>
 #include <limits>
 #include <utility>
@@ -12,12 +14,15 @@
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/time_util.h>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/decimals.h"
+#include "cmd/schema/protobuf/wire_format.h"
 #include "cmd/schema/schema.h"
+#include "cmd/schema/varint.h"
 
 namespace schema::protobuf {
 namespace {
@@ -29,29 +34,26 @@ bool takes_null(const Layout& layout, const FieldDescriptor& field) {
                                    layout.shape_of(*field.message_type()) == Shape::kValue);
 }
 
+struct SecondsAndNanos {
+  int64_t seconds = 0;
+  int32_t nanos = 0;
+};
+
 // The library knows the text of a Timestamp or a Duration only for its own types.
-template <typename WellKnown>
-void copy_time(const WellKnown& time, pb::Message& message) {
-  message.GetReflection()->SetInt64(&message, message.GetDescriptor()->field(0), time.seconds());
-  message.GetReflection()->SetInt32(&message, message.GetDescriptor()->field(1), time.nanos());
-}
-
-bool read_duration(pb::Message& message, const Json& json) {
+std::optional<SecondsAndNanos> duration_in(const Json& json) {
   pb::Duration time;
-  if (!pb::util::JsonStringToMessage(json_text(json), &time).ok()) return false;
-  copy_time(time, message);
-  return true;
+  if (!pb::util::JsonStringToMessage(json_text(json), &time).ok()) return std::nullopt;
+  return SecondsAndNanos{time.seconds(), time.nanos()};
 }
 
-bool read_timestamp(pb::Message& message, const Json& json) {
+std::optional<SecondsAndNanos> timestamp_in(const Json& json) {
   using pb::util::TimeUtil;
   pb::Timestamp time;
   if (!TimeUtil::FromString(json.text(), &time) ||
       time.seconds() < TimeUtil::kTimestampMinSeconds ||
       time.seconds() > TimeUtil::kTimestampMaxSeconds)
-    return false;
-  copy_time(time, message);
-  return true;
+    return std::nullopt;
+  return SecondsAndNanos{time.seconds(), time.nanos()};
 }
 
 // A float is not read as a double, which would round it twice.
@@ -63,14 +65,14 @@ bool parse_real(std::string_view text, double& number) {
 }
 
 // The library's conversion from camel case joins words of one letter.  False if a path is not in camel case.
-bool read_field_mask(pb::Message& mask, std::string_view text) {
+bool append_field_mask(std::string_view text, std::string& to) {
   // Other libraries take "a(b,c)" for "a.b,a.c".
   if (text.find_first_of("_(") != std::string_view::npos) return false;
   std::string path;
   for (size_t at = 0; !text.empty() && at <= text.size(); ++at) {
     if (at == text.size() || text[at] == ',') {
-      mask.GetReflection()->AddString(&mask, mask.GetDescriptor()->field(0),
-                                      std::exchange(path, {}));
+      append_field({.number = 1, .type = WireType::kSized, .bytes = path}, to);
+      path.clear();
       continue;
     }
     const auto letter = static_cast<unsigned char>(text[at]);
@@ -99,9 +101,8 @@ std::optional<Number> number_in(const Json& json) {
   return std::nullopt;
 }
 
-std::optional<std::string> string_in(const Json& json, const FieldDescriptor& field) {
+std::optional<std::string> bytes_in(const Json& json) {
   if (!json.is_string()) return std::nullopt;
-  if (field.type() == FieldDescriptor::TYPE_STRING) return json.text();
   std::string bytes;
   if (absl::Base64Unescape(json.text(), &bytes) || absl::WebSafeBase64Unescape(json.text(), &bytes))
     return bytes;
@@ -113,193 +114,285 @@ std::optional<int> constant_in(const Layout& layout, const Json& json,
   if (json.is_null() && layout.is_null(field)) return 0;
   const auto* const constant =
       json.is_string() ? layout.constants_of(field).find(json.text()) : nullptr;
-  return constant != nullptr ? constant->number : number_in<int32_t>(json);
+  const auto number = constant != nullptr ? constant->number : number_in<int32_t>(json);
+  // A number that an enum of proto2 lacks would be read as an unknown field.
+  const bool is_known = number && (layout.type_of(*field.containing_type()).file->is_proto3() ||
+                                   field.enum_type()->FindValueByNumber(*number) != nullptr);
+  return is_known ? number : std::nullopt;
 }
 
-// Sets the field, or adds to it.  False if the value has another type.
-bool put_scalar(const Layout& layout, pb::Message& message, const FieldDescriptor& field,
-                const Json& json) {
-  using Access = pb::Reflection;
-  const Access& access = *message.GetReflection();
-  const auto put = [&](auto value, auto set, auto add) {
-    if (value) (access.*(field.is_repeated() ? add : set))(&message, &field, *value);
-    return value.has_value();
-  };
+template <typename Number>
+std::optional<uint64_t> bits_of(std::optional<Number> number) {
+  if (!number) return std::nullopt;
+  if constexpr (std::is_same_v<Number, float>) return std::bit_cast<uint32_t>(*number);
+  if constexpr (std::is_same_v<Number, double>) return std::bit_cast<uint64_t>(*number);
+  return static_cast<uint64_t>(*number);
+}
+
+std::optional<uint64_t> zigzag_of(std::optional<int64_t> number) {
+  if (!number) return std::nullopt;
+  return (static_cast<uint64_t>(*number) << 1) ^ static_cast<uint64_t>(*number >> 63);
+}
+
+// Returns nothing if the value has another type.  REQUIRES: the field has numbers on the wire.
+std::optional<uint64_t> bits_in(const Layout& layout, const Json& json,
+                                const FieldDescriptor& field) {
+  if (field.type() == FieldDescriptor::TYPE_SINT32) return zigzag_of(number_in<int32_t>(json));
+  if (field.type() == FieldDescriptor::TYPE_SINT64) return zigzag_of(number_in<int64_t>(json));
   switch (field.cpp_type()) {
     case FieldDescriptor::CPPTYPE_INT32:
-      return put(number_in<int32_t>(json), &Access::SetInt32, &Access::AddInt32);
+      return bits_of(number_in<int32_t>(json));
     case FieldDescriptor::CPPTYPE_INT64:
-      return put(number_in<int64_t>(json), &Access::SetInt64, &Access::AddInt64);
+      return bits_of(number_in<int64_t>(json));
     case FieldDescriptor::CPPTYPE_UINT32:
-      return put(number_in<uint32_t>(json), &Access::SetUInt32, &Access::AddUInt32);
+      return bits_of(number_in<uint32_t>(json));
     case FieldDescriptor::CPPTYPE_UINT64:
-      return put(number_in<uint64_t>(json), &Access::SetUInt64, &Access::AddUInt64);
+      return number_in<uint64_t>(json);
     case FieldDescriptor::CPPTYPE_FLOAT:
-      return put(number_in<float>(json), &Access::SetFloat, &Access::AddFloat);
+      return bits_of(number_in<float>(json));
     case FieldDescriptor::CPPTYPE_DOUBLE:
-      return put(number_in<double>(json), &Access::SetDouble, &Access::AddDouble);
+      return bits_of(number_in<double>(json));
     case FieldDescriptor::CPPTYPE_ENUM:
-      return put(constant_in(layout, json, field), &Access::SetEnumValue, &Access::AddEnumValue);
-    case FieldDescriptor::CPPTYPE_BOOL:  // in quotes as the key of a map
-      return (json.text() == "true" || json.text() == "false") &&
-             put(std::optional(json.text() == "true"), &Access::SetBool, &Access::AddBool);
-    default:
-      auto text = string_in(json, field);
-      if (!text) return false;
-      field.is_repeated() ? access.AddString(&message, &field, *std::move(text))
-                          : access.SetString(&message, &field, *std::move(text));
-      return true;
+      return bits_of(constant_in(layout, json, field));
+    default:  // A boolean stands in quotes as the key of a map.
+      if (json.text() == "true") return 1;
+      return json.text() == "false" ? std::optional<uint64_t>(0) : std::nullopt;
   }
 }
 
+// Writes the bytes that libprotobuf writes for such a message: the fields in the order of their
+// numbers, and no zero value of a field without presence.  To build that message takes twice as long.
 class JsonReader {
  public:
   explicit JsonReader(const Layout& layout) : layout_(layout) {}
 
-  // `is_packed`: it stands in an Any, beside "@type".
-  wire::Result<std::string> serialize(const pb::Descriptor& type, const Json& json,
-                                      bool is_packed) {
-    const std::unique_ptr<pb::Message> message(layout_.factory().GetPrototype(&type)->New());
-    const bool has_fields = layout_.shape_of(type) == Shape::kFields;
-    if (auto read = read_message(*message, is_packed && !has_fields ? json["value"] : json,
-                                 is_packed && has_fields);
-        !read)
-      return read.error();
-    return message->SerializePartialAsString();
+  wire::Status write_message(const pb::Descriptor& type, const Json& json,
+                             bool has_type_member = false) {
+    if (auto fits = spend(object_bytes(type)); !fits) return fits;
+    const Shape shape = layout_.shape_of(type);
+    if (shape == Shape::kFirstField) return write_field(*type.field(0), json);
+    if (shape == Shape::kValue) return write_value(type, json);
+    if (is_text(shape)) return write_text(type, shape, json);
+    if (!json.is_object()) return write_decimal(type, json);
+    return shape == Shape::kAny ? write_any(type, json) : write_fields(type, json, has_type_member);
   }
 
   const std::string& path() const { return path_; }
+  std::string take() { return std::move(data_); }
 
  private:
+  struct Member {
+    const FieldDescriptor* field = nullptr;
+    const Json* json = nullptr;
+
+    int number() const { return field->number(); }
+  };
+  using Members = absl::InlinedVector<Member, 16>;
+
   wire::Status spend(size_t bytes) {
     bytes_ += bytes;
     if (bytes_ <= kMessageMemoryMax) return {};
     return invalid(fmt::format("its messages need more than {} MiB", kMessageMemoryMax >> 20));
   }
 
-  wire::Status read_message(pb::Message& message, const Json& json, bool has_type_member = false) {
-    const pb::Descriptor& type = *message.GetDescriptor();
-    if (auto fits = spend(object_bytes(type)); !fits) return fits;
-    const Shape shape = layout_.shape_of(type);
-    if (shape == Shape::kFirstField) return read_field(message, *type.field(0), json);
-    if (shape == Shape::kValue) return read_value(message, json);
-    if (is_text(shape)) return read_text(message, shape, json);
-    if (!json.is_object()) {
-      if (is_decimal(layout_, type) && read_decimal(message, json.text())) return {};
-      return invalid(fmt::format("{} is no {}", excerpt(json), layout_.type_of(type).full_name));
-    }
-    return shape == Shape::kAny ? read_any(message, json)
-                                : read_fields(message, json, has_type_member);
+  wire::Error inside(const Json& member, wire::Error error) {
+    path_.insert(0, "/" + member.name());
+    return error;
   }
 
-  wire::Status read_value(pb::Message& message, const Json& json) {
+  static wire::Error is_no(const Json& json, std::string_view type) {
+    return invalid(fmt::format("{} is no {}", excerpt(json), type));
+  }
+
+  void write_scalar(const FieldDescriptor& field, WireField value) {
+    value.number = field.number();
+    if (value.bits != 0 || !value.bytes.empty() || field.is_repeated() || field.has_presence() ||
+        field.containing_type()->options().map_entry())
+      append_field(value, data_);
+  }
+
+  // Writes a field whose size is known only when `write_content` has run.
+  template <typename Write>
+  wire::Status write_sized(const FieldDescriptor& field, const Write& write_content) {
+    append_field({.number = field.number(), .type = WireType::kSized}, data_);
+    const size_t begin = data_.size();
+    wire::Status written = write_content();
+    std::string size;
+    append_unsigned_varint(data_.size() - begin, size);
+    data_[begin - 1] = size.back();
+    if (size.size() > 1) data_.insert(begin - 1, size, 0, size.size() - 1);
+    return written;
+  }
+
+  template <typename Write>
+  wire::Status write_nested(const FieldDescriptor& field, const Write& write_content) {
+    if (depth_ == kMessageDepthMax)
+      return invalid(fmt::format("it has more than {} levels", kMessageDepthMax));
+    ++depth_;
+    wire::Status written = write_sized(field, write_content);
+    --depth_;
+    return written;
+  }
+
+  wire::Status write_value(const pb::Descriptor& type, const Json& json) {
     const int number = json.is_null()      ? pb::Value::kNullValueFieldNumber
                        : json.is_boolean() ? pb::Value::kBoolValueFieldNumber
                        : json.is_number()  ? pb::Value::kNumberValueFieldNumber
                        : json.is_string()  ? pb::Value::kStringValueFieldNumber
                        : json.is_array()   ? pb::Value::kListValueFieldNumber
                                            : pb::Value::kStructValueFieldNumber;
-    return read_field(message, *message.GetDescriptor()->FindFieldByNumber(number), json);
+    return write_field(*type.FindFieldByNumber(number), json);
   }
 
-  wire::Status read_text(pb::Message& message, Shape shape, const Json& json) {
+  wire::Status write_text(const pb::Descriptor& type, Shape shape, const Json& json) {
     constexpr size_t kBytesPerCall = 2'000;    // for its time
     constexpr size_t kBytesPerCharacter = 64;  // a path of a FieldMask may have two
     if (auto fits = spend(kBytesPerCall + kBytesPerCharacter * json.text().size()); !fits)
       return fits;
-    if (json.is_string() && (shape == Shape::kFieldMask  ? read_field_mask(message, json.text())
-                             : shape == Shape::kDuration ? read_duration(message, json)
-                                                         : read_timestamp(message, json)))
+    if (!json.is_string()) return is_no(json, layout_.type_of(type).name);
+    if (shape == Shape::kFieldMask) {
+      if (append_field_mask(json.text(), data_)) return {};
+    } else if (const auto time =
+                   shape == Shape::kDuration ? duration_in(json) : timestamp_in(json)) {
+      write_scalar(*type.field(0), {.bits = static_cast<uint64_t>(time->seconds)});
+      write_scalar(*type.field(1), {.bits = static_cast<uint64_t>(time->nanos)});
       return {};
-    return invalid(
-        fmt::format("{} is no {}", excerpt(json), layout_.type_of(*message.GetDescriptor()).name));
+    }
+    return is_no(json, layout_.type_of(type).name);
   }
 
-  wire::Status read_any(pb::Message& message, const Json& json) {
+  wire::Status write_decimal(const pb::Descriptor& type, const Json& json) {
+    const auto fields = is_decimal(layout_, type) ? decimal_fields(json.text()) : std::nullopt;
+    if (!fields) return is_no(json, layout_.type_of(type).full_name);
+    write_scalar(*type.field(0), {.type = WireType::kSized, .bytes = fields->value});
+    write_scalar(*type.field(1), {.bits = fields->precision});
+    write_scalar(*type.field(2), {.bits = fields->scale});
+    return {};
+  }
+
+  wire::Status write_any(const pb::Descriptor& any, const Json& json) {
     if (json.items().empty()) return {};
-    const pb::Descriptor& any = *message.GetDescriptor();
     const std::string& url = json["@type"].text();
-    message.GetReflection()->SetString(&message, any.field(0), url);
+    write_scalar(*any.field(0), {.type = WireType::kSized, .bytes = url});
     if (const Json* const bytes = json.find(kAnyBytesMember);
         bytes != nullptr && json["@type"].is_string() && json.items().size() == 2)
-      return put(message, *any.field(1), *bytes);
+      return write_item(*any.field(1), *bytes);
     const pb::Descriptor* const type = layout_.packed_type(url);
     if (type == nullptr)
       return invalid(fmt::format("\"@type\" is {}, which is no message of the schema",
                                  excerpt(json["@type"])));
-    if (layout_.shape_of(*type) != Shape::kFields && json.items().size() > 2)
+    const bool has_fields = layout_.shape_of(*type) == Shape::kFields;
+    if (!has_fields && json.items().size() > 2)
       return invalid("an Any of this type has only \"@type\" and \"value\"");
-    auto data = serialize(*type, json, true);
-    if (!data) return data.error();
-    bytes_ += data->size();
-    message.GetReflection()->SetString(&message, any.field(1), *std::move(data));
-    return {};
+    constexpr size_t kEmptyFieldBytes = 2;
+    const size_t begin = data_.size();
+    wire::Status written = write_nested(*any.field(1), [&] {
+      return write_message(*type, has_fields ? json : json["value"], has_fields);
+    });
+    if (data_.size() == begin + kEmptyFieldBytes) data_.resize(begin);
+    return written;
   }
 
-  wire::Status read_fields(pb::Message& message, const Json& json, bool has_type_member) {
-    const pb::Descriptor& type = *message.GetDescriptor();
-    // By the index of the field.  The first field of a oneof stands for all of them.
-    std::vector<bool> is_taken(static_cast<size_t>(type.field_count()));
+  wire::Status find_members(const pb::Descriptor& type, const Json& json, bool has_type_member,
+                            Members& into) {
     for (const Json& member : json.items()) {
       if (has_type_member && member.name() == "@type") continue;
       const FieldDescriptor* const field = layout_.find_field(type, member.name());
       if (field == nullptr)
         return invalid(
             fmt::format("{} has no field {:.80}", layout_.type_of(type).full_name, member.name()));
-      if (member.is_null() && (field->is_repeated() || !takes_null(layout_, *field))) continue;
-      const pb::OneofDescriptor* const oneof = field->containing_oneof();
-      const auto slot = static_cast<size_t>((oneof != nullptr ? oneof->field(0) : field)->index());
-      wire::Status status = is_taken[slot]
-                                ? invalid("this field, or its oneof, has a value already")
-                                : read_field(message, *field, member);
-      is_taken[slot] = true;
-      if (status) continue;
-      path_.insert(0, "/" + member.name());
-      return status;
+      if (!member.is_null() || (!field->is_repeated() && takes_null(layout_, *field)))
+        into.push_back({field, &member});
+    }
+    const auto is_before = [](const Member& one, const Member& other) {
+      return std::pair(one.number(), one.json) < std::pair(other.number(), other.json);
+    };
+    if (!std::is_sorted(into.begin(), into.end(), is_before))
+      std::sort(into.begin(), into.end(), is_before);
+    return {};
+  }
+
+  wire::Status write_fields(const pb::Descriptor& type, const Json& json, bool has_type_member) {
+    Members members;
+    if (auto found = find_members(type, json, has_type_member, members); !found) return found;
+    std::vector<bool> is_oneof_taken(static_cast<size_t>(type.oneof_decl_count()));
+    const FieldDescriptor* last = nullptr;
+    for (const auto& [field, member] : members) {
+      bool is_taken = std::exchange(last, field) == field;
+      if (const pb::OneofDescriptor* const oneof = field->containing_oneof()) {
+        is_taken = is_oneof_taken[static_cast<size_t>(oneof->index())];
+        is_oneof_taken[static_cast<size_t>(oneof->index())] = true;
+      }
+      if (is_taken)
+        return inside(*member, invalid("this field, or its oneof, has a value already"));
+      if (auto written = write_field(*field, *member); !written)
+        return inside(*member, written.error());
     }
     for (int at = 0; at < type.field_count(); ++at) {
-      if (type.field(at)->is_required() && !is_taken[static_cast<size_t>(at)])
-        return invalid(
-            fmt::format("the field {} is required", layout_.full_name_of(*type.field(at))));
+      const FieldDescriptor& field = *type.field(at);
+      if (field.is_required() &&
+          !std::ranges::binary_search(members, field.number(), {}, &Member::number))
+        return invalid(fmt::format("the field {} is required", layout_.full_name_of(field)));
     }
     return {};
   }
 
-  wire::Status read_field(pb::Message& message, const FieldDescriptor& field, const Json& json) {
-    if (!field.is_repeated()) return put(message, field, json);
-    if (field.is_map() ? !json.is_object() : !json.is_array())
-      return invalid(fmt::format("{} is no {}", excerpt(json), field.is_map() ? "map" : "list"));
+  wire::Status write_field(const FieldDescriptor& field, const Json& json) {
+    if (!field.is_repeated()) return write_item(field, json);
+    const bool is_map = field.is_map();
+    if (is_map ? !json.is_object() : !json.is_array()) return is_no(json, is_map ? "map" : "list");
+    if (field.is_packed() && !json.items().empty())
+      return write_sized(field, [&] { return write_packed(field, json); });
     for (const Json& item : json.items()) {
-      if (auto added = field.is_map() ? add_entry(message, field, item) : put(message, field, item);
-          !added)
-        return added;
+      if (auto written = is_map ? write_entry(field, item) : write_item(field, item); !written)
+        return written;
     }
     return {};
   }
 
-  wire::Status add_entry(pb::Message& message, const FieldDescriptor& map, const Json& member) {
-    pb::Message& entry = *message.GetReflection()->AddMessage(&message, &map, &layout_.factory());
-    if (auto key = put(entry, *map.message_type()->field(0), Json::string(member.name())); !key)
-      return key;
-    return put(entry, *map.message_type()->field(1), member);
+  wire::Status write_packed(const FieldDescriptor& field, const Json& list) {
+    const WireType type = wire_type_of(static_cast<FieldKind>(field.type()));
+    for (const Json& item : list.items()) {
+      const auto bits = bits_in(layout_, item, field);
+      if (!bits) return is_no(item, std::string(field.type_name()));
+      append_untagged({.type = type, .bits = *bits}, data_);
+    }
+    return {};
   }
 
-  wire::Status put(pb::Message& message, const FieldDescriptor& field, const Json& json) {
-    const pb::Reflection& access = *message.GetReflection();
-    if (field.message_type() != nullptr) {
-      return read_message(field.is_repeated()
-                              ? *access.AddMessage(&message, &field, &layout_.factory())
-                              : *access.MutableMessage(&message, &field, &layout_.factory()),
-                          json);
+  wire::Status write_entry(const FieldDescriptor& map, const Json& member) {
+    const pb::Descriptor& entry = *map.message_type();
+    return write_nested(map, [&] {
+      const wire::Status key = write_item(*entry.field(0), Json::string(member.name()));
+      return key ? write_item(*entry.field(1), member) : key;
+    });
+  }
+
+  // Writes a singular field, or one element of a repeated one.
+  wire::Status write_item(const FieldDescriptor& field, const Json& json) {
+    const auto kind = static_cast<FieldKind>(field.type());
+    if (kind == FieldKind::kGroup) return invalid("it is a group, which JSON cannot show");
+    if (kind == FieldKind::kMessage)
+      return write_nested(field, [&] { return write_message(*field.message_type(), json); });
+    if (kind == FieldKind::kString) {
+      if (!json.is_string()) return is_no(json, "string");
+      write_scalar(field, {.type = WireType::kSized, .bytes = json.text()});
+    } else if (kind == FieldKind::kBytes) {
+      const auto bytes = bytes_in(json);
+      if (!bytes) return is_no(json, "bytes");
+      write_scalar(field, {.type = WireType::kSized, .bytes = *bytes});
+    } else {
+      const auto bits = bits_in(layout_, json, field);
+      if (!bits) return is_no(json, std::string(field.type_name()));
+      write_scalar(field, {.type = wire_type_of(kind), .bits = *bits});
     }
-    // A number that an enum of proto2 lacks would become an unknown field.
-    if (put_scalar(layout_, message, field, json) && access.GetUnknownFields(message).empty())
-      return {};
-    return invalid(fmt::format("{} is no {}", excerpt(json), std::string(field.type_name())));
+    return {};
   }
 
   const Layout& layout_;
-  size_t bytes_ = 0;
+  std::string data_;
+  size_t bytes_ = 0;  // of the objects that a reader will need
+  size_t depth_ = 0;
   std::string path_;  // of the problem
 };
 
@@ -308,9 +401,10 @@ class JsonReader {
 wire::Result<std::string> serialize_json(const Layout& layout, const pb::Descriptor& type,
                                          const Json& value) {
   JsonReader reader(layout);
-  auto data = reader.serialize(type, value, false);
-  if (data || reader.path().empty()) return data;
-  return invalid(fmt::format("{:.500}: {}", reader.path(), data.error().detail));
+  const wire::Status written = reader.write_message(type, value);
+  if (written) return reader.take();
+  if (reader.path().empty()) return written.error();
+  return invalid(fmt::format("{:.500}: {}", reader.path(), written.error().detail));
 }
 
 }  // namespace schema::protobuf

@@ -1,4 +1,4 @@
-// Protobuf's JSON as a message.  The parser of libprotobuf 3.21 is not used for this: it goes on behind an error,
+// Protobuf's JSON as the bytes of a message.  The parser of libprotobuf 3.21 is not used for this: it goes on behind an error,
 // and a small value can take it minutes and gigabytes.
 #pragma once
 

@@ -86,9 +86,17 @@ class Layout::Builder {
     layout_.descriptors_[&message] = &built;
     layout_.sources_[&built] = {&message, &message.fields, shape_of_type(message)};
     for (int at = 0; at < built.field_count(); ++at) {
-      const Field& field = layout_.field_of(*built.field(at));
-      if (const Fields* const entry = field.map_entry())
+      if (const Fields* const entry = layout_.field_of(*built.field(at)).map_entry()) {
         layout_.sources_[built.field(at)->message_type()] = {&message, entry};
+        remember_names(*built.field(at)->message_type());
+      }
+    }
+    remember_names(built);
+  }
+
+  void remember_names(const pb::Descriptor& built) {
+    for (int at = 0; at < built.field_count(); ++at) {
+      const Field& field = layout_.field_of(*built.field(at));
       // The schema's names come first, because decoded records have them.
       layout_.fields_by_name_[{&built, field.name}] = built.field(at);
       const std::string& json_name = layout_.json_names_.emplace_back(json_name_of(field));

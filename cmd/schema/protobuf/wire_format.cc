@@ -65,11 +65,15 @@ std::optional<WireField> take_untagged(WireType type, std::string_view& data) {
 void append_field(const WireField& field, std::string& to) {
   append_unsigned_varint(
       static_cast<uint64_t>(field.number) << 3 | static_cast<uint8_t>(field.type), to);
+  append_untagged(field, to);
+}
+
+void append_untagged(const WireField& field, std::string& to) {
   if (field.type == WireType::kVarint) append_unsigned_varint(field.bits, to);
   if (field.type == WireType::kSized) append_unsigned_varint(field.bytes.size(), to);
   for (size_t at = 0; at < fixed_bytes(field.type); ++at)
     to += static_cast<char>(field.bits >> 8 * at);
-  to += field.bytes;
+  if (!field.bytes.empty()) to += field.bytes;
 }
 
 }  // namespace schema::protobuf

@@ -28,5 +28,6 @@ bool accepts(const Field& field, WireType type);
 std::optional<WireField> take_field(std::string_view& data);
 std::optional<WireField> take_untagged(WireType type, std::string_view& data);
 void append_field(const WireField& field, std::string& to);
+void append_untagged(const WireField& field, std::string& to);
 
 }  // namespace schema::protobuf

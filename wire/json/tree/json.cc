@@ -51,16 +51,19 @@ void append_json(const Json& value, JsonStyle style, size_t depth, std::string& 
   if (value.is_string()) return append_quoted(value.text(), to);
   if (!value.is_array() && !value.is_object())
     return void(to += value.is_null() ? "null" : value.text());
-  std::vector<const Json*> items;
-  items.reserve(value.items().size());
-  for (const Json& item : value.items()) items.push_back(&item);
-  if (value.is_object() && style.sorts_members) std::ranges::sort(items, {}, &Json::name);
+  const std::vector<Json>& items = value.items();
+  std::vector<const Json*> sorted;
+  if (value.is_object() && style.sorts_members) {
+    for (const Json& item : items) sorted.push_back(&item);
+    std::ranges::sort(sorted, {}, &Json::name);
+  }
   const auto break_line = [&](size_t level) {
     if (style.indents && !items.empty()) (to += '\n').append(2 * level, ' ');
   };
   to += value.is_array() ? '[' : '{';
-  for (const Json* item : items) {
-    if (item != items.front()) to += ',';
+  for (size_t at = 0; at < items.size(); ++at) {
+    const Json* const item = sorted.empty() ? &items[at] : sorted[at];
+    if (at > 0) to += ',';
     break_line(depth + 1);
     if (value.is_object()) {
       append_quoted(item->name(), to);
@@ -84,6 +87,7 @@ class Json::Builder {
     if (scan.state != JsonScan::State::kComplete ||
         !std::ranges::all_of(text.substr(scan.size), is_json_blank) || !is_utf8(text))
       return false;
+    has_backslash_ = text.contains('\\');
     bool is_read = true;
     while (is_read && !text.empty()) is_read = take_token(text);
     return is_read;
@@ -161,18 +165,17 @@ class Json::Builder {
   }
 
   bool take_string(std::string_view& text) {
-    size_t end = 1;
-    bool has_escapes = false;
-    for (; text[end] != '"'; ++end) {
-      if (text[end] != '\\') continue;
-      has_escapes = true;
-      ++end;
+    size_t end = text.find('"', 1);
+    const bool has_escapes = has_backslash_ && text.substr(0, end).contains('\\');
+    if (has_escapes) {
+      for (end = 1; text[end] != '"';) end += text[end] == '\\' ? 2U : 1U;
     }
     if (has_escapes && !read_json_bytes(text.substr(0, end + 1), unescaped_)) return false;
     const std::string_view read = has_escapes ? *unescaped_ : text.substr(1, end - 1);
     text.remove_prefix(end + 1);
     while (!text.empty() && is_json_blank(text.front())) text.remove_prefix(1);
     if (!text.starts_with(':')) return put(Json::string(read));
+    text.remove_prefix(1);
     name_ = read;
     return true;
   }
@@ -259,6 +262,7 @@ class Json::Builder {
   // The first `depth_` of these have the items of the open arrays and objects.
   std::vector<std::vector<Json>> levels_;
   size_t depth_ = 0;
+  bool has_backslash_ = false;  // anywhere in the text
   std::optional<std::string> unescaped_;
   std::string name_;
   std::vector<uint32_t> order_;
@@ -297,6 +301,8 @@ std::optional<int64_t> Json::integer() const {
 }
 
 long double Json::real() const {
+  // Most numbers are whole, and strtold() is slow.
+  if (const auto whole = integer()) return static_cast<long double>(*whole);
   return std::strtold(text().c_str(), nullptr);
 }
 
