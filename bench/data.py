@@ -1,47 +1,36 @@
 #!/usr/bin/env python3
-"""Processor time and peak memory of import, export and produce, beside Apache Kafka's console producer and consumer.
+"""Processor time of import, export, produce and consume. All use one Odradek node.
 
-All use one Odradek node, whose own work is not counted. It fails if one of our commands takes 100 MiB, or more processor time than Apache's tool.
-A million records need about 2 GiB in build/bench/data while it runs.
+  plain    records without a schema, with the peak memory, beside Apache Kafka's console producer and consumer. It fails if one of our
+           commands takes 100 MiB, or more processor time than Apache's tool. A million records need about 2 GiB in build/bench/data.
+  schemas  Avro, Protobuf and JSON Schema, beside confluent-kafka with fastavro, protobuf and fastjsonschema. It fails unless those take
+           twice our time.
+  columns  CSV with 1,000 columns. It fails if that takes more than twice the time of the same cells in 10 columns.
+  growth   other commands and the fixture's calls, with the broker's time. It fails if one grows faster than its input.
 """
 import argparse
 import os
 import shutil
-import subprocess
 import sys
-import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
-from typing import NamedTuple
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / 'tests' / 'lib'))
 import harness
+from data_growth import compare_sizes
+from data_schemas import compare_widths, compare_with_peer
+from data_costs import Broker, Cost, cost_of, expect_lines
 
 HOME = Path(harness.ROOT, 'build', 'bench', 'data')
 VALUE_BYTES = 200
 MEMORY_MIB_MAX = 100
-COMMAND_SECONDS_MAX = 600
 # As kafka-run-class.sh starts the console tools.
 JVM = ['java', '-Xmx512M', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20', '-XX:InitiatingHeapOccupancyPercent=35',
        '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn']
 
 
-class Cost(NamedTuple):
-    seconds: float
-    mib: float
-
-
 def measure(name: str, command: Sequence[str], source: str = os.devnull) -> Cost:
-    """A child inherits the peak memory of this script, so the figure is an upper bound."""
-    with open(source, 'rb') as given, open('output', 'wb') as output, subprocess.Popen(command, stdin=given, stdout=output) as process:
-        limit = threading.Timer(COMMAND_SECONDS_MAX, process.kill)
-        limit.daemon = True
-        limit.start()
-        _, status, usage = os.wait4(process.pid, 0)
-        limit.cancel()
-    if status:
-        sys.exit(f'{name} ended with {os.waitstatus_to_exitcode(status)}')
-    cost = Cost(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024)
+    cost = cost_of(command, source)
     print(f'| {name} | {cost.seconds:.2f} | {cost.mib:.0f} |', flush=True)
     return cost
 
@@ -59,14 +48,11 @@ def write_inputs(count: int) -> None:
         array.write(']')
 
 
-def expect_lines(path: str, count: int) -> None:
-    with open(path, 'rb') as file:
-        if (found := sum(1 for _ in file)) != count:
-            sys.exit(f'{path} has {found} records, not {count}')
-
-
-def compare(bootstrap: str, count: int) -> list[str]:
+def compare(broker: Broker, count: int) -> list[str]:
     """Returns the commands that miss the goal."""
+    bootstrap = broker.node.bootstrap
+    write_inputs(count)
+
     def apache(tool: str, *words: str) -> list[str]:
         return [*JVM, '-cp', harness.apache_jars() + '/*', 'org.apache.kafka.tools.' + tool, '--bootstrap-server', bootstrap, '--topic', 'java', *words]
 
@@ -81,34 +67,37 @@ def compare(bootstrap: str, count: int) -> list[str]:
         cost = measure('odradek ' + words, [harness.Odradek.program, *words.split(), '-b', bootstrap])
         seconds[words] = cost.seconds
         if cost.mib >= MEMORY_MIB_MAX or cost.seconds >= (consumer if words.startswith('export') else producer).seconds:
-            missed.append(words)
-        with open('output', 'wb') as output:
-            subprocess.run([harness.Odradek.program, 'consume', topic, '-o', 'start', '-e', '-f', r'\n', '-b', bootstrap],
-                           stdout=output, check=True, timeout=COMMAND_SECONDS_MAX)
-        expect_lines('output', count)
-        subprocess.run([harness.Odradek.program, 'topic', 'delete', topic, '-b', bootstrap],
-                       stdout=subprocess.DEVNULL, check=True, timeout=COMMAND_SECONDS_MAX)
+            missed.append(f"odradek {words}: {MEMORY_MIB_MAX} MiB or more, or no less processor time than Apache's tool")
+        broker.expect_records(topic, count)
+        broker.run(f'topic delete {topic}')
     print(f'\nThe import takes {seconds["import saved"] / seconds["export saved --no-groups"]:.1f} times the processor time of its export.')
     return missed
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog='./dev bench data', description=__doc__)
-    parser.add_argument('--records', type=int, default=1_000_000, help='of 200 bytes each (default: %(default)s)')
-    count = parser.parse_args().records
-    if count < 1:
-        parser.error('--records takes 1 or more')
+    parts: dict[str, Callable[[], list[str]]] = {
+        'plain': lambda: compare(broker, arguments.records), 'schemas': lambda: compare_with_peer(broker, arguments.rounds),
+        'columns': lambda: compare_widths(broker, arguments.rounds), 'growth': lambda: compare_sizes(broker)}
+    parser = argparse.ArgumentParser(prog='./dev bench data', description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument('parts', nargs='*', choices=parts, help='default: all')
+    parser.add_argument('--records', type=int, default=1_000_000, help='of 200 bytes each, for plain (default: %(default)s)')
+    parser.add_argument('--rounds', type=int, default=3, help='of schemas and columns, whose medians count (default: %(default)s)')
+    arguments = parser.parse_args()
+    if min(arguments.records, arguments.rounds) < 1:
+        parser.error('--records and --rounds take 1 or more')
     harness.Odradek.prepare()
     harness.end_all_on_signals()
-    node = harness.Odradek(str(HOME), {'odradek.durability': 'relaxed', 'odradek.create.topics': 'java:3', 'log.segment.delete.delay.ms': 0})
+    broker = Broker(HOME)
     os.chdir(HOME)
-    write_inputs(count)
-    node.start()
-    missed = compare(node.bootstrap, count)
-    node.stop()
+    broker.node.start()
+    missed = []
+    for part in arguments.parts or parts:
+        missed += parts[part]()
+        print()
+    broker.node.stop()
     shutil.rmtree(HOME)
-    for words in missed:
-        print(f'FAIL odradek {words}: {MEMORY_MIB_MAX} MiB or more, or no less processor time than Apache\'s tool')
+    for goal in missed:
+        print('FAIL', goal)
     return 1 if missed else 0
 
 

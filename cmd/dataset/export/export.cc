@@ -214,8 +214,8 @@ class Export {
                                      const char* noun) const {
     if (counts.undecoded > 0) {
       warn_(
-          fmt::format("topic \"{}\" has {} that their schema cannot show as JSON, so they stay "
-                      "bytes in base64. An edit of that schema does not reach them",
+          fmt::format("topic \"{}\" has {} in base64, because the schema has rules or cannot show "
+                      "the bytes as JSON. An edit of the schema does not reach such records",
                       topic, counted(counts.undecoded, noun)));
     }
     if (counts.without_schema == 0) return {};
