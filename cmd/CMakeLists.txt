@@ -18,11 +18,11 @@ add_batch(cmd commands cli/admin cli/broker cli/control cli/data cli/records cli
 add_batch(cmd commands shims/kafka shims/kcat)
 add_batch(cmd commands shims cli/compose cli/redpanda)
 add_batch(cmd commands cli)
-add_batch(cmd commands schema/protobuf)
+add_batch(cmd commands schema/protobuf EXCLUDE "/(cost|json_reader|layout|wire_format)\\.cc$")
 # The registry parses all its records before it serves, which takes much longer with -Os.
 add_batch(cmd node services/registry/state)
-# The validator runs for each record of `produce` and `import`.
-add_batch(cmd node schema/json_schema)
+# The validator and the rest of Protobuf run for each record of `produce` and `import`.
+add_batch(cmd node schema/json_schema schema/protobuf)
 add_batch(cmd small_catching schema)
 add_batch(cmd small services/registry)
 add_batch(cmd small client)
