@@ -84,6 +84,15 @@ class Schema {
   // Empty: the value lacks the field.  No `cell` stands for NULL.
   virtual std::string cell_json(std::string_view column, std::optional<std::string_view> cell,
                                 std::string_view message) const = 0;
+
+  // These convert as Confluent's tools in Java do, such as its REST proxy.  Their JSON is that of Avro's
+  // and Protobuf's own libraries.  REQUIRES: `json` is one complete value in UTF-8.
+  virtual wire::Result<std::string> decode_as_java(std::string_view data) const = 0;
+  virtual wire::Result<std::string> encode_as_java(std::string_view json) const = 0;
+  // The subject that RecordNameStrategy gives it; empty if there is none.
+  virtual std::string record_name() const = 0;
+  // A hash of its main parts.  Two schemas for which it differs do not match().
+  virtual size_t outline() const = 0;
 };
 
 using SchemaPtr = std::shared_ptr<const Schema>;

@@ -26,6 +26,13 @@ inline std::optional<int64_t> take_varint(std::string_view& data) {
   return static_cast<int64_t>((*bits >> 1) ^ (0 - (*bits & 1)));
 }
 
+// Removes the one at the front.
+inline void erase_varint(std::string& data) {
+  std::string_view rest = data;
+  take_unsigned_varint(rest);
+  data.erase(0, data.size() - rest.size());
+}
+
 inline void append_unsigned_varint(uint64_t bits, std::string& to) {
   for (; bits >= 0x80; bits >>= 7) to += static_cast<char>(bits | 0x80);
   to += static_cast<char>(bits);

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
+#include "cmd/client/java_pattern.h"
 #include "cmd/services/rest/consumers/instance_options.h"
 #include "cmd/services/rest/json_members.h"
 #include "cmd/services/rest/v2/routes.h"
@@ -17,7 +18,8 @@ void serialize(std::string_view json) {
   (void)rest::Serializer(rest::Format::kBinary).serialize(json);
   (void)rest::Serializer(rest::Format::kString).serialize(json);
   const auto compact = rest::Serializer(rest::Format::kJson).serialize(json);
-  if (!compact) std::abort();
+  // Jackson has limits for the depth and for numbers.
+  if (!compact) return;
   const std::string written = compact->value_or("null");
   std::string_view rest = written;
   if (!rest::take_json(rest) || !rest.empty()) std::abort();
@@ -30,6 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
   std::string_view text(reinterpret_cast<const char*>(bytes), size);
   (void)rest::format_of_body(text);
   (void)rest::accepts_records(text, rest::Format::kJson);
+  (void)client::JavaPattern::compile(text);
   (void)http::match_path("topics/*/partitions/#", http::decoded_segments(text));
   (void)http::match_path("*/...", http::literal_segments(text));
 

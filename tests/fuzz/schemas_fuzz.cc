@@ -10,6 +10,7 @@
 #include "cmd/schema/names.h"
 #include "cmd/schema/schema.h"
 #include "wire/base/utf8.h"
+#include "wire/json/jackson.h"
 
 namespace {
 
@@ -48,7 +49,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
     if (stored && is_valid && !parse(type, *stored, imports, Origin::kStored)) std::abort();
   }
   if (const auto other = parse(type, other_text, {}, Origin::kStored)) {
-    (void)own.match(**other, Form::kCanonical);
+    // The registry does not compare two schemas whose outlines differ.
+    if (own.match(**other, Form::kCanonical) == schema::Match::kSame &&
+        own.outline() != (*other)->outline())
+      std::abort();
     (void)own.problems_reading(**other, schema::Policy::kStrict);
     (void)(*other)->problems_reading(own, schema::Policy::kLenient);
   }
@@ -58,5 +62,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* bytes, size_t size) {
   if (const auto data = own.encode(input, "")) (void)own.decode(*data);
   (void)dataset::read_stored_part(own, input, dataset::Part::kKey);
   if (wire::is_utf8(input)) (void)own.cell_json("a", input, "");
+  (void)own.record_name();
+  (void)own.decode_as_java(input);
+  if (const auto json = wire::read_as_jackson(input)) (void)own.encode_as_java(*json);
   return 0;
 }

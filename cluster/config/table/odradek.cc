@@ -151,6 +151,10 @@ constexpr ConfigDef kOdradekRows[] = {
     {"odradek.rest.proxy.consumer.timeout.ms", Type::kInt, "300000", at_least(100),
      Update::kReadOnly, Effect::kYes,
      "The REST proxy closes a consumer instance that has got no request for so long."},
+    {"odradek.rest.proxy.consumer.isolation.level", Type::kString, "read_uncommitted",
+     one_of("read_uncommitted, read_committed"), Update::kReadOnly, Effect::kYes,
+     "With read_committed, the consumer instances of the REST proxy skip the records of aborted "
+     "transactions, and wait for open ones."},
     {"odradek.redpanda.admin.listener", Type::kList, "", any(), Update::kReadOnly, Effect::kYes,
      "HOST:PORT of the routes of Redpanda's admin API that only read, or several. If empty, there "
      "are none. redpanda start sets it."},

@@ -44,21 +44,27 @@ rest::Instances::Limits instance_limits(const cluster::config::BrokerConfig& con
   return limits;
 }
 
+// Whether a page may use the browser's stored login, with credentials: 'include', or must send its own.
+enum class Logins : bool { kOfPage, kOfBrowser };
+
 // Lets a page of this origin read the response (CORS).
-HttpReply with_origin(const std::string& origin, HttpReply reply) {
-  return HttpReply(
-      [origin, reply = std::move(reply)](std::optional<http::ServerResponse> response) mutable {
-        if (!response) return;
-        response->headers.emplace_back("Access-Control-Allow-Origin", origin);
-        response->headers.emplace_back("Vary", "Origin");
-        reply(*std::move(response));
-      });
+HttpReply with_origin(const std::string& origin, Logins logins, HttpReply reply) {
+  return HttpReply([origin, logins, reply = std::move(reply)](
+                       std::optional<http::ServerResponse> response) mutable {
+    if (!response) return;
+    response->headers.emplace_back("Access-Control-Allow-Origin", origin);
+    if (logins == Logins::kOfBrowser)
+      response->headers.emplace_back("Access-Control-Allow-Credentials", "true");
+    response->headers.emplace_back("Vary", "Origin");
+    reply(*std::move(response));
+  });
 }
 
 http::ServerResponse preflight_response() {
   return {.status = 204,
           .headers = {{"Access-Control-Allow-Methods", "GET, POST, PUT, PATCH, DELETE"},
-                      {"Access-Control-Allow-Headers", "Accept, Authorization, Content-Type, *"},
+                      {"Access-Control-Allow-Headers",
+                       "Accept, Authorization, Content-Type, X-Requested-With, *"},
                       {"Access-Control-Max-Age", "600"}}};
 }
 
@@ -97,6 +103,8 @@ RestPort::RestPort(api::Services& services, std::unique_ptr<Host> host, const Re
       allowed_origins_(services.config->get_list("odradek.rest.proxy.allowed.origins")),
       creates_topics_(services.config->get_bool("auto.create.topics.enable")),
       has_own_registry_(services.clients.schema_registry != nullptr),
+      reads_committed_(services.config->get_string("odradek.rest.proxy.consumer.isolation.level") ==
+                       "read_committed"),
       clients_(*is_stopping_, kForProxy),
       proxy_(std::make_unique<rest::Proxy>(kThreads, room.request_bytes,
                                            instance_limits(*services.config, room.descriptors),
@@ -139,20 +147,26 @@ http::ServerResponse RestPort::body_too_large(size_t bytes_max) {
 size_t RestPort::memory_for_body(size_t bytes, std::string_view body) {
   constexpr size_t kRecordBytesMin = std::string_view(R"({"value":1},)").size();
   constexpr size_t kMemoryForRecord = 400;  // with its part of the response
-  const size_t objects = body.empty() ? bytes : static_cast<size_t>(std::ranges::count(body, '{'));
+  size_t objects = body.empty() ? bytes : 0;
+  // This is several times as fast as std::count, which looks at one byte at a time.
+  for (size_t at = body.find('{'); at != std::string_view::npos; at = body.find('{', at + 1))
+    ++objects;
   return 3 * bytes +
          std::min({objects, bytes / kRecordBytesMin, rest::v2::kRecordsMax}) * kMemoryForRecord;
 }
 
-bool RestPort::allows_origin(const std::string& origin) const {
-  return !origin.empty() && std::ranges::any_of(allowed_origins_, [&](const std::string& allowed) {
-    return allowed == "*" || wire::equals_ignore_case(wire::trim(allowed, "/"), origin);
+bool RestPort::lists_origin(std::string_view origin) const {
+  return std::ranges::any_of(allowed_origins_, [origin](const std::string& allowed) {
+    return wire::equals_ignore_case(wire::trim(allowed, "/"), origin);
   });
 }
 
 void RestPort::serve(http::ServerRequest request, const OwnNames& names, HttpReply reply) {
-  const bool is_allowed_page = allows_origin(request.origin);
-  if (is_allowed_page) reply = with_origin(request.origin, std::move(reply));
+  const bool is_listed = !request.origin.empty() && lists_origin(request.origin);
+  const bool is_allowed_page = is_listed || (!request.origin.empty() && lists_origin("*"));
+  // Under *, any site could otherwise act with the password that the browser has stored.
+  const Logins logins = is_listed ? Logins::kOfBrowser : Logins::kOfPage;
+  if (is_allowed_page) reply = with_origin(request.origin, logins, std::move(reply));
   std::string refusal = names.host_refusal(request);
   if (refusal.empty() && !is_allowed_page && is_of_foreign_page(request)) {
     refusal =
@@ -180,7 +194,9 @@ void RestPort::run(const http::ServerRequest& request, const Admission& admissio
     return reply(rest::response_to(request, checked.error()));
   rest::Access access{services_.cluster_id, admission.person.user, *lease->client, lease->writers,
                       other_registry_,      creates_topics_,       metadata_offset};
-  if (!access.registry && has_own_registry_) access.registry = own_registry(request);
+  access.has_own_registry = !access.registry && has_own_registry_;
+  if (access.has_own_registry) access.registry = own_registry(request);
+  access.reads_committed = reads_committed_;
   if (proxy_->serve(request, access, std::move(reply))) clients_.give_back(*std::move(lease));
 }
 

@@ -52,7 +52,7 @@ class RestPort {
  private:
   RestPort(api::Services& services, std::unique_ptr<Host> host, const RestRoom& room);
 
-  bool allows_origin(const std::string& origin) const;
+  bool lists_origin(std::string_view origin) const;
   void run(const http::ServerRequest& request, const Admission& admission,
            wire::Offset metadata_offset, wire::Reply<http::ServerResponse> reply);
   // The broker's own registry, with the login of this request.
@@ -63,6 +63,7 @@ class RestPort {
   const std::vector<std::string> allowed_origins_;
   const bool creates_topics_;
   const bool has_own_registry_;
+  const bool reads_committed_;
   std::optional<registry::RegistryClient> other_registry_;
   // Shared with the tasks that are posted to the shard, which may outlive this.
   const std::shared_ptr<std::atomic<bool>> is_stopping_ = std::make_shared<std::atomic<bool>>();

@@ -16,6 +16,7 @@
 #include "cmd/cli/terminal/warnings.h"
 #include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/text_file.h"
+#include "cmd/services/registry/reading/listing.h"
 #include "cmd/services/registry/reading/registry_properties.h"
 #include "wire/base/text.h"
 #include "wire/base/utf8.h"
@@ -52,24 +53,16 @@ std::string type_of_version(const wire::Json& version) {
 }
 
 wire::Result<int> list_schemas(const RegistryClient& registry, const SchemaOptions& options) {
-  const bool lists_versions = !options.subject.empty();
-  const std::string versions = subject_path(options.subject) + "/versions";
-  const auto names = registry.call({.target = lists_versions ? versions : "/subjects"});
-  if (!names) return names.error();
+  const bool is_json = options.output == "json";
+  const auto detail = is_json ? registry::Detail::kWhole : registry::Detail::kSummary;
+  const auto versions = options.subject.empty() ? registry::latest_versions(registry, detail)
+                                                : registry::versions_of(registry, options.subject);
+  if (!versions) return versions.error();
+  if (is_json) return print_document(*versions);
   Table table({"SUBJECT", "VERSION", "ID", "TYPE"});
-  wire::Json all = wire::Json::array();
-  for (const wire::Json& name : names->items()) {
-    const auto found =
-        registry.call({.target = lists_versions ? versions + "/" + name.text()
-                                                : subject_path(name.text()) + "/versions/latest"});
-    if (!found && found.error().code == wire::ErrorCode::kResourceNotFound)
-      continue;  // just deleted
-    if (!found) return found.error();
-    table.add({(*found)["subject"].text(), (*found)["version"].text(), (*found)["id"].text(),
-               type_of_version(*found)});
-    if (options.output == "json") all.add(*found);
-  }
-  if (options.output == "json") return print_document(all);
+  for (const wire::Json& each : versions->items())
+    table.add(
+        {each["subject"].text(), each["version"].text(), each["id"].text(), type_of_version(each)});
   table.print();
   return kDone;
 }

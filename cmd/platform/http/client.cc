@@ -13,6 +13,7 @@
 #include <boost/beast/http/write.hpp>
 #include <fmt/core.h>
 
+#include "cmd/platform/http/client_pool.h"
 #include "cmd/platform/http/client_socket.h"
 #include "wire/base/number.h"
 
@@ -62,6 +63,7 @@ class Stream {
   size_t read_some(const Buffers& buffers);
 
   const std::optional<wire::Error>& failure() const { return failure_; }
+  size_t received() const { return received_; }
 
  private:
   size_t size_of(const wire::Result<size_t>& result, beast::error_code& error) {
@@ -91,7 +93,9 @@ bool is_header(std::string_view name, std::string_view value) {
                       [](char c) { return c == '\r' || c == '\n' || c == '\0'; });
 }
 
-wire::Result<RequestMessage> message_of(const Request& request) {
+wire::Result<RequestMessage> message_of(const Request& request, const ClientOptions& options) {
+  if (request.url.has_tls && options.tls == nullptr)
+    return invalid("an https URL needs TLS settings");
   if (!is_word(request.method) || !is_word(request.url.target) || !is_word(request.url.host))
     return invalid("the URL is too long, or has a blank or a control character");
   RequestMessage message;
@@ -106,7 +110,6 @@ wire::Result<RequestMessage> message_of(const Request& request) {
     message.set(name, value);
   }
   message.set(field::accept_encoding, "identity");
-  message.keep_alive(false);
   message.body() = request.body;
   message.prepare_payload();
   return message;
@@ -145,50 +148,85 @@ wire::DurationMs retry_after_ms(const ResponseParser::value_type& message) {
          1000;
 }
 
-wire::Result<Response> read_response(Stream& stream, const Request& request,
-                                     const ClientOptions& options) {
+struct Exchange {
+  wire::Result<Response> response;
+  bool is_reusable = false;  // the connection is ready for another request
+  bool has_received = true;
+};
+
+Exchange read_response(Stream& stream, const RequestMessage& request,
+                       const ClientOptions& options) {
   beast::flat_buffer buffer(kHeaderBytesMax);
   while (true) {
     ResponseParser parser;
     parser.header_limit(kHeaderBytesMax);
     parser.body_limit(options.body_bytes_max);
-    parser.skip(request.method == "HEAD");
+    parser.skip(request.method() == beast::http::verb::head);
     beast::error_code error;
     // The header on its own: in one read with the body, Boost 1.74 loses the error of body_limit.
     beast::http::read_header(stream, buffer, parser, error);
-    if (error) return failure_of(stream, error, options);
+    if (error) return {failure_of(stream, error, options), false, stream.received() > 0};
     const auto status = static_cast<int>(parser.get().result_int());
     if (status / 100 == 1) continue;  // an interim response, such as 103 Early Hints
-    if (auto checked = check_encoding(parser.get()); !checked.ok()) return checked.error();
+    if (auto checked = check_encoding(parser.get()); !checked.ok()) return {checked.error()};
     if (!parser.is_done()) beast::http::read(stream, buffer, parser, error);
-    if (error) return failure_of(stream, error, options);
-    return Response{.status = status,
-                    .body = std::move(parser.get().body()),
-                    .retry_after_ms = retry_after_ms(parser.get())};
+    if (error) return {failure_of(stream, error, options)};
+    return {Response{.status = status,
+                     .body = std::move(parser.get().body()),
+                     .retry_after_ms = retry_after_ms(parser.get())},
+            parser.keep_alive() && buffer.size() == 0};
   }
+}
+
+Exchange exchange_on(ClientSocket& socket, const RequestMessage& message,
+                     const ClientOptions& options) {
+  // Twice the body leaves room for the framing of small chunks.
+  const size_t body_bytes = std::min(options.body_bytes_max, size_t{1} << 40);
+  Stream stream(socket, 2 * (kHeaderBytesMax + body_bytes));
+  beast::error_code error;
+  beast::http::write(stream, message, error);
+  if (error) return {failure_of(stream, error, options), false, false};
+  try {
+    return read_response(stream, message, options);
+  } catch (const std::length_error&) {
+    // Beast's own limit for one field.
+    return {failure_of(stream, beast::http::error::header_limit, options)};
+  }
+}
+
+Exchange connect_and_exchange(ClientSocket& socket, const Url& url, const RequestMessage& message,
+                              const ClientOptions& options) {
+  if (auto connected = socket.connect(url); !connected.ok()) return {connected.error()};
+  return exchange_on(socket, message, options);
 }
 
 }  // namespace
 
 wire::Result<Response> send(const Request& request, const ClientOptions& options) {
-  if (request.url.has_tls && options.tls == nullptr)
-    return invalid("an https URL needs TLS settings");
-  const auto message = message_of(request);
+  auto message = message_of(request, options);
   if (!message.ok()) return message.error();
+  message->keep_alive(false);
   ClientSocket socket(options);
-  if (auto connected = socket.connect(request.url); !connected.ok()) return connected.error();
-  // Twice the body leaves room for the framing of small chunks.
-  const size_t body_bytes = std::min(options.body_bytes_max, size_t{1} << 40);
-  Stream stream(socket, 2 * (kHeaderBytesMax + body_bytes));
-  beast::error_code error;
-  beast::http::write(stream, *message, error);
-  if (error) return failure_of(stream, error, options);
-  try {
-    return read_response(stream, request, options);
-  } catch (const std::length_error&) {
-    // Beast's own limit for one field.
-    return failure_of(stream, beast::http::error::header_limit, options);
+  return connect_and_exchange(socket, request.url, *message, options).response;
+}
+
+wire::Result<Response> ConnectionPool::send(const Request& request) {
+  const auto message = message_of(request, options_);
+  if (!message.ok()) return message.error();
+  std::unique_ptr<ClientSocket> socket = take(request.url);
+  std::optional<Exchange> done;
+  if (socket == nullptr) {
+    socket = std::make_unique<ClientSocket>(options_);
+  } else {
+    done = exchange_on(*socket, *message, options_);
+    // The server may have closed the idle connection.  Both attempts share one timeout.
+    if (!done->has_received &&
+        done->response.error().code != wire::ErrorCode::kOperationNotAttempted)
+      done.reset();
   }
+  if (!done) done = connect_and_exchange(*socket, request.url, *message, options_);
+  if (done->is_reusable) keep(request.url, std::move(socket));
+  return std::move(done->response);
 }
 
 }  // namespace http

@@ -18,6 +18,7 @@
 #include "cmd/platform/os/dial.h"
 #include "cmd/platform/os/event.h"
 #include "cmd/platform/os/resolve.h"
+#include "cmd/platform/os/socket_io.h"
 
 namespace http {
 namespace {
@@ -59,6 +60,10 @@ ClientSocket::~ClientSocket() {
   close();
 }
 
+void ClientSocket::restart_timeout() {
+  end_ = time_after(options_.timeout_ms);
+}
+
 void ClientSocket::close() {
   tls_.reset();
   if (socket_ >= 0) ::close(std::exchange(socket_, -1));
@@ -95,7 +100,7 @@ wire::Status ClientSocket::connect(const Url& url) {
 
 wire::Status ClientSocket::connect_to(const os::Endpoint& endpoint) {
   close();
-  const os::Dialed dialed = os::dial(endpoint, {});
+  const os::Dialed dialed = os::dial(endpoint, {.no_delay = true});
   socket_ = dialed.socket;
   if (dialed.error == 0) return {};
   if (!dialed.is_under_way()) return system_failure(dialed.error);
@@ -131,6 +136,8 @@ wire::Result<size_t> ClientSocket::read_some(std::span<char> into) {
         tls_ ? tls_->receive({&piece, 1}) : ::recv(socket_, into.data(), into.size(), 0);
     if (size >= 0) return static_cast<size_t>(size);
     if (errno != EAGAIN) return failure(errno);
+    // On a kept connection, a server with Nagle's algorithm would hold its body back for 40 ms.
+    os::acknowledge_now(socket_);
     if (auto ready = wait(socket_, POLLIN, end_); !ready.ok()) return ready.error();
   }
 }

@@ -24,6 +24,9 @@ class ClientSocket {
   ClientSocket(const ClientSocket&) = delete;
   ClientSocket& operator=(const ClientSocket&) = delete;
 
+  // The timeout begins anew, for another request.
+  void restart_timeout();
+  // Ends an earlier connection.
   wire::Status connect(const Url& url);
   wire::Result<size_t> write_some(std::string_view bytes);
   // 0: the server has closed the connection.
@@ -38,7 +41,7 @@ class ClientSocket {
   void close();
 
   const ClientOptions& options_;
-  const Time end_;
+  Time end_;
   int socket_ = -1;
   std::optional<tls::TlsStream> tls_;
 };

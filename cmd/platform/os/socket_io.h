@@ -38,4 +38,7 @@ inline constexpr std::string_view kCongestionControlHint =
     "/proc/sys/net/ipv4/ has those that there are (tcp_available_congestion_control) and those "
     "that everyone may use (tcp_allowed_congestion_control)";
 
+// Sends the acknowledgement that TCP would delay, where the system can do that.
+void acknowledge_now(int socket);
+
 }  // namespace os

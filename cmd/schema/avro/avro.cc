@@ -12,6 +12,17 @@ namespace {
 struct AvroSchema final : Schema {
   Type type() const override { return Type::kAvro; }
   wire::Result<std::string> text(Form form) const override { return print(*types.root, form); }
+  wire::Result<std::string> decode_as_java(std::string_view data) const override {
+    return avro::decode(*types.root, data, Dialect::kJava);
+  }
+  wire::Result<std::string> encode_as_java(std::string_view json) const override {
+    const auto value = Json::parse(json);
+    return value ? avro::encode_as_java(*types.root, *value) : value.error();
+  }
+  std::string record_name() const override {
+    return types.root->kind == Kind::kRecord ? types.root->name.full() : "";
+  }
+  size_t outline() const override { return outline_of(*types.root); }
   std::vector<std::string> problems_reading(const Schema& writer, Policy) const override {
     return compare(*types.root, *static_cast<const AvroSchema&>(writer).types.root);
   }
@@ -47,11 +58,10 @@ wire::Result<SchemaPtr> parse(std::string_view text, const std::vector<Import>& 
   return SchemaPtr(std::move(parsed));
 }
 
-wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json,
-                                  DecimalText decimals) {
+wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json) {
   const auto value = Json::parse(json);
   if (!value) return value.error();
-  return encode(*static_cast<const AvroSchema&>(schema).types.root, *value, decimals);
+  return encode(*static_cast<const AvroSchema&>(schema).types.root, *value);
 }
 
 wire::Result<std::string> decode_readable(const Schema& schema, std::string_view data) {
@@ -62,10 +72,6 @@ wire::Result<std::string> decode_as_avro_c(const Schema& schema, std::string_vie
   if (schema.type() != Type::kAvro)
     return invalid("its type is " + std::string(name_of(schema.type())) + ", not AVRO");
   return decode(*static_cast<const AvroSchema&>(schema).types.root, data, Dialect::kAvroC);
-}
-
-wire::Result<std::string> decode_as_standard(const Schema& schema, std::string_view data) {
-  return decode(*static_cast<const AvroSchema&>(schema).types.root, data, Dialect::kStandard);
 }
 
 }  // namespace schema::avro

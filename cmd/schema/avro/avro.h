@@ -15,14 +15,9 @@ struct Encoded {
   // A string was taken for the digits of a decimal.  In Avro's own JSON it would be the bytes of another one.
   bool has_doubtful_decimal = false;
 };
-// What a string stands for where the schema has a decimal.  Avro's own JSON has its bytes there.
-enum class DecimalText : bool { kNumber, kBytes };
 // Schema::encode(), for a caller that can warn.  REQUIRES: the schema is Avro's.
-wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json,
-                                  DecimalText decimals = DecimalText::kNumber);
+wire::Result<Encoded> encode_json(const Schema& schema, std::string_view json);
 // Schema::decode(), with the JSON of Avro's library for C.  An error for a schema of another type.
 wire::Result<std::string> decode_as_avro_c(const Schema& schema, std::string_view data);
-// The same, with the JSON encoding of Avro's specification.  REQUIRES: the schema is Avro's.
-wire::Result<std::string> decode_as_standard(const Schema& schema, std::string_view data);
 
 }  // namespace schema::avro

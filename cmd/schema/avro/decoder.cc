@@ -10,6 +10,7 @@
 #include "cmd/schema/avro/types.h"
 #include "cmd/schema/varint.h"
 #include "wire/base/utf8.h"
+#include "wire/json/jackson.h"
 
 namespace schema::avro {
 namespace {
@@ -45,11 +46,12 @@ class Decoder {
       : data_(data),
         is_readable_(dialect == Dialect::kReadable),
         is_plain_(dialect == Dialect::kPlain || is_readable_),
-        is_avro_c_(dialect == Dialect::kAvroC) {}
+        is_avro_c_(dialect == Dialect::kAvroC),
+        is_java_(dialect == Dialect::kJava) {}
 
   wire::Result<std::string> run(const Node& root) {
-    value(root, 0);
-    if (problem_.empty() && !data_.empty())
+    root.kind == Kind::kBytes ? bytes(root, std::ssize(data_)) : value(root, 0);
+    if (problem_.empty() && !data_.empty() && !is_java_)
       fail(fmt::format("{} bytes are left behind the value", data_.size()));
     if (!problem_.empty()) return invalid(path_.empty() ? problem_ : path_ + ": " + problem_);
     return is_avro_c_ ? escape_non_ascii(json_) : std::move(json_);
@@ -91,6 +93,7 @@ class Decoder {
       bits |= Bits{static_cast<uint8_t>(bytes[at])} << (8 * at);
     const auto value = std::bit_cast<Real>(bits);
     if (std::isfinite(value) && is_avro_c_) return void(json_ += jansson_real(value));
+    if (std::isfinite(value) && is_java_) return void(json_ += wire::java_real(value));
     json_ += std::isfinite(value) ? fmt::format("{}", value)
              : std::isnan(value)  ? "\"NaN\""
              : value > 0          ? "\"Infinity\""
@@ -99,7 +102,7 @@ class Decoder {
 
   void boolean() {
     const std::string_view byte = take(1);
-    if (!byte.empty() && static_cast<uint8_t>(byte.front()) > 1)
+    if (!byte.empty() && static_cast<uint8_t>(byte.front()) > 1 && !is_java_)
       fail("a boolean is neither 0 nor 1");
     json_ += byte == "\1" ? "true" : "false";
   }
@@ -114,13 +117,13 @@ class Decoder {
 
   void string() {
     const std::string_view text = take(integer());
-    if (wire::utf8_prefix(text) < text.size()) return fail("a string is not UTF-8");
-    wire::append_quoted(text, json_);
+    if (wire::is_utf8(text)) return wire::append_quoted(text, json_);
+    if (!is_java_) return fail("a string is not UTF-8");
+    wire::append_quoted(wire::decode_utf8(text, SIZE_MAX), json_);
   }
 
-  void bytes(const Node& type) {
-    const std::string_view bytes =
-        take(type.kind == Kind::kFixed ? static_cast<int64_t>(type.size) : integer());
+  void bytes(const Node& type, int64_t size) {
+    const std::string_view bytes = take(size);
     const auto scale = is_plain_ ? scale_of(type) : std::nullopt;
     if (const auto number = scale ? decimal_text(bytes, *scale) : std::nullopt)
       return void(json_ += *number);
@@ -174,7 +177,9 @@ class Decoder {
     if (!chosen) return;
     const Node& branch = *type.parts[*chosen];
     const bool is_optional = type.parts.size() == 2 && type.parts[1 - *chosen]->kind == Kind::kNull;
-    if (branch.kind == Kind::kNull || (is_plain_ && (type.parts.size() == 1 || is_optional)))
+    // Confluent's deserializer returns the value of the root's branch, which knows nothing of the union.
+    if (branch.kind == Kind::kNull || (is_plain_ && (type.parts.size() == 1 || is_optional)) ||
+        (is_java_ && depth == 0))
       return value(branch, depth + 1);
     json_ += '{';
     wire::append_quoted(
@@ -207,8 +212,9 @@ class Decoder {
       case Kind::kString:
         return string();
       case Kind::kBytes:
+        return bytes(type, integer());
       case Kind::kFixed:
-        return bytes(type);
+        return bytes(type, static_cast<int64_t>(type.size));
       case Kind::kEnum:
         if (const auto symbol = index(type.symbols().size(), "symbol"))
           wire::append_quoted(type.symbols()[*symbol].text(), json_);
@@ -227,6 +233,7 @@ class Decoder {
   const bool is_readable_;
   const bool is_plain_;
   const bool is_avro_c_;
+  const bool is_java_;
   std::string json_;
   std::string problem_;
   std::string path_;  // of the problem

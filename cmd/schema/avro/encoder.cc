@@ -74,11 +74,10 @@ std::string mismatch_text(const Node& type, const Json& json) {
 
 class Encoder {
  public:
-  explicit Encoder(DecimalText decimals) : decimals_(decimals) {}
-
   wire::Result<Encoded> run(const Node& root, const Json& json) {
     const bool fits = value(root, json, 0);
     if (steps_ > kStepsMax) return invalid("the value is too large or too deep for its schema");
+    if (fits && root.kind == Kind::kBytes) erase_varint(data_);
     if (fits) return Encoded{std::move(data_), has_doubtful_decimal_};
     std::string path;
     for (auto name = path_.rbegin(); name != path_.rend(); ++name) (path += '/') += *name;
@@ -142,8 +141,7 @@ class Encoder {
     std::optional<std::string> bytes;
     // Only a default has the bytes of a decimal: "12.34" of a user is a number.
     const bool is_number =
-        scale_of(type) && (json.is_number() ||
-                           (json.is_string() && !is_default_ && decimals_ == DecimalText::kNumber));
+        scale_of(type) && (json.is_number() || (json.is_string() && !is_default_));
     if (is_number) bytes = decimal(type, json);
     if (!is_number && json.is_string()) bytes = bytes_of_text(json.text());
     if (!bytes || (type.kind == Kind::kFixed && bytes->size() != type.size)) return false;
@@ -283,7 +281,6 @@ class Encoder {
     return scalar(type, json) || mismatch(type, json);
   }
 
-  const DecimalText decimals_;
   std::string data_;
   size_t steps_ = 0;
   bool is_default_ = false;  // the value comes from the schema
@@ -299,8 +296,8 @@ class Encoder {
 
 }  // namespace
 
-wire::Result<Encoded> encode(const Node& root, const Json& value, DecimalText decimals) {
-  return Encoder(decimals).run(root, value);
+wire::Result<Encoded> encode(const Node& root, const Json& value) {
+  return Encoder().run(root, value);
 }
 
 }  // namespace schema::avro

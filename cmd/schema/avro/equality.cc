@@ -4,16 +4,20 @@
 #include <utility>
 
 #include "cmd/schema/avro/types.h"
+#include "cmd/schema/outline.h"
 #include "wire/base/hash_map.h"
 
 namespace schema::avro {
 namespace {
 
+std::string compared_text(const Json& value) {
+  return json_text(value,
+                   {.sorts_members = true, .numbers = wire::JsonStyle::Numbers::kAsJavaDoubles});
+}
+
 bool is_same_value(const Json* first, const Json* second) {
-  constexpr wire::JsonStyle kStyle{.sorts_members = true,
-                                   .numbers = wire::JsonStyle::Numbers::kAsJavaDoubles};
   if (first == nullptr || second == nullptr) return first == second;
-  return json_text(*first, kStyle) == json_text(*second, kStyle);
+  return compared_text(*first) == compared_text(*second);
 }
 
 // For an attribute that counts only as a string.
@@ -64,7 +68,43 @@ bool is_same_node(const Node& first, const Node& second, Notes notes) {
   });
 }
 
+template <typename NodeOrField>
+void add_attributes(const NodeOrField& part, Outline& outline) {
+  for (const Json* const attribute : other_attributes(part))
+    outline.add(attribute->name(), compared_text(*attribute));
+}
+
+void add_doc(const Json& source, Outline& outline) {
+  if (source["doc"].is_string()) outline.add("doc", source["doc"].text());
+}
+
 }  // namespace
+
+size_t outline_of(const Node& root) {
+  Outline outline;
+  std::vector<const Node*> pending{&root};
+  wire::HashSet<const Node*> seen;
+  while (!pending.empty()) {
+    const Node& type = *pending.back();
+    pending.pop_back();
+    if (type.is_named() && !seen.insert(&type).second) continue;
+    outline.add(name_of(type.kind), type.name.name);
+    add_attributes(type, outline);
+    if (type.is_named()) add_doc(*type.source, outline);
+    if (type.kind == Kind::kEnum) {
+      for (const Json& symbol : type.symbols()) outline.add(type.name.name, symbol.text());
+    }
+    pending.insert(pending.end(), type.parts.begin(), type.parts.end());
+    for (const Field& field : type.fields) {
+      outline.add(field.name,
+                  field.default_value != nullptr ? compared_text(*field.default_value) : "");
+      add_attributes(field, outline);
+      add_doc(*field.source, outline);
+      pending.push_back(field.type);
+    }
+  }
+  return outline.hash();
+}
 
 // Not by recursion: named types may form a chain of any length.
 bool are_equal(const Node& first, const Node& second, Notes notes) {

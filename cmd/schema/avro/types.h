@@ -95,6 +95,8 @@ std::string order_of(const Field& field);
 enum class Notes : bool { kIgnore, kCompare };
 // Whether the two differ only in their spelling, such as the order of attributes.
 bool are_equal(const Node& first, const Node& second, Notes notes);
+// Types that are equal with their notes have the same hash.
+size_t outline_of(const Node& root);
 
 enum class Dialect : uint8_t {
   // A union with several branches beside null names the branch: {"string":"a"}.  Decimals are numbers.
@@ -103,14 +105,17 @@ enum class Dialect : uint8_t {
   kReadable,
   // As Avro's library for C prints it: all unions name their branch, decimals are bytes, and the text is ASCII.
   kAvroC,
-  // The JSON encoding of Avro's specification: all unions have the full name of their branch, and decimals are bytes.
-  kStandard,
+  // As Confluent's tools in Java print it: all unions but the root have the full name of their branch, and
+  // decimals are bytes.
+  kJava,
 };
-// Bytes are characters up to U+00FF.
+// Bytes are characters up to U+00FF.  If the root is of the type bytes, its data has no length, here and in the
+// encoders: Confluent's serializers write it so.
 wire::Result<std::string> decode(const Node& root, std::string_view data, Dialect dialect);
 // Takes the plain dialect, and ordinary JSON: a union without its branch, no member for a field that has a
 // default or may be null, numbers in strings, and dates and times as text.
-wire::Result<Encoded> encode(const Node& root, const Json& value,
-                             DecimalText decimals = DecimalText::kNumber);
+wire::Result<Encoded> encode(const Node& root, const Json& value);
+// Takes what the JsonDecoder of Avro's library for Java takes.
+wire::Result<std::string> encode_as_java(const Node& root, const Json& value);
 
 }  // namespace schema::avro

@@ -7,8 +7,10 @@
 #include <fmt/core.h>
 
 #include "cmd/schema/cell.h"
+#include "cmd/schema/json_schema/java_rules.h"
 #include "cmd/schema/json_schema/nodes.h"
 #include "wire/base/utf8.h"
+#include "wire/json/jackson.h"
 #include "wire/json/json_scan.h"
 #include "wire/json/json_text.h"
 
@@ -61,6 +63,18 @@ struct JsonSchema final : Schema {
   wire::Result<std::string> text(Form form) const override {
     return json_text(graph.documents.root(), {.sorts_members = form == Form::kNormalized});
   }
+  wire::Result<std::string> decode_as_java(std::string_view data) const override {
+    return wire::read_as_jackson(data);
+  }
+  wire::Result<std::string> encode_as_java(std::string_view json) const override {
+    const auto text = wire::jackson_text(json);
+    const auto value = text ? Json::parse(*text) : text.error();
+    if (!value) return value.error();
+    if (auto valid = validate_as_java(*graph.root, *value, patterns); !valid) return valid.error();
+    return completed_text(*graph.root, *value, patterns);
+  }
+  std::string record_name() const override { return graph.documents.root()["title"].text(); }
+  size_t outline() const override { return std::hash<std::string>()(*text(Form::kNormalized)); }
   std::vector<std::string> problems_reading(const Schema& writer, Policy policy) const override {
     return compare(*graph.root, *static_cast<const JsonSchema&>(writer).graph.root, policy);
   }

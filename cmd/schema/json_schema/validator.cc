@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/schema/json_schema/java_rules.h"
 #include "cmd/schema/json_schema/nodes.h"
 
 namespace schema::json_schema {
@@ -48,6 +49,11 @@ class Validator {
     return invalid(fmt::format("{}{} breaks \"{}\"{}", path.empty() ? "" : path + ": ",
                                excerpt(*wrong_), keyword_,
                                demand.is_null() ? "" : ": " + excerpt(demand)));
+  }
+
+  wire::Status run_as_java(const Node& root, const Json& value) {
+    is_java_ = true;
+    return run(root, value);
   }
 
  private:
@@ -115,6 +121,8 @@ class Validator {
 
   bool check_typed(const Node& node, const Json& value) {
     if (!has_type(value, node)) return !node.is_typed || fail(node, "type", value);
+    if (is_java_ && !passes_in_java(node, value))
+      return fail(node, value.is_string() ? "format" : "type", value);
     if (node.kind == Kind::kString) return !node.has_limits || check_string(node, value);
     if (node.kind == Kind::kNumber) return !node.has_limits || check_number(node, value);
     if (node.kind == Kind::kObject) return check_object(node, value);
@@ -239,6 +247,7 @@ class Validator {
   size_t depth_ = 0;
   std::map<std::string_view, Pattern> patterns_;
   std::string unknown_;  // why there is no verdict
+  bool is_java_ = false;
   // The last problem.
   const Node* broken_ = nullptr;
   std::string_view keyword_;
@@ -262,6 +271,10 @@ bool is_multiple(long double value, long double of) {
       std::max(1e-17L, 4 * std::numeric_limits<long double>::epsilon());
   const long double times = value / of;
   return value == of || std::abs(times - std::round(times)) <= std::abs(times) * kRounding;
+}
+
+wire::Status validate_as_java(const Node& root, const Json& value, const PatternCache& patterns) {
+  return Validator(patterns).run_as_java(root, value);
 }
 
 }  // namespace schema::json_schema

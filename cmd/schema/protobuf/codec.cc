@@ -8,6 +8,7 @@
 #include "cmd/schema/cell.h"
 #include "cmd/schema/protobuf/cost.h"
 #include "cmd/schema/protobuf/decimals.h"
+#include "cmd/schema/protobuf/java_json.h"
 #include "cmd/schema/protobuf/json_printer.h"
 #include "cmd/schema/protobuf/json_reader.h"
 #include "cmd/schema/protobuf/wire_format.h"
@@ -91,10 +92,10 @@ wire::Status check_limits(const Layout& layout, const pb::Descriptor& type, std:
 }
 
 wire::Result<std::string> decode_message(const Layout& layout, const NamedType& message,
-                                         std::string_view data) {
+                                         std::string_view data, Dialect dialect = Dialect::kPlain) {
   const pb::Descriptor& type = *layout.descriptor_of(&message);
   if (auto fits = check_limits(layout, type, data); !fits) return fits.error();
-  return print_json(layout, type, data);
+  return print_json(layout, type, data, dialect);
 }
 
 // The messages that the indexes may mean, the likeliest first.
@@ -160,24 +161,31 @@ std::string json_of_cell(const Layout& layout, const pb::FieldDescriptor& field,
 
 }  // namespace
 
-wire::Result<std::string> decode(const Layout& layout, std::string_view data) {
+wire::Result<std::string> decode(const Layout& layout, std::string_view data, Dialect dialect) {
   const File& file = layout.model().main();
   std::string_view rest = data;
   const auto indexes = take_indexes(rest);
   const auto messages = indexes ? messages_meant(file, *indexes) : std::vector<const NamedType*>();
   for (const NamedType* const message : messages) {
     if (messages.size() == 1 || !has_all_fields(layout, *message, rest)) continue;
-    if (auto json = decode_message(layout, *message, rest)) return json;
+    if (auto json = decode_message(layout, *message, rest, dialect)) return json;
   }
-  if (!messages.empty()) return decode_message(layout, *messages.front(), rest);
+  if (!messages.empty()) return decode_message(layout, *messages.front(), rest, dialect);
   // @kafkajs/confluent-schema-registry writes no indexes.
   if (const NamedType* const first = message_at(file, 0, CountedEntries::kWritten)) {
-    if (auto json = decode_message(layout, *first, data)) return json;
+    if (auto json = decode_message(layout, *first, data, dialect)) return json;
   }
   if (!indexes) return invalid("the data does not begin with the indexes of a message");
   std::string path;
   for (const int64_t index : *indexes) path = in_scope(path, std::to_string(index));
   return invalid("the schema has no message with the index " + path);
+}
+
+wire::Result<std::string> encode_as_java(const Layout& layout, std::string_view json) {
+  const pb::Descriptor* const type = layout.descriptor_of(message_named(layout, ""));
+  if (type == nullptr) return invalid("the schema has no message");
+  const auto rewritten = from_java_json(layout, *type, json);
+  return rewritten ? encode(layout, *rewritten, "") : rewritten;
 }
 
 wire::Result<std::string> encode(const Layout& layout, std::string_view json,

@@ -9,11 +9,15 @@
 #include <string_view>
 
 #include "cmd/schema/cell.h"
+#include "cmd/schema/protobuf/json_printer.h"
 #include "cmd/schema/protobuf/layout.h"
 
 namespace schema::protobuf {
 
-wire::Result<std::string> decode(const Layout& layout, std::string_view data);
+wire::Result<std::string> decode(const Layout& layout, std::string_view data,
+                                 Dialect dialect = Dialect::kPlain);
+// Writes the first message, from the JSON that Protobuf's library for Java takes.
+wire::Result<std::string> encode_as_java(const Layout& layout, std::string_view json);
 // An empty `message` is the first one.
 wire::Result<std::string> encode(const Layout& layout, std::string_view json,
                                  std::string_view message);

@@ -12,9 +12,11 @@
 #include "absl/container/flat_hash_map.h"
 #include "absl/strings/ascii.h"
 #include "absl/time/time.h"
+#include "cmd/schema/protobuf/options.h"
 #include "cmd/schema/schema.h"
 #include "wire/base/base64.h"
 #include "wire/base/utf8.h"
+#include "wire/json/jackson.h"
 #include "wire/json/json_writer.h"
 
 namespace schema::protobuf {
@@ -118,7 +120,8 @@ bool has_unknown_value(const pb::Message& entry) {
 
 class JsonPrinter {
  public:
-  explicit JsonPrinter(const Layout& layout) : layout_(layout) {}
+  JsonPrinter(const Layout& layout, Dialect dialect)
+      : layout_(layout), is_java_(dialect == Dialect::kJava) {}
 
   // `is_packed`: it stands in an Any, whose object is open.
   wire::Status print_data(const pb::Descriptor& type, std::string_view data, bool is_packed) {
@@ -190,15 +193,41 @@ class JsonPrinter {
     std::vector<const pb::FieldDescriptor*> fields;
     for (int at = 0; at < message.GetDescriptor()->field_count(); ++at) {
       const pb::FieldDescriptor* const field = message.GetDescriptor()->field(at);
-      if (!field->has_presence() || message.GetReflection()->HasField(message, field))
+      const bool shows_default =
+          is_java_ && field->containing_oneof() == nullptr && field->message_type() == nullptr;
+      if (!field->has_presence() || shows_default ||
+          message.GetReflection()->HasField(message, field))
         fields.push_back(field);
     }
     std::ranges::sort(fields, {}, &pb::FieldDescriptor::number);
     for (const pb::FieldDescriptor* const field : fields) {
-      json_.key(layout_.field_of(*field).name);
+      const Field& source = layout_.field_of(*field);
+      is_java_ ? json_.key(json_name_of(source)) : json_.key(source.name);
+      if (is_java_ && field->has_presence() && !message.GetReflection()->HasField(message, field) &&
+          print_default(*field))
+        continue;
       if (auto status = print_field(message, *field); !status) return status;
     }
     return {};
+  }
+
+  // The layout has no defaults.  Returns false if the field declares none.
+  bool print_default(const pb::FieldDescriptor& field) {
+    using Type = pb::FieldDescriptor;
+    const auto value = OptionCodec(layout_.model()).default_of(layout_.field_of(field));
+    if (!value) return false;
+    const std::string_view text = value->text;
+    if (field.type() == Type::TYPE_BYTES) {
+      json_.value(std::string_view(wire::encode_base64(text)));
+    } else if (field.type() == Type::TYPE_DOUBLE || field.type() == Type::TYPE_FLOAT) {
+      print_real(std::strtod(value->text.c_str(), nullptr));
+    } else {
+      const bool is_bare = field.cpp_type() == Type::CPPTYPE_INT32 ||
+                           field.cpp_type() == Type::CPPTYPE_UINT32 ||
+                           field.cpp_type() == Type::CPPTYPE_BOOL;
+      is_bare ? json_.raw(text) : json_.value(text);
+    }
+    return true;
   }
 
   wire::Status print_field(const pb::Message& message, const pb::FieldDescriptor& field) {
@@ -238,6 +267,7 @@ class JsonPrinter {
 
   template <typename Real>
   void print_real(Real number) {
+    if (is_java_ && std::isfinite(number)) return void(json_.raw(wire::java_real(number)));
     // Parsers take -0 for a whole number, which has no sign.
     if (number == 0 && std::signbit(number)) return void(json_.raw("-0.0"));
     std::isfinite(number) ? json_.raw(fmt::format("{}", number))
@@ -292,14 +322,15 @@ class JsonPrinter {
   }
 
   const Layout& layout_;
+  const bool is_java_;
   wire::JsonWriter json_;
 };
 
 }  // namespace
 
 wire::Result<std::string> print_json(const Layout& layout, const pb::Descriptor& type,
-                                     std::string_view data) {
-  JsonPrinter printer(layout);
+                                     std::string_view data, Dialect dialect) {
+  JsonPrinter printer(layout, dialect);
   if (auto printed = printer.print_data(type, data, false); !printed) return printed.error();
   if (auto fits = printer.check_size(); !fits) return fits.error();
   return printer.take();

@@ -10,9 +10,15 @@
 
 namespace schema::protobuf {
 
-// Fields have the names of the schema.  Those without presence are shown even if they are zero or empty.
+enum class Dialect : bool {
+  // Fields have the names of the schema.  Those without presence are shown even if they are zero or empty.
+  kPlain,
+  // As Confluent's tools in Java print it: with JSON names, the defaults of proto2, and 1.0 for a real 1.
+  kJava,
+};
+
 // REQUIRES: check_cost() has passed.
 wire::Result<std::string> print_json(const Layout& layout, const pb::Descriptor& type,
-                                     std::string_view data);
+                                     std::string_view data, Dialect dialect);
 
 }  // namespace schema::protobuf

@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/schema/outline.h"
 #include "cmd/schema/protobuf/codec.h"
 #include "cmd/schema/protobuf/descriptor.h"
 #include "cmd/schema/protobuf/parser.h"
@@ -44,6 +45,16 @@ bool has_map_entries(const Scope& scope) {
   return std::ranges::any_of(scope.types, [](const NamedType& type) {
     return type.is_map_entry || has_map_entries(type);
   });
+}
+
+// Clients spell maps, type names and options in their own ways, so these are left out.
+void add_to_outline(const Scope& scope, Outline& outline) {
+  for (const NamedType& type : scope.types) {
+    if (type.is_map_entry) continue;
+    outline.add(type.name, "");
+    for (const Field& field : type.fields) outline.add(field.name, std::to_string(field.number));
+    add_to_outline(type, outline);
+  }
 }
 
 class ProtobufSchema final : public Schema {
@@ -88,6 +99,24 @@ class ProtobufSchema final : public Schema {
     if (form == Form::kNormalized) std::ranges::fill(shifts, 0);
     if (shifts == index_shifts(other.main())) return Match::kSame;
     return is_descriptor() ? Match::kOtherIndexes : Match::kDifferent;
+  }
+
+  size_t outline() const override {
+    Outline outline;
+    add_to_outline(model_.main(), outline);
+    return outline.hash();
+  }
+  std::string record_name() const override {
+    const auto& types = model_.main().types;
+    const auto message = std::ranges::find(types, false, &NamedType::is_enum);
+    return message == types.end() ? "" : message->full_name;
+  }
+
+  wire::Result<std::string> decode_as_java(std::string_view data) const override {
+    return layout() ? protobuf::decode(**layout(), data, Dialect::kJava) : layout().error();
+  }
+  wire::Result<std::string> encode_as_java(std::string_view json) const override {
+    return layout() ? protobuf::encode_as_java(**layout(), json) : layout().error();
   }
 
   std::vector<std::string> problems_reading(const Schema& writer, Policy) const override {

@@ -20,6 +20,7 @@
 namespace rest {
 
 class Instances;
+class SchemaCache;
 
 // The cluster, with the rights of the user who has sent the request.
 struct Access {
@@ -30,6 +31,8 @@ struct Access {
   std::optional<registry::RegistryClient> registry;  // nothing if there is none
   bool creates_topics = true;                        // auto.create.topics.enable
   wire::Offset metadata_offset = -1;                 // of the broker, when the request came
+  bool has_own_registry = false;                     // `registry` is that of this broker
+  bool reads_committed = false;                      // odradek.rest.proxy.consumer.isolation.level
 };
 
 struct Call {
@@ -38,6 +41,7 @@ struct Call {
   Access& access;
   Instances& instances;
   WaitSlots& wait_slots;
+  SchemaCache& schemas;
 
   // REQUIRES: the pattern has # there.
   int32_t number(size_t argument) const;

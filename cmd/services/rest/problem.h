@@ -38,9 +38,9 @@ enum class Code : int32_t {
   kIllegalState = 40903,
   kKeySchemaMissing = 42201,
   kValueSchemaMissing = 42202,
-  kDoesNotFitSchema = 42203,
   kBadConsumerConfig = 42204,
   kBadSchema = 42205,
+  kRegistryFailed = 42207,
   kKafkaError = 50002,
   kRetriableKafkaError = 50003,
   kUnavailable = 50302,
@@ -55,6 +55,7 @@ struct Problem {
 
   Code code;
   std::string message;
+  bool is_of_absent_registry = false;
   std::string allow;  // the header of that name, for kMethodNotAllowed
 };
 

@@ -115,7 +115,7 @@ Result<Body> Proxy::run_route(const http::ServerRequest& request, std::span<cons
   auto match = is_v3(path) ? http::find_route(kV3Routes, request.method, path.subspan(1))
                            : http::find_route(kV2Routes, request.method, path);
   if (!match) return no_route(request, match.error());
-  Call call{request, std::move(match->arguments), access, instances_, wait_slots_};
+  Call call{request, std::move(match->arguments), access, instances_, wait_slots_, schemas_};
   if (is_v3(path) && !call.arguments.empty() && call.arguments.front() != access.cluster_id) {
     return Problem{Code::kNotFound, fmt::format("there is no cluster {}. This one has the id {}",
                                                 call.arguments.front(), access.cluster_id)};

@@ -10,6 +10,7 @@
 
 #include "cmd/services/rest/call.h"
 #include "cmd/services/rest/consumers/instances.h"
+#include "cmd/services/rest/schema_cache.h"
 
 namespace rest {
 
@@ -33,6 +34,7 @@ class Proxy {
                          Access& access);
 
   WaitSlots wait_slots_;
+  SchemaCache schemas_;
   Instances instances_;
 };
 

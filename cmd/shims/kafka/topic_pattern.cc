@@ -20,7 +20,7 @@ std::string cleaned(std::string text) {
 
 wire::Result<TopicPattern> TopicPattern::create(const std::string& text) {
   const std::string plain = cleaned(text);
-  auto pattern = JavaPattern::compile(plain);
+  auto pattern = client::JavaPattern::compile(plain);
   if (!pattern.ok()) {
     return client::wrong(plain + " is an invalid regex.");
   }

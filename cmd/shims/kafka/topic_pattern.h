@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cmd/client/client.h"
-#include "cmd/shims/java_pattern.h"
+#include "cmd/client/java_pattern.h"
 
 namespace cli::shims {
 
@@ -18,9 +18,9 @@ class TopicPattern {
   wire::Result<bool> matches(const std::string& topic) const { return pattern_.matches(topic); }
 
  private:
-  explicit TopicPattern(JavaPattern pattern) : pattern_(std::move(pattern)) {}
+  explicit TopicPattern(client::JavaPattern pattern) : pattern_(std::move(pattern)) {}
 
-  JavaPattern pattern_;
+  client::JavaPattern pattern_;
 };
 
 // The names of the topics that --include means; internal ones are not among them.

@@ -17,9 +17,9 @@
 #include "cmd/cli/terminal/output.h"
 #include "cmd/client/admin/groups.h"
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/java_pattern.h"
 #include "cmd/client/records/committing_reader.h"
 #include "cmd/client/records/group_reader.h"
-#include "cmd/shims/java_pattern.h"
 #include "cmd/shims/kcat/kcat.h"
 #include "cmd/shims/kcat/kcat_avro.h"
 #include "wire/base/text.h"
@@ -244,7 +244,7 @@ wire::Result<std::vector<std::string>> subscribed_topics(client::Client& client,
       topics.push_back(text);
       continue;
     }
-    const auto pattern = JavaPattern::compile(text.ends_with('$') ? text : text + ".*");
+    const auto pattern = client::JavaPattern::compile(text.ends_with('$') ? text : text + ".*");
     if (!pattern.ok()) return pattern.error();
     const auto all = list_topics(client);
     if (!all.ok()) return all.error();

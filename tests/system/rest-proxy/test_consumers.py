@@ -33,6 +33,29 @@ def test_wrong_options_are_refused(proxy: Http) -> None:
     assert proxy.call('POST', '/consumers/billing', {'fetch.min.bytes': -2}).error == 40001
 
 
+def test_what_confluents_proxy_does_not_know_is_refused(proxy: Http) -> None:
+    for name, advice in ('enable.auto.commit', 'auto.commit.enable'), ('max.poll.records', 'format'), ('isolation.level', 'odradek.rest.proxy.consumer'):
+        response = proxy.call('POST', '/consumers/billing', {name: 'false'})
+        assert response.error == 422 and advice in response.text
+    assert proxy.call('POST', '/consumers/billing', {'auto.offset.reset': 'smallest'}).error == 42204
+    instance = Instance(proxy).assign('orders', 0).http
+    for path, body in (('/subscription', {'topics': [], 'more': 1}), ('/assignments', {'partitions': offsets('orders', 0)['offsets']}),
+                       ('/offsets', offsets('orders', 0, key='a')), ('/positions', {**offsets('orders', 0), 'more': 1})):
+        assert instance.call('POST', path, body).error == 422, path
+
+
+def test_a_property_of_the_broker_hides_aborted_records() -> None:
+    with Broker({'odradek.rest.proxy.consumer.isolation.level': 'read_committed'}, 'orders', rest_proxy=True) as broker:
+        producer = Producer({**broker.librdkafka, 'transactional.id': 'till'})
+        producer.init_transactions(SECONDS)
+        producer.begin_transaction()
+        producer.produce('orders', b'"aborted"')
+        assert producer.flush(SECONDS) == 0
+        producer.abort_transaction(SECONDS)
+        Http.of(broker).fill('orders', ['kept'])
+        assert Instance(Http.of(broker)).assign('orders', 0).values(1) == ['kept']
+
+
 def test_by_default_an_instance_reads_new_records_as_binary(broker: Broker, proxy: Http) -> None:
     broker.send('orders', 'old')
     instance = proxy.at(proxy.post('/consumers/billing')['base_uri'])

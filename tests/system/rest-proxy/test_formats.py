@@ -102,7 +102,7 @@ def test_a_protobuf_schema_may_import_another(broker: Broker, proxy: Http) -> No
 @pytest.mark.parametrize('form', SCHEMAS)
 def test_one_value_that_does_not_fit_its_schema_writes_nothing(proxy: Http, form: str) -> None:
     response = proxy.produce('orders', [{'value': ORDER}, {'value': {**ORDER, 'count': 'many'}}], form, value_schema=SCHEMAS[form])
-    assert response.error == 42203
+    assert response.error == 400
     assert 'record 1' in response.text
     assert proxy.get('/topics/orders/partitions/0/offsets')['end_offset'] == 0
 
@@ -111,10 +111,10 @@ def test_missing_malformed_and_incompatible_schemas_have_their_codes(proxy: Http
     assert proxy.produce('orders', [{'key': 1}], 'avro').error == 42201
     assert proxy.produce('orders', [{'value': 1}], 'avro').error == 42202
     assert proxy.produce('orders', [{'value': 1}], 'avro', value_schema='"integer"').error == 42205
-    assert proxy.produce('orders', [{'value': 1}], 'avro', value_schema_id=99).error == 42205
+    assert proxy.produce('orders', [{'value': 1}], 'avro', value_schema_id=99).error == 42207
     of_orders = proxy.produce('orders', [{'value': 1}], 'avro', value_schema='"int"').json['value_schema_id']
-    assert proxy.produce('orders', [{'value': 'a'}], 'avro', value_schema='"string"').error == 40801
-    assert proxy.produce('parcels', [{'value': 1}], 'avro', value_schema_id=of_orders).error == 42205
+    assert proxy.produce('orders', [{'value': 'a'}], 'avro', value_schema='"string"').error == 42207
+    assert proxy.produce('parcels', [{'value': 1}], 'avro', value_schema_id=of_orders).error == 42207
 
 
 def test_accept_must_allow_the_format_of_the_instance(proxy: Http) -> None:

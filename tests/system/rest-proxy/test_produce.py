@@ -47,7 +47,7 @@ def test_json_is_stored_as_compact_text(broker: Broker, proxy: Http) -> None:
     assert response.json == {'offsets': [{'partition': 0, 'offset': offset, 'error_code': None, 'error': None} for offset in range(3)],
                              'key_schema_id': None, 'value_schema_id': None}
     assert [(each.key(), each.value()) for each in consumed(broker, 'orders', 3)] == [
-        (b'"a"', '{"n":[1,12345678901234567890.10],"to":"Zoë K"}'.encode()), (None, None), (b'7', None)]
+        (b'"a"', '{"n":[1,1.2345678901234567E19],"to":"Zoë K"}'.encode()), (None, None), (b'7', None)]
 
 
 @pytest.mark.parametrize('content_type', [media_type('binary'), V2, 'application/json', media_type('binary') + '; charset=utf-8'])

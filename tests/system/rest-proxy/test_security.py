@@ -121,3 +121,10 @@ def test_an_allowed_origin_may_use_the_proxy_and_nothing_else() -> None:
         assert [(response.status, response.headers['Access-Control-Allow-Origin']) for response in responses] == [
             (204, PAGE), (200, PAGE), (401, PAGE), (403, None), (403, None)]
         assert proxy.call('GET', '/topics', headers={**page, 'Host': 'shop.example'}).status == 403
+
+
+def test_only_a_listed_origin_may_use_the_login_that_the_browser_has_stored() -> None:
+    with Broker({'odradek.rest.proxy.allowed.origins': PAGE + ',*'}, rest_proxy=True) as broker:
+        for method in 'OPTIONS', 'GET':
+            responses = [Http.of(broker).call(method, '/topics', headers={'Origin': origin}) for origin in (PAGE, 'https://shop.example')]
+            assert [(each.status < 300, each.headers['Access-Control-Allow-Credentials']) for each in responses] == [(True, 'true'), (True, None)]

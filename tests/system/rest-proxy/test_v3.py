@@ -144,6 +144,12 @@ def test_a_record_has_headers_and_a_timestamp(broker: Broker, cluster: Http) -> 
     assert (stored.key(), stored.value(), stored.headers(), stored.timestamp()[1]) == (b'a', b'{"n":1}', [('trace', b'\xff')], 1_700_000_000_123)
 
 
+def test_the_value_of_a_header_is_null_or_base64_with_its_padding(broker: Broker, cluster: Http) -> None:
+    results = write(cluster, *({'headers': [{'name': 'trace', 'value': value}]} for value in (None, 'aGk', 7)))
+    assert [each['error_code'] for each in results] == [200, 400, 400]
+    assert consumed(broker, 'orders', 1)[0].headers() == [('trace', None)]
+
+
 def test_each_of_several_records_gets_its_own_result(broker: Broker, cluster: Http) -> None:
     results = write(cluster, *({'value': {'type': 'BINARY', 'data': data}} for data in ('YQ==', 'no base64', 'Yg==')))
     assert [(each['error_code'], each.get('offset')) for each in results] == [(200, 0), (400, None), (200, 1)]

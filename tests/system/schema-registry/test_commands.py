@@ -11,7 +11,8 @@ from pathlib import Path
 import odradek
 from confluent_kafka import Producer
 from odradek.testing import Broker
-from registry_steps import SECONDS, command, decoded, environment, numbered, register
+from registry_relay import RegistryRelay
+from registry_steps import SECONDS, command, decoded, environment, numbered, register, urls
 
 PAGE = Path(__file__).parents[3] / 'docs/develop/schemas.md'
 
@@ -41,6 +42,26 @@ def test_schemas_are_registered_checked_and_deleted(tmp_path: Path) -> None:
         command(broker, 'schema', 'delete', 'orders-value')
         assert decoded(broker, 'orders') == [{'note': {'text': 'hi'}}]
         command(broker, 'schema', 'show', 'orders-value', code=4)
+
+
+def test_a_list_takes_few_requests_and_works_without_the_route_for_all_schemas() -> None:
+    names = [(f's{number:04}', 1) for number in range(1_200)] + [('t', 1), ('t', 2), ('t2', 1)]
+    records = [({'keytype': 'SCHEMA', 'subject': name, 'version': version, 'magic': 1}, {'subject': name, 'version': version, 'id': at, 'schema': numbered(at)})
+               for at, (name, version) in enumerate(names, 1)]
+    with Broker(topics='_schemas:1:1:compact', schema_registry=True) as broker, RegistryRelay(urls(broker)[0]) as relay:
+        command(broker, 'produce', '_schemas', '-K', '\t', lines=''.join(f'{json.dumps(key)}\t{json.dumps(value)}\n' for key, value in records))
+
+        def listed(*words: str) -> tuple[str, int]:
+            relay.requests.clear()
+            return command(broker, 'schema', 'list', '--schema-registry', relay.url, *words), len(relay.requests)
+        table, requests = listed()
+        assert (len(table.splitlines()), table.split()[-8:], requests) == (1_203, ['t', '2', '1202', 'AVRO', 't2', '1', '1203', 'AVRO'], 1)
+        objects, requests = listed('-o', 'json')
+        assert ([each['schema'] for each in json.loads(objects)], requests) == ([numbered(at) for at in range(1, 1_204) if at != 1_201], 3)
+        versions, requests = listed('t')
+        assert (versions.split()[4:], requests) == (['t', '1', '1201', 'AVRO', 't', '2', '1202', 'AVRO'], 2)
+        relay.refusal = lambda path: 404 if path.startswith('/schemas') else None
+        assert listed('t') == (versions, 4)
 
 
 def test_a_record_that_does_not_decode_says_why_and_stays_as_it_is() -> None:

@@ -11,6 +11,7 @@
 
 #include "wire/base/number.h"
 #include "wire/base/utf8.h"
+#include "wire/json/jackson.h"
 #include "wire/json/json_input.h"
 #include "wire/json/json_scan.h"
 
@@ -19,28 +20,12 @@ namespace {
 
 constexpr size_t kScannedMembersMax = 16;
 
-// As Double.toString().
-std::string java_double(double value) {
-  const double size = std::abs(value);
-  if (size == 0 || (size >= 1e-3 && size < 1e7)) {
-    const std::string text = fmt::format("{}", value);
-    return text.find('.') == std::string::npos ? text + ".0" : text;
-  }
-  std::array<char, 32> buffer{};
-  char* const end =
-      std::to_chars(buffer.begin(), buffer.end(), value, std::chars_format::scientific).ptr;
-  const std::string text(buffer.begin(), end);
-  const std::string digits = text.substr(0, text.find('e'));
-  return fmt::format("{}{}E{}", digits, digits.find('.') == std::string::npos ? ".0" : "",
-                     std::strtol(text.c_str() + digits.size() + 1, nullptr, 10));
-}
-
 void append_number(const Json& number, JsonStyle::Numbers style, std::string& to) {
   const bool is_whole = number.text().find_first_of(".eE") == std::string::npos;
   if (style == JsonStyle::Numbers::kAsWritten || is_whole) {
     to += number.text();
   } else if (style == JsonStyle::Numbers::kAsJavaDoubles) {
-    to += java_double(std::strtod(number.text().c_str(), nullptr));
+    to += java_real(std::strtod(number.text().c_str(), nullptr));
   } else {
     to += fmt::format("{:.19g}", number.real());
   }

@@ -57,4 +57,6 @@ bool set_congestion_control(int /*socket*/, std::string_view /*name*/) {
   return false;
 }
 
+void acknowledge_now(int /*socket*/) {}
+
 }  // namespace os

@@ -33,4 +33,10 @@ bool set_congestion_control(int socket, std::string_view name) {
                       static_cast<socklen_t>(name.size())) == 0;
 }
 
+void acknowledge_now(int socket) {
+  const int on = 1;
+  // After a failure the acknowledgement only comes later.
+  ::setsockopt(socket, IPPROTO_TCP, TCP_QUICKACK, &on, sizeof(on));
+}
+
 }  // namespace os

@@ -138,9 +138,7 @@ bool RecordEncoder::takes_arrays() const {
 wire::Result<std::string> RecordEncoder::encode_data(std::string_view json,
                                                      const Warn& warn) const {
   if (schema_->type() != schema::Type::kAvro) return schema_->encode(json, message_);
-  using schema::avro::DecimalText;
-  auto encoded = schema::avro::encode_json(
-      *schema_, json, has_decimals_as_bytes_ ? DecimalText::kBytes : DecimalText::kNumber);
+  auto encoded = schema::avro::encode_json(*schema_, json);
   if (!encoded) return encoded.error();
   if (encoded->has_doubtful_decimal) {
     warn(

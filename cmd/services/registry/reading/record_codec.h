@@ -80,9 +80,6 @@ class RecordEncoder {
     return schema_->cell_json(column, cell, message_);
   }
 
-  // As in Avro's own JSON, a string has the bytes of a decimal, and not its digits.
-  void read_decimals_as_bytes() { has_decimals_as_bytes_ = true; }
-
   wire::Result<std::string> encode(std::string_view json) const;
   // Also tells of input that could be meant in another way.
   using Warn = std::function<void(const std::string&)>;
@@ -97,7 +94,6 @@ class RecordEncoder {
   std::string prefix_;
   schema::SchemaPtr schema_;
   std::string message_;
-  bool has_decimals_as_bytes_ = false;
 };
 
 // Whether serializers change or check the data by these rules, for example to encrypt a field.

@@ -6,6 +6,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/platform/http/client_pool.h"
 #include "cmd/platform/os/text_file.h"
 #include "cmd/services/registry/reading/registry_urls.h"
 #include "cmd/services/registry/reading/retries.h"
@@ -52,7 +53,7 @@ class Failover {
   Failover(std::vector<RegistryServer> servers, http::ClientOptions options,
            std::string bearer_token)
       : servers_(std::move(servers)),
-        options_(std::move(options)),
+        connections_(std::move(options)),
         bearer_token_(std::move(bearer_token)) {}
 
   wire::Result<http::Response> send(const RegistryClient::Request& request) {
@@ -82,7 +83,7 @@ class Failover {
   }
 
   wire::Result<http::Response> send_to(const RegistryServer& server,
-                                       const RegistryClient::Request& request) const {
+                                       const RegistryClient::Request& request) {
     http::Request sent{.method = request.method, .url = server.url, .body = request.body};
     sent.url.target += request.target;
     if (!server.login.empty()) {
@@ -91,7 +92,9 @@ class Failover {
       sent.headers.emplace_back("Authorization", "Bearer " + bearer_token_);
     }
     if (!request.body.empty()) sent.headers.emplace_back("Content-Type", "application/json");
-    auto response = http::send(sent, options_);
+    // On a kept connection a request may arrive twice, which only a deletion minds.
+    auto response = request.method == "DELETE" ? http::send(sent, connections_.options())
+                                               : connections_.send(sent);
     if (response) return response;
     const std::string& why = response.error().detail;
     // The TLS layer names the settings of a connection to brokers.
@@ -105,7 +108,7 @@ class Failover {
   }
 
   const std::vector<RegistryServer> servers_;
-  const http::ClientOptions options_;
+  http::ConnectionPool connections_;
   const std::string bearer_token_;
   std::atomic<size_t> current_ = 0;
 };

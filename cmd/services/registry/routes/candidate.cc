@@ -131,7 +131,9 @@ const Version* Candidate::find_in(const Subject& subject, Deleted deleted, Purpo
     similar.push_back(&version);
   }
   const Version* nearest = nullptr;
+  const size_t outline = similar.empty() ? 0 : parsed_->outline();
   for (const Version* const version : similar) {
+    if (version->outline.differs_from(outline)) continue;
     const schema::Match found = match(*version, subject);
     if (found == schema::Match::kDifferent) continue;
     // Release 0.2.0 did not mind the indexes, and may have given the client this id.
@@ -156,6 +158,8 @@ schema::Match Candidate::match(const Version& version, const Subject& subject) c
   const auto stored = parse_stored(call_->store, *version.content, subject.context);
   // The candidate parses, so it is not this one.
   if (!stored) return schema::Match::kDifferent;
+  // A foreign version is compared by its text, too, which the outline does not stand for.
+  if (!version.is_foreign && !version.outline.is_known()) version.outline.set((*stored)->outline());
   // Another registry may normalize in another way.  The legacy text keeps map entries, and so the indexes.
   if (version.is_foreign && legacy_text_) {
     if ((*stored)->legacy_text(form_) == legacy_text_) return schema::Match::kSame;

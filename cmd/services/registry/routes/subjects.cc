@@ -6,14 +6,26 @@
 
 namespace registry {
 
+// With withLatest=true, which only this registry knows, a subject is an object with its latest version.
 Body list_subjects(Call& call) {
+  // Further subjects are only names, so that the response stays within the limits of our JSON parser.
+  constexpr size_t kObjectsMax = 10'000;
+  size_t objects_left = call.flag("withLatest") ? kObjectsMax : 0;
   Page page(call);
   const bool shows_live = !call.flag("deletedOnly");
   const bool shows_deleted = !shows_live || call.flag("deleted");
   call.store.for_each_subject(call.prefix(), [&](const std::string& subject, const auto& versions) {
-    const bool is_deleted = std::all_of(versions.rbegin(), versions.rend(),
-                                        [](const Version& each) { return each.is_deleted; });
-    if ((is_deleted ? shows_deleted : shows_live) && call.may_read(subject)) page.add(subject);
+    const auto latest = std::find_if(versions.rbegin(), versions.rend(),
+                                     [](const Version& each) { return !each.is_deleted; });
+    const bool is_deleted = latest == versions.rend();
+    if (!(is_deleted ? shows_deleted : shows_live) || !call.may_read(subject)) return true;
+    if (is_deleted || objects_left == 0) {
+      page.add(subject);
+    } else if (page.takes_next()) {
+      --objects_left;
+      page.json.object().field("subject", subject).field("version", latest->number);
+      page.json.field("id", latest->id).field("schemaType", name_of(latest->content->type)).end();
+    }
     return !page.is_full();
   });
   return page.json.take();

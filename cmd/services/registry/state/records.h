@@ -11,6 +11,7 @@
 //                                     there before it deletes that id, so that the id is not given out again
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -31,11 +32,33 @@ struct Record {
   bool operator==(const Record&) const = default;
 };
 
+// Remembers Schema::outline() of a stored schema, so that a registration need not parse it again.
+// The readers of the store fill it in, from any thread.
+class KnownOutline {
+ public:
+  KnownOutline() = default;
+  KnownOutline(const KnownOutline& other) : bits_(other.bits_.load()) {}
+  KnownOutline& operator=(const KnownOutline& other) {
+    bits_ = other.bits_.load();
+    return *this;
+  }
+
+  bool is_known() const { return bits_ != 0; }
+  bool differs_from(size_t outline) const { return is_known() && bits_ != bits_of(outline); }
+  void set(size_t outline) const { bits_ = bits_of(outline); }
+
+ private:
+  static uint32_t bits_of(size_t outline) { return static_cast<uint32_t>(outline) | 1; }
+
+  mutable std::atomic<uint32_t> bits_ = 0;
+};
+
 struct Version {
   int32_t number = 0;
   int32_t id = 0;
   bool is_deleted = false;  // softly
   bool is_foreign = false;  // another registry has written it, and may print schemas in another way
+  KnownOutline outline = {};
   int64_t timestamp_ms = -1;
   ContentPtr content = nullptr;
 };

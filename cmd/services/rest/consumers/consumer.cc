@@ -2,9 +2,11 @@
 
 #include <utility>
 
-#include <re2/re2.h>
+#include <fmt/core.h>
 
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/errors.h"
+#include "cmd/client/java_pattern.h"
 
 namespace rest {
 namespace {
@@ -13,10 +15,29 @@ constexpr wire::DurationMs kCommitIntervalMs = 5'000;
 // An instance ends with its broker, and then holds up its group for this long.
 constexpr int32_t kSessionTimeoutMs = 15'000;
 constexpr int32_t kHeartbeatIntervalMs = 1'000;
+// A pattern that backtracks may take milliseconds for each topic.
+constexpr wire::DurationMs kMatchingMsMax = 2'000;
 
 Problem mixed_subscription() {
   return {Code::kIllegalState,
           "a consumer has either a subscription or an assignment. DELETE its subscription first"};
+}
+
+wire::Result<std::vector<std::string>> topics_matching(client::Client& client,
+                                                       const client::JavaPattern& pattern) {
+  const auto topics = client::list_topics(client);
+  if (!topics.ok()) return topics.error();
+  const wire::DurationMs end_ms = client.caller().awake_ms() + kMatchingMsMax;
+  std::vector<std::string> names;
+  for (const client::TopicDescription& topic : *topics) {
+    const auto matches = pattern.matches(topic.name);
+    if (!matches.ok()) return matches.error();
+    if (*matches && !topic.internal) names.push_back(topic.name);
+    if (client.caller().awake_ms() < end_ms) continue;
+    return client::wrong(fmt::format(
+        "topic_pattern takes more than {} ms for all topics; write a simpler one", kMatchingMsMax));
+  }
+  return names;
 }
 
 }  // namespace
@@ -57,18 +78,12 @@ Result<> Consumer::subscribe(const std::vector<std::string>& topics) {
 }
 
 Result<> Consumer::subscribe_matching(const std::string& pattern) {
-  const auto matcher = std::make_shared<re2::RE2>(pattern, re2::RE2::Quiet);
-  if (!matcher->ok())
-    return Problem{Code::kUnprocessable, "topic_pattern is no pattern of RE2: " + matcher->error()};
-  client::TopicFinder finder = [this, matcher]() -> wire::Result<std::vector<std::string>> {
-    const auto topics = client::list_topics(client_);
-    if (!topics.ok()) return topics.error();
-    std::vector<std::string> names;
-    for (const client::TopicDescription& topic : *topics) {
-      if (!topic.internal && re2::RE2::FullMatch(topic.name, *matcher)) names.push_back(topic.name);
-    }
-    return names;
-  };
+  auto compiled = client::JavaPattern::compile(pattern);
+  if (!compiled) return Problem{Code::kUnprocessable, "topic_pattern: " + compiled.error().detail};
+  client::TopicFinder finder =
+      [this, matcher = std::make_shared<const client::JavaPattern>(*std::move(compiled))] {
+        return topics_matching(client_, *matcher);
+      };
   const auto matching = finder();
   if (!matching.ok()) return matching.error();
   if (auto begun = begin_subscription(*matching); !begun) return begun;

@@ -8,7 +8,7 @@
 
 #include "cmd/platform/os/system_random.h"
 #include "cmd/services/rest/consumers/routes.h"
-#include "cmd/services/rest/serializer.h"
+#include "cmd/services/rest/schema_choice.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/uuid.h"
 
@@ -91,6 +91,7 @@ Result<Body> Instances::create(const Call& call) {
   auto options = read_instance_options(group, *body);
   if (!options) return options.error();
   if (schema_type_of(options->format) && !call.access.registry) return no_registry();
+  if (call.access.reads_committed) options->consumer.isolation = client::Isolation::kReadCommitted;
   if (options->name.empty()) {
     os::SystemRandom random;
     options->name = "rest-consumer-" + wire::Uuid::random(random).to_string();

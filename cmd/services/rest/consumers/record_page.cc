@@ -4,11 +4,8 @@
 
 #include <fmt/core.h>
 
-#include "cmd/schema/avro/avro.h"
 #include "wire/base/base64.h"
-#include "wire/base/text.h"
-#include "wire/base/utf8.h"
-#include "wire/json/json_scan.h"
+#include "wire/json/jackson.h"
 
 namespace rest {
 namespace {
@@ -18,24 +15,25 @@ std::string quoted_base64(std::string_view bytes) {
 }
 
 Result<std::string> checked_json(std::string_view bytes) {
-  // Without the blank, a number at the end would count as incomplete.
-  std::string json = std::string(wire::trim(bytes, " \t\r\n")) + ' ';
-  const wire::JsonScan scan = wire::scan_json(json);
-  json.pop_back();
-  if (scan.state == wire::JsonScan::State::kComplete && scan.size == json.size() &&
-      wire::is_utf8(json))
-    return json;
-  return Problem{Code::kSerializerFailed, "it is no JSON"};
+  auto json = wire::read_as_jackson(bytes);
+  if (!json.ok()) return Problem{Code::kSerializerFailed, json.error().detail};
+  return *std::move(json);
+}
+
+Result<std::string> checked_json(wire::Result<registry::Decoded> decoded, Format format) {
+  if (decoded.ok() && format_of(decoded->type) == format) return std::move(decoded->json);
+  if (decoded.ok())
+    return Problem{Code::kSerializerFailed,
+                   fmt::format("it is {}", name_of(format_of(decoded->type)))};
+  const bool is_away = decoded.error().code == wire::ErrorCode::kNetworkException;
+  return Problem{is_away ? Code::kRetriableKafkaError : Code::kSerializerFailed,
+                 decoded.error().detail};
 }
 
 }  // namespace
 
 registry::RecordDecoder make_decoder(registry::RegistryClient registry) {
-  return registry::RecordDecoder(
-      std::move(registry), [](const schema::Schema& schema, std::string_view data) {
-        return schema.type() == schema::Type::kAvro ? schema::avro::decode_as_standard(schema, data)
-                                                    : schema.decode(data);
-      });
+  return registry::RecordDecoder(std::move(registry), &schema::Schema::decode_as_java);
 }
 
 RecordPage::RecordPage(Format format, registry::RecordDecoder* decoder, size_t bytes_max,
@@ -57,20 +55,23 @@ Result<std::string> RecordPage::json_of(const client::FetchedRecord& fetched,
   // Many topics have a schema for their values alone.
   if (!decoded && part == registry::Part::kKey) return quoted_base64(*bytes);
   if (!decoded) return Problem{Code::kSerializerFailed, "it names no schema"};
-  if (!decoded->ok()) return Problem{Code::kSerializerFailed, decoded->error().detail};
-  return std::move((*decoded)->json);
+  return checked_json(*std::move(decoded), format_);
 }
 
 Result<> RecordPage::write(const client::FetchedRecord& fetched) {
   const auto key = json_of(fetched, registry::Part::kKey);
   const auto value = json_of(fetched, registry::Part::kValue);
   if (!key || !value) {
+    const Problem& problem = (key ? value : key).error();
+    // The record may be good, so the response must not advise skipping it.
+    if (problem.code == Code::kRetriableKafkaError)
+      return Problem{problem.code, problem.message + ". Read again when the registry is back"};
     return Problem{
         Code::kSerializerFailed,
         fmt::format("the {} at offset {} of {} does not have the format {}: {}. POST a later "
                     "position, or read with the format binary",
                     key ? "value" : "key", fetched.record.offset, fetched.partition.to_string(),
-                    name_of(format_), (key ? value : key).error().message)};
+                    name_of(format_), problem.message)};
   }
   json_.object().field("topic", fetched.partition.topic);
   json_.key("key").raw(*key).key("value").raw(*value);

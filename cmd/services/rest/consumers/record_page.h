@@ -14,7 +14,7 @@
 
 namespace rest {
 
-// Gives Avro's data the JSON of Avro's specification, in which unions name their branch.
+// Gives records the JSON that Confluent's proxy gives them.
 registry::RecordDecoder make_decoder(registry::RegistryClient registry);
 
 class RecordPage {

@@ -20,7 +20,8 @@ bool is_topic_name(const wire::Json& json) {
 }
 
 // A list of objects with a topic and a partition.  A missing list is empty.
-Result<Entries> read_entries(const wire::Json& body, const char* list) {
+Result<Entries> read_entries(const wire::Json& body, const char* list,
+                             std::initializer_list<std::string_view> members) {
   const Problem malformed{
       Code::kUnprocessable,
       fmt::format("{} must be a list of objects, each with a topic and a partition", list)};
@@ -29,6 +30,7 @@ Result<Entries> read_entries(const wire::Json& body, const char* list) {
   for (const wire::Json& entry : body[list].items()) {
     const auto index = integer_in(entry["partition"], 0, INT32_MAX);
     if (!is_topic_name(entry["topic"]) || !index) return malformed;
+    if (auto known = check_members(entry, members); !known) return known.error();
     entries[{entry["topic"].text(), static_cast<int32_t>(*index)}] = &entry;
   }
   return entries;
@@ -37,7 +39,8 @@ Result<Entries> read_entries(const wire::Json& body, const char* list) {
 Result<std::set<TopicPartition>> read_partitions(const wire::Json& body) {
   if (body["partitions"].is_null())
     return Problem{Code::kNoSuchPartition, "the body needs partitions, a list"};
-  const auto entries = read_entries(body, "partitions");
+  if (auto known = check_members(body, {"partitions"}); !known) return known.error();
+  const auto entries = read_entries(body, "partitions", {"topic", "partition"});
   if (!entries) return entries.error();
   std::set<TopicPartition> partitions;
   for (const auto& [partition, entry] : *entries) partitions.insert(partition);
@@ -59,13 +62,30 @@ Result<> join_if_subscribed(Consumer& consumer) {
   return consumer.is_subscribed() ? consumer.prepare() : Result<>();
 }
 
-Result<wire::Offset> offset_at(Consumer& consumer, const TopicPartition& partition,
-                               const client::StartPosition& start) {
-  if (!consumer.positions().contains(partition)) return wire::kNoOffset;  // the seek refuses it
-  const auto offsets =
-      client::awaited_offsets(consumer.client(), {partition}, start, consumer.isolation());
-  if (!offsets.ok()) return offsets.error();
-  return offsets->at(partition);
+// Partitions with the same time share one request.
+Result<> add_offsets_at_times(Consumer& consumer, const Entries& entries, client::Positions& to) {
+  const client::Positions own = consumer.positions();
+  std::map<wire::TimestampMs, std::set<TopicPartition>> by_time;
+  for (const auto& [partition, entry] : entries) {
+    const wire::Json& given = (*entry)["timestamp"];
+    const auto number = integer_in(given, 0, INT64_MAX);
+    const auto time = number ? number : client::parse_time(given.text());
+    if (!(time >= 0)) {
+      return Problem{Code::kUnprocessable,
+                     "each of timestamps needs a timestamp such as 2026-01-31T12:00:00Z"};
+    }
+    // The seek refuses a partition that is not assigned.
+    to[partition] = wire::kNoOffset;
+    if (own.contains(partition)) by_time[*time].insert(partition);
+  }
+  for (const auto& [time, partitions] : by_time) {
+    const auto offsets = client::awaited_offsets(consumer.client(), partitions,
+                                                 {client::StartPosition::Kind::kTimestamp, time},
+                                                 consumer.isolation());
+    if (!offsets.ok()) return offsets.error();
+    for (const auto& [partition, offset] : *offsets) to[partition] = offset;
+  }
+  return {};
 }
 
 Result<Body> seek_all(Consumer& consumer, const wire::Json& body,
@@ -101,6 +121,7 @@ Result<> check_partitions_exist(client::Client& client, const client::CommittedO
 }  // namespace
 
 Result<Body> subscribe(Consumer& consumer, const wire::Json& body) {
+  if (auto known = check_members(body, {"topics", "topic_pattern"}); !known) return known.error();
   const wire::Json& topics = body["topics"];
   const wire::Json& pattern = body["topic_pattern"];
   if (!topics.is_null() && !pattern.is_null())
@@ -143,12 +164,10 @@ Result<Body> commit(Consumer& consumer, const wire::Json& body) {
   // Redpanda's proxy has another name for the list, and stores its offsets as they are.
   const bool is_of_redpanda = body["offsets"].is_null() && body["partitions"].is_array();
   const char* const list = is_of_redpanda ? "partitions" : "offsets";
-  const auto entries = read_entries(body, list);
+  const auto entries = read_entries(body, list, {"topic", "partition", "offset", "metadata"});
   if (!entries) return entries.error();
   // Otherwise a misspelt list would commit all positions.
-  if (body.find(list) == nullptr && !body.items().empty())
-    return Problem{Code::kUnprocessable,
-                   "the body needs offsets. Send none to commit all positions"};
+  if (auto known = check_members(body, {list}); !known) return known.error();
   client::CommittedOffsets offsets;
   for (const auto& [partition, entry] : *entries) {
     const auto offset = read_offset(*entry);
@@ -182,9 +201,11 @@ Result<Body> get_committed(Consumer& consumer, const wire::Json& body) {
 }
 
 Result<Body> seek(Consumer& consumer, const wire::Json& body) {
-  const auto offsets = read_entries(body, "offsets");
+  if (auto known = check_members(body, {"offsets", "timestamps"}); !known) return known.error();
+  const auto offsets = read_entries(body, "offsets", {"topic", "partition", "offset", "metadata"});
   if (!offsets) return offsets.error();
-  const auto times = read_entries(body, "timestamps");
+  const auto times =
+      read_entries(body, "timestamps", {"topic", "partition", "timestamp", "metadata"});
   if (!times) return times.error();
   if (body["offsets"].is_null() && body["timestamps"].is_null())
     return Problem{Code::kUnprocessable, "the body needs offsets or timestamps"};
@@ -195,19 +216,7 @@ Result<Body> seek(Consumer& consumer, const wire::Json& body) {
     if (!offset) return offset.error();
     positions[partition] = *offset;
   }
-  for (const auto& [partition, entry] : *times) {
-    const wire::Json& given = (*entry)["timestamp"];
-    const auto number = integer_in(given, 0, INT64_MAX);
-    const auto time = number ? number : client::parse_time(given.text());
-    if (!(time >= 0)) {
-      return Problem{Code::kUnprocessable,
-                     "each of timestamps needs a timestamp such as 2026-01-31T12:00:00Z"};
-    }
-    const auto offset =
-        offset_at(consumer, partition, {client::StartPosition::Kind::kTimestamp, *time});
-    if (!offset) return offset.error();
-    positions[partition] = *offset;
-  }
+  if (auto added = add_offsets_at_times(consumer, *times, positions); !added) return added.error();
   return no_content(consumer.seek(positions));
 }
 

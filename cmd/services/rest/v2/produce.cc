@@ -19,17 +19,22 @@ Result<std::vector<Record>> parse_records(std::string_view list) {
   if (!list.empty() && !list.starts_with('['))
     return Problem{Code::kBadRequest, "records must be a JSON array"};
   std::vector<Record> records;
-  wire::JsonItems items(list.empty() ? "[]" : list);
-  for (std::string_view json = items.next(); !json.empty(); json = items.next()) {
+  std::vector<std::string_view> members;
+  // The scanner finds the end of a record and its members in one pass.
+  for (list.remove_prefix(list.empty() ? 0 : 1); !list.empty();) {
+    list.remove_prefix(list.find_first_not_of(", \t\r\n"));
+    if (list.front() == ']') break;
+    const std::string_view json = list.substr(0, wire::scan_json(list, members).size);
+    list.remove_prefix(json.size());
     if (records.size() == kRecordsMax) {
       return Problem{Code::kTooLarge,
                      fmt::format("a request takes at most {} records: send several", kRecordsMax)};
     }
     Record& record = records.emplace_back();
     std::string_view partition;
-    const auto read =
-        read_members(json, "a record",
-                     {{"value", &record.value}, {"key", &record.key}, {"partition", &partition}});
+    const auto read = read_members(
+        json, "a record",
+        {{"value", &record.value}, {"key", &record.key}, {"partition", &partition}}, members);
     if (!read) return read.error();
     const auto index = read_count("partition", partition);
     if (!index) return index.error();
@@ -50,7 +55,7 @@ Result<SchemaChoice> parse_schema_choice(const std::string& name, std::string_vi
   if (!id) return id.error();
   SchemaChoice choice;
   choice.id = *id;
-  if (!choice.id) choice.text = std::move(*text);
+  choice.text = std::move(*text);
   return choice;
 }
 
@@ -72,6 +77,10 @@ bool names_schema(const ProduceBody& body, const Part& part) {
 
 Result<> check_has_schemas(const ProduceBody& body) {
   for (const Part& part : {kKey, kValue}) {
+    if ((body.*part.schema).text && (body.*part.schema).id) {
+      return Problem{Code::kBadRequest,
+                     fmt::format("give only one of {0}_schema and {0}_schema_id", part.name)};
+    }
     const auto has_part = [&](const Record& record) { return !(record.*part.json).empty(); };
     if (names_schema(body, part) || std::ranges::none_of(body.records, has_part)) continue;
     return Problem{
@@ -90,8 +99,7 @@ Result<std::optional<int32_t>> serialize(const Call& call, Format format, const 
   choice.subject = call.arguments[0] + "-" + part.name;
   choice.type = schema_type_of(format);
   if (choice.type && !names_schema(body, part)) return std::optional<int32_t>();
-  const auto serializer =
-      choice.type ? Serializer::of_schema(call.access.registry, choice) : Serializer(format);
+  const auto serializer = choice.type ? Serializer::of_schema(call, choice) : Serializer(format);
   if (!serializer) return serializer.error();
   for (size_t at = 0; at < records.size(); ++at) {
     auto bytes = serializer->serialize(body.records[at].*part.json);
@@ -101,7 +109,7 @@ Result<std::optional<int32_t>> serialize(const Call& call, Format format, const 
     }
     records[at].*part.bytes = std::move(*bytes);
   }
-  return serializer->schema() ? std::optional(serializer->schema()->id) : std::nullopt;
+  return serializer->schema() != nullptr ? std::optional(serializer->schema()->id) : std::nullopt;
 }
 
 std::string_view text_of(const fmt::format_int& number) {

@@ -9,6 +9,7 @@
 #include "cmd/services/rest/json_members.h"
 #include "cmd/services/rest/v3/routes.h"
 #include "cmd/services/rest/writing.h"
+#include "wire/base/base64.h"
 #include "wire/base/text.h"
 #include "wire/json/json_scan.h"
 #include "wire/json/json_writer.h"
@@ -33,8 +34,24 @@ Result<> parse_schema(std::string_view subject, std::string_view text, std::stri
   if (!version_number) return version_number.error();
   if (int{!text.empty()} + int{!id.empty()} + int{!version.empty()} > 1)
     return Problem{Code::kBadRequest, "give only one of schema, schema_id and schema_version"};
-  choice = {subject_name->value_or(""), std::nullopt, *schema_text, *id_number, *version_number};
+  choice = {
+      subject_name->value_or(""), false, std::nullopt, *schema_text, *id_number, *version_number};
   return {};
+}
+
+Result<> parse_strategy(std::string_view json, RecordBody::Data& data) {
+  if (json.empty()) return {};
+  if (!data.schema.subject.empty())
+    return Problem{Code::kBadRequest, "give only one of subject and subject_name_strategy"};
+  if (json == R"("TOPIC_NAME")") return {};
+  data.names_topic = json != R"("RECORD_NAME")";
+  if (data.names_topic && json != R"("TOPIC_RECORD_NAME")")
+    return Problem{Code::kBadRequest,
+                   "subject_name_strategy is TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME"};
+  data.schema.appends_record_name = true;
+  if (data.schema.text || data.schema.id) return {};
+  return Problem{Code::kBadRequest,
+                 fmt::format("the subject_name_strategy {} needs schema or schema_id", json)};
 }
 
 Result<> parse_data(std::string_view name, std::string_view json, RecordBody::Data& data) {
@@ -55,21 +72,23 @@ Result<> parse_data(std::string_view name, std::string_view json, RecordBody::Da
                             {"schema_id", &id},
                             {"schema_version", &version}});
   if (read) read = parse_schema(subject, text, id, version, data.schema);
+  if (read) read = parse_strategy(strategy, data);
   if (!read) return read;
-  if (!strategy.empty() && strategy != R"("TOPIC_NAME")")
-    return Problem{Code::kBadRequest,
-                   "the only subject_name_strategy is TOPIC_NAME: give a subject"};
   if (type.empty()) {
     if (data.schema.text) return Problem{Code::kBadRequest, "a schema needs its type"};
     return {};
   }
   data.format = format_by_name(wire::trim(type, "\""));
-  if (!data.format)
+  if (!data.format || wire::to_upper(type) != type)
     return Problem{Code::kBadRequest, "type is BINARY, JSON, STRING, AVRO, JSONSCHEMA or PROTOBUF"};
-  if (!schema_type_of(*data.format) && data.schema != SchemaChoice())
+  if (!schema_type_of(*data.format) && (data.schema != SchemaChoice() || !strategy.empty()))
     return Problem{Code::kBadRequest, fmt::format("the type {} takes no schema", type)};
   data.schema.type = schema_type_of(*data.format);
-  return {};
+  if (!data.schema.type || data.schema.text) return {};
+  return Problem{Code::kBadRequest,
+                 fmt::format("the type {} needs a schema. With schema_id, schema_version or the "
+                             "latest version, leave the type out",
+                             type)};
 }
 
 Result<> parse_headers(std::string_view list, client::OutgoingRecord& record) {
@@ -83,10 +102,12 @@ Result<> parse_headers(std::string_view list, client::OutgoingRecord& record) {
         !read)
       return read;
     const auto name = read_text("name", name_json);
-    const auto value = Serializer(Format::kBinary).serialize(value_json);
-    if (!name || !*name || !value)
+    const auto digits = read_text("value", value_json);
+    // Unlike the data of a record, a header needs its padding in Confluent's proxy.
+    const auto value = digits && *digits ? wire::decode_base64(**digits) : std::nullopt;
+    if (!name || !*name || (!value && !value_json.empty()))
       return Problem{Code::kBadRequest, "a header needs a name, and its value in base64"};
-    record.headers.emplace_back(**name, *value);
+    record.headers.emplace_back(**name, value);
   }
   return {};
 }
@@ -106,14 +127,14 @@ class Serializers {
                                 std::optional<std::string>& bytes) {
     if (!data.is_given) return std::string();
     if (data.format && !data.schema.type) return run(Serializer(*data.format), data.json, bytes);
-    if (data.schema.subject.empty()) data.schema.subject = call_.arguments[1] + "-" + name;
+    if (data.schema.subject.empty() && data.names_topic)
+      data.schema.subject =
+          call_.arguments[1] + "-" + (data.schema.appends_record_name ? "" : name);
     auto known = with_schemas_.find(data.schema);
     if (known == with_schemas_.end()) {
       if (with_schemas_.size() == kSchemasMax)
         return Problem{Code::kTooLarge, fmt::format("a request takes {} schemas", kSchemasMax)};
-      known = with_schemas_
-                  .emplace(data.schema, Serializer::of_schema(call_.access.registry, data.schema))
-                  .first;
+      known = with_schemas_.emplace(data.schema, Serializer::of_schema(call_, data.schema)).first;
     }
     if (known->second) return run(*known->second, data.json, bytes);
     Problem problem = known->second.error();
@@ -129,7 +150,7 @@ class Serializers {
     bytes = std::move(*serialized);
     wire::JsonWriter json;
     json.object().field("type", wire::to_upper(name_of(serializer.format())));
-    if (const auto& schema = serializer.schema()) {
+    if (const ChosenSchema* const schema = serializer.schema()) {
       json.field("subject", schema->subject).field("schema_id", schema->id);
       json.field("schema_version", schema->version);
     }

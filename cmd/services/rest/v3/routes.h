@@ -45,6 +45,7 @@ struct RecordBody {
     std::string_view json;
     std::optional<Format> format;  // nothing: that of the schema
     SchemaChoice schema;
+    bool names_topic = true;  // The strategy begins the subject with the topic.
   };
 
   client::OutgoingRecord record;

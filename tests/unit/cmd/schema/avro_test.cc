@@ -266,6 +266,14 @@ TEST(AvroData, TakesOrdinaryJson) {
   }
 }
 
+TEST(AvroData, HasNoLengthIfTheSchemaIsBytes) {
+  const SchemaPtr type = parsed_avro(R"("bytes")");
+  EXPECT_EQ(*type->encode(R"("hello")", ""), "hello");
+  EXPECT_EQ(*type->decode("hello"), R"("hello")");
+  EXPECT_EQ(*avro::decode_as_avro_c(*type, ""), R"("")");
+  EXPECT_EQ(*parsed_avro(R"(["bytes"])")->encode(R"("h")", ""), std::string("\0\2h", 3));
+}
+
 TEST(AvroData, NeverChangesADecimalSilently) {
   const SchemaPtr type =
       parsed_avro(R"({"type":"bytes","logicalType":"decimal","precision":9,"scale":2})");

@@ -165,7 +165,7 @@ TEST(TopicPattern, IsJavas) {
 
 TEST(TopicPattern, TellsWhatIsWrong) {
   EXPECT_EQ(TopicPattern::create("(").error().detail, "( is an invalid regex.");
-  EXPECT_FALSE(TopicPattern::create("[a-z&&[^b]]").ok());
+  EXPECT_FALSE(TopicPattern::create("[a-z&&[^b]").ok());
   // One that would take for ever.
   const auto endless = TopicPattern::create("(a+)+[bc]");
   ASSERT_TRUE(endless.ok());

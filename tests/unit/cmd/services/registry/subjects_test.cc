@@ -32,6 +32,17 @@ TEST_F(RegistrySubjects, EqualSchemasHaveOneId) {
   EXPECT_EQ(get(guid + "/ids"), R"([{"context":".","id":1}])");
 }
 
+TEST_F(RegistrySubjects, FindsAnotherSpellingOfAVersionWhoseOutlineIsKnown) {
+  EXPECT_EQ(add("a", R"({"type":"int","x":1.0,"y":2})"), "1/1");
+  EXPECT_EQ(add("a", text(2)), "2/2");
+  EXPECT_TRUE(store_.versions("a").front().outline.is_known());
+  EXPECT_EQ(add("a", R"({"y":2,"x":1.00,"type":"int"})"), "1/1");
+  const std::string type = R"("schemaType":"PROTOBUF")";
+  EXPECT_EQ(add("p", "package s; message A { optional A a = 1; }", type), "3/1");
+  EXPECT_EQ(add("p", "package s; message A { optional A b = 1; }", type), "4/2");
+  EXPECT_EQ(add("p", "package s; message A { optional .s.A a = 1; }", type), "3/1");
+}
+
 TEST_F(RegistrySubjects, WhatIsMissingHasItsCode) {
   add("a", text(1));
   EXPECT_EQ(get("/subjects/b/versions"), "40401");

@@ -1,7 +1,6 @@
 // tests/system/rest-proxy has the routes, on a real broker.
 #include <gmock/gmock.h>
 
-#include "cmd/schema/avro/avro.h"
 #include "cmd/services/rest/media_types.h"
 #include "cmd/services/rest/serializer.h"
 #include "cmd/services/rest/v2/routes.h"
@@ -77,9 +76,12 @@ TEST(RestRecordBody, HasHeadersAndATimestamp) {
   EXPECT_EQ(body->value.format, Format::kString);
 }
 
-TEST(RestSerializer, WritesCompactJsonWithTheDigitsAsGiven) {
+TEST(RestSerializer, WritesJsonAsJacksonDoes) {
   EXPECT_EQ(*Serializer(Format::kJson).serialize(R"({ "a b": [1.50, 12345678901234567890123] })"),
-            R"({"a b":[1.50,12345678901234567890123]})");
+            R"({"a b":[1.5,12345678901234567890123]})");
+  EXPECT_FALSE(
+      Serializer(Format::kJson).serialize(std::string(1'001, '[') + std::string(1'001, ']')));
+  EXPECT_FALSE(Serializer(Format::kJson).serialize(std::string(1'001, '1')));
   EXPECT_EQ(*Serializer(Format::kJson).serialize("null"), std::nullopt);
 }
 
@@ -97,9 +99,9 @@ TEST(RestAvro, ReadsWhatItWritesInTheJsonOfTheSpecification) {
                     {}, schema::Origin::kNew);
   ASSERT_TRUE(parsed.ok()) << parsed.error().detail;
   const std::string json = R"({"note":{"string":"a"},"price":"12"})";
-  const auto encoded = schema::avro::encode_json(**parsed, json, schema::avro::DecimalText::kBytes);
+  const auto encoded = (*parsed)->encode_as_java(json);
   ASSERT_TRUE(encoded.ok()) << encoded.error().detail;
-  EXPECT_EQ(schema::avro::decode_as_standard(**parsed, encoded->data).value(), json);
+  EXPECT_EQ((*parsed)->decode_as_java(*encoded).value(), json);
 }
 
 }  // namespace

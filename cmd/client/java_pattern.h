@@ -1,5 +1,5 @@
-// A regular expression as Kafka's tools take it: Java's, with lookahead and backreferences, which RE2 has not.  For the
-// words of who runs a tool only, and with limits; what a broker is asked by strangers is matched by RE2.
+// A regular expression as Kafka's consumer and tools take it: Java's, with lookahead and backreferences, which RE2
+// lacks.  A match may take a million steps, so none runs on a shard.
 #pragma once
 
 #include <memory>
@@ -8,7 +8,7 @@
 
 #include "wire/base/result.h"
 
-namespace cli::shims {
+namespace client {
 
 class JavaPattern {
  public:
@@ -28,4 +28,4 @@ class JavaPattern {
   std::unique_ptr<void, Release> code_;
 };
 
-}  // namespace cli::shims
+}  // namespace client
