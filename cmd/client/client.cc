@@ -4,6 +4,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/advice.h"
 #include "cmd/client/errors.h"
 #include "cmd/client/response_error.h"
 #include "wire/api/describe_cluster.h"
@@ -18,11 +19,6 @@ constexpr wire::DurationMs kPatienceMs = 5'000;
 bool is_of_authentication(const wire::Error& error) {
   return error.code == kSslAuthenticationFailed ||
          error.code == wire::ErrorCode::kSaslAuthenticationFailed;
-}
-
-// Without the advice of connect_socket(), which is for a command that has ended.
-std::string without_advice(const wire::Error& error) {
-  return error.detail.substr(0, error.detail.find(": start one with"));
 }
 
 }  // namespace

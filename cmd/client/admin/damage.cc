@@ -5,6 +5,7 @@
 #include <fmt/core.h>
 
 #include "cmd/client/admin/active_controller.h"
+#include "cmd/client/advice.h"
 #include "cmd/client/response_error.h"
 #include "wire/api/alter_replica_log_dirs.h"
 #include "wire/base/text.h"
@@ -19,9 +20,7 @@ std::vector<std::string> notes_on_reports(const Survey& survey) {
     std::string why = broker.fenced ? "it is fenced" : "it is Apache Kafka, or an older Odradek";
     if (const auto error = survey.report_errors.find(broker.id);
         error != survey.report_errors.end())
-      why = error->second.detail;
-    // The advice to start `odradek dev` is for a user who has no cluster.
-    why = why.substr(0, why.find(": start one with"));
+      why = without_advice(error->second);
     notes.push_back(fmt::format("broker {} is not checked: {}", broker.id, why));
   }
   std::set<std::string> hidden;

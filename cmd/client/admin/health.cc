@@ -1,11 +1,13 @@
 #include "cmd/client/admin/health.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/core.h>
 
 #include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/damage.h"
+#include "cmd/client/advice.h"
 #include "cmd/client/wait.h"
 #include "cmd/platform/os/ip_address.h"
 #include "wire/base/text.h"
@@ -42,7 +44,7 @@ void check_brokers(const Survey& survey, Viewpoint viewpoint, Health& health) {
       if (!is_out_of_reach) health.down.push_back(broker.id);
       (is_out_of_reach ? health.notes : health.problems)
           .push_back(fmt::format("broker {} does not answer at {}: {}", broker.id, broker.address(),
-                                 survey.directory_errors.at(broker.id).detail));
+                                 without_advice(survey.directory_errors.at(broker.id))));
     }
   }
   for (const auto& [broker, response] : survey.directories) {
@@ -54,13 +56,25 @@ void check_brokers(const Survey& survey, Viewpoint viewpoint, Health& health) {
   }
 }
 
+// Returns the topics of users before the internal ones, which have many partitions that nobody knows by name.
+std::vector<const TopicDescription*> topics_by_interest(const Survey& survey) {
+  std::vector<const TopicDescription*> topics;
+  for (const bool is_internal : {false, true}) {
+    for (const TopicDescription& topic : survey.topics) {
+      if (topic.internal == is_internal) topics.push_back(&topic);
+    }
+  }
+  return topics;
+}
+
 // The metadata does not tell of a broker that has just died, or of any while there is no quorum.
 // REQUIRES: check_brokers() has listed those that are down.
 void check_partitions(const Survey& survey, Health& health) {
   const auto is_down = [&](wire::NodeId id) { return std::ranges::count(health.down, id) > 0; };
-  for (const TopicDescription& topic : survey.topics) {
-    for (const PartitionState& partition : topic.partitions) {
-      const TopicPartition name{topic.name, partition.index};
+  std::vector<std::string> lesser_problems;
+  for (const TopicDescription* topic : topics_by_interest(survey)) {
+    for (const PartitionState& partition : topic->partitions) {
+      const TopicPartition name{topic->name, partition.index};
       if (partition.leader == wire::kNoNode) {
         health.leaderless.push_back(name);
         health.problems.push_back(fmt::format("{} has no leader", name.to_string()));
@@ -71,17 +85,24 @@ void check_partitions(const Survey& survey, Health& health) {
       } else if (const auto down = std::ranges::find_if(partition.isr, is_down);
                  down != partition.isr.end()) {
         health.under_replicated.push_back(name);
-        health.problems.push_back(
+        lesser_problems.push_back(
             fmt::format("{} is under-replicated: its in-sync replica on broker {} is down",
                         name.to_string(), *down));
-      } else if (is_under_replicated(topic.name, partition, survey.moves)) {
+      } else if (is_under_replicated(topic->name, partition, survey.moves)) {
         health.under_replicated.push_back(name);
-        health.problems.push_back(fmt::format("{} is under-replicated: {} of {} replicas in sync",
+        lesser_problems.push_back(fmt::format("{} is under-replicated: {} of {} replicas in sync",
                                               name.to_string(), partition.isr.size(),
                                               partition.replicas.size()));
       }
     }
   }
+  for (std::string& problem : lesser_problems) health.problems.push_back(std::move(problem));
+}
+
+// The problems of partitions are the last ones, and may be thousands.
+void add_problem_of_node(std::string problem, Health& health) {
+  const auto of_partitions = std::ssize(health.leaderless) + std::ssize(health.under_replicated);
+  health.problems.insert(health.problems.end() - of_partitions, std::move(problem));
 }
 
 // The voters that have not fetched since `first`, or lack what was committed then.
@@ -108,14 +129,17 @@ void check_voters(Client& probe, const Quorum& first, Health& health) {
     const auto now = find_active_controller(probe);
     if (!now.ok()) {
       health.controller = wire::kNoNode;
-      return health.problems.push_back(now.error().detail);
+      health.quorum.reset();
+      health.problems.insert(health.problems.begin(), now.error().detail);
+      return;
     }
     health.controller = now->id;
+    health.quorum = now->quorum;
     if (now->quorum) behind = voters_behind(first, *now->quorum);
   }
   for (const wire::NodeId voter : behind) {
-    health.problems.push_back(
-        fmt::format("controller {} does not keep up with the metadata quorum", voter));
+    add_problem_of_node(
+        fmt::format("controller {} does not keep up with the metadata quorum", voter), health);
     if (std::find(health.down.begin(), health.down.end(), voter) == health.down.end())
       health.down.push_back(voter);
   }
@@ -166,14 +190,15 @@ wire::Result<Health> check_health(Client& probe, Viewpoint viewpoint) {
   if (const auto listed = survey_log_dirs(probe, *survey); !listed.ok()) return listed.error();
   survey_reports(probe, *survey);
   Health health = health_of(*survey, viewpoint);
-  for (const auto& [broker, error] : survey->report_errors) {
-    health.problems.push_back(
-        fmt::format("broker {} does not report on damage: {}", broker, error.detail));
+  health.survey = *std::move(survey);
+  for (const auto& [broker, error] : health.survey.report_errors) {
+    add_problem_of_node(
+        fmt::format("broker {} does not report on damage: {}", broker, error.detail), health);
   }
   const auto is_denied = [](const auto& each) {
     return each.second.code == wire::ErrorCode::kClusterAuthorizationFailed;
   };
-  if (std::ranges::any_of(survey->directory_errors, is_denied)) {
+  if (std::ranges::any_of(health.survey.directory_errors, is_denied)) {
     health.notes.emplace_back(
         "ACLs hide the log directories: replicas are not checked for damage without the operation "
         "Describe on the cluster");
@@ -183,6 +208,7 @@ wire::Result<Health> check_health(Client& probe, Viewpoint viewpoint) {
     return health;
   }
   health.controller = controller->id;
+  health.quorum = controller->quorum;
   if (has_quorum) check_voters(probe, *controller->quorum, health);
   if (controller->id != wire::kNoNode) return health;
   health.notes.emplace_back(kQuorumIsHidden);

@@ -1,7 +1,8 @@
-// Whether a cluster is healthy, for `odradek cluster health` and `rpk cluster health`.
+// Whether a cluster is healthy, for `odradek cluster health`, `rpk cluster health` and the console.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,8 +16,12 @@ struct Health {
   std::vector<wire::NodeId> down;  // brokers and controllers
   std::vector<TopicPartition> leaderless;
   std::vector<TopicPartition> under_replicated;
-  std::vector<std::string> problems;  // a sentence each; none: it is healthy
+  std::vector<std::string> problems;  // a sentence each, the worst first; none: it is healthy
   std::vector<std::string> notes;     // what is no problem, or could not be checked
+
+  // These two are what check_health() has seen.  The quorum may be lost, or hidden by ACLs.
+  Survey survey;
+  std::optional<Quorum> quorum;
 
   // The first problem, and how many follow.  REQUIRES: there is one.
   std::string summary() const;

@@ -42,6 +42,17 @@ TEST(ClusterHealth, OfRpkDoesNotDependOnPublishedPorts) {
   EXPECT_THAT(health_of(survey, Viewpoint::kContainer).down, ElementsAre(2));
 }
 
+TEST(ClusterHealth, NamesTheWorstProblemFirst) {
+  Survey survey = survey_of({"", ""}, {{"__offsets", {{1, 2}, {2}}}, {"orders", {{1, 2}, {2}}}});
+  survey.topics[0].internal = true;
+  survey.directory_errors[2] = {.code = wire::ErrorCode::kNetworkException, .detail = "refused"};
+  EXPECT_THAT(
+      health_of(survey).problems,
+      ElementsAre(HasSubstr("broker 2 does not answer"), HasSubstr("orders-1 may be stopped"),
+                  HasSubstr("__offsets-1 may be stopped"), HasSubstr("orders-0 is under"),
+                  HasSubstr("__offsets-0 is under")));
+}
+
 TEST(ClusterHealth, DoesNotMissAReplicaThatAMoveAdds) {
   Survey survey = survey_of({"", "", ""}, {{"t", {{3, 2, 1}}}});
   survey.moves[{"t", 0}] = {{3, 2, 1}, {3}, {1}};
