@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "cmd/client/advice.h"
 #include "wire/json/json_input.h"
 
 namespace console {
@@ -17,7 +18,8 @@ int http_status_of(wire::ErrorCode code) {
   if (wire::error_name(code).ends_with("_AUTHORIZATION_FAILED")) return 403;
   if (code == Code::kSaslAuthenticationFailed) return 401;
   if (code == Code::kUnknownTopicOrPartition || code == Code::kGroupIdNotFound ||
-      code == Code::kOffsetOutOfRange || code == Code::kResourceNotFound) {
+      code == Code::kOffsetOutOfRange || code == Code::kResourceNotFound ||
+      code == Code::kTransactionalIdNotFound) {
     return 404;
   }
   if (code == Code::kNonEmptyGroup || code == Code::kTopicAlreadyExists ||
@@ -56,7 +58,8 @@ http::ServerResponse error_response(int status, std::string_view name, std::stri
 
 http::ServerResponse error_response(const wire::Error& error) {
   return error_response(http_status_of(error.code), wire::error_name(error.code),
-                        error.detail.empty() ? wire::error_message(error.code) : error.detail);
+                        error.detail.empty() ? std::string(wire::error_message(error.code))
+                                             : client::without_advice(error));
 }
 
 http::ServerResponse no_route(const http::NoRoute& missed, std::string_view advice) {

@@ -79,6 +79,12 @@ void Router::add(Route route) {
   mounts_.insert(shorter, std::move(mount));
 }
 
+void Router::open(std::unique_ptr<http_ports::Host> host) {
+  host_ = std::move(host);
+  record_memory_ = std::make_shared<http::MemoryShare>(
+      static_cast<size_t>(services_.config->memory().http_responses));
+}
+
 void Router::serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply) {
   if (auto refusal = refuse_foreign(request)) return reply(*std::move(refusal));
   const auto match = http::find_route(mounts_, {}, http::literal_segments(request.path));

@@ -21,6 +21,7 @@
 #include "cmd/broker/http/client_pool.h"
 #include "cmd/broker/http/console/route.h"
 #include "cmd/broker/http/host.h"
+#include "cmd/platform/http/memory_share.h"
 
 namespace console {
 
@@ -35,7 +36,7 @@ class Router {
 
   // REQUIRES: no request has come yet.
   void add(Route route);
-  void open(std::unique_ptr<http_ports::Host> host) { host_ = std::move(host); }
+  void open(std::unique_ptr<http_ports::Host> host);
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
   // Runs `work` on a worker thread, with a client that has this broker's own rights, or with null if there
@@ -46,6 +47,8 @@ class Router {
 
   api::Services& services() const { return services_; }
   const http_ports::Host& host() const { return *host_; }
+  // The requests that read records share this.
+  const std::shared_ptr<http::MemoryShare>& record_memory() const { return record_memory_; }
 
  private:
   // A route guards all methods and all paths below its own, before its handler tells them apart.
@@ -66,6 +69,7 @@ class Router {
   api::Services& services_;
   std::vector<Mount> mounts_;  // the longest pattern first
   std::unique_ptr<http_ports::Host> host_;
+  std::shared_ptr<http::MemoryShare> record_memory_;
   cluster::Timer expiry_timer_;
   // Shared with the tasks that are posted to the shard, which may outlive this.
   const std::shared_ptr<std::atomic<bool>> is_stopping_ = std::make_shared<std::atomic<bool>>();

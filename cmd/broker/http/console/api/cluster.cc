@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "cmd/broker/http/console/api/handlers.h"
+#include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/damage.h"
 #include "cmd/client/admin/health.h"
 
@@ -11,7 +12,7 @@ namespace console {
 namespace {
 
 constexpr size_t kUnhealthyShownMax = 200;
-constexpr size_t kProblemsShownMax = 20;
+constexpr size_t kProblemsShownMax = 200;
 
 void write_brokers(const client::Survey& survey, JsonWriter& json) {
   json.array("brokers");
@@ -31,23 +32,26 @@ void write_brokers(const client::Survey& survey, JsonWriter& json) {
   json.end();
 }
 
-void write_unhealthy(const client::Survey& survey, JsonWriter& json) {
-  size_t partitions = 0;
+// Those without a leader come first.
+void write_unhealthy(const client::Health& health, JsonWriter& json) {
+  const client::Survey& survey = health.survey;
   size_t shown = 0;
   json.array("unhealthy");
-  for (const client::TopicDescription& topic : survey.topics) {
-    partitions += topic.partitions.size();
-    for (const client::PartitionState& partition : topic.partitions) {
-      const bool is_healthy =
-          partition.leader != wire::kNoNode && partition.isr.size() >= partition.replicas.size();
-      if (is_healthy || ++shown > kUnhealthyShownMax) continue;
-      json.object().field("topic", topic.name).field("partition", partition.index);
+  for (const auto* names : {&health.leaderless, &health.under_replicated}) {
+    for (const client::TopicPartition& name : *names) {
+      if (++shown > kUnhealthyShownMax) continue;
+      const auto topic =
+          std::ranges::lower_bound(survey.topics, name.topic, {}, &client::TopicDescription::name);
+      const auto& partition = topic->partitions.at(static_cast<size_t>(name.partition));
+      json.object().field("topic", name.topic).field("partition", name.partition);
       json.known("leader", partition.leader).field("replicas", partition.replicas);
-      json.field("suspect", client::suspect_brokers(survey, {topic.name, partition.index}));
+      json.field("suspect", client::suspect_brokers(survey, name));
       json.field("isr", partition.isr).end();
     }
   }
-  json.end().field("partitions", partitions);
+  size_t partitions = 0;
+  for (const client::TopicDescription& topic : survey.topics) partitions += topic.partitions.size();
+  json.end().field("unhealthy_count", shown).field("partitions", partitions);
 }
 
 void write_quorum(const wire::DescribeQuorumResponse::PartitionData& quorum, JsonWriter& json) {
@@ -70,25 +74,23 @@ void write_quorum(const wire::DescribeQuorumResponse::PartitionData& quorum, Jso
 }  // namespace
 
 http::ServerResponse get_cluster(Call& call, History&) {
-  auto survey = client::survey_cluster(call.client, client::MovesUnderWay::kLeftOut);
-  if (!survey.ok()) return error_response(survey.error());
-  client::survey_reports(call.client, *survey);
+  const auto probe = client::connect_probe(call.client);
+  if (!probe.ok()) return error_response(probe.error());
+  auto health = client::check_health(**probe);
+  if (!health.ok()) return error_response(health.error());
   JsonWriter json;
-  json.object().field("cluster_id", survey->cluster_id);
-  write_brokers(*survey, json.field("node_id", call.client.options().own_node));
-  write_unhealthy(*survey, json);
-  std::vector<std::string> problems = client::health_of(*survey).problems;
-  problems.resize(std::min(problems.size(), kProblemsShownMax));
-  const auto quorum = client::describe_quorum(call.client);
+  json.object().field("cluster_id", health->survey.cluster_id);
+  write_brokers(health->survey, json.field("node_id", call.client.options().own_node));
+  write_unhealthy(*health, json.field("down", health->down));
   json.key("quorum");
-  if (quorum.ok()) {
+  if (const auto& quorum = health->quorum) {
     write_quorum(quorum->state, json);
   } else {
     json.null();
-    if (quorum.error().code != wire::ErrorCode::kClusterAuthorizationFailed)
-      problems.push_back("the metadata quorum does not respond: " + quorum.error().detail);
   }
-  return json_response(json.field("problems", problems).take());
+  json.field("notes", health->notes).field("problem_count", health->problems.size());
+  health->problems.resize(std::min(health->problems.size(), kProblemsShownMax));
+  return json_response(json.field("problems", health->problems).take());
 }
 
 }  // namespace console

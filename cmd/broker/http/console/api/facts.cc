@@ -28,6 +28,25 @@ int letters_apart(std::string_view a, std::string_view b) {
   return static_cast<int>(a.size() + b.size()) - 2 * shared;
 }
 
+std::string brokers_text(const std::vector<wire::NodeId>& ids) {
+  return (ids.size() == 1 ? "broker " : "brokers ") + wire::join(ids, ", ");
+}
+
+// Without a quorum, the metadata goes on naming a leader that has died.
+std::string why_offline(const client::PartitionState& partition, wire::ErrorCode error,
+                        const std::vector<wire::NodeId>& running) {
+  if (partition.leader != wire::kNoNode) {
+    return error == wire::ErrorCode::kNotLeaderOrFollower
+               ? fmt::format("its leader, broker {}, is down or has resigned", partition.leader)
+               : fmt::format("its leader, broker {}, responds with {}", partition.leader,
+                             wire::error_name(error));
+  }
+  std::vector<wire::NodeId> down = partition.replicas;
+  std::erase_if(down, [&](wire::NodeId id) { return std::ranges::count(running, id) > 0; });
+  if (down.empty()) return "it has no leader, and `odradek cluster damage` says why";
+  return brokers_text(down) + (down.size() == 1 ? " is down" : " are down");
+}
+
 }  // namespace
 
 wire::Result<Extents> extents_of(client::Client& client, const Partitions& partitions) {
@@ -42,11 +61,37 @@ wire::Result<Extents> extents_of(client::Client& client, const Partitions& parti
     if (!listed.ok()) return listed.error();
     for (const auto& [partition, found] : *listed) {
       extents[partition].*member = found.error == wire::ErrorCode::kNone ? found.offset : -1;
+      extents[partition].error = found.error;
       // Each further request would wait for its leader again.
       if (found.error != wire::ErrorCode::kNone) served.erase(partition);
     }
   }
   return extents;
+}
+
+OfflinePartitions offline_partitions(client::Client& client, const Extents& extents) {
+  OfflinePartitions offline;
+  std::vector<std::string> names;
+  for (const auto& [partition, extent] : extents) {
+    if (extent.error == wire::ErrorCode::kNone) continue;
+    offline[partition] = {
+        extent.error, fmt::format("{}: {}", partition.to_string(), client::describe(extent.error))};
+    if (names.empty() || names.back() != partition.topic) names.push_back(partition.topic);
+  }
+  if (offline.empty()) return offline;
+  const auto topics = client::describe_topics(client, names);
+  const auto running = client.brokers();
+  // The words of the error codes have to do then.
+  if (!topics.ok() || !running.ok()) return offline;
+  for (const client::TopicDescription& topic : *topics) {
+    for (const client::PartitionState& partition : topic.partitions) {
+      const auto found = offline.find({topic.name, partition.index});
+      if (found == offline.end()) continue;
+      found->second.detail = fmt::format("{} is offline: {}.", found->first.to_string(),
+                                         why_offline(partition, found->second.code, *running));
+    }
+  }
+  return offline;
 }
 
 Offsets sizes_of(client::Client& client, const std::vector<std::string>& topics) {
@@ -73,6 +118,15 @@ Offsets sizes_of(client::Client& client, const std::vector<std::string>& topics)
 void add_partitions(const client::TopicDescription& topic, Partitions& to) {
   for (const client::PartitionState& partition : topic.partitions)
     to.insert({topic.name, partition.index});
+}
+
+wire::Result<Partitions> partitions_of_topics(client::Client& client,
+                                              const std::vector<std::string>& topics) {
+  const auto described = client::describe_topics(client, topics);
+  if (!described.ok()) return described.error();
+  Partitions partitions;
+  for (const client::TopicDescription& topic : *described) add_partitions(topic, partitions);
+  return partitions;
 }
 
 bool has_had_records(const client::TopicDescription& topic, const Extents& extents) {

@@ -19,8 +19,9 @@ using Offsets = std::map<client::TopicPartition, wire::Offset>;
 // Negative: not known, as for a partition without a leader.
 struct Extent {
   wire::Offset start = wire::kNoOffset;
-  wire::Offset end = wire::kNoOffset;         // the high watermark
-  wire::Offset stable_end = wire::kNoOffset;  // the last stable offset
+  wire::Offset end = wire::kNoOffset;              // the high watermark
+  wire::Offset stable_end = wire::kNoOffset;       // the last stable offset
+  wire::ErrorCode error = wire::ErrorCode::kNone;  // why the end is not known
 
   int64_t records() const { return start < 0 || end < start ? 0 : end - start; }
 };
@@ -28,10 +29,16 @@ using Extents = std::map<client::TopicPartition, Extent>;
 
 // Has each of the partitions.
 wire::Result<Extents> extents_of(client::Client& client, const Partitions& partitions);
+// Returns an error for each partition whose end is not known.  Its sentence names the brokers that are down.
+using OfflinePartitions = std::map<client::TopicPartition, wire::Error>;
+OfflinePartitions offline_partitions(client::Client& client, const Extents& extents);
 // Of the largest replica of each partition.  Empty without the right to describe the cluster.
 Offsets sizes_of(client::Client& client, const std::vector<std::string>& topics);
 
 void add_partitions(const client::TopicDescription& topic, Partitions& to);
+// Returns the partitions of those topics that exist and that the user may describe.
+wire::Result<Partitions> partitions_of_topics(client::Client& client,
+                                              const std::vector<std::string>& topics);
 // False only if it is known that none was ever written.
 bool has_had_records(const client::TopicDescription& topic, const Extents& extents);
 // The error of a missing topic names a similar one.

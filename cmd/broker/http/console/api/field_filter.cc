@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "wire/base/number.h"
 #include "wire/base/text.h"
@@ -17,10 +18,28 @@ bool is_same_number(const wire::Json& a, const wire::Json& b) {
   return is_whole(a) && is_whole(b) ? a.text() == b.text() : a.real() == b.real();
 }
 
+// Turns "$.items[0]['id']" and "/items/0/id" into "items.0.id".  [*] and [] stand for any element.
+std::string dotted_path(std::string_view path) {
+  if (path.starts_with('/')) return wire::join(wire::split(path.substr(1), '/'), ".");
+  if (path.starts_with("$.") || path.starts_with("$[")) path.remove_prefix(1);
+  std::vector<std::string> names;
+  while (!path.empty()) {
+    const bool has_brackets = path.front() == '[';
+    if (has_brackets || path.front() == '.') path.remove_prefix(1);
+    std::string_view name = path.substr(0, path.find_first_of(has_brackets ? "]" : ".["));
+    path.remove_prefix(std::min(path.size(), name.size() + (has_brackets ? 1 : 0)));
+    if (name.empty() || name == "*") continue;
+    const bool has_quotes = name.size() > 1 && name.front() == name.back() &&
+                            (name.front() == '"' || name.front() == '\'');
+    names.emplace_back(has_quotes ? name.substr(1, name.size() - 2) : name);
+  }
+  return wire::join(names, ".");
+}
+
 }  // namespace
 
 FieldFilter::FieldFilter(std::string path, std::optional<std::string> value)
-    : path_(std::move(path)), value_(std::move(value)) {
+    : path_(std::move(path)), dotted_path_(dotted_path(path_)), value_(std::move(value)) {
   if (!value_) return;
   if (auto parsed = wire::Json::parse(*value_); parsed.ok()) parsed_value_ = *std::move(parsed);
 }
@@ -29,7 +48,8 @@ bool FieldFilter::matches(std::string_view json) const {
   const std::string_view start = wire::trim_start(json);
   if (!start.starts_with('{') && !start.starts_with('[')) return false;
   const auto root = wire::Json::parse(json);
-  return root.ok() && has_match_below(*root, path_);
+  return root.ok() && (has_match_below(*root, path_) ||
+                       (dotted_path_ != path_ && has_match_below(*root, dotted_path_)));
 }
 
 bool FieldFilter::has_match_below(const wire::Json& parent, std::string_view path) const {

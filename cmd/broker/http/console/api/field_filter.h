@@ -13,6 +13,7 @@ class FieldFilter {
  public:
   // `path` has names with dots between them, such as "customer.city".  In an array, a number names one
   // element, and any other name is looked up in all elements.  Without `value` the field only has to exist.
+  // The spellings of JSONPath, jq and JSON Pointer work, too: "$.items[0].id", ".items[].id", "/items/0/id".
   FieldFilter(std::string path, std::optional<std::string> value);
 
   // False also if the text is not JSON, or exceeds the limits of wire::Json.
@@ -23,6 +24,7 @@ class FieldFilter {
   bool has_value(const wire::Json& field) const;
 
   std::string path_;
+  std::string dotted_path_;  // It is tried second, because a name may have brackets itself.
   std::optional<std::string> value_;
   std::optional<wire::Json> parsed_value_;  // if the value is JSON
 };

@@ -7,8 +7,10 @@
 #include <fmt/core.h>
 
 #include "cmd/broker/http/console/api/record_scan.h"
+#include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/group_members.h"
 #include "cmd/dataset/progress.h"
+#include "wire/api/list_groups.h"
 
 namespace console {
 namespace {
@@ -120,19 +122,22 @@ void check_progress(const GroupView& view, const client::TopicDescription& topic
   }
 }
 
+void check_leaders(client::Client& client, const Extents& extents, std::vector<Finding>& findings) {
+  for (const auto& [partition, why] : offline_partitions(client, extents)) {
+    // They must leave room for the findings of the other partitions.
+    if (findings.size() >= kFindingsMax / 2) return;
+    findings.push_back({.kind = "no_leader",
+                        .text = why.detail + " Nobody can read it, and its lag is not known.",
+                        .topic = partition.topic});
+  }
+}
+
 void check_partitions(const GroupView& view, const client::TopicDescription& topic,
                       std::vector<Finding>& findings) {
   for (const client::PartitionState& partition : topic.partitions) {
     const client::TopicPartition name{topic.name, partition.index};
     const Extent& extent = view.extents.at(name);
-    if (extent.start < 0 || extent.end < 0) {
-      findings.push_back({"no_leader",
-                          fmt::format("{} has no leader that responds. Nobody can read it, and its "
-                                      "lag is not known.",
-                                      name.to_string()),
-                          topic.name});
-      continue;
-    }
+    if (extent.start < 0 || extent.end < 0) continue;
     const wire::Offset offset = committed_in(view.facts, name);
     if (offset >= 0 && (offset < extent.start || offset > extent.end)) {
       findings.push_back({"out_of_range",
@@ -304,6 +309,33 @@ void check_start_without_group(const client::TopicDescription& topic, const Exte
 
 }  // namespace
 
+wire::Result<ListedGroups> list_reachable_groups(client::Client& client) {
+  ListedGroups listed;
+  auto all = client::list_groups(client);
+  if (!all.ok() && !client::is_outage(all.error())) return all.error();
+  if (all.ok()) {
+    listed.groups = *std::move(all);
+    return listed;
+  }
+  const auto brokers = client.brokers();
+  if (!brokers.ok()) return brokers.error();
+  for (const wire::NodeId id : *brokers) {
+    const auto response = client.call_node<wire::ListGroupsResponse>(id, wire::ListGroupsRequest());
+    if (!response.ok() || response->error_code != wire::ErrorCode::kNone)
+      listed.silent_brokers.push_back(id);
+    if (!response.ok()) continue;
+    for (const auto& group : response->groups) {
+      listed.groups.push_back({.id = group.group_id,
+                               .protocol_type = group.protocol_type,
+                               .state = group.group_state,
+                               .type = group.group_type,
+                               .coordinator = id});
+    }
+  }
+  std::ranges::sort(listed.groups, {}, &client::GroupListing::id);
+  return listed;
+}
+
 wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id) {
   auto description = client::describe_group(client, id);
   if (!description.ok()) return description.error();
@@ -316,6 +348,13 @@ wire::Result<GroupFacts> read_group(client::Client& client, const std::string& i
     for (const client::TopicPartition& partition : member.assignment)
       topics.insert(partition.topic);
   }
+  // Only the lookups are left of a consumer that has ended without a commit.  An ACL may hide them.
+  if (topics.empty()) {
+    if (const auto lookups = client::offset_lookups(client, description->coordinator, id);
+        lookups.ok()) {
+      for (const auto& [partition, marks] : *lookups) topics.insert(partition.topic);
+    }
+  }
   return GroupFacts{*std::move(description), *std::move(committed), {topics.begin(), topics.end()}};
 }
 
@@ -327,12 +366,6 @@ wire::Result<GroupView> view_group(client::Client& client, const std::string& id
                        return member.client_id == kVisitorClientId;
                      }) > 0;
   auto lookups = client::offset_lookups(client, view.facts.description.coordinator, id);
-  // Only the lookups are left of a consumer that has ended without a commit.
-  if (std::vector<std::string>& names = view.facts.topics; names.empty() && lookups.ok()) {
-    for (const auto& [partition, marks] : *lookups) {
-      if (names.empty() || names.back() != partition.topic) names.push_back(partition.topic);
-    }
-  }
   auto topics = client::describe_topics(client, view.facts.topics);
   if (!topics.ok()) return topics.error();
   view.topics = *std::move(topics);
@@ -371,16 +404,40 @@ wire::Offset committed_in(const GroupFacts& group, const client::TopicPartition&
 
 int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents) {
-  const auto committed = group.committed.find(partition);
   const auto extent = extents.find(partition);
-  if (committed == group.committed.end() || extent == extents.end() || extent->second.end < 0)
-    return -1;
-  return std::max<int64_t>(committed->second.lag_to(extent->second.end), 0);
+  if (extent == extents.end() || extent->second.end < 0) return -1;
+  const int64_t records = extent->second.records();
+  const auto committed = group.committed.find(partition);
+  if (committed == group.committed.end()) return records;
+  return std::clamp<int64_t>(committed->second.lag_to(extent->second.end), 0, records);
+}
+
+int64_t lag_in_topic(const GroupFacts& group, const std::string& topic, const Extents& extents) {
+  int64_t sum = 0;
+  for (auto entry = extents.lower_bound({.topic = topic, .partition = 0});
+       entry != extents.end() && entry->first.topic == topic; ++entry) {
+    const int64_t lag = lag_in(group, entry->first, extents);
+    if (lag < 0) return -1;
+    sum += lag;
+  }
+  return sum;
+}
+
+int64_t total_lag(const GroupFacts& group, const Extents& extents) {
+  int64_t total = -1;
+  for (const std::string& topic : group.topics) {
+    if (!extents.contains({.topic = topic, .partition = 0})) continue;
+    const int64_t lag = lag_in_topic(group, topic, extents);
+    if (lag < 0) return -1;
+    total = std::max<int64_t>(total, 0) + lag;
+  }
+  return total;
 }
 
 std::vector<Finding> findings_of(client::Client& client, const GroupView& view) {
   std::vector<Finding> findings;
   check_waits(client, view.facts.description, findings);
+  check_leaders(client, view.extents, findings);
   check_members(view.facts.description, findings);
   std::optional<std::vector<std::string>> all_topics;
   for (const client::TopicDescription& topic : view.topics) {

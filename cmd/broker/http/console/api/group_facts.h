@@ -22,7 +22,7 @@ inline constexpr std::string_view kVisitorClientId = "(chaos)";
 struct GroupFacts {
   client::GroupDescription description;
   client::CommittedOffsets committed;
-  std::vector<std::string> topics;  // subscribed, assigned or committed; sorted
+  std::vector<std::string> topics;  // subscribed, assigned, committed or else looked up; sorted
 };
 
 // A group with the topics that it reads.
@@ -34,7 +34,13 @@ struct GroupView {
   bool has_visitor = false;              // which is not among the members
 };
 
-// These three block.
+struct ListedGroups {
+  std::vector<client::GroupListing> groups;  // by id
+  std::vector<wire::NodeId> silent_brokers;  // Their groups are missing.
+};
+
+// These four block.
+wire::Result<ListedGroups> list_reachable_groups(client::Client& client);
 wire::Result<GroupFacts> read_group(client::Client& client, const std::string& id);
 wire::Result<GroupView> view_group(client::Client& client, const std::string& id);
 // As many as can be described within the budget.
@@ -44,9 +50,14 @@ std::vector<client::GroupDescription> groups_with_members(client::Client& client
 std::string member_host(const client::GroupMember& member);
 // Negative if there is none.
 wire::Offset committed_in(const GroupFacts& group, const client::TopicPartition& partition);
-// Negative if it is not known.
+// Counts the records that the partition still has from the committed offset on, or all of them if the
+// group has no offset there.  Negative if it is not known.
 int64_t lag_in(const GroupFacts& group, const client::TopicPartition& partition,
                const Extents& extents);
+// The sum for those partitions of the topic that `extents` has.  Negative if one of them is not known.
+int64_t lag_in_topic(const GroupFacts& group, const std::string& topic, const Extents& extents);
+// The sum for all topics of the group.  It is also negative if none of them exists.
+int64_t total_lag(const GroupFacts& group, const Extents& extents);
 
 struct Finding {
   std::string_view kind;

@@ -1,9 +1,15 @@
 // The list of groups, one group, and the reset of its offsets.
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include <fmt/core.h>
+
+#include "cluster/metadata/image.h"
+#include "cmd/broker/api/internal_topics.h"
+#include "cmd/broker/api/services.h"
 #include "cmd/broker/http/console/api/group_facts.h"
 #include "cmd/broker/http/console/api/handlers.h"
 #include "cmd/broker/http/console/api/record_scan.h"
@@ -17,15 +23,22 @@ namespace {
 
 constexpr int64_t kGroupsPerPageMax = 500;
 
-int64_t total_lag(const GroupFacts& group, const Extents& extents) {
-  int64_t total = -1;
-  for (const auto& [partition, offset] : group.committed) {
-    const int64_t lag = lag_in(group, partition, extents);
-    if (lag >= 0) total = std::max<int64_t>(total, 0) + lag;
-    // The offsets of a deleted topic go a moment later.
-    if (lag < 0 && extents.contains(partition)) return -1;
-  }
-  return total;
+// Why there may be more groups than are listed.
+std::vector<std::string> why_groups_are_missing(const Call& call, const ListedGroups& listed) {
+  std::vector<std::string> reasons;
+  reasons.reserve(listed.silent_brokers.size() + 1);
+  for (const wire::NodeId id : listed.silent_brokers)
+    reasons.push_back(fmt::format("Broker {} is down, or still loads its groups.", id));
+  // Metadata would not tell a user who may not describe that topic.
+  call.on_shard([&](api::Services& services) {
+    const auto topic = services.image->topic(api::kOffsetsTopic);
+    const auto is_offline = [](const auto& partition) {
+      return partition->leader == wire::kNoNode;
+    };
+    if (topic != nullptr && std::ranges::any_of(topic->partitions, is_offline))
+      reasons.push_back(fmt::format("A partition of {} has no leader.", api::kOffsetsTopic));
+  });
+  return reasons;
 }
 
 // Opens the object of a partition.
@@ -92,7 +105,7 @@ client::ResetTarget asked_target(Call& call) {
   }
   const auto start = client::parse_start(call.required("to"));
   if (!start) call.reject("to must be start, end, an offset, -N or @TIME");
-  call.allow_only({"id", "to", "topic", "partition", "dry_run"});
+  call.allow_only({"id", "to", "topic", "partition", "partial", "dry_run"});
   return reset_target(start.value_or(client::StartPosition()));
 }
 
@@ -112,12 +125,10 @@ wire::Result<Partitions> partitions_of_offsets(client::Client& client, const Off
 
 // Those of the group's topics that exist.
 wire::Result<Partitions> partitions_to_reset(client::Client& client, const GroupFacts& group) {
-  const auto topics = client::describe_topics(client, group.topics);
-  if (!topics.ok()) return topics.error();
-  Partitions partitions;
-  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
-  if (!partitions.empty()) return partitions;
-  return wire::Error{wire::ErrorCode::kInvalidRequest, "the group has no offsets: name a topic"};
+  auto partitions = partitions_of_topics(client, group.topics);
+  if (!partitions.ok() || !partitions->empty()) return partitions;
+  return wire::Error{wire::ErrorCode::kInvalidRequest,
+                     "The group has no offsets, and reads no topic that exists. Name a topic."};
 }
 
 wire::Status apply_reset(client::Client& client, const client::GroupDescription& group,
@@ -143,13 +154,13 @@ http::ServerResponse get_groups(Call& call, History&) {
   const int64_t first = call.integer("offset", 0, 0, INT32_MAX);
   const int64_t limit = call.integer("limit", 100, 0, kGroupsPerPageMax);
   if (!call.status.ok()) return error_response(call.status.error());
-  const auto all = client::list_groups(call.client);
+  const auto all = list_reachable_groups(call.client);
   if (!all.ok()) return error_response(all.error());
   std::vector<GroupFacts> page;
   std::vector<bool> is_described;
-  Partitions partitions;
+  std::set<std::string> topics;
   int64_t total = 0;
-  for (const client::GroupListing& listing : *all) {
+  for (const client::GroupListing& listing : all->groups) {
     if (!has_text(listing.id, filter) || total++ < first || total > first + limit) continue;
     auto group = read_group(call.client, listing.id);
     if (!group.ok() && group.error().code == wire::ErrorCode::kNetworkException)
@@ -160,12 +171,15 @@ http::ServerResponse get_groups(Call& call, History&) {
     facts.description.id = listing.id;
     facts.description.type = listing.type;
     facts.description.state = listing.state;
-    for (const auto& [partition, offset] : facts.committed) partitions.insert(partition);
+    topics.insert(facts.topics.begin(), facts.topics.end());
   }
-  const auto extents = extents_of(call.client, partitions);
+  const auto partitions = partitions_of_topics(call.client, {topics.begin(), topics.end()});
+  if (!partitions.ok()) return error_response(partitions.error());
+  const auto extents = extents_of(call.client, *partitions);
   if (!extents.ok()) return error_response(extents.error());
   JsonWriter json;
-  json.object().field("total", total).array("groups");
+  json.object().field("total", total).field("incomplete", why_groups_are_missing(call, *all));
+  json.array("groups");
   for (size_t i = 0; i < page.size(); ++i) {
     const GroupFacts& group = page[i];
     const client::GroupDescription& described = group.description;
@@ -211,13 +225,22 @@ http::ServerResponse post_reset(Call& call, History&) {
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
   if (index >= 0 && topic.empty()) call.reject("partition needs a topic");
   const bool is_dry_run = call.boolean("dry_run", true);
+  const bool is_partial = call.boolean("partial", false);
   if (!call.status.ok()) return error_response(call.status.error());
   const auto group = read_group(call.client, id);
   if (!group.ok()) return error_response(group.error());
-  const auto partitions = !asked.offsets.empty() ? partitions_of_offsets(call.client, asked.offsets)
-                          : topic.empty()        ? partitions_to_reset(call.client, *group)
-                                                 : find_partitions(call.client, topic, index);
+  auto partitions = !asked.offsets.empty() ? partitions_of_offsets(call.client, asked.offsets)
+                    : topic.empty()        ? partitions_to_reset(call.client, *group)
+                                           : find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
+  const auto before = extents_of(call.client, *partitions);
+  if (!before.ok()) return error_response(before.error());
+  std::vector<std::string> left_out;
+  for (const auto& [partition, why] : offline_partitions(call.client, *before)) {
+    if (!is_partial) return error_response(why);
+    partitions->erase(partition);
+    left_out.push_back(why.detail);
+  }
   const auto plan = client::plan_reset(call.client, group->description, *partitions, asked);
   if (!plan.ok()) return error_response(plan.error());
   const auto extents = extents_of(call.client, *partitions);
@@ -228,7 +251,7 @@ http::ServerResponse post_reset(Call& call, History&) {
   }
   JsonWriter json;
   json.object().field("dry_run", is_dry_run).field("members", group->description.members.size());
-  json.array("partitions");
+  json.field("left_out", left_out).array("partitions");
   for (const auto& [partition, target] : *plan) {
     write_committed(*group, partition, json).field("target", target);
     json.known("lag", extents->at(partition).end - target).end();

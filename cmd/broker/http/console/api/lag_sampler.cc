@@ -1,19 +1,37 @@
 #include "cmd/broker/http/console/api/lag_sampler.h"
 
-#include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "cluster/metadata/image.h"
 #include "cmd/broker/api/internal_topics.h"
-#include "cmd/broker/http/console/api/facts.h"
-#include "cmd/client/admin/groups.h"
-#include "cmd/client/admin/offsets.h"
-#include "cmd/client/admin/topics.h"
+#include "cmd/broker/http/console/api/group_facts.h"
 #include "wire/base/clock.h"
 
 namespace console {
+namespace {
+
+// A group without members has nothing but its offsets, which saves the requests that describe it.
+wire::Result<GroupFacts> read_listed_group(client::Client& client,
+                                           const client::GroupListing& listing) {
+  if (listing.state != "Empty") return read_group(client, listing.id);
+  GroupFacts group;
+  group.description.id = listing.id;
+  group.description.type = listing.type;
+  auto offsets = client::offsets_of(client, group.description);
+  if (!offsets.ok()) return offsets.error();
+  group.committed = *std::move(offsets);
+  for (const auto& [partition, offset] : group.committed) {
+    if (group.topics.empty() || group.topics.back() != partition.topic)
+      group.topics.push_back(partition.topic);
+  }
+  if (group.topics.empty()) return read_group(client, listing.id);
+  return group;
+}
+
+}  // namespace
 
 void LagSampler::start() {
   timer_.set(timers_, History::kIntervalMs, [this] {
@@ -37,43 +55,35 @@ void LagSampler::sample(client::Client& client, wire::TimestampMs now) {
   const auto listed = client::list_groups(client);
   if (!listed.ok()) return;
   const client::Wait budget(client.caller(), History::kIntervalMs / 2);
-  std::vector<std::string> groups;
-  std::vector<client::CommittedOffsets> committed;
-  Partitions partitions;
+  std::vector<GroupFacts> groups;
+  std::set<std::string> names;
   for (const bool is_empty : {false, true}) {
     for (const client::GroupListing& listing : *listed) {
       if (groups.size() == kGroupsMax || budget.is_over()) break;
       if ((listing.state == "Empty") != is_empty) continue;
-      client::GroupDescription group;
-      group.id = listing.id;
-      group.type = listing.type;
-      auto offsets = client::offsets_of(client, group);
-      if (!offsets.ok()) continue;
-      for (const auto& [partition, offset] : *offsets) partitions.insert(partition);
-      groups.push_back(listing.id);
-      committed.push_back(*std::move(offsets));
+      auto group = read_listed_group(client, listing);
+      if (!group.ok()) continue;
+      names.insert(group->topics.begin(), group->topics.end());
+      groups.push_back(*std::move(group));
     }
   }
-  const auto ends = client::list_offsets(client, partitions, client::kLatestTime);
-  if (!ends.ok()) return;
-  // The history goes by a topic's id, so a new topic of the same name, as after a reset, has none.
-  std::vector<std::string> names;
-  for (const client::TopicPartition& partition : partitions) {
-    if (names.empty() || names.back() != partition.topic) names.push_back(partition.topic);
-  }
-  const auto topics = client::describe_topics(client, names);
+  const auto topics = client::describe_topics(client, {names.begin(), names.end()});
   if (!topics.ok()) return;
+  // The history goes by a topic's id, so a new topic of the same name, as after a reset, has none.
   std::map<std::string, std::string> ids;
-  for (const client::TopicDescription& topic : *topics) ids[topic.name] = topic.id.to_string();
-  for (size_t i = 0; i < groups.size(); ++i) {
-    const auto is_unknown = [&](const auto& entry) {
-      return ends->at(entry.first).error != wire::ErrorCode::kNone;
-    };
-    if (std::ranges::any_of(committed[i], is_unknown)) continue;
-    for (const auto& [partition, offset] : committed[i]) {
-      const client::ListedOffset& end = ends->at(partition);
-      history_.add_lag(groups[i], ids[partition.topic], now,
-                       std::max<int64_t>(offset.lag_to(end.offset), 0));
+  Partitions partitions;
+  for (const client::TopicDescription& topic : *topics) {
+    if (topic.error == wire::ErrorCode::kNone) ids[topic.name] = topic.id.to_string();
+    add_partitions(topic, partitions);
+  }
+  const auto extents = extents_of(client, partitions);
+  if (!extents.ok()) return;
+  for (const GroupFacts& group : groups) {
+    if (total_lag(group, *extents) < 0) continue;
+    for (const std::string& topic : group.topics) {
+      if (const auto id = ids.find(topic); id != ids.end())
+        history_.add_lag(group.description.id, id->second, now,
+                         lag_in_topic(group, topic, *extents));
     }
   }
 }

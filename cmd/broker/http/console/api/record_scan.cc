@@ -1,18 +1,18 @@
 #include "cmd/broker/http/console/api/record_scan.h"
 
 #include <algorithm>
+#include <functional>
+#include <map>
+#include <queue>
+#include <tuple>
 #include <utility>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
+#include "cmd/broker/http/console/api/scanned_record.h"
 #include "cmd/broker/http/console/api/transaction_outcomes.h"
-#include "cmd/broker/http/console/json.h"
-#include "wire/base/base64.h"
 #include "wire/base/number.h"
 #include "wire/base/text.h"
-#include "wire/base/utf8.h"
-#include "wire/json/json_text.h"
 
 namespace console {
 namespace {
@@ -26,20 +26,15 @@ constexpr wire::DurationMs kOutcomesMs = 500;
 constexpr int64_t kWindowGrowth = 8;
 constexpr int64_t kWindowBytesMax = int64_t{8} << 20;
 constexpr int64_t kWindowRecordsMax = 100'000;
-constexpr size_t kHitsMax = 5'000;  // of all partitions, before the merge
-// Of JSON in one step.  A small fetch may hold gigabytes of compressed records.
-constexpr size_t kHitBytesMax = size_t{32} << 20;
-constexpr size_t kHeadersShownMax = 50;
-constexpr size_t kHeaderBytesShownMax = 256;
-// A larger record is cut even if the caller asks for whole ones.
-constexpr size_t kWholeRecordBytesMax = size_t{64} << 20;
-constexpr size_t kWholeRecordHeadersMax = 10'000;
+// All partitions together collect so many hits for the merge, or the step's limit if that is more.
+constexpr size_t kHitsMax = 5'000;
 
 struct Hit {
   wire::Offset offset = 0;
   wire::TimestampMs timestamp = 0;
-  std::string json;
   wire::ProducerId transactional_producer = wire::kNoProducerId;
+  size_t bytes = 0;       // of its JSON, or the most that it can have
+  std::string json = {};  // It is empty if the step had no memory left when it met the record.
 };
 
 // The scan of one partition.
@@ -50,166 +45,19 @@ struct Lane {
   // In the order of the scan.  The one beyond the quota only marks where the next step begins.
   std::vector<Hit> hits = {};
   std::vector<Hit> window = {};  // backwards: those of the window that is being read
+  size_t bytes = 0;              // of the hits
   size_t taken = 0;
+  // Forwards, this is the first record that a fetch has brought after the lane had enough.
+  std::optional<wire::Offset> passed_over = {};
   // Of the record furthest in the direction of the scan, whether it is a hit or not.
   std::optional<wire::TimestampMs> reached_time = {};
   std::optional<wire::TimestampMs> window_time = {};
   bool has_moved = false;
 };
 
-using Decoding = std::optional<wire::Result<registry::Decoded>>;
-
-// The key and the value of a record, by their schemas.
-struct Decodings {
-  Decoding key;
-  Decoding value;
-
-  Decodings(const client::FetchedRecord& fetched, const ScanOptions& options) {
-    if (options.decoder == nullptr) return;
-    key = options.decoder->decode(fetched.partition.topic, fetched.record, registry::Part::kKey);
-    value =
-        options.decoder->decode(fetched.partition.topic, fetched.record, registry::Part::kValue);
-  }
-};
-
-std::optional<std::string_view> decoded_text(const Decoding& decoding) {
-  if (!decoding || !decoding->ok()) return std::nullopt;
-  return (*decoding)->json;
-}
-
-void write_decoding(JsonWriter& json, const Decoding& decoding, size_t limit) {
-  if (!decoding) return;
-  if (!decoding->ok()) return void(json.field("decode_error", decoding->error().detail));
-  const std::string_view text = (*decoding)->json;
-  json.object("decoded")
-      .field("schema", (*decoding)->schema)
-      .field("type", name_of((*decoding)->type));
-  json.field("size", text.size())
-      .field("text", text.substr(0, wire::utf8_prefix(text.substr(0, limit))));
-  if (text.size() > limit) json.field("cut", true);
-  json.end();
-}
-
-void write_bytes(JsonWriter& json, std::string_view name, std::optional<std::string_view> bytes,
-                 size_t limit, const Decoding& decoding = std::nullopt) {
-  if (!bytes) return void(json.key(name).null());
-  const std::string_view shown = bytes->substr(0, limit);
-  const bool is_cut = shown.size() < bytes->size();
-  json.object(name).field("size", bytes->size());
-  // The cut may fall into a character.
-  if (wire::utf8_prefix(bytes->substr(0, limit + 3)) >= shown.size()) {
-    json.field("text", shown.substr(0, wire::utf8_prefix(shown)));
-  } else {
-    json.field("base64", wire::encode_base64(shown));
-  }
-  if (is_cut) json.field("cut", true);
-  write_decoding(json, decoding, limit);
-  json.end();
-}
-
-// Python's json.dumps() writes "Z\u00fcrich", and the page shows "Zürich".
-bool has_text_in_escaped_string(std::string_view bytes, std::string_view part) {
-  if (bytes.find('\\') == std::string_view::npos) return false;
-  for (size_t begin = bytes.find('"'); begin != std::string_view::npos;) {
-    size_t end = begin + 1;
-    bool has_escape = false;
-    for (; end < bytes.size() && bytes[end] != '"'; ++end) {
-      if (bytes[end] != '\\') continue;
-      has_escape = true;
-      ++end;
-    }
-    if (has_escape) {
-      const auto text = wire::parse_json(bytes.substr(begin, end + 1 - begin));
-      if (text.is_string() && has_text(text.get_ref<const std::string&>(), part)) return true;
-    }
-    begin = bytes.find('"', end + 1);
-  }
-  return false;
-}
-
-// As Kafka's IntegerSerializer and LongSerializer write it.
-bool is_serialized_number(std::string_view bytes, std::string_view digits) {
-  if (bytes.size() != sizeof(int32_t) && bytes.size() != sizeof(int64_t)) return false;
-  uint64_t bits = 0;
-  for (const char byte : bytes) bits = bits << 8 | static_cast<uint8_t>(byte);
-  const int64_t number =
-      bytes.size() == sizeof(int32_t) ? static_cast<int32_t>(bits) : static_cast<int64_t>(bits);
-  return std::to_string(number) == digits;
-}
-
-bool matches(const client::FetchedRecord& fetched, const ScanOptions& options) {
-  if (!options.key && options.text.empty() && !options.field) return true;
-  const wire::RecordView& record = fetched.record;
-  const Decodings decodings(fetched, options);
-  const auto key = decoded_text(decodings.key);
-  // A key that is a string is found without its quotes, too.
-  if (options.key && record.key != *options.key && key != *options.key &&
-      key != '"' + *options.key + '"' &&
-      !is_serialized_number(record.key.value_or(""), *options.key))
-    return false;
-  if (options.field &&
-      !options.field->matches(decoded_text(decodings.value).value_or(record.value.value_or(""))))
-    return false;
-  if (options.text.empty()) return true;
-  const auto has = [&](std::optional<std::string_view> bytes) {
-    return bytes &&
-           (has_text(*bytes, options.text) || has_text_in_escaped_string(*bytes, options.text));
-  };
-  for (const wire::RecordHeader& header : record.headers) {
-    if (has(header.key) || has(header.value)) return true;
-  }
-  return has(record.key) || has(record.value) || has(key) || has(decoded_text(decodings.value));
-}
-
-void write_cut_record(JsonWriter& json, const client::FetchedRecord& fetched,
-                      const ScanOptions& options) {
-  const size_t limit = options.value_bytes;
-  const Decodings decodings(fetched, options);
-  const wire::RecordView& record = fetched.record;
-  write_bytes(json, "key", record.key, limit, decodings.key);
-  write_bytes(json, "value", record.value, limit, decodings.value);
-  json.field("header_count", record.headers.size()).array("headers");
-  for (size_t i = 0; i < std::min(record.headers.size(), kHeadersShownMax); ++i) {
-    json.object().field("key", record.headers[i].key.substr(0, kHeaderBytesShownMax));
-    if (record.headers[i].key.size() > kHeaderBytesShownMax) json.field("key_cut", true);
-    write_bytes(json, "value", record.headers[i].value, std::min(limit, kHeaderBytesShownMax));
-    json.end();
-  }
-  json.end();
-}
-
-// Always in base64, because the escapes of JSON make text up to six times as long.
-void write_whole_record(JsonWriter& json, const wire::RecordView& record) {
-  const auto write = [&](std::string_view name, std::optional<std::string_view> bytes) {
-    if (!bytes) return void(json.key(name).null());
-    json.object(name).field("size", bytes->size());
-    json.field("base64", wire::encode_base64(*bytes)).end();
-  };
-  write("key", record.key);
-  write("value", record.value);
-  json.field("header_count", record.headers.size()).array("headers");
-  for (const wire::RecordHeader& header : record.headers) {
-    json.object().field("key", header.key);
-    write("value", header.value);
-    json.end();
-  }
-  json.end();
-}
-
-Hit hit_of(const client::FetchedRecord& fetched, const ScanOptions& options) {
-  const wire::RecordView& record = fetched.record;
-  JsonWriter json;
-  json.object().field("partition", fetched.partition.partition).field("offset", record.offset);
-  json.known("timestamp", record.timestamp);
-  if (options.is_whole && record.size <= kWholeRecordBytesMax &&
-      record.headers.size() <= kWholeRecordHeadersMax) {
-    write_whole_record(json, record);
-  } else {
-    write_cut_record(json, fetched, options);
-  }
-  const bool is_transactional = fetched.batch != nullptr && fetched.batch->is_transactional();
-  return {record.offset, record.timestamp, json.take(),
-          is_transactional ? fetched.batch->producer_id() : wire::kNoProducerId};
+wire::Error read_too_slow() {
+  return {wire::ErrorCode::kRequestTimedOut,
+          "the records cannot be read in time: choose one partition"};
 }
 
 class Scan {
@@ -218,37 +66,38 @@ class Scan {
        const Offsets& bounds)
       : client_(client),
         options_(options),
-        quota_(std::clamp<size_t>(kHitsMax / positions.size(), 1, options.limit)) {
+        quota_(std::clamp<size_t>(std::max(kHitsMax, options.limit) / positions.size(), 1,
+                                  options.limit)) {
     for (const auto& [name, position] : positions)
       lanes_.push_back({name, position, bounds.at(name)});
   }
 
   wire::Status read_forwards();
   wire::Status read_backwards();
-  ScanStep merge();
+  wire::Result<ScanStep> finish();
 
  private:
-  // One partition, or all from 0 on.
   Lane& lane_of(const client::TopicPartition& name) {
-    return lanes_[lanes_.size() == 1 ? 0 : static_cast<size_t>(name.partition)];
+    return *std::ranges::lower_bound(lanes_, name.partition, {},
+                                     [](const Lane& lane) { return lane.name.partition; });
   }
-  bool is_open(const Lane& lane) const {
-    return lane.hits.size() <= quota_ &&
-           (options_.is_backwards ? lane.position > lane.bound : lane.position < lane.bound);
+  bool is_at_bound(const Lane& lane) const {
+    return options_.is_backwards ? lane.position <= lane.bound : lane.position >= lane.bound;
   }
-  void add_hit(const client::FetchedRecord& fetched, std::vector<Hit>& hits) {
-    hits.push_back(hit_of(fetched, options_));
-    hit_bytes_ += hits.back().json.size();
+  // A second hit tells the merge how far the other lanes may go, so it is read unless the first fills the step.
+  bool has_enough(const Lane& lane) const {
+    const size_t sharers = lane.hits.size() > 1 ? lanes_.size() : 1;
+    return lane.hits.size() > quota_ || lane.bytes * sharers >= options_.bytes_max;
   }
-  // The lane may have records that come before one of that time, and has not read them yet.
-  bool holds_back(const Lane& lane, wire::TimestampMs time) const {
-    if (lane.taken < lane.hits.size() || !is_open(lane)) return false;
-    return !lane.reached_time ||
-           (options_.is_backwards ? *lane.reached_time > time : *lane.reached_time < time);
-  }
-  // Of the hits that are taken.
+  bool is_open(const Lane& lane) const { return !has_enough(lane) && !is_at_bound(lane); }
+  // It rises in the direction of the scan.
+  int64_t rank_of(int64_t number) const { return options_.is_backwards ? ~number : number; }
+  client::ReaderOptions reader_options() const;
+  Hit hit_of(const client::FetchedRecord& fetched);
+  std::vector<Hit*> merge();
+  // These two are for the hits that are taken.
+  wire::Status add_missing_json();
   void add_outcomes(Lane& lane, const client::Wait& budget);
-  bool is_full() const { return hit_bytes_ > kHitBytesMax; }
   // A record of a few bytes may stand for megabytes of JSON, which a filter by a field parses.
   bool decodes_too_long() const {
     return (options_.decoder != nullptr || options_.field) && overtime_.is_over();
@@ -261,38 +110,60 @@ class Scan {
   const size_t quota_;  // of hits in one partition
   const client::Wait step_{client_.caller(), kStepMs};
   const client::Wait overtime_{client_.caller(), 8 * kStepMs};
-  std::vector<Lane> lanes_;
+  std::vector<Lane> lanes_;  // by partition
   int64_t scanned_ = 0;
   int64_t window_bytes_ = 0;
-  size_t hit_bytes_ = 0;
+  size_t json_bytes_ = 0;  // of all hits
 };
+
+client::ReaderOptions Scan::reader_options() const {
+  client::ReaderOptions reader = brief_reader(options_.isolation, 0);
+  if (std::cmp_less(options_.bytes_max, reader.fetch_bytes))
+    reader.fetch_bytes = static_cast<int32_t>(options_.bytes_max);
+  return reader;
+}
+
+Hit Scan::hit_of(const client::FetchedRecord& fetched) {
+  const bool is_transactional = fetched.batch != nullptr && fetched.batch->is_transactional();
+  Hit hit{.offset = fetched.record.offset,
+          .timestamp = fetched.record.timestamp,
+          .transactional_producer =
+              is_transactional ? fetched.batch->producer_id() : wire::kNoProducerId,
+          .bytes = record_json_bytes_max(fetched.record, options_)};
+  if (json_bytes_ > 0 && json_bytes_ + hit.bytes > options_.bytes_max) return hit;
+  hit.json = record_json(fetched, options_);
+  hit.bytes = hit.json.size();
+  json_bytes_ += hit.bytes;
+  return hit;
+}
 
 wire::Status Scan::read_forwards() {
   const auto visit = [&](const client::FetchedRecord& fetched) {
     Lane& lane = lane_of(fetched.partition);
-    if (lane.hits.size() > quota_) return true;
+    if (has_enough(lane)) {
+      if (!lane.passed_over) lane.passed_over = fetched.record.offset;
+      // A small fetch may hold gigabytes of compressed records.
+      return !overtime_.is_over();
+    }
     ++scanned_;
     lane.reached_time = fetched.record.timestamp;
-    if (matches(fetched, options_)) add_hit(fetched, lane.hits);
-    return !is_full() && !decodes_too_long() && (lanes_.size() > 1 || lane.hits.size() <= quota_);
+    if (matches_filters(fetched, options_))
+      lane.bytes += lane.hits.emplace_back(hit_of(fetched)).bytes;
+    return !decodes_too_long() && (lanes_.size() > 1 || !has_enough(lane));
   };
-  for (bool is_first = true; is_first || (!step_.is_over() && !is_full()); is_first = false) {
+  for (bool is_first = true; is_first || !step_.is_over(); is_first = false) {
     Offsets next;
     for (const Lane& lane : lanes_) {
       if (is_open(lane)) next[lane.name] = lane.position;
     }
-    const bool waits = next.empty();
-    if (waits && (!is_first || options_.wait_ms == 0)) break;
-    for (const Lane& lane : lanes_) {
-      if (waits) next[lane.name] = lane.position;
-    }
-    client::RecordReader reader(client_,
-                                brief_reader(options_.isolation, waits ? options_.wait_ms : 0));
+    if (next.empty()) break;
+    client::RecordReader reader(client_, reader_options());
     reader.assign(next);
     if (auto polled = reader.poll(visit); !polled.ok()) return polled;
     for (const auto& [name, offset] : reader.positions()) {
       Lane& lane = lane_of(name);
-      lane.has_moved |= std::exchange(lane.position, offset) != offset;
+      lane.has_moved |= lane.position != offset;
+      lane.position = lane.passed_over.value_or(offset);
     }
   }
   return {};
@@ -306,25 +177,22 @@ wire::Status Scan::read_window(Offsets next, wire::DurationMs limit_ms) {
     if (!lane.window_time) lane.window_time = fetched.record.timestamp;
     window_bytes_ += static_cast<int64_t>(fetched.record.size);
     if (decodes_too_long()) return false;
-    if (!matches(fetched, options_)) return true;
+    if (!matches_filters(fetched, options_)) return true;
     // Only the newest count.  They are dropped in bulk, which is cheaper.
-    if (lane.window.size() > 2 * quota_)
-      lane.window.erase(lane.window.begin(), lane.window.begin() + std::ssize(lane.window) / 2);
-    add_hit(fetched, lane.window);
-    return !is_full();
+    if (lane.window.size() > 2 * quota_) {
+      const auto kept = lane.window.begin() + (std::ssize(lane.window) / 2);
+      for (auto hit = lane.window.begin(); hit != kept; ++hit) json_bytes_ -= hit->json.size();
+      lane.window.erase(lane.window.begin(), kept);
+    }
+    lane.window.push_back(hit_of(fetched));
+    return true;
   };
-  client::RecordReader reader(client_, brief_reader(options_.isolation, 0));
+  client::RecordReader reader(client_, reader_options());
   reader.assign(next);
   for (const client::Wait wait(client_.caller(), limit_ms); !next.empty();) {
-    if (wait.is_over() || client_.caller().has_cancelled()) {
-      return wire::Error{wire::ErrorCode::kRequestTimedOut,
-                         "the records cannot be read in time: choose one partition"};
-    }
+    if (wait.is_over() || client_.caller().has_cancelled()) return read_too_slow();
     if (auto polled = reader.poll(visit); !polled.ok()) return polled;
-    if (is_full() || decodes_too_long()) {
-      return wire::Error{wire::ErrorCode::kRequestTimedOut,
-                         "the records are too large for one step: choose one partition"};
-    }
+    if (decodes_too_long()) return read_too_slow();
     next = reader.positions();
     const auto is_read = [&](const auto& at) { return at.second >= lane_of(at.first).position; };
     if (std::erase_if(next, is_read) > 0) reader.assign(next);
@@ -353,13 +221,48 @@ wire::Status Scan::read_backwards() {
       lane.has_moved = true;
       if (lane.window_time) lane.reached_time = std::exchange(lane.window_time, std::nullopt);
       for (; !lane.window.empty(); lane.window.pop_back())
-        lane.hits.push_back(std::move(lane.window.back()));
+        lane.bytes += lane.hits.emplace_back(std::move(lane.window.back())).bytes;
     }
     // Compaction leaves wide gaps, so the limit counts records and not offsets.
     const int64_t records = scanned_ - scanned_before + 1;
     width = std::clamp<int64_t>(
         std::min(width * kWindowBytesMax / window_bytes_, width * kWindowRecordsMax / records), 1,
         std::min<int64_t>(width * kWindowGrowth, INT32_MAX));
+  }
+  return {};
+}
+
+// The JSON of the other hits makes room.  A record that compaction has removed meanwhile stays without JSON.
+wire::Status Scan::add_missing_json() {
+  std::map<client::TopicPartition, std::map<wire::Offset, Hit*>> missing;
+  for (Lane& lane : lanes_) {
+    for (size_t i = 0; i < lane.hits.size(); ++i) {
+      Hit& hit = lane.hits[i];
+      if (i >= lane.taken) {
+        std::string().swap(hit.json);
+      } else if (hit.json.empty()) {
+        missing[lane.name][hit.offset] = &hit;
+      }
+    }
+  }
+  const auto visit = [&](const client::FetchedRecord& fetched) {
+    const auto& hits = missing.at(fetched.partition);
+    if (const auto hit = hits.find(fetched.record.offset); hit != hits.end())
+      hit->second->json = record_json(fetched, options_);
+    return missing.size() > 1 || fetched.record.offset < hits.rbegin()->first;
+  };
+  client::RecordReader reader(client_, reader_options());
+  for (const client::Wait wait(client_.caller(), kFirstWindowMs); !missing.empty();) {
+    if (wait.is_over() || client_.caller().has_cancelled()) return read_too_slow();
+    Offsets next;
+    for (const auto& [name, hits] : missing) next[name] = hits.begin()->first;
+    reader.assign(next);
+    if (auto polled = reader.poll(visit); !polled.ok()) return polled;
+    for (const auto& [name, position] : reader.positions()) {
+      auto& hits = missing.at(name);
+      hits.erase(hits.begin(), hits.lower_bound(position));
+      if (hits.empty()) missing.erase(name);
+    }
   }
   return {};
 }
@@ -376,7 +279,7 @@ void Scan::add_outcomes(Lane& lane, const client::Wait& budget) {
       client_, lane.name, are_committed ? TransactionalRecords() : records, budget);
   for (size_t i = 0; i < lane.taken; ++i) {
     Hit& hit = lane.hits[i];
-    if (!records.contains(hit.offset)) continue;
+    if (!records.contains(hit.offset) || hit.json.empty()) continue;
     const auto found = outcomes.find(hit.offset);
     const std::string_view unfound = are_committed ? "committed" : "unknown";
     hit.json.insert(
@@ -386,32 +289,48 @@ void Scan::add_outcomes(Lane& lane, const client::Wait& budget) {
 }
 
 // By timestamp, but in the order of offsets within a partition.
-ScanStep Scan::merge() {
-  ScanStep step;
-  const bool is_backwards = options_.is_backwards;
+std::vector<Hit*> Scan::merge() {
   // A step that is held back must not end where it began, or the next one would, too.
   const bool has_progress = std::ranges::any_of(
       lanes_, [](const Lane& lane) { return lane.has_moved && lane.hits.empty(); });
-  std::vector<Hit*> merged;
-  while (merged.size() < options_.limit) {
-    Lane* best = nullptr;
-    for (Lane& lane : lanes_) {
-      if (lane.taken == lane.hits.size()) continue;
-      const wire::TimestampMs time = lane.hits[lane.taken].timestamp;
-      const wire::TimestampMs rival = best == nullptr ? 0 : best->hits[best->taken].timestamp;
-      if (best == nullptr || (is_backwards ? time >= rival : time < rival)) best = &lane;
+  using Head = std::tuple<int64_t, int64_t, Lane*>;  // the ranks of its next hit and its partition
+  std::priority_queue<Head, std::vector<Head>, std::greater<>> heads;
+  // Beyond this rank, a lane may have records that it has not read yet.
+  int64_t known_rank = INT64_MAX;
+  const auto offer = [&](Lane& lane) {
+    if (lane.taken < lane.hits.size()) {
+      heads.emplace(rank_of(lane.hits[lane.taken].timestamp), rank_of(lane.name.partition), &lane);
+    } else if (!is_at_bound(lane)) {
+      known_rank =
+          std::min(known_rank, lane.reached_time ? rank_of(*lane.reached_time) : INT64_MIN);
     }
-    if (best == nullptr || best->taken == quota_) break;
-    const wire::TimestampMs time = best->hits[best->taken].timestamp;
-    if ((has_progress || !merged.empty()) &&
-        std::ranges::any_of(lanes_, [&](const Lane& lane) { return holds_back(lane, time); }))
-      break;
-    merged.push_back(&best->hits[best->taken++]);
+  };
+  for (Lane& lane : lanes_) offer(lane);
+  std::vector<Hit*> merged;
+  size_t bytes = 0;
+  while (merged.size() < options_.limit && !heads.empty()) {
+    const auto [rank, partition_rank, lane] = heads.top();
+    heads.pop();
+    if (lane->taken == quota_ || (rank > known_rank && (has_progress || !merged.empty()))) break;
+    bytes += lane->hits[lane->taken].bytes;
+    if (bytes > options_.bytes_max && !merged.empty()) break;
+    merged.push_back(&lane->hits[lane->taken++]);
+    offer(*lane);
   }
+  return merged;
+}
+
+wire::Result<ScanStep> Scan::finish() {
+  const bool is_backwards = options_.is_backwards;
+  const std::vector<Hit*> merged = merge();
+  if (auto added = add_missing_json(); !added.ok()) return added.error();
   const client::Wait budget(client_.caller(), kOutcomesMs);
   for (Lane& lane : lanes_) add_outcomes(lane, budget);
-  for (Hit* hit : merged) step.records.push_back(std::move(hit->json));
-  if (is_backwards) std::reverse(step.records.begin(), step.records.end());
+  ScanStep step;
+  for (Hit* hit : merged) {
+    if (!hit->json.empty()) step.records.push_back(std::move(hit->json));
+  }
+  if (is_backwards) std::ranges::reverse(step.records);
   for (const Lane& lane : lanes_) {
     const bool has_more = lane.taken < lane.hits.size();
     step.positions[lane.name] =
@@ -456,10 +375,22 @@ client::ReaderOptions brief_reader(client::Isolation isolation, int32_t wait_ms)
 
 wire::Result<ScanStep> scan_records(client::Client& client, const ScanOptions& options,
                                     const Offsets& positions, const Offsets& bounds) {
+  if (positions.empty()) return ScanStep();
   Scan scan(client, options, positions, bounds);
   const wire::Status read = options.is_backwards ? scan.read_backwards() : scan.read_forwards();
   if (!read.ok()) return read.error();
-  return scan.merge();
+  return scan.finish();
+}
+
+wire::Result<bool> await_record(client::Client& client, const Offsets& positions,
+                                client::Isolation isolation, int32_t wait_ms) {
+  client::ReaderOptions options = brief_reader(isolation, wait_ms);
+  options.fetch_bytes = 1;  // A broker returns one batch in any case.
+  client::RecordReader reader(client, options);
+  reader.assign(positions);
+  const wire::Status polled = reader.poll([](const client::FetchedRecord&) { return false; });
+  if (!polled.ok()) return polled.error();
+  return reader.positions() != positions;
 }
 
 }  // namespace console

@@ -24,13 +24,13 @@ std::string cursor_text(const Offsets& positions);
 struct ScanOptions {
   bool is_backwards = false;
   size_t limit = 50;
-  size_t value_bytes = 4096;  // keys and values are cut to this
-  bool is_whole = false;      // only a huge record is cut
+  size_t bytes_max = SIZE_MAX;  // of the JSON of all records; only a single record may exceed it
+  size_t value_bytes = 4096;    // keys and values are cut to this
+  bool is_whole = false;        // only a huge record is cut
   client::Isolation isolation = client::Isolation::kReadUncommitted;
   std::optional<std::string> key = {};
   std::string text = {};                       // in lower case
   std::optional<FieldFilter> field = {};       // of the value
-  int32_t wait_ms = 0;                         // forwards, if there is nothing to read
   registry::RecordDecoder* decoder = nullptr;  // null: records stay as they are
 };
 
@@ -43,6 +43,10 @@ struct ScanStep {
 // Reads from `positions` towards `bounds`: the ends of the partitions, or their starts.
 wire::Result<ScanStep> scan_records(client::Client& client, const ScanOptions& options,
                                     const Offsets& positions, const Offsets& bounds);
+
+// Returns whether one of the partitions has grown beyond its position within the time.  It holds one batch.
+wire::Result<bool> await_record(client::Client& client, const Offsets& positions,
+                                client::Isolation isolation, int32_t wait_ms);
 
 // Fails at an offset that is out of range, and fetches little at a time.
 client::ReaderOptions brief_reader(client::Isolation isolation, int32_t wait_ms);

@@ -1,33 +1,28 @@
-// Reads, searches, writes and deletes records.
+// Reads, searches and deletes records.
 #include <algorithm>
-#include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fmt/core.h>
-#include <nlohmann/json.hpp>
 
-#include "cluster/config/broker_config.h"
-#include "cmd/broker/api/services.h"
-#include "cmd/broker/http/console/api/edited_record.h"
 #include "cmd/broker/http/console/api/handlers.h"
+#include "cmd/broker/http/console/api/record_memory.h"
 #include "cmd/broker/http/console/api/record_scan.h"
 #include "cmd/broker/http/console/api/schemas.h"
 #include "cmd/client/admin/offsets.h"
-#include "cmd/client/records/producer.h"
-#include "wire/base/base64.h"
 #include "wire/base/text.h"
 
 namespace console {
 namespace {
 
-constexpr int64_t kRecordsPerStepMax = 500;
+// A step has a cost for each partition, so a reader of a wide topic needs large steps.
+constexpr int64_t kRecordsPerStepMax = 10'000;
 constexpr int64_t kValueBytesMax = 64 << 10;
 constexpr size_t kShownBytesMax = size_t{4} << 20;  // of values in one response
 constexpr int64_t kLiveWaitMsMax = 2'000;
-constexpr int32_t kOneRecordMs = 4'000;
 
 ScanOptions scan_options(Call& call) {
   ScanOptions options;
@@ -38,7 +33,6 @@ ScanOptions scan_options(Call& call) {
   options.limit = static_cast<size_t>(call.integer("limit", 50, 1, kRecordsPerStepMax));
   if (!options.is_whole)
     options.limit = std::min(options.limit, kShownBytesMax / options.value_bytes);
-  options.wait_ms = static_cast<int32_t>(call.integer("wait_ms", 0, 0, kLiveWaitMsMax));
   options.key = call.find("key");
   if (options.key == "") options.key.reset();  // an empty field of a form
   options.text = wire::to_lower(call.find("text").value_or(""));
@@ -67,140 +61,126 @@ std::optional<registry::RecordDecoder> decoder_for(Call& call) {
   return std::nullopt;
 }
 
-// Where the step begins.  It may be out of range, and lack partitions.
-wire::Result<Offsets> asked_positions(Call& call, const Partitions& partitions,
-                                      ScanOptions& options) {
+// Where the step begins: at a position, at a cursor, or else at the newest records.
+struct AskedStart {
+  std::optional<client::StartPosition> from;
+  std::optional<Offsets> cursor;  // It may be out of range, and lack partitions.
+  bool is_backwards = false;
+};
+
+AskedStart asked_start(Call& call, const std::string& topic) {
   const auto from = call.find("from");
   const auto before = call.find("before");
   const auto after = call.find("after");
   if (int{from.has_value()} + int{before.has_value()} + int{after.has_value()} > 1)
     call.reject("give only one of from, before and after");
-  options.is_backwards = !from && !after;
-  const auto start = client::parse_start(from.value_or("end"));
-  if (!start) call.reject("from must be start, end, an offset, -N or @TIME");
-  auto cursor = parse_cursor(partitions.begin()->topic, before.value_or(after.value_or("")));
-  if (!cursor) call.reject("a cursor is PARTITION:OFFSET, with commas between them");
-  if (!call.status.ok()) return call.status.error();
-  if (before || after) return *std::move(cursor);
-  return client::start_offsets(call.client, partitions, *start, options.isolation);
+  AskedStart asked;
+  asked.is_backwards = !from && !after;
+  if (from) {
+    asked.from = client::parse_start(*from);
+    if (!asked.from) call.reject("from must be start, end, an offset, -N or @TIME");
+  } else if (before || after) {
+    asked.cursor = parse_cursor(topic, before.value_or(after.value_or("")));
+    if (!asked.cursor) call.reject("a cursor is PARTITION:OFFSET, with commas between them");
+  }
+  return asked;
 }
 
-// NAME is text, NAME_base64 any bytes.
-std::optional<std::string> bytes_to_write(Call& call, const std::string& name) {
-  const auto encoded = call.find((name + "_base64").c_str());
-  if (!encoded) return call.find(name.c_str());
-  auto bytes = wire::decode_base64(*encoded);
-  if (!bytes) call.reject(name + "_base64 is not base64");
-  return bytes;
+// The partitions of a read that have a leader.
+struct Readable {
+  Offsets starts;
+  Offsets ends;
+  std::vector<wire::PartitionIndex> offline;
+};
+
+wire::Result<Readable> find_readable(client::Client& client, const Partitions& partitions,
+                                     client::Isolation isolation, bool is_partial) {
+  const auto extents = extents_of(client, partitions);
+  if (!extents.ok()) return extents.error();
+  if (!is_partial) {
+    const OfflinePartitions offline = offline_partitions(client, *extents);
+    if (!offline.empty()) return offline.begin()->second;
+  }
+  Readable readable;
+  for (const auto& [name, extent] : *extents) {
+    if (extent.end < 0) {
+      readable.offline.push_back(name.partition);
+      continue;
+    }
+    readable.starts[name] = extent.start;
+    readable.ends[name] =
+        isolation == client::Isolation::kReadCommitted ? extent.stable_end : extent.end;
+  }
+  return readable;
 }
 
-wire::Result<std::string> encode_by_subject(const registry::RegistryClient& registry,
-                                            std::string_view subject, std::string_view json) {
-  const auto encoder = registry::RecordEncoder::of_subject(registry, subject, "");
-  return encoder.ok() ? encoder->encode(json) : encoder.error();
+// Returns where the step begins in each readable partition.
+wire::Result<Offsets> first_positions(client::Client& client, const AskedStart& asked,
+                                      const Readable& readable, client::Isolation isolation) {
+  Partitions partitions;
+  for (const auto& [name, start] : readable.starts) partitions.insert(name);
+  wire::Result<Offsets> given = asked.cursor.value_or(readable.ends);
+  if (asked.from) given = client::start_offsets(client, partitions, *asked.from, isolation);
+  if (!given.ok()) return given;
+  Offsets first;
+  for (const auto& [name, start] : readable.starts)
+    first[name] = std::max(start, std::min((*given)[name], readable.ends.at(name)));
+  return first;
 }
 
-// `position` is that of a record in the request's topic.
-wire::Result<std::string> encode_by_record(Call& call, const registry::RegistryClient& registry,
-                                           std::string_view position, registry::Part part,
-                                           std::string_view json) {
-  const auto cursor = parse_cursor(call.required("topic"), position);
-  if (!cursor || cursor->size() != 1)
-    return client::wrong(fmt::format("\"{}\" names no record: write PARTITION:OFFSET", position));
-  const client::TopicPartition& name = cursor->begin()->first;
-  if (const auto found = find_partitions(call.client, name.topic, name.partition); !found.ok())
-    return found.error();
-  wire::Result<std::string> encoded =
-      wire::Error{wire::ErrorCode::kResourceNotFound,
-                  fmt::format("there is no record {} to take the schema from", position)};
-  client::RecordReader reader(call.client, brief_reader(client::Isolation::kReadUncommitted, 0));
-  reader.assign(*cursor);
-  const wire::Status polled = reader.poll([&](const client::FetchedRecord& fetched) {
-    if (fetched.record.offset == cursor->begin()->second)
-      encoded = encode_like(registry, fetched, part, json);
-    return false;
-  });
-  if (!polled.ok()) return polled.error();
-  return encoded;
-}
-
-// With NAME_subject or NAME_schema_of the bytes are JSON.  The latest schema of that subject encodes it, or
-// the schema of that record.
-wire::Status encode_by_schema(Call& call, registry::Part part, std::optional<std::string>& bytes) {
-  const std::string name = part == registry::Part::kKey ? "key" : "value";
-  const auto subject = call.find((name + "_subject").c_str());
-  const auto position = call.find((name + "_schema_of").c_str());
-  if (subject && position)
-    call.reject(fmt::format("give only one of {0}_subject and {0}_schema_of", name));
-  if (!call.status.ok() || (!subject && !position) || !bytes) return call.status;
-  const auto registry = schema_registry(call);
-  if (!registry.ok()) return registry.error();
-  auto encoded = subject ? encode_by_subject(*registry, *subject, *bytes)
-                         : encode_by_record(call, *registry, *position, part, *bytes);
-  if (!encoded.ok())
-    return wire::Error{encoded.error().code, "the " + name + ": " + encoded.error().detail};
-  bytes = *std::move(encoded);
+// Waits until a partition grows, and then moves `ends` on.  The wait claims less memory than a step, so
+// that it does not hold up other reads.
+wire::Status await_new_ends(Call& call, const RecordSizes& sizes, client::Isolation isolation,
+                            int32_t wait_ms, Offsets& ends) {
+  const auto claim = claim_memory(call, sizes.batch_bytes);
+  if (!claim.ok()) return claim.error();
+  const auto has_grown = await_record(call.client, ends, isolation, wait_ms);
+  if (!has_grown.ok()) return has_grown.error();
+  if (!*has_grown) return {};
+  Partitions partitions;
+  for (const auto& [name, end] : ends) partitions.insert(name);
+  auto later = client::start_offsets(call.client, partitions, {}, isolation);
+  if (!later.ok()) return later.error();
+  ends = *std::move(later);
   return {};
 }
 
-// A record without a value deletes its key in a compacted topic, so a slip must not make one.
-void check_record_parameters(Call& call) {
-  constexpr std::string_view kNames[] = {"topic",          "partition",    "key",
-                                         "key_base64",     "value",        "value_base64",
-                                         "headers",        "key_subject",  "value_subject",
-                                         "timestamp",      "create_topic", "key_schema_of",
-                                         "value_schema_of"};
-  int values = 0;
-  const auto check = [&](const std::string& name) {
-    if (std::count(std::begin(kNames), std::end(kNames), name) == 0)
-      call.reject("there is no parameter " + name);
-    if (name == "value" || name == "value_base64") ++values;
-  };
-  for (auto member = call.body.begin(); member != call.body.end(); ++member) check(member.key());
-  for (const auto& [name, value] : call.request.query) check(name);
-  if (values != 1 || (call.body.contains("value_base64") && !call.find("value_base64")))
-    call.reject("give one of value and value_base64; a value of null is a tombstone");
+// Returns how many offsets lie between the two, in the direction of the scan.
+int64_t offsets_between(const Offsets& from, const Offsets& to, bool is_backwards) {
+  int64_t sum = 0;
+  for (const auto& [name, offset] : from)
+    sum += std::max<int64_t>((to.at(name) - offset) * (is_backwards ? -1 : 1), 0);
+  return sum;
 }
 
-// False if the header is malformed.
-bool read_record_header(const nlohmann::ordered_json& header, client::OutgoingRecord& record) {
-  const auto key = header.find("key");
-  const bool is_encoded = header.contains("value_base64");
-  const auto value = header.find(is_encoded ? "value_base64" : "value");
-  if (key == header.end() || !key->is_string() || value == header.end()) return false;
-  if (is_encoded && header.contains("value")) return false;
-  auto& added = record.headers.emplace_back(key->get_ref<const std::string&>(), std::nullopt);
-  if (!value->is_string()) return value->is_null() && !is_encoded;
-  const auto& text = value->get_ref<const std::string&>();
-  added.second = is_encoded ? wire::decode_base64(text) : text;
-  return added.second.has_value();
-}
-
-void read_headers(Call& call, client::OutgoingRecord& record) {
-  const auto headers = call.body.find("headers");
-  if (headers == call.body.end() || headers->is_null()) return;
-  if (!headers->is_array()) return call.reject("headers must be a list");
-  for (const auto& header : *headers) {
-    if (!read_record_header(header, record))
-      return call.reject("a header needs a key, and one of value (text or null) and value_base64");
+// An offline partition keeps the position that it had in the request.
+std::string next_cursor(Offsets positions, const AskedStart& asked, const Partitions& partitions) {
+  for (const auto& entry : asked.cursor.value_or(Offsets())) {
+    if (partitions.contains(entry.first)) positions.insert(entry);
   }
+  return cursor_text(positions);
 }
 
-// The producer would create a topic that is misspelt, or wait for one that the broker does not create.
-wire::Status check_topic_to_write(Call& call, const std::string& topic, wire::PartitionIndex index,
-                                  bool may_create) {
-  const auto found = find_partitions(call.client, topic, may_create ? -1 : index);
-  if (found.ok()) return {};
-  if (!may_create || found.error().code != wire::ErrorCode::kUnknownTopicOrPartition)
-    return found.error();
-  bool creates_topics = true;
-  call.on_shard([&](api::Services& services) {
-    creates_topics = services.config->get_bool("auto.create.topics.enable");
-  });
-  if (creates_topics) return {};
-  return wire::Error{
-      found.error().code,
-      found.error().detail + " Create it first: auto.create.topics.enable is false."};
+// Ends the object with the member "records".  They are moved, because they may have megabytes.
+http::ServerResponse records_response(JsonWriter& json, std::vector<std::string> records) {
+  http::ServerResponse response{.content_type = "application/json"};
+  std::string head = json.take();
+  head.back() = ',';
+  response.body.push_back(head + R"("records":[)");
+  for (std::string& record : records) {
+    if (response.body.size() > 1) response.body.emplace_back(",");
+    response.body.push_back(std::move(record));
+  }
+  response.body.emplace_back("]}\n");
+  return response;
+}
+
+wire::Error deletion_error(const client::TopicPartition& partition, wire::ErrorCode code) {
+  if (code != wire::ErrorCode::kPolicyViolation)
+    return {code, partition.to_string() + ": " + client::describe(code)};
+  return {code, fmt::format("The cleanup.policy of \"{}\" lacks delete, so its records cannot be "
+                            "deleted. Set it to compact,delete, or produce a tombstone for a key.",
+                            partition.topic)};
 }
 
 }  // namespace
@@ -208,37 +188,39 @@ wire::Status check_topic_to_write(Call& call, const std::string& topic, wire::Pa
 http::ServerResponse get_records(Call& call, History&) {
   const std::string topic = call.required("topic");
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
+  const AskedStart asked = asked_start(call, topic);
+  const bool is_partial = call.boolean("partial", false);
+  const auto wait_ms = static_cast<int32_t>(call.integer("wait_ms", 0, 0, kLiveWaitMsMax));
   ScanOptions options = scan_options(call);
+  options.is_backwards = asked.is_backwards;
   auto decoder = decoder_for(call);
   if (decoder) options.decoder = &*decoder;
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
-  auto asked = asked_positions(call, *partitions, options);
-  if (!asked.ok()) return error_response(asked.error());
-  using Kind = client::StartPosition::Kind;
-  const auto starts =
-      client::start_offsets(call.client, *partitions, {.kind = Kind::kEarliest}, options.isolation);
-  if (!starts.ok()) return error_response(starts.error());
-  const auto ends =
-      client::start_offsets(call.client, *partitions, {.kind = Kind::kLatest}, options.isolation);
-  if (!ends.ok()) return error_response(ends.error());
-  Offsets first;
-  for (const auto& [name, start] : *starts)
-    first[name] = std::max(start, std::min((*asked)[name], ends->at(name)));
-  const Offsets& bounds = options.is_backwards ? *starts : *ends;
-  const auto step = scan_records(call.client, options, first, bounds);
+  auto readable = find_readable(call.client, *partitions, options.isolation, is_partial);
+  if (!readable.ok()) return error_response(readable.error());
+  const auto first = first_positions(call.client, asked, *readable, options.isolation);
+  if (!first.ok()) return error_response(first.error());
+  const RecordSizes sizes = record_sizes(call, topic);
+  options.bytes_max = sizes.step_bytes;
+  Offsets& bounds = asked.is_backwards ? readable->starts : readable->ends;
+  if (wait_ms > 0 && !asked.is_backwards && !bounds.empty() && *first == bounds) {
+    const wire::Status waited = await_new_ends(call, sizes, options.isolation, wait_ms, bounds);
+    if (!waited.ok()) return error_response(waited.error());
+  }
+  auto claim = claim_memory(call, *first == bounds ? 0 : sizes.claim_for_step());
+  if (!claim.ok()) return error_response(claim.error());
+  auto step = scan_records(call.client, options, *first, bounds);
   if (!step.ok()) return error_response(step.error());
-  int64_t remaining = 0;
-  for (const auto& [name, offset] : step->positions)
-    remaining += std::max<int64_t>((bounds.at(name) - offset) * (options.is_backwards ? -1 : 1), 0);
+  const Offsets& last = step->positions;
   JsonWriter json;
-  json.object().field("scanned", step->scanned).field("remaining", remaining);
-  json.field("before", cursor_text(options.is_backwards ? step->positions : first));
-  json.field("after", cursor_text(options.is_backwards ? first : step->positions));
-  json.array("records");
-  for (const std::string& record : step->records) json.raw(record);
-  return json_response(json.take());
+  json.object().field("scanned", step->scanned).field("offline", readable->offline);
+  json.field("advanced", offsets_between(*first, last, asked.is_backwards));
+  json.field("remaining", offsets_between(last, bounds, asked.is_backwards));
+  json.field("before", next_cursor(asked.is_backwards ? last : *first, asked, *partitions));
+  json.field("after", next_cursor(asked.is_backwards ? *first : last, asked, *partitions));
+  return with_claim(records_response(json, std::move(step->records)), *std::move(claim));
 }
 
 http::ServerResponse get_record(Call& call, History&) {
@@ -254,6 +236,8 @@ http::ServerResponse get_record(Call& call, History&) {
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
+  auto claim = claim_memory(call, record_sizes(call, topic).claim_for_record());
+  if (!claim.ok()) return error_response(claim.error());
   http::ServerResponse response =
       error_response(404, "NOT_FOUND",
                      fmt::format("there is no record with such a {} at offset {}", part, offset));
@@ -279,36 +263,8 @@ http::ServerResponse get_record(Call& call, History&) {
     }
     return false;
   });
-  return polled.ok() ? std::move(response) : error_response(polled.error());
-}
-
-http::ServerResponse post_record(Call& call, History&) {
-  client::ProducerOptions options;
-  options.topic = call.required("topic");
-  client::OutgoingRecord record;
-  record.partition = static_cast<wire::PartitionIndex>(call.integer("partition", -1, 0, INT32_MAX));
-  record.timestamp = call.integer("timestamp", wire::kNoTimestamp, 0, INT64_MAX);
-  const bool may_create = call.boolean("create_topic", false);
-  record.key = bytes_to_write(call, "key");
-  record.value = bytes_to_write(call, "value");
-  read_headers(call, record);
-  check_record_parameters(call);
-  if (call.status.ok()) call.status = encode_by_schema(call, registry::Part::kKey, record.key);
-  if (call.status.ok()) call.status = encode_by_schema(call, registry::Part::kValue, record.value);
-  if (call.status.ok())
-    call.status = check_topic_to_write(call, options.topic, record.partition, may_create);
-  if (!call.status.ok()) return error_response(call.status.error());
-  JsonWriter json;
-  options.delivery_timeout_ms = options.timeout_ms = kOneRecordMs;
-  options.is_idempotent = true;
-  options.on_written = [&](wire::PartitionIndex index, const wire::RecordView& written) {
-    json.object().field("partition", index).field("offset", written.offset);
-  };
-  const auto producer = client::Producer::open(call.client, std::move(options));
-  if (!producer.ok()) return error_response(producer.error());
-  wire::Status sent = (*producer)->add(record);
-  if (sent.ok()) sent = (*producer)->flush();
-  return sent.ok() ? json_response(json.take()) : error_response(sent.error());
+  if (!polled.ok()) return error_response(polled.error());
+  return with_claim(std::move(response), *std::move(claim));
 }
 
 http::ServerResponse remove_records(Call& call, History&) {
@@ -320,11 +276,12 @@ http::ServerResponse remove_records(Call& call, History&) {
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
-  const auto ends =
-      client::start_offsets(call.client, *partitions, {}, client::Isolation::kReadUncommitted);
-  if (!ends.ok()) return error_response(ends.error());
+  const auto readable = find_readable(call.client, *partitions, client::Isolation::kReadUncommitted,
+                                      /*is_partial=*/false);
+  if (!readable.ok()) return error_response(readable.error());
   Offsets asked;
-  for (const auto& [name, end] : *ends) asked[name] = before < 0 ? end : std::min(before, end);
+  for (const auto& [name, end] : readable->ends)
+    asked[name] = before < 0 ? end : std::min(before, end);
   // DeleteRecords has no topic id, so the check comes as late as it can.
   const auto checked = id ? check_topic_id(call.client, topic, *id) : wire::Uuid();
   if (!checked.ok()) return error_response(checked.error());
@@ -334,8 +291,7 @@ http::ServerResponse remove_records(Call& call, History&) {
   json.object().array("partitions");
   for (const auto& [name, result] : *trimmed) {
     if (result.error != wire::ErrorCode::kNone)
-      return error_response(
-          {result.error, name.to_string() + ": " + client::describe(result.error)});
+      return error_response(deletion_error(name, result.error));
     json.object().field("partition", name.partition).field("start", result.low_watermark).end();
   }
   return json_response(json.take());

@@ -12,6 +12,7 @@
 #include "cmd/broker/http/registry_port.h"
 #include "cmd/platform/http/client.h"
 #include "cmd/platform/os/ip_address.h"
+#include "cmd/schema/protobuf/parser.h"
 #include "wire/base/percent_encoding.h"
 #include "wire/base/text.h"
 
@@ -45,6 +46,26 @@ std::string indented_version(const wire::Json& version) {
                : json.key(member.name()).raw(json_text(member));
   }
   return json.take();
+}
+
+void write_messages_in(const schema::protobuf::Scope& scope, const std::string& prefix,
+                       JsonWriter& json) {
+  for (const schema::protobuf::NamedType& type : scope.types) {
+    if (type.is_enum) continue;
+    json.value(prefix + type.name);
+    write_messages_in(type, prefix + type.name + '.', json);
+  }
+}
+
+// Writes the names of a Protobuf schema's messages.  Another registry may have a text that does not
+// parse here.  It has no messages then, and the attempt to encode by it says why.
+void write_messages(const wire::Json& version, JsonWriter& json) {
+  json.array("messages");
+  if (version["schemaType"].text() == "PROTOBUF") {
+    if (const auto file = schema::protobuf::parse_text(version["schema"].text()); file.ok())
+      write_messages_in(*file, "", json);
+  }
+  json.end();
 }
 
 }  // namespace
@@ -131,6 +152,7 @@ http::ServerResponse get_subject(Call& call, History&) {
       .raw(json_text(*versions))
       .key("shown")
       .raw(indented_version(*shown));
+  write_messages(*shown, json);
   json.known("compatibility", config.ok() ? (*config)["compatibilityLevel"].text() : "");
   int64_t previous = 0;
   for (const wire::Json& each : versions->items()) {

@@ -201,8 +201,8 @@ void Summary::write_group(const GroupView& view) {
   std::vector<std::pair<client::TopicPartition, Extent>> rows(view.extents.begin(),
                                                               view.extents.end());
   const size_t dropped = keep_best(rows, kDetailsMax, [&](const auto& row) {
-    const int64_t lag = lag_in(view.facts, row.first, view.extents);
-    return std::pair(lag < 0 ? row.second.records() : lag, row.second.records());
+    return std::pair(std::max<int64_t>(lag_in(view.facts, row.first, view.extents), 0),
+                     row.second.records());
   });
   for (const auto& [partition, extent] : rows) {
     const wire::Offset committed = committed_in(view.facts, partition);
@@ -210,7 +210,7 @@ void Summary::write_group(const GroupView& view) {
     std::string row = fmt::format("  {}: ", partition.to_string());
     row += committed < 0 ? "nothing committed" : fmt::format("committed {}", committed);
     if (extent.end >= 0) row += fmt::format(", end {}", extent.end);
-    if (lag >= 0) row += fmt::format(", lag {}", lag);
+    if (committed >= 0 && lag >= 0) row += fmt::format(", lag {}", lag);
     if (const auto owner = owners.find(partition); owner != owners.end())
       row += fmt::format(", assigned to \"{}\"", printable(owner->second->client_id));
     line(row);

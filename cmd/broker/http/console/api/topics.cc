@@ -1,13 +1,17 @@
 // The list of topics, and one topic.
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "cmd/broker/api/internal_topics.h"
 #include "cmd/broker/http/console/api/facts.h"
 #include "cmd/broker/http/console/api/group_facts.h"
 #include "cmd/broker/http/console/api/handlers.h"
+#include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/configs.h"
 #include "cmd/client/admin/damage.h"
 #include "wire/base/text.h"
@@ -16,7 +20,7 @@ namespace console {
 namespace {
 
 constexpr int64_t kTopicsPerPageMax = 1'000;
-constexpr size_t kTopicProblemsMax = 20;
+constexpr size_t kTopicProblemsMax = 200;
 
 // It has no reports without the right to describe the cluster.
 wire::Result<client::Survey> survey_topic(client::Client& client,
@@ -64,19 +68,70 @@ void write_totals(const client::TopicDescription& topic, const Extents& extents,
   write_rate(json, "bytes_per_s", bytes < 0 ? -1 : rate.bytes);
 }
 
-// Those that have an offset in the topic, or a member that has subscribed to it.
-std::vector<std::string> readers_of(client::Client& client, const std::string& topic) {
-  std::vector<std::string> ids;
-  const auto groups = client::list_groups(client);
-  if (!groups.ok()) return ids;
+// Tells of each consumer group that has offsets and no members whether it reads the topic.  That takes
+// one request for many groups.
+std::map<std::string, bool> idle_readers(client::Client& client, const std::string& topic,
+                                         std::vector<client::GroupListing> groups) {
+  std::erase_if(groups, [](const client::GroupListing& group) {
+    return group.state != "Empty" || !client::is_consumer_group(group);
+  });
+  std::map<std::string, bool> reads;
+  // The caller asks for each group that a failure leaves out.
+  std::ignore = client::for_committed_offsets(
+      client, groups, [&](const std::string& group, const client::CommittedOffsets& offsets) {
+        if (offsets.empty()) return;
+        const auto first = offsets.lower_bound({.topic = topic, .partition = 0});
+        reads[group] = first != offsets.end() && first->first.topic == topic;
+      });
+  return reads;
+}
+
+// Writes the groups that have an offset in the topic, or a member that has subscribed to it.
+void write_readers(client::Client& client, const std::string& topic, JsonWriter& json) {
+  const auto listed = list_reachable_groups(client);
+  if (!listed.ok()) return void(json.array("groups").end().field("has_all_groups", false));
+  const auto idle = idle_readers(client, topic, listed->groups);
+  bool is_complete = listed->silent_brokers.empty();
   const client::Wait budget(client.caller(), kGroupsBudgetMs);
-  for (const client::GroupListing& listing : *groups) {
-    if (budget.is_over()) break;
-    const auto group = read_group(client, listing.id);
-    if (group.ok() && std::count(group->topics.begin(), group->topics.end(), topic) > 0)
-      ids.push_back(listing.id);
+  json.array("groups");
+  for (const client::GroupListing& listing : listed->groups) {
+    if (const auto known = idle.find(listing.id); known != idle.end()) {
+      if (known->second) json.value(listing.id);
+    } else if (budget.is_over()) {
+      is_complete = false;
+    } else if (const auto group = read_group(client, listing.id);
+               group.ok() && std::ranges::binary_search(group->topics, topic)) {
+      json.value(listing.id);
+    }
   }
-  return ids;
+  json.end().field("has_all_groups", is_complete);
+}
+
+// Returns the brokers of the topic's replicas that are fenced, or have not responded to the survey.
+std::set<wire::NodeId> brokers_down(const client::Survey& survey) {
+  std::set<wire::NodeId> down;
+  for (const client::PartitionState& partition : survey.topics.front().partitions) {
+    for (const wire::NodeId id : partition.replicas) {
+      const auto error = survey.report_errors.find(id);
+      if (survey.broker(id) == nullptr ||
+          (error != survey.report_errors.end() && client::is_outage(error->second)))
+        down.insert(id);
+    }
+  }
+  return down;
+}
+
+void write_topic_problems(client::Client& client, const client::Survey& survey,
+                          const Extents& extents, JsonWriter& json) {
+  std::vector<std::string> problems;
+  for (const auto& [partition, why] : offline_partitions(client, extents))
+    problems.push_back(why.detail);
+  for (std::string& problem : client::damage_problems(survey))
+    problems.push_back(std::move(problem));
+  json.field("problem_count", problems.size());
+  problems.resize(std::min(problems.size(), kTopicProblemsMax));
+  const std::set<wire::NodeId> down = brokers_down(survey);
+  json.field("problems", problems).field("down", std::vector(down.begin(), down.end()));
 }
 
 http::ServerResponse topic_outcome(const wire::Result<std::vector<client::Outcome>>& outcomes) {
@@ -120,7 +175,7 @@ http::ServerResponse get_topics(Call& call, History& history) {
     for (const client::PartitionState& partition : topic->partitions) {
       copies = std::max(copies, partition.replicas.size());
       if (partition.isr.size() < partition.replicas.size()) ++under_replicated;
-      if (partition.leader == wire::kNoNode) ++offline;
+      if (extents->at({.topic = topic->name, .partition = partition.index}).end < 0) ++offline;
     }
     write_totals(*topic, *extents, sizes, history, json.object());
     json.field("partitions", topic->partitions.size()).field("replication_factor", copies);
@@ -141,11 +196,10 @@ http::ServerResponse get_topic(Call& call, History& history) {
   const Offsets sizes = sizes_of(call.client, {name});
   const auto survey = survey_topic(call.client, *topic);
   if (!survey.ok()) return error_response(survey.error());
-  std::vector<std::string> problems = client::damage_problems(*survey);
-  problems.resize(std::min(problems.size(), kTopicProblemsMax));
   JsonWriter json;
   write_totals(*topic, *extents, sizes, history, json.object());
-  json.field("id", topic->id.to_string()).field("problems", problems).array("partitions");
+  write_topic_problems(call.client, *survey, *extents, json.field("id", topic->id.to_string()));
+  json.array("partitions");
   for (const client::PartitionState& partition : topic->partitions) {
     const Extent& extent = extents->at({name, partition.index});
     json.object().field("partition", partition.index).known("leader", partition.leader);
@@ -155,7 +209,8 @@ http::ServerResponse get_topic(Call& call, History& history) {
     json.known("stable_end", extent.stable_end);
     json.known("bytes", size_in(sizes, {name, partition.index})).end();
   }
-  json.end().field("groups", readers_of(call.client, name)).array("configs");
+  write_readers(call.client, name, json.end());
+  json.array("configs");
   const auto configs = client::describe_configs(call.client, client::ConfigResourceType::kTopic,
                                                 name, client::ConfigDetail::kDocumentation);
   if (!configs.ok()) {

@@ -16,6 +16,7 @@
 #include "cmd/broker/http/console/api/facts.h"
 #include "cmd/broker/http/console/api/handlers.h"
 #include "wire/api/describe_transactions.h"
+#include "wire/api/init_producer_id.h"
 
 namespace console {
 namespace {
@@ -120,14 +121,17 @@ wire::Result<bool> coordinators_have_loaded(Call& call) {
   return ids.empty();
 }
 
+bool is_among(const OpenPart& part, const std::vector<client::TransactionDescription>& known) {
+  return std::ranges::any_of(known, [&](const client::TransactionDescription& transaction) {
+    return transaction.producer_id == part.producer.producer_id &&
+           std::ranges::count(transaction.partitions, part.partition) > 0;
+  });
+}
+
 wire::Result<bool> is_unlisted(client::Client& client, const OpenPart& part) {
   const auto known = open_transactions(client, {part.producer.producer_id});
   if (!known.ok()) return known.error();
-  for (const client::TransactionDescription& transaction : *known) {
-    const auto& partitions = transaction.partitions;
-    if (std::count(partitions.begin(), partitions.end(), part.partition) > 0) return false;
-  }
-  return true;
+  return !is_among(part, *known);
 }
 
 // The partition is asked again: the transaction may have ended before its coordinator was asked.
@@ -154,7 +158,10 @@ wire::Result<bool> hangs(Call& call, const OpenPart& part) {
   });
 }
 
-wire::Result<std::vector<OpenPart>> open_parts(Call& call, const Partitions& partitions) {
+// The parts of the `known` transactions do not hang, so their coordinators are not asked again.
+wire::Result<std::vector<OpenPart>> open_parts(
+    Call& call, const Partitions& partitions,
+    const std::vector<client::TransactionDescription>& known) {
   client::Client& client = call.client;
   const auto extents = extents_of(client, partitions);
   if (!extents.ok()) return extents.error();
@@ -169,7 +176,7 @@ wire::Result<std::vector<OpenPart>> open_parts(Call& call, const Partitions& par
       if (producer.current_txn_start_offset < 0) continue;
       OpenPart part{name, producer,
                     std::max<int64_t>(extent.end - producer.current_txn_start_offset, 0)};
-      const auto is_hanging = hangs(call, part);
+      const auto is_hanging = is_among(part, known) ? wire::Result<bool>(false) : hangs(call, part);
       if (!is_hanging.ok()) return is_hanging.error();
       part.hangs = *is_hanging;
       parts.push_back(std::move(part));
@@ -206,6 +213,45 @@ void write_part(const OpenPart& part, JsonWriter& json) {
   json.known("held_back", part.held_back).end();
 }
 
+// A new producer with the id fences the old one, and the coordinator aborts the transaction in all its
+// partitions.  The request is not repeated until that is done, because a partition may be offline.
+wire::Status fence_producer(client::Client& client, const client::TransactionDescription& open) {
+  wire::InitProducerIdRequest request;
+  request.transactional_id = open.transactional_id;
+  // It has no effect, but must not exceed transaction.max.timeout.ms.
+  request.transaction_timeout_ms = 1;
+  const auto response = client.call_coordinator<wire::InitProducerIdResponse>(
+      open.transactional_id, client::Client::CoordinatorType::kTransaction, request,
+      [](const auto& each) { return each.error_code; });
+  if (!response.ok()) return response.error();
+  const wire::ErrorCode code = response->error_code;
+  if (code == wire::ErrorCode::kNone || code == wire::ErrorCode::kConcurrentTransactions) return {};
+  return wire::Error{code, client::describe(code)};
+}
+
+http::ServerResponse abort_by_id(Call& call) {
+  const std::string id = call.required("transactional_id");
+  const int64_t start = call.integer("start", -1, 0, INT64_MAX);
+  call.allow_only({"transactional_id", "start"});
+  if (!call.status.ok()) return error_response(call.status.error());
+  const auto open = client::describe_transaction(call.client, id);
+  if (!open.ok()) return error_response(open.error());
+  if (open->state != "Ongoing" || (start >= 0 && open->start_ms != start))
+    return error_response(409, "INVALID_TXN_STATE",
+                          "The transaction has ended. Nothing was changed.");
+  if (const wire::Status fenced = fence_producer(call.client, *open); !fenced.ok())
+    return error_response(fenced.error());
+  // Its producer may have been quicker.
+  const auto after = client::describe_transaction(call.client, id);
+  if (!after.ok()) return error_response(after.error());
+  if (after->state == "PrepareAbort" || after->state == "CompleteAbort") return json_response("{}");
+  return error_response(
+      409, "INVALID_TXN_STATE",
+      fmt::format("A producer has used the transactional id meanwhile, and its state is now {}. "
+                  "The transaction may have been committed.",
+                  after->state));
+}
+
 }  // namespace
 
 http::ServerResponse get_transactions(Call& call, History&) {
@@ -213,10 +259,10 @@ http::ServerResponse get_transactions(Call& call, History&) {
   if (!topics.ok()) return error_response(topics.error());
   Partitions partitions;
   for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
-  const auto parts = open_parts(call, partitions);
-  if (!parts.ok()) return error_response(parts.error());
   const auto open = open_transactions(call.client, {});
   if (!open.ok()) return error_response(open.error());
+  const auto parts = open_parts(call, partitions, *open);
+  if (!parts.ok()) return error_response(parts.error());
   const auto reasons = why_incomplete(call, *topics, std::max(open->size(), parts->size()));
   if (!reasons.ok()) return error_response(reasons.error());
   JsonWriter json;
@@ -247,15 +293,17 @@ http::ServerResponse get_transactions(Call& call, History&) {
 }
 
 http::ServerResponse post_abort(Call& call, History&) {
+  if (call.find("transactional_id")) return abort_by_id(call);
   const std::string topic = call.required("topic");
   const int64_t index = call.integer("partition", -1, 0, INT32_MAX);
   const int64_t producer_id = call.integer("producer_id", -1, 0, INT64_MAX);
-  if (index < 0 || producer_id < 0) call.reject("partition and producer_id are needed");
+  if (index < 0 || producer_id < 0)
+    call.reject("give transactional_id, or topic, partition and producer_id");
   call.allow_only({"topic", "partition", "producer_id"});
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
-  const auto parts = open_parts(call, *partitions);
+  const auto parts = open_parts(call, *partitions, {});
   if (!parts.ok()) return error_response(parts.error());
   for (const OpenPart& part : *parts) {
     if (!part.hangs || part.producer.producer_id != producer_id) continue;

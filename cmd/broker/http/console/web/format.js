@@ -29,8 +29,12 @@ export const lines = (value) => marked(value, HIDDEN);
 /** The same where no markup can be. @param {string} value */
 export const plain = (value) => beginning(value, 100).split(HIDDEN_IN_LINE).map((part, index) => (index % 2 ? escaped(part) : part)).join('');
 
+/** The broker sets commands in backticks, and what users wrote in quotes. */
+const COMMAND_OR_QUOTE = /(`[^`"]+`|"[^"]*")/;
+
 /** A sentence of the broker, which may quote what users wrote. @param {string} value */
-export const sentence = (value) => marked(beginning(value, 2000), HIDDEN_IN_LINE);
+export const sentence = (value) => beginning(value, 2000).split(COMMAND_OR_QUOTE)
+    .map((part, index) => (index % 2 && part[0] === '`' ? html`<code>${marked(part.slice(1, -1), HIDDEN_IN_LINE)}</code>` : marked(part, HIDDEN_IN_LINE)));
 
 /** @param {number | null} value */
 export const count = (value) => (value === null ? UNKNOWN : WHOLE.format(value));

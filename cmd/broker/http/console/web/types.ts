@@ -22,7 +22,11 @@ export interface TopicRow extends TopicFigures { partitions: number; replication
 export interface Replicas { partition: number; leader: number | null; replicas: number[]; isr: number[]; suspect: number[] }
 export interface Partition extends Replicas { start: number | null; end: number | null; stable_end: number | null; bytes: number | null }
 export interface Config { name: string; value: string | null; is_default: boolean; source: string; documentation: string | null }
-export interface Topic extends TopicFigures { id: string; problems: string[]; partitions: Partition[]; configs: Config[]; groups: string[] }
+/** The worst come first. `problem_count` includes those that are left out. */
+export interface Problems { problems: string[]; problem_count: number }
+export interface Topic extends TopicFigures, Problems {
+  id: string; down: number[]; partitions: Partition[]; configs: Config[]; groups: string[]; has_all_groups: boolean;
+}
 
 /** A key or a value. It has `text` if it is UTF-8, else `base64`. `cut`: this is only the beginning. */
 export interface Data { size: number; text?: string; base64?: string; cut?: boolean; decoded?: Data & { schema: string; type: string }; decode_error?: string }
@@ -31,14 +35,15 @@ export interface KafkaRecord {
   headers: { key: string; key_cut?: boolean; value: Data | null }[]; header_count: number;
   transaction?: 'committed' | 'aborted' | 'open' | 'unknown';
 }
-export interface RecordStep { records: KafkaRecord[]; before: string; after: string; scanned: number; remaining: number }
+export interface RecordStep { records: KafkaRecord[]; before: string; after: string; scanned: number; advanced: number; remaining: number; offline: number[] }
+export interface Written { partition: number; offset: number; partitioner?: string }
 
 export interface SubjectRow { name: string; type: string; version: number; id: number }
 export interface SchemaVersion {
   version: number; id: number; schemaType?: string; schema: string; references?: { name: string; subject: string; version: number }[];
   metadata?: unknown; ruleSet?: unknown;
 }
-export interface Subject { versions: number[]; shown: SchemaVersion; previous: SchemaVersion | null; compatibility: string | null }
+export interface Subject { versions: number[]; shown: SchemaVersion; previous: SchemaVersion | null; compatibility: string | null; messages: string[] }
 
 export interface GroupRow { id: string; type: string; state: string; members: number | null; topics: string[]; lag: number | null }
 export interface TopicPartition { topic: string; partition: number }
@@ -52,7 +57,7 @@ export interface Group {
   id: string; type: string; state: string; assignor: string | null; coordinator: number | null; lag: number | null;
   members: Member[]; partitions: GroupPartition[]; history: LagSample[]; findings: Finding[];
 }
-export interface Reset { members: number; partitions: (TopicPartition & { committed: number | null; target: number; lag: number | null })[] }
+export interface Reset { members: number; left_out: string[]; partitions: (TopicPartition & { committed: number | null; target: number; lag: number | null })[] }
 
 export interface HeldPartition extends TopicPartition { first_offset: number | null; held_back: number | null }
 export interface Transaction {
@@ -75,7 +80,7 @@ export interface Report {
 
 export interface Broker { id: number; address: string; rack: string | null; fenced: boolean; leaders: number; replicas: number }
 export interface Quorum { leader: number; epoch: number; high_watermark: number; nodes: { id: number; role: string; end: number | null; lag: number | null }[] }
-export interface Cluster {
-  cluster_id: string; node_id: number; brokers: Broker[]; partitions: number; problems: string[];
-  unhealthy: (Replicas & { topic: string })[]; quorum: Quorum | null;
+export interface Cluster extends Problems {
+  cluster_id: string; node_id: number; brokers: Broker[]; down: number[]; partitions: number; notes: string[];
+  unhealthy: (Replicas & { topic: string })[]; unhealthy_count: number; quorum: Quorum | null;
 }

@@ -1,6 +1,6 @@
 // The parts that several pages share.
 /** @import { Page, Resource } from './page.js' */
-/** @import { Replicas, View } from './types.js' */
+/** @import { Problems, Replicas, Topic, View } from './types.js' */
 import { count, sentence, text } from './format.js';
 import { html, nothing, repeat } from './lit.js';
 import { href, redraw } from './page.js';
@@ -42,21 +42,42 @@ export function list(items, view, limit = 5) {
         items.length > limit ? muted(` and ${count(items.length - limit)} more`) : nothing}`;
 }
 
-/** The replicas of a partition; those that are suspect or not in sync are marked. @param {Replicas} partition */
-export const replicaBadges = ({ replicas, isr, suspect }) => replicas.map((id) => {
+/** The replicas of a partition. The metadata may still call one in sync whose broker is down. @param {Replicas} partition @param {number[]} down */
+export const replicaBadges = ({ replicas, isr, suspect }, down) => replicas.map((id) => {
     if (suspect.includes(id)) return badge(`${id}: suspect`, 'bad');
+    if (down.includes(id)) return badge(`${id}: down`, 'bad');
     return isr.includes(id) ? badge(id) : badge(`${id}: out of sync`, 'warn');
 });
 
-const MAX_PROBLEMS = 5;
+/** A list whose end opens on a click. @template T @param {T[]} items @param {number} shown @param {(items: T[]) => View} view */
+export const folded = (items, shown, view, total = items.length) => html`
+    ${view(items.slice(0, shown))}
+    ${total > shown ? html`
+        <details>
+            <summary>${count(total - shown)} more</summary>${view(items.slice(shown))}
+            ${total > items.length ? muted(`${count(total - items.length)} of them are not listed.`) : nothing}
+        </details>` : nothing}`;
 
-/** @param {string[]} problems */
-export const problemList = (problems) => (problems.length ? notice('warn', html`
-    <ul>${problems.slice(0, MAX_PROBLEMS).map((problem) => html`<li>${sentence(problem)}</li>`)}</ul>
-    ${problems.length > MAX_PROBLEMS ? muted('and more') : nothing}`) : nothing);
+const PROBLEMS_SHOWN = 5;
 
-/** @param {Replicas} partition */
-export const leaderOf = ({ leader }) => (leader === null || leader < 0 ? badge('offline', 'bad') : leader);
+/** @param {Problems} found */
+export function problemList({ problems, problem_count: total }) {
+    /** @param {string[]} some */
+    const view = (some) => html`<ul aria-label="Problems">${some.map((problem) => html`<li>${sentence(problem)}</li>`)}</ul>`;
+    return total ? notice('warn', folded(problems, PROBLEMS_SHOWN, view, total)) : nothing;
+}
+
+/** @param {string[]} reasons */
+export const incompleteNotice = (reasons) => (reasons.length ? notice('warn', sentence(`This list may be incomplete. ${reasons.join(' ')}`)) : nothing);
+
+/** @param {Replicas} partition @param {number[]} down */
+export function leaderOf({ leader }, down) {
+    if (leader === null) return badge('offline', 'bad');
+    return down.includes(leader) ? badge(`${leader}: down`, 'bad') : leader;
+}
+
+/** @param {Topic} topic @returns {[number, string][]} */
+export const partitionChoices = ({ partitions }) => partitions.map(({ partition, end }) => [partition, `Partition ${partition}${end === null ? ' (offline)' : ''}`]);
 
 /** @param {[string, View][]} figures */
 export const stats = (figures) => html`<dl class="stats">${figures.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;

@@ -4,25 +4,25 @@
 import { count, digits, sentence, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
-import { badge, empty, heading, list, loaded, muted, pagedTable, recordHref, stats, topicLink } from '../widgets.js';
+import { badge, empty, folded, heading, list, loaded, muted, pagedTable, recordHref, stats, topicLink } from '../widgets.js';
 import { deleteGroup, offsetTitle, removeMember, resetOffsets } from './group_dialogs.js';
 import { stateBadge } from './groups.js';
 import { lagChart } from './lag_chart.js';
 
-const MAX_FINDINGS = 8;
+const FINDINGS_SHOWN = 8;
 
-/** The title of each kind of finding. Those that are also the state of a healthy group are calm. */
+/** The title of each kind of finding, the worst first. Those that are also the state of a healthy group are calm. */
 const FINDINGS = new Map([
-    ['missing_topic', { title: 'The topic does not exist', isCalm: false }],
-    ['empty_topic', { title: 'The topic has no records', isCalm: false }],
-    ['deleted_records', { title: 'The records have been deleted', isCalm: false }],
-    ['awaited_member', { title: 'The group waits for a member', isCalm: false }],
     ['no_leader', { title: 'A partition has no leader', isCalm: false }],
+    ['missing_topic', { title: 'The topic does not exist', isCalm: false }],
+    ['awaited_member', { title: 'The group waits for a member', isCalm: false }],
+    ['not_ready', { title: 'The topology is not ready', isCalm: false }],
+    ['open_transaction', { title: 'An open transaction holds records back', isCalm: false }],
+    ['deleted_records', { title: 'The records have been deleted', isCalm: false }],
     ['out_of_range', { title: 'The committed offset is out of range', isCalm: false }],
+    ['empty_topic', { title: 'The topic has no records', isCalm: false }],
     ['idle_member', { title: 'A member has no partition', isCalm: false }],
     ['no_offset', { title: 'The group has no committed offset', isCalm: false }],
-    ['open_transaction', { title: 'An open transaction holds records back', isCalm: false }],
-    ['not_ready', { title: 'The topology is not ready', isCalm: false }],
     ['rebalancing', { title: 'The group is rebalancing', isCalm: false }],
     ['skipped_records', { title: 'The group has skipped records', isCalm: true }],
     ['at_end', { title: 'The group is at the end', isCalm: true }],
@@ -61,6 +61,7 @@ function findingsView({ findings }, reset, remove) {
     function remedy({ kind, topic, member, similar }) {
         if (kind === 'awaited_member' && member) return html`<button @click=${() => remove(member)}>Remove member…</button>`;
         if (similar) return html`<a class="button" href=${href('topic', { name: similar })}>Open ${text(similar, 40)}</a>`;
+        if (kind === 'no_leader') return html`<a class="button" href="#/cluster">Show the cluster</a>`;
         if (kind === 'open_transaction') return html`<a class="button" href="#/transactions">Show transactions</a>`;
         if (['at_end', 'skipped_records', 'no_offset', 'out_of_range'].includes(kind)) return html`<button @click=${() => reset(topic ?? '')}>${kind === 'at_end' ? 'Read again…' : 'Set the offsets…'}</button>`;
         return nothing;
@@ -70,9 +71,9 @@ function findingsView({ findings }, reset, remove) {
         <li class="notice ${FINDINGS.get(finding.kind)?.isCalm ? 'plain' : 'warn'}">
             <div><strong>${FINDINGS.get(finding.kind)?.title}</strong><p>${sentence(finding.text)}</p></div>${remedy(finding)}
         </li>`;
-    return html`
-        <ul class="findings" aria-label="Why a consumer may read nothing">${findings.slice(0, MAX_FINDINGS).map(item)}</ul>
-        ${findings.length > MAX_FINDINGS ? html`<p class="muted">${count(findings.length - MAX_FINDINGS)} more findings are not shown.</p>` : nothing}`;
+    const kinds = [...FINDINGS.keys()];
+    const sorted = findings.toSorted((one, other) => kinds.indexOf(one.kind) - kinds.indexOf(other.kind));
+    return folded(sorted, FINDINGS_SHOWN, (some) => html`<ul class="findings" aria-label="Why a consumer may read nothing">${some.map(item)}</ul>`);
 }
 
 /** @param {Member} member */
@@ -112,7 +113,7 @@ function offsetsView(page, { type, members, partitions }) {
         {
             title: offsetTitle(type),
             kind: 'number',
-            cell: ({ topic, partition, committed, lag }) => (committed !== null && committed >= 0 && lag
+            cell: ({ topic, partition, committed, start, lag }) => (committed !== null && committed >= (start ?? 0) && lag
                 ? html`<a href=${recordHref(topic, partition, committed)} title="Show the record at this offset">${committed}</a>`
                 : digits(committed)),
         },

@@ -1,12 +1,15 @@
 // The dialogs that change a group.
 /** @import { Resource } from '../page.js' */
-/** @import { Group, Reset } from '../types.js' */
-import { post, remove } from '../api.js';
+/** @import { Group, Reset, TopicRow, View } from '../types.js' */
+import { get, messageOf, post, remove } from '../api.js';
 import { openDialog, toast } from '../dialog.js';
-import { count, counted, digits, text } from '../format.js';
+import { count, counted, digits, sentence, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href, redraw } from '../page.js';
-import { PAGE_ROWS, field, list, notice, optionalNumber, options, table } from '../widgets.js';
+import { PAGE_ROWS, failure, field, list, notice, optionalNumber, options, table } from '../widgets.js';
+
+/** The most that the broker lists at once. */
+const TOPICS_OFFERED = 1000;
 
 /** A share group commits no offsets. @param {string} type */
 export const offsetTitle = (type) => (type === 'share' ? 'Share start offset' : 'Committed');
@@ -56,12 +59,50 @@ function targetOf({ to, number, time }) {
     return to === 'offset' ? number : to === 'back' ? `-${number}` : to;
 }
 
+/** The topics of a group, and then the others, in which it may get offsets before it first reads them. */
+class TopicChoice {
+    #own;
+    /** @type {string[]} */
+    #others = [];
+    /** @type {View} */
+    #remark = nothing;
+
+    /** @param {Group} group */
+    constructor({ partitions }) {
+        this.#own = new Set(partitions.map((row) => row.topic));
+        this.#loadOthers();
+    }
+
+    async #loadOthers() {
+        try {
+            /** @type {{total: number, topics: TopicRow[]}} */
+            const { total, topics } = await get('topics', { limit: TOPICS_OFFERED });
+            this.#others = topics.map(({ name }) => name).filter((name) => !this.#own.has(name));
+            if (total > topics.length) this.#remark = sentence(`These are the first ${count(topics.length)} topics. \`odradek group reset-offsets\` takes any.`);
+        } catch (error) {
+            this.#remark = failure(messageOf(error));
+        }
+        redraw();
+    }
+
+    /** @param {string} chosen */
+    view(chosen) {
+        /** @param {Iterable<string>} names */
+        const choices = (names) => [...names].map((name) => html`<option value=${name} .selected=${name === chosen}>${name}</option>`);
+        return field('Topic', html`
+            <select name="topic" ?required=${!this.#own.size}>
+                <option value="">${this.#own.size ? 'All topics of the group' : 'Choose a topic'}</option>${choices(this.#own)}
+                <optgroup label="Other topics" ?hidden=${!this.#others.length}>${choices(this.#others)}</optgroup>
+            </select>`, this.#remark === nothing ? undefined : this.#remark);
+    }
+}
+
 /**
  * The first submit is a dry run. The second commits the offsets that it showed; any edit in between asks for a new dry run.
  * @param {Resource<Group>} live tells when the members have left @param {Group} group
  */
 export function resetOffsets(live, group, topic = '') {
-    const topics = [...new Set([...group.partitions.map((row) => row.topic), ...(topic ? [topic] : [])])];
+    const topics = new TopicChoice(group);
     const choice = { topic, to: 'start' };
     /** @type {Reset | null} */
     let plan = null;
@@ -78,7 +119,7 @@ export function resetOffsets(live, group, topic = '') {
 
     const inputs = () => html`
         <div class="fields" @input=${edited}>
-            ${field('Topic', html`<select name="topic">${options([['', 'All topics of the group'], ...topics.map((name) => /** @type {[string, string]} */ ([name, name]))], choice.topic)}</select>`)}
+            ${topics.view(choice.topic)}
             ${field('Partition', html`<input name="partition" type="number" min="0" placeholder="all" ?disabled=${!choice.topic}>`)}
             ${field('Reset to', html`<select name="to">${options([
                 ['start', 'The start'], ['end', 'The end'], ['offset', 'An offset'], ['back', 'Some records before the end'], ['time', 'A time'],
@@ -100,7 +141,7 @@ export function resetOffsets(live, group, topic = '') {
                 const request = { id: group.id, topic: fields.topic || undefined, partition: optionalNumber(fields.partition), to: targetOf(fields) };
                 const editsBefore = edits;
                 /** @type {Reset} */
-                const result = await post('group/reset', { ...request, dry_run: true });
+                const result = await post('group/reset', { ...request, partial: true, dry_run: true });
                 if (edits === editsBefore) plan = result;
                 return 'stay';
             }
@@ -114,7 +155,8 @@ export function resetOffsets(live, group, topic = '') {
 }
 
 /** @param {Reset} reset @param {string} type */
-const planView = ({ partitions }, type) => html`
+const planView = ({ partitions, left_out: leftOut }, type) => html`
+    ${leftOut.length ? notice('warn', sentence(`The reset leaves out ${counted(leftOut.length, 'partition')}. ${leftOut.slice(0, 3).join(' ')}`)) : nothing}
     ${table('Dry run', partitions.slice(0, PAGE_ROWS), (row) => `${row.topic} ${row.partition}`, [
         { title: 'Partition', cell: (row) => text(`${row.topic}-${row.partition}`) },
         { title: offsetTitle(type), kind: 'number', cell: (row) => digits(row.committed) },

@@ -3,7 +3,7 @@
 /** @import { GroupRow } from '../types.js' */
 import { count } from '../format.js';
 import { html, nothing } from '../lit.js';
-import { PAGE_ROWS, badge, empty, filterInput, firstRow, groupLink, heading, list, loaded, muted, pager, table, topicLink } from '../widgets.js';
+import { PAGE_ROWS, badge, empty, filterInput, firstRow, groupLink, heading, incompleteNotice, list, loaded, muted, pager, table, topicLink } from '../widgets.js';
 
 /** @param {string} state */
 export const stateBadge = (state) => badge(state, /^stable$/i.test(state) ? 'good' : /^(empty|dead)$/i.test(state) ? 'plain' : 'warn');
@@ -11,7 +11,7 @@ export const stateBadge = (state) => badge(state, /^stable$/i.test(state) ? 'goo
 /** @param {Page} page */
 export function groupsPage(page) {
     page.title = 'Groups';
-    /** @type {Resource<{total: number, groups: GroupRow[]}>} */
+    /** @type {Resource<{total: number, incomplete: string[], groups: GroupRow[]}>} */
     const groups = page.watch('groups', () => ({ filter: page.get('filter'), offset: firstRow(page, 'offset'), limit: PAGE_ROWS }));
     const refresh = () => groups.refresh();
     const filter = filterInput(page, 'Filter groups', refresh);
@@ -22,7 +22,10 @@ export function groupsPage(page) {
     return () => html`
         ${heading(html`Groups ${groups.data ? muted(count(groups.data.total)) : nothing}`)}
         <div class="bar toolbar">${filter}</div>
-        ${loaded(groups, (data) => html`${data.total ? groupsTable(data.groups) : none()}${pager(page, 'offset', data.total, refresh)}`)}`;
+        ${loaded(groups, (data) => html`
+            ${incompleteNotice(data.incomplete)}
+            ${data.total ? groupsTable(data.groups) : data.incomplete.length ? empty('No group is known') : none()}
+            ${pager(page, 'offset', data.total, refresh)}`)}`;
 }
 
 /** @param {GroupRow[]} groups */

@@ -8,13 +8,10 @@ import { exportRecords } from '../download.js';
 import { count, counted, dateTime, size, text } from '../format.js';
 import { html, nothing, repeat } from '../lit.js';
 import { act, redraw } from '../page.js';
-import { MAX_RECORDS, RecordFeed } from '../record_feed.js';
-import { badge, empty, failure, fieldsOf, loading, muted, optionalNumber, options, recordHref } from '../widgets.js';
+import { MAX_RECORDS, RecordFeed, idOf } from '../record_feed.js';
+import { badge, empty, failure, fieldsOf, list, loading, muted, notice, optionalNumber, options, recordHref } from '../widgets.js';
 import { resendRecord } from './resend_dialog.js';
-import { deleteRecords, partitionOptions } from './topic_dialogs.js';
-
-/** @param {KafkaRecord} record */
-const idOf = (record) => `${record.partition}:${record.offset}`;
+import { deleteRecords, isCompacted, partitionOptions } from './topic_dialogs.js';
 
 /** Consumers with read_committed do not get such a record. @param {KafkaRecord} record */
 function outcomeBadge({ transaction }) {
@@ -31,10 +28,13 @@ const SEARCHES = [['text', 'Contains'], ['key', 'Key is'], ['field', 'Field is']
 
 /** @param {string} search "customer.city=Bonn", or only the path of a field that has to exist */
 function fieldFilter(search) {
-    const at = search.indexOf('=');
-    if (at < 0) return { field: search.trim() || undefined };
-    return { field: search.slice(0, at).trim(), field_value: search.slice(at + 1).trim() };
+    const [, field, value] = /^([^=]*)==?(.*)$/s.exec(search) ?? [];
+    if (field === undefined) return { field: search.trim() || undefined };
+    return { field: field.trim(), field_value: value.trim().replace(/^'(.*)'$/s, (_, string) => JSON.stringify(string)) };
 }
+
+const FIELD_FORM = html`Write a path and a whole value, such as <code>customer.city=Bonn</code> or <code>items[0].price=9.5</code>.
+    There are no other operators than <code>=</code>, and capitals count.`;
 
 /** @param {Page} page */
 export function recordsTab(page) {
@@ -59,6 +59,9 @@ export function recordsTab(page) {
     }
 
     const reload = () => void (feed = openFeed());
+
+    /** Whether some offsets are known to be no records. @param {Topic} topic */
+    const hasGaps = (topic) => isCompacted(topic) || feed.hasTransactions;
 
     /** @param {Event} event */
     function apply(event) {
@@ -128,7 +131,7 @@ export function recordsTab(page) {
             opened.delete(record);
             page.set({ open: details ? '' : id });
         };
-        const deleteUpTo = () => deleteRecords(topic, reload, { partition: record.partition, before: record.offset + 1 });
+        const deleteUpTo = () => deleteRecords(topic, hasGaps(topic), reload, { partition: record.partition, before: record.offset + 1 });
         const resend = () => resendRecord(topic, record, reload).catch((error) => toast(failure(messageOf(error))));
         return html`
             <li class="record">
@@ -139,7 +142,7 @@ export function recordsTab(page) {
                     <span class="value">${outcomeBadge(record)}${preview(record.value, 'null (tombstone)')}</span>
                     <span class="size muted">${record.value ? size(record.value.size) : ''}</span>
                 </button>
-                ${details?.view({ resend, deleteUpTo })}
+                ${details?.view(topic.internal ? null : { resend, deleteUpTo })}
             </li>`;
     }
 
@@ -147,13 +150,15 @@ export function recordsTab(page) {
         if (feed.error || (feed.isSearch && feed.remaining !== 0)) return nothing;
         if (feed.isReading) return loading;
         if (page.get('live')) return empty('Waiting for records', 'New ones appear here as they arrive.');
-        if (feed.isSearch) return empty('No record matches');
+        if (feed.isSearch) return empty('No record matches', page.get('field') ? FIELD_FORM : nothing);
+        if (feed.offline.length) return empty('No records can be read');
+        if (page.get('isolation')) return empty('No committed records', html`An <a href="#/transactions">open transaction</a> holds back the records behind it, too.`);
         return empty(feed.isForwards ? 'No records from here on' : 'No records', 'Produce one, or turn on Live to wait for one.');
     }
 
     /** @param {Topic} topic */
     const view = (topic) => html`
-        ${form(topic)}${failure(feed.error)}${feed.isSearch ? searchProgress(feed) : nothing}
+        ${form(topic)}${failure(feed.error)}${offlineNotice(feed)}${feed.isSearch ? searchProgress(feed, hasGaps(topic) ? 'offset' : 'record') : nothing}
         ${feed.records.length ? html`
             <div class="card">
                 <div class="record-row titles" aria-hidden="true"><span>Partition:offset</span><span>Time</span><span>Key</span><span>Value</span><span class="size">Size</span></div>
@@ -161,18 +166,23 @@ export function recordsTab(page) {
             </div>
             ${footer(feed, topicName, !!page.get('live'))}` : none()}`;
 
-    return { view, reload };
+    return { view, reload, hasGaps };
 }
 
 /** @param {RecordFeed} feed */
-function searchProgress(feed) {
-    const { total, remaining } = feed;
-    const found = `${count(feed.records.length)}${feed.hasDropped ? '+' : ''} found`;
+const offlineNotice = ({ offline }) =>
+    (offline.length ? notice('plain', html`The records of the offline partition${offline.length > 1 ? 's' : ''} ${list(offline, String)} are missing here.`) : nothing);
+
+/** @param {RecordFeed} feed @param {string} unit */
+function searchProgress(feed, unit) {
+    const { advanced, remaining } = feed;
+    const total = advanced + (remaining ?? 0);
+    const found = `${count(feed.found)} found`;
     return html`
         <div class="bar progress">
             <progress aria-label="Search progress" max="1" value=${remaining === null ? 0 : 1 - remaining / (total || 1)}></progress>
             <span role="status">${remaining === null ? (feed.isReading ? 'Searching…' : 'Stopped')
-                : remaining ? `Searched ${count(total - remaining)} of ${counted(total, 'record')}: ${found}` : `Searched to the end: ${found}`}</span>
+                : remaining ? `Searched ${count(advanced)} of ${counted(total, unit)}: ${found}` : `Searched to the end: ${found}`}</span>
             ${feed.remaining === 0 ? nothing
                 : html`<button @click=${() => (feed.isReading ? feed.stopReading() : feed.readMore())}>${feed.isReading ? 'Stop' : 'Search further'}</button>`}
         </div>`;
@@ -231,8 +241,8 @@ class RecordDetails {
             ${this.#header?.view()}`;
     }
 
-    /** @param {{resend: () => void, deleteUpTo: () => void}} actions */
-    view({ resend, deleteUpTo }) {
+    /** @param {{resend: () => void, deleteUpTo: () => void} | null} actions null for an internal topic */
+    view(actions) {
         const { partition, offset, timestamp } = this.record;
         return html`
             <div class="details">
@@ -243,9 +253,9 @@ class RecordDetails {
                 <div class="bar">
                     ${muted(`Partition ${partition}, offset ${offset}, timestamp ${timestamp}`)}
                     <span class="grow"></span>
-                    <button class="quiet" @click=${resend}>Edit and send again</button>
+                    ${actions ? html`<button class="quiet" @click=${actions.resend}>Edit and send again</button>` : nothing}
                     <button class="quiet" @click=${() => copy(new URL(recordHref(this.topic, partition, offset), location.href).href)}>Copy link</button>
-                    <button class="quiet danger" @click=${deleteUpTo}>Delete up to here</button>
+                    ${actions ? html`<button class="quiet danger" @click=${actions.deleteUpTo}>Delete up to here</button>` : nothing}
                 </div>
             </div>`;
     }

@@ -26,15 +26,15 @@ const softwareOf = (client) => (client.software_name ? text(`${client.software_n
 /** @param {ReportedClient} client */
 const keyOf = (client) => JSON.stringify([client.client_id_pattern, client.software_name, client.software_version]);
 
-/** The broker's notes have commands in backticks. @param {string} note */
-const noteView = (note) => html`<p class="muted">${note.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>`;
+/** @param {string} note */
+const noteView = (note) => html`<p class="muted">${sentence(note)}</p>`;
 
 /** @param {Page} page @param {Finding[]} findings */
 const findingsView = (page, findings) => html`
     <h2>Findings</h2>
     ${pagedTable(page, 'Findings', findings, (row) => row.text, [
         { title: 'Level', cell: (row) => (row.certain_loss ? badge('certain loss', 'bad') : badge('hint', 'warn')) },
-        { title: 'Finding', cell: (row) => html`${sentence(row.text)} ${muted(row.remedy)}` },
+        { title: 'Finding', cell: (row) => html`${sentence(row.text)} ${muted(sentence(row.remedy))}` },
     ])}`;
 
 /** @param {Page} page @param {Report} report */
@@ -45,7 +45,7 @@ function overview(page, { clients, verdict, summary, notes, findings, as_version
             The APIs that each client of this broker used, the errors that it got, the bugs that its requests show, and whether Apache Kafka 4 would serve it.
             ${release ? `The broker emulates Kafka ${release}.` : nothing}
         </p>
-        ${clients.length ? html`${notice(TONES[verdict], summary)}${pagedTable(page, 'Clients', sorted, keyOf, [
+        ${clients.length ? html`${notice(TONES[verdict], sentence(summary))}${pagedTable(page, 'Clients', sorted, keyOf, [
             { title: 'Client', cell: (row) => html`<a href=${href('report', { client: keyOf(row) })}>${nameOf(row)}</a>` },
             { title: 'Software', cell: softwareOf },
             { title: 'Requests', kind: 'number minor', cell: (row) => count(row.request_count) },
@@ -62,7 +62,7 @@ const clientView = (page, client) => html`
         ${muted('Software:')} ${softwareOf(client)}<br>${muted('First client ids:')} ${list(client.client_ids, clientId)}
         ${client.legacy_client_ids.length ? html`<br>${muted('Old versions came from:')} ${list(client.legacy_client_ids, clientId)}` : nothing}
     </p>
-    ${client.findings.map((finding) => notice(TONES[finding.verdict], finding.text))}
+    ${client.findings.map((finding) => notice(TONES[finding.verdict], sentence(finding.text)))}
     <h2>Requests</h2>
     ${pagedTable(page, 'Requests', client.requests, (row) => `${row.api} ${row.version}`, [
         { title: 'API', cell: (row) => row.api },

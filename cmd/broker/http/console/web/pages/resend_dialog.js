@@ -3,12 +3,12 @@
 import { getBytes, post } from '../api.js';
 import { base64, bytesOf, utf8OrNull } from '../bytes.js';
 import { DataEditor } from '../data_editor.js';
-import { openDialog, toast } from '../dialog.js';
+import { openDialog } from '../dialog.js';
 import { size, text } from '../format.js';
 import { html, repeat } from '../lit.js';
 import { act } from '../page.js';
-import { field, optionalNumber, recordHref, valueOf } from '../widgets.js';
-import { partitionOptions } from './topic_dialogs.js';
+import { field, valueOf } from '../widgets.js';
+import { placeFields, placeOptions, tellWritten } from './produce_dialog.js';
 
 /** In base64, a record of this size fits into a request to the console. */
 const RECORD_BYTES_MAX = 1 << 20;
@@ -72,18 +72,16 @@ export async function resendRecord(topic, listed, changed) {
                 <button type="button" class="quiet" @click=${act(() => headers.push({ name: '', editor: new DataEditor(new Uint8Array()) }))}>Add header</button>
                 ${repeat(headers, (header) => header, headerView)}
             </div>
-            ${field('Partition', html`<select name="partition">${partitionOptions(topic, key.isEdited ? 'By the key' : `The same (${partition})`)}</select>`,
+            ${field('Partition', html`<select name="place">${placeOptions(topic, key.isEdited ? 'By the key (automatic)' : `The same (${partition})`)}</select>`,
                 'The copy gets a new offset and timestamp. The original stays.')}`,
         action: () => ({ label: 'Produce' }),
         async submit(fields) {
-            /** @type {{partition: number, offset: number}} */
-            const written = await post('produce', {
-                // The producer of the original may hash keys in another way than the console.
-                topic: topic.name, partition: optionalNumber(fields.partition) ?? (key.isEdited ? undefined : partition),
+            tellWritten(topic, await post('produce', {
+                // The producer of the original may have a partitioner of its own.
+                topic: topic.name, ...(fields.place || key.isEdited ? placeFields(fields.place) : { partition }),
                 ...partFields('key', key), ...partFields('value', value),
                 headers: headers.map(({ name, editor }) => ({ key: name, ...bytesField('value', editor.bytes(`The header "${name}"`)) })),
-            });
-            toast(html`Produced to <a href=${recordHref(topic.name, written.partition, written.offset)}>partition ${written.partition}, offset ${written.offset}</a>.`);
+            }));
             changed();
         },
     });

@@ -1,16 +1,24 @@
 // The dialogs that change a topic.
 /** @import { Config, Topic } from '../types.js' */
-import { get, post, remove } from '../api.js';
-import { base64, parseHex } from '../bytes.js';
+import { post, remove } from '../api.js';
 import { openDialog, toast } from '../dialog.js';
 import { counted, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href, redraw } from '../page.js';
-import { field, notice, optionalNumber, options, recordHref, valueOf } from '../widgets.js';
+import { field, notice, optionalNumber, options, partitionChoices, valueOf } from '../widgets.js';
 
 /** @param {Topic} topic @param {string} first the label of no choice @param {string} [chosen] */
-export const partitionOptions = (topic, first, chosen) =>
-    options([['', first], ...topic.partitions.map(({ partition }) => /** @type {[number, string]} */ ([partition, `Partition ${partition}`]))], chosen);
+export const partitionOptions = (topic, first, chosen) => options([['', first], ...partitionChoices(topic)], chosen);
+
+/** @param {Topic} topic */
+const cleanupPolicy = ({ configs }) => configs.find(({ name }) => name === 'cleanup.policy');
+
+/** @param {Topic} topic */
+export const isCompacted = (topic) => !!cleanupPolicy(topic)?.value?.includes('compact');
+
+/** @param {string} topic @param {string} loss what the dialog may do to the schemas */
+const schemasWarning = (topic, loss) => (topic === '_schemas' ? notice('bad', html`
+    The schema registry keeps its schemas in this topic. ${loss} Consumers cannot decode a record whose schema is lost, in any topic.`) : nothing);
 
 /** @param {string} [name] @param {() => void} [created] */
 export function createTopic(name = '', created) {
@@ -42,6 +50,7 @@ export function editConfig({ name: topic, id }, { name, value, source, documenta
         title: html`Change <code>${name}</code>`,
         body: () => html`
             <p>${documentation}</p>
+            ${name === 'cleanup.policy' ? schemasWarning(topic, 'With delete, it loses the schemas that are older than the retention.') : nothing}
             ${field('Value', html`<input name="value" class="code" value=${/topic/i.test(source) ? value ?? '' : ''} placeholder=${value ?? ''} autocapitalize="off">`,
                 "Leave it empty for the broker's default.")}`,
         action: () => ({ label: 'Save' }),
@@ -55,12 +64,13 @@ export function editConfig({ name: topic, id }, { name, value, source, documenta
 }
 
 /** @param {Topic} topic */
-export function deleteTopic({ name, id, records }) {
+export function deleteTopic({ name, id }) {
     let typed = '';
     openDialog({
         title: html`Delete ${text(name)}?`,
         body: () => html`
-            <p>This deletes the topic, ${records === null ? 'its records' : counted(records, 'record')} and the offsets that groups have committed for it. It cannot be undone.</p>
+            <p>This deletes the topic, all its records, and the offsets that groups have committed for it. It cannot be undone.</p>
+            ${schemasWarning(name, 'Without the topic, it loses all subjects and versions.')}
             ${field('Type the name of the topic', html`<input autocapitalize="off" @input=${(/** @type {Event} */ event) => { typed = valueOf(event); redraw(); }}>`)}`,
         action: () => ({ label: 'Delete topic', danger: true, disabled: typed !== name }),
         async submit() {
@@ -71,8 +81,25 @@ export function deleteTopic({ name, id, records }) {
     });
 }
 
-/** @param {Topic} topic @param {() => void} changed @param {{partition: number, before: number}} [preset] */
-export function deleteRecords(topic, changed, preset) {
+/** @param {Topic} topic @param {Config} policy @param {() => void} changed */
+function explainPolicy(topic, policy, changed) {
+    openDialog({
+        title: html`The records of ${text(topic.name)} cannot be deleted`,
+        body: () => html`
+            <p>Its <code>cleanup.policy</code> is <code>${policy.value || 'empty'}</code>, and Kafka deletes records only if that has <code>delete</code>.
+            With <code>compact,delete</code>, records also expire after <code>retention.ms</code>.</p>
+            <p>To delete one key of a compacted topic, produce a tombstone for it.</p>`,
+        action: () => ({ label: 'Change cleanup.policy…' }),
+        async submit() {
+            editConfig(topic, policy, changed);
+        },
+    });
+}
+
+/** @param {Topic} topic @param {boolean} hasGaps whether some offsets are no records @param {() => void} changed @param {{partition: number, before: number}} [preset] */
+export function deleteRecords(topic, hasGaps, changed, preset) {
+    const policy = cleanupPolicy(topic);
+    if (policy && !policy.value?.includes('delete')) return explainPolicy(topic, policy, changed);
     let partition = String(preset?.partition ?? '');
     let before = String(preset?.before ?? '');
 
@@ -80,7 +107,7 @@ export function deleteRecords(topic, changed, preset) {
         const limit = partition && before ? Number(before) : Infinity;
         const rows = topic.partitions.filter((row) => !partition || row.partition === Number(partition));
         if (rows.some((row) => row.start === null || row.end === null)) return 'an unknown number of records';
-        return counted(rows.reduce((sum, row) => sum + Math.max(0, Math.min(row.end ?? 0, limit) - (row.start ?? 0)), 0), 'record');
+        return (hasGaps ? 'up to ' : '') + counted(rows.reduce((sum, row) => sum + Math.max(0, Math.min(row.end ?? 0, limit) - (row.start ?? 0)), 0), 'record');
     }
 
     openDialog({
@@ -93,6 +120,7 @@ export function deleteRecords(topic, changed, preset) {
                 ${partition ? field('Before offset', html`<input type="number" min="0" placeholder="the end" value=${before}
                     @input=${(/** @type {Event} */ event) => { before = valueOf(event); redraw(); }}>`) : nothing}
             </div>
+            ${schemasWarning(topic.name, 'It loses the schemas in these records.')}
             ${notice('warn', `This deletes ${affected()}${partition && before ? '' : ', and any that have arrived since'}. It cannot be undone.`)}`,
         action: () => ({ label: 'Delete records', danger: true }),
         async submit() {
@@ -100,61 +128,6 @@ export function deleteRecords(topic, changed, preset) {
                 topic: topic.name, topic_id: topic.id, partition: optionalNumber(partition), before: partition ? optionalNumber(before) : undefined,
             });
             toast('Deleted the records.');
-            changed();
-        },
-    });
-}
-
-/** @param {string} lines */
-function parseHeaders(lines) {
-    return lines.split(/\r?\n/).filter((line) => line.trim()).map((line) => {
-        const at = line.indexOf('=');
-        if (at < 0) throw new Error(`The header "${line}" has no "=". Write name=value.`);
-        return { key: line.slice(0, at), value: line.slice(at + 1) };
-    });
-}
-
-/** False also if the registry does not tell in time: the user can still choose a schema. @param {string} name */
-const hasSubject = (name) => get('schema', { name }, AbortSignal.timeout(3000)).then(() => true, () => false);
-
-/** @param {Topic} topic @param {() => void} changed @param {boolean} hasSchemas */
-export async function produceRecord(topic, changed, hasSchemas) {
-    const [keyHasSchema, valueHasSchema] = await Promise.all(['key', 'value'].map((part) => hasSchemas && hasSubject(`${topic.name}-${part}`)));
-    // A record of plain text would stop the consumers of a topic that has a schema.
-    let format = valueHasSchema ? 'schema' : 'text';
-    /** @type {[string, string][]} */
-    const bySchema = hasSchemas ? [['schema', 'JSON, encoded by a schema']] : [];
-
-    /** @param {string} value */
-    function valueField(value) {
-        if (format === 'null') return { value: null };
-        if (format === 'text' || format === 'schema') return { value };
-        return { value_base64: base64(parseHex(value, 'The value')) };
-    }
-
-    openDialog({
-        title: html`Produce to ${text(topic.name)}`,
-        body: () => html`
-            ${field('Key', html`<input name="key" class="code" placeholder="null" autocapitalize="off">`)}
-            ${field('Value', html`<textarea name="value" rows="6" ?disabled=${format === 'null'}></textarea>`)}
-            <div class="fields">
-                ${field('Format', html`<select @change=${(/** @type {Event} */ event) => { format = valueOf(event); redraw(); }}>
-                    ${options([['text', 'Text or JSON'], ...bySchema, ['hex', 'Bytes, in hex'], ['null', 'Null (a tombstone)']], format)}</select>`)}
-                ${field('Partition', html`<select name="partition">${partitionOptions(topic, 'By the key')}</select>`)}
-            </div>
-            ${format === 'schema' ? html`<div class="fields">
-                ${field('Subject of the value', html`<input name="value_subject" required autocapitalize="off" value="${topic.name}-value">`)}
-                ${field('Subject of the key', html`<input name="key_subject" autocapitalize="off" value=${keyHasSchema ? `${topic.name}-key` : ''} placeholder="none: the key is text">`)}
-            </div>` : ''}
-            ${field('Headers', html`<textarea name="headers" rows="2" placeholder="name=value"></textarea>`, 'One on each line.')}`,
-        action: () => ({ label: 'Produce' }),
-        async submit(fields) {
-            /** @type {{partition: number, offset: number}} */
-            const { partition, offset } = await post('produce', {
-                topic: topic.name, partition: optionalNumber(fields.partition), key: fields.key || null, headers: parseHeaders(fields.headers), ...valueField(fields.value),
-                value_subject: fields.value_subject, key_subject: fields.key_subject || undefined,
-            });
-            toast(html`Produced to <a href=${recordHref(topic.name, partition, offset)}>partition ${partition}, offset ${offset}</a>.`);
             changed();
         },
     });

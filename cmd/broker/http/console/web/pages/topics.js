@@ -33,7 +33,7 @@ export function topicsPage(page) {
 }
 
 /** @param {TopicRow[]} topics */
-const topicsTable = (topics) => table('Topics', topics, (topic) => topic.name, [
+const topicsTable = (topics) => html`${table('Topics', topics, (topic) => topic.name, [
     {
         title: 'Name',
         cell: (topic) => html`${topicLink(topic.name)}
@@ -47,4 +47,4 @@ const topicsTable = (topics) => table('Topics', topics, (topic) => topic.name, [
     { title: 'Size', kind: 'number', cell: (topic) => size(topic.bytes) },
     { title: 'Records in', kind: 'number minor', cell: (topic) => (topic.records_per_s ? rate(topic.records_per_s) : muted(rate(topic.records_per_s))) },
     { title: 'Bytes in', kind: 'number minor', cell: (topic) => (topic.bytes_per_s ? byteRate(topic.bytes_per_s) : muted(byteRate(topic.bytes_per_s))) },
-]);
+])}<p class="muted footnote">The number of records includes the markers of transactions, and records that compaction has removed.</p>`;

@@ -6,13 +6,18 @@ import { openDialog, toast } from '../dialog.js';
 import { age, count, duration, text } from '../format.js';
 import { html, nothing } from '../lit.js';
 import { href } from '../page.js';
-import { badge, empty, heading, list, loaded, muted, notice, pagedTable, recordHref } from '../widgets.js';
+import { badge, empty, heading, incompleteNotice, list, loaded, muted, notice, pagedTable, recordHref } from '../widgets.js';
 
 /** @param {Page} page */
 export function transactionsPage(page) {
     page.title = 'Transactions';
     /** @type {Resource<{transactions: Transaction[], incomplete: string[]}>} */
     const open = page.watch('transactions');
+
+    /** One that is being committed or aborted ends by itself. @param {Transaction} row */
+    const stateView = (row) => html`
+        ${row.hanging ? badge('hanging', 'bad') : badge(row.state)}
+        ${row.hanging || row.state === 'Ongoing' ? html`<button class="danger" @click=${() => abort(row, () => open.refresh())}>Abort</button>` : nothing}`;
 
     /** @param {Transaction[]} transactions */
     const view = (transactions) => html`
@@ -23,7 +28,7 @@ export function transactionsPage(page) {
                 cell: (row) => html`${row.transactional_id === null ? muted('unknown') : text(row.transactional_id)}
                     <small class="muted">producer ${row.producer_id}, epoch ${row.producer_epoch}</small>`,
             },
-            { title: 'State', cell: (row) => (row.hanging ? html`${badge('hanging', 'bad')} <button class="danger" @click=${() => abort(row, () => open.refresh())}>Abort</button>` : badge(row.state)) },
+            { title: 'State', cell: stateView },
             { title: 'Partitions', cell: (row) => list(row.partitions, partitionLink) },
             { title: 'Records held back', kind: 'number', cell: (row) => count(heldBack(row)) },
             { title: 'Open for', kind: 'number minor', cell: (row) => age(row.start) },
@@ -34,7 +39,7 @@ export function transactionsPage(page) {
         ${heading('Open transactions')}
         <p class="lead muted">A consumer with <code>isolation.level=read_committed</code> reads nothing past the first record of an open transaction.</p>
         ${loaded(open, ({ transactions, incomplete }) => html`
-            ${incomplete.length ? notice('warn', `This list may be incomplete. ${incomplete.join(' ')}`) : nothing}
+            ${incompleteNotice(incomplete)}
             ${transactions.length ? view(transactions) : empty(incomplete.length ? 'No open transaction is known' : 'No transaction is open')}`)}`;
 }
 
@@ -47,14 +52,17 @@ const partitionLink = ({ topic, partition, first_offset: first }) =>
     html`<a href=${first === null || first < 0 ? href('topic', { name: topic, partition }) : recordHref(topic, partition, first)}>${text(`${topic}-${partition}`)}</a>`;
 
 /** @param {Transaction} transaction @param {() => void} changed */
-function abort({ producer_id, partitions }, changed) {
-    const left = [...partitions];
+function abort({ transactional_id: id, producer_id, start, partitions }, changed) {
+    // A hanging transaction is listed for each of its partitions.
+    const which = id === null ? { topic: partitions[0].topic, partition: partitions[0].partition, producer_id } : { transactional_id: id, start: start ?? undefined };
     openDialog({
-        title: `Abort the transaction of producer ${producer_id}?`,
-        body: () => html`<p>Consumers that read committed records will never see its records in ${list(left, partitionLink)}. It cannot be undone.</p>`,
+        title: html`Abort the transaction of ${id === null ? `producer ${producer_id}` : text(id)}?`,
+        body: () => html`
+            <p>Consumers that read committed records will never see its records in ${list(partitions, partitionLink)}. It cannot be undone.</p>
+            ${id === null ? nothing : html`<p>If its producer still runs, it is fenced: its next request fails, and the application must create a new producer.</p>`}`,
         action: () => ({ label: 'Abort transaction', danger: true }),
         async submit() {
-            for (; left.length; left.shift()) await post('transactions/abort', { topic: left[0].topic, partition: left[0].partition, producer_id });
+            await post('transactions/abort', which);
             toast('Aborted the transaction.');
             changed();
         },

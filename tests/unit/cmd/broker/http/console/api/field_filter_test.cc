@@ -23,6 +23,17 @@ TEST(ConsoleFieldFilter, LooksIntoAllElementsOrIntoOne) {
   EXPECT_TRUE(FieldFilter("tags", "b").matches(kOrder));
 }
 
+TEST(ConsoleFieldFilter, TakesTheSpellingsOfOtherTools) {
+  constexpr std::string_view kOrder =
+      R"({"items": [{"id": 1}, {"id": 2}], "a[0]": 2, "$": {"b": 2}})";
+  for (const char* path : {"items[1].id", "$.items[*].id", ".items[].id", "$['items'][1][\"id\"]",
+                           "/items/1/id", "a[0]", "$.b"}) {
+    EXPECT_TRUE(FieldFilter(path, "2").matches(kOrder)) << path;
+  }
+  for (const char* path : {"items[0].id", "$.id", "items[", "[", "$.", "."})
+    EXPECT_FALSE(FieldFilter(path, "2").matches(kOrder)) << path;
+}
+
 TEST(ConsoleFieldFilter, ComparesNumbersByValueWithAllDigits) {
   EXPECT_TRUE(FieldFilter("n", "1.5").matches(R"({"n": 1.50})"));
   EXPECT_TRUE(FieldFilter("n", "7").matches(R"({"n": "7"})"));
