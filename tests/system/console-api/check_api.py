@@ -10,6 +10,7 @@ from typing import Any
 import fields
 import guards
 import harness
+import limited_memory
 import raw_client
 import resets
 import scale
@@ -39,6 +40,7 @@ def check_records(broker: Broker) -> None:
         assert sorted(seen) == [(partition, offset) for partition in range(3) for offset in range(100)], direction
         for search, count in (({'key': 'k7'}, 3), ({'text': '"N": 29'}, 11), ({'text': 'nowhere'}, 0)):
             assert sum(len(step['records']) for step in api.steps(direction, topic='orders', limit=2, **search)) == count, search
+        assert sum(step['advanced'] for step in api.steps(direction, topic='orders', limit=2, key='k7')) == 300
 
     cursor = api.get('records', topic='orders')['after']
     assert api.get('records', topic='orders', after=cursor, wait_ms=100)['records'] == []
@@ -60,6 +62,11 @@ def check_records(broker: Broker) -> None:
     assert (topic['records'], topic['partitions'][0]['start'], topic['bytes'] > len(binary)) == (211, 90, True), topic
     assert next(config for config in topic['configs'] if config['name'] == 'retention.ms')['documentation']
     api.post('produce', topic='orders', value='more')
+    for wrong in {'partitioner': 'md5'}, {'partitioner': 'crc32', 'partition': 0}, {'value_message': 'Order'}:
+        api.post('produce', 400, topic='orders', key='k', value='x', **wrong)
+    api.post('topics', name='state', cleanup_policy='compact')
+    api.post('produce', topic='state', key='k', value='x')
+    assert 'cleanup.policy' in api.post('records/delete', 400, topic='state')['message']
     wait_until('a rate', lambda: api.get('topics', filter='ORD')['topics'][0]['records_per_s'], 30)
 
 
@@ -79,6 +86,7 @@ def check_groups(broker: Broker) -> None:
     assert plan['partitions'] == [{'topic': 'tweets', 'partition': 0, 'committed': 5, 'target': 2, 'lag': 3}], plan
     assert api.get('group', id=late)['lag'] == 0
     api.post('group/reset', id=late, to='-3', dry_run=False)
+    assert api.get('topic', name='tweets')['groups'] == [late] and api.get('topic', name='orders')['groups'] == []
     assert [(group['id'], group['lag']) for group in api.get('groups', filter='late')['groups']] == [(late, 3)]
 
     consumers = []
@@ -153,6 +161,15 @@ def check_transactions(broker: Broker) -> None:
         reader.commit(offsets=[TopicPartition('ledger', 0, offset)], asynchronous=False)
         assert bool(finding_of(api, 'audit', 'nothing_committed')) == has_read_all, offset
     reader.close()
+    api.post('transactions/abort', 409, transactional_id='alive')
+    api.post('transactions/abort', 404, transactional_id='unknown')
+    producer.begin_transaction()
+    producer.produce('ledger', 'dropped')
+    assert producer.flush(30) == 0
+    api.post('transactions/abort', 400, transactional_id='alive', topic='ledger')
+    api.post('transactions/abort', 409, transactional_id='alive', start=alive['start'])
+    api.post('transactions/abort', transactional_id='alive')
+    wait_until('the abort', lambda: api.get('records', topic='ledger')['records'][-1]['transaction'] == 'aborted', 30)
 
 
 def check_one_broker(home: str) -> None:
@@ -171,6 +188,7 @@ def check_cluster(home: str) -> None:
         api = broker.api
         assert api.get('connect')['listeners'][0]['bootstrap'] == broker.bootstrap
         api.post('topics', name='spread', partitions=3)
+        api.post('topics', name='single', partitions=3, replication_factor=1)
         odradek(broker.bootstrap, 'cluster', 'health', '--wait', '30s')
         for partition in range(3):
             api.post('produce', topic='spread', partition=partition, value='x')
@@ -181,12 +199,16 @@ def check_cluster(home: str) -> None:
         wait_until('the lost replicas', lambda: [partition['isr'] for partition in api.get('cluster')['unhealthy'] if 3 not in partition['isr']], 30)
         assert len(api.get('records', topic='spread')['records']) == 3
         assert 'broker 3 is fenced' in api.get('cluster')['problems'][0]
+        # A script that has not asked for a part must not take it for the whole.
+        assert 'broker 3 is down' in api.get('records', 503, topic='single')['message']
+        lost, = api.post('records', topic='single', partial=True)['offline']
+        assert f'{lost}:7' in api.post('records', topic='single', partial=True, after=f'{lost}:7')['after']
 
 
 def main() -> int:
     home, *asked = sys.argv[1:]
     harness.claim(home)
-    checks = [check_one_broker, check_cluster, *guards.CHECKS, *resets.CHECKS, *fields.CHECKS]
+    checks = [check_one_broker, check_cluster, *guards.CHECKS, *resets.CHECKS, *fields.CHECKS, *limited_memory.CHECKS]
     if '--scale' in asked:
         asked.remove('--scale')
         checks = scale.CHECKS

@@ -251,6 +251,7 @@ def check_hidden_transaction(home: str) -> None:
             wait_until('the denial', lambda: not anna.get('transactions')['transactions'], 5)
             anna.post('transactions/abort', 409, topic='ledger', partition=0, producer_id=alive['producer_id'])
             odradek(broker.bootstrap, 'acl', 'remove', *denial, environment=as_dev)
+        anna.post('transactions/abort', 403, transactional_id='alive')
         producer.commit_transaction(30)
         wait_until('the committed record', lambda: anna.get('records', topic='ledger', isolation='read_committed')['records'], 30)
 

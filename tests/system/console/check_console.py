@@ -1,26 +1,33 @@
 """Runs the stories, each in a tab of its own. A script error, a breach of the Content-Security-Policy or a request to another host fails a story."""
 import argparse
 import os
+import re
 import shutil
 import time
 import traceback
 from collections.abc import Callable
 
+import deployment_stories
 import edit_stories
 import group_stories
 import group_type_stories
 import harness
+import outage_stories
 import page_stories
+import produce_stories
 import record_stories
 import report_stories
 import snippet_stories
+import transaction_stories
 from console_setup import HOME, SECONDS, Broker, Tab
 from playwright.sync_api import Browser, Route, expect, sync_playwright
 
 Story = Callable[[Tab], None]
 STORIES: list[Story] = [*page_stories.STORIES, *record_stories.STORIES, *group_stories.STORIES, *group_type_stories.STORIES, *snippet_stories.STORIES,
-                        *report_stories.STORIES, *edit_stories.STORIES]
+                        *report_stories.STORIES, *edit_stories.STORIES, *produce_stories.STORIES, *transaction_stories.STORIES, *outage_stories.STORIES,
+                        *deployment_stories.STORIES]
 LONG_STORIES: list[Story] = [*page_stories.LONG_STORIES, *record_stories.LONG_STORIES, *snippet_stories.LONG_STORIES]
+OWN_URL = re.compile(r'(blob:)?https?://127\.0\.0\.1:')
 BROKER_OPTIONS = ['--set', 'message.max.bytes=12000000', '--set', 'transaction.partition.verification.enable=false']
 
 
@@ -32,7 +39,8 @@ def serve_from_disk(route: Route) -> None:
 
 def run_story(browser: Browser, story: Story, from_disk: bool) -> bool:
     started = time.monotonic()
-    context = browser.new_context(viewport={'width': 1200, 'height': 800}, timezone_id='Asia/Kolkata', permissions=['clipboard-read', 'clipboard-write'])
+    context = browser.new_context(viewport={'width': 1200, 'height': 800}, timezone_id='Asia/Kolkata', permissions=['clipboard-read', 'clipboard-write'],
+                                  ignore_https_errors=True)
     context.set_default_timeout(SECONDS * 1000)
     if from_disk:
         context.route('**/{,*.js,*.css,*.svg}', serve_from_disk)
@@ -40,7 +48,7 @@ def run_story(browser: Browser, story: Story, from_disk: bool) -> bool:
     problems: list[str] = []
     page.on('pageerror', lambda error: problems.append(str(error)))
     page.on('console', lambda line: problems.append(line.text) if line.type == 'error' and 'Failed to load resource' not in line.text else None)
-    page.on('request', lambda request: None if request.url.removeprefix('blob:').startswith('http://127.0.0.1:') else problems.append(request.url))
+    page.on('request', lambda request: None if OWN_URL.match(request.url) else problems.append(request.url))
     tab = Tab(page, Broker(story.__name__, *BROKER_OPTIONS))
     try:
         story(tab)

@@ -27,7 +27,7 @@ class Broker:
         self.process = harness.start_program([harness.Odradek.program, *verb, '--memory', '--port', '0', *arguments], log, self.home)
         is_secure = '--secure' in arguments
         text = harness.wait_for_log(self.process, log, 'ODRADEK_CA=.*\n' if is_secure else 'Server started' if verb[0] == 'dev' else r'(?s)(?=.*Cluster started)(?=.*HTTP: )', 30)
-        self.url = re.findall(r'http://127\.0\.0\.1:\d+', text.rpartition('HTTP: ')[2])[0]
+        self.url = re.findall(r'https?://127\.0\.0\.1:\d+', text.rpartition('HTTP: ')[2])[0]
         self.bootstrap = re.findall(r'(?:bootstrap\.servers=|Listener (?:PLAINTEXT|SASL_SSL) on )([\d.:,]+\d)', text)[0]
         self.port = int(self.bootstrap.split(',')[0].rpartition(':')[2])
         self.registry_url = ''.join(re.findall(r'Schema registry on (\S+)', text))
@@ -38,6 +38,13 @@ class Broker:
                               cwd=self.home, env={**os.environ, **self.login, 'ODRADEK_BOOTSTRAP': self.bootstrap})
         assert done.returncode == 0, done.stderr
         return done.stdout
+
+    def node(self, verb: str, node_id: int) -> None:
+        """Kills, stops or starts one node of `up`."""
+        self.command('up', verb, str(node_id), '--port', str(self.port))
+
+    def register(self, subject: str, kind: str, schema: str) -> None:
+        self.command('schema', 'register', subject, '-', '--type', kind, '--schema-registry', self.registry_url, lines=schema)
 
     def fill(self, topic: str, values: Sequence[object], partitions: int = 1) -> None:
         self.command('topic', 'create', topic, '-p', str(partitions))
@@ -116,6 +123,9 @@ class Tab:
 
     def rows(self, table: str) -> Locator:
         return self.page.get_by_role('table', name=table, exact=True).locator('tbody tr')
+
+    def figure(self, name: str) -> Locator:
+        return self.main.get_by_role('term').filter(has_text=re.compile(f'^{name}$')).locator('+ dd')
 
     def sees(self, text: str | re.Pattern[str]) -> None:
         expect(self.page.locator('body')).to_contain_text(text)

@@ -24,7 +24,8 @@ def edit_newest(tab: Tab, count: int) -> None:
 
 
 def filter_by_a_field(tab: Tab) -> None:
-    tab.broker.fill('orders', [json.dumps({'to': {'city': 'Köln' if number % 100 == 7 else 'Bonn'}, 'from': 'Köln'}) for number in range(300)])
+    tab.broker.fill('orders', [json.dumps({'to': {'city': 'Köln' if number % 100 == 7 else 'Bonn'}, 'from': 'Köln', 'items': [{'price': number + 0.5}]})
+                               for number in range(300)])
     tab.open('topic', name='orders')
     tab.input('Search by').select_option(label='Field is')
     tab.input('Search records').fill('to.city = Köln')
@@ -35,6 +36,13 @@ def filter_by_a_field(tab: Tab) -> None:
     expect(tab.input('Search by')).to_have_value('field')
     expect(tab.input('Search records')).to_have_value('to.city = Köln')
     tab.screenshot('records-field')
+    for search, offset in ('items[0].price=99.5', 99), ('$.items[*].price == 5.5', 5):
+        tab.input('Search records').fill(search)
+        tab.page.keyboard.press('Enter')
+        offsets(tab, offset)
+    tab.input('Search records').fill('items.price > 5')
+    tab.page.keyboard.press('Enter')
+    tab.sees('There are no other operators')
     tab.open()
     tab.sees('bootstrap.servers')
     expect(tab.page.get_by_role('region', name='Schema registry')).to_have_count(0)
@@ -98,7 +106,7 @@ def edit_by_the_schema_of_the_record(tab: Tab) -> None:
     fields = [{'name': 'id', 'type': 'long'}, {'name': 'item', 'type': 'string'}, {'name': 'count', 'type': 'int', 'default': 1}]
     for subject, schema in (('orders-value', {'type': 'record', 'name': 'Order', 'fields': fields[:2]}), ('orders-key', 'string'),
                             ('orders-value', {'type': 'record', 'name': 'Order', 'fields': fields})):
-        broker.command('schema', 'register', subject, '-', '--type', 'avro', '--schema-registry', broker.registry_url, lines=json.dumps(schema))
+        broker.register(subject, 'avro', json.dumps(schema))
     first_version = b'\0\0\0\0\1\xfe' + b'\xff' * 8 + b'\1'  # with the id 2**63 - 1
     producer = broker.producer()
     producer.produce('orders', first_version + b'\x06tea', b'\0\0\0\0\2\x08anna')

@@ -1,11 +1,11 @@
 """Somebody's consumer reads nothing. They find out why in the console, and mend it."""
 import re
-import struct
 import subprocess
 from contextlib import closing
 
+import confluent_kafka
 import harness
-import raw_client
+from confluent_kafka import TopicPartition
 from console_setup import Tab, read, until
 from kafka import KafkaConsumer
 from playwright.sync_api import Locator, expect
@@ -24,7 +24,8 @@ def wrong_group_offset(tab: Tab) -> None:
     with tab.broker.consumer('orders', 'billing', 'my-app') as mine:
         until(mine.assignment, mine)
         tab.open()
-        expect(tab.rows('Clients').filter(has_text='my-app')).to_contain_text(re.compile(r'confluent-kafka-python 2\.16\.1.*billing', re.S))
+        library = re.escape(f'confluent-kafka-python {confluent_kafka.__version__}')
+        expect(tab.rows('Clients').filter(has_text='my-app')).to_contain_text(re.compile(f'{library}.*billing', re.S))
         tab.follow('billing')
         expect(finding(tab, 'The group is at the end')).to_contain_text('orders')
         tab.screenshot('group-at-end')
@@ -124,37 +125,45 @@ def deleted_records(tab: Tab) -> None:
         expect(finding(tab, 'The records have been deleted')).to_contain_text('retention.ms')
 
 
-def hanging_produce(topic: str, producer_id: int) -> bytes:
-    """Produce v3 with a transactional batch of which no coordinator knows."""
-    plain = raw_client.record_batch(b'stuck')
-    checked = struct.pack('>h', 0x10) + plain[23:43] + struct.pack('>qhi', producer_id, 0, 0) + plain[57:]
-    batch = plain[:17] + struct.pack('>I', raw_client.crc32c(checked)) + checked
-    body = raw_client.string('lost') + struct.pack('>hii', -1, 30000, 1) + raw_client.string(topic) + struct.pack('>iii', 1, 0, len(batch)) + batch
-    return raw_client.frame(0, 3, 1, body)
-
-
-def transactions(tab: Tab) -> None:
-    tab.broker.fill('payments', ['paid'])
-    tab.open('transactions')
-    tab.sees('No transaction is open')
-    raw_client.RawClient(tab.broker.port).call(hanging_produce('payments', 4711))
-    producer = tab.broker.producer(transactional_id='checkout')
-    producer.init_transactions(20)
-    producer.begin_transaction()
-    producer.produce('payments', b'pending')
+def lag_counts_unread_records(tab: Tab) -> None:
+    tab.broker.command('topic', 'create', 'orders', '-p', '2')
+    producer = tab.broker.producer()
+    for partition, count in (0, 20), (1, 100):
+        for number in range(count):
+            producer.produce('orders', str(number), partition=partition)
     producer.flush(20)
-    expect(tab.rows('Transactions')).to_have_text([re.compile('producer 4711.*hanging.*payments-0', re.S), re.compile('checkout.*Ongoing', re.S)])
-    tab.screenshot('transactions')
-    producer.commit_transaction(20)
-    tab.open('topic', name='payments')
-    expect(tab.records).to_have_count(3)
-    tab.input('Committed only').check()
-    expect(tab.records).to_have_text([re.compile('paid')])
-    tab.follow('Transactions')
-    tab.press('Abort')
-    tab.confirm('Abort transaction')
-    tab.sees('No transaction is open')
-    assert tab.broker.command('consume', 'payments', '-o', 'start', '-e', '--isolation-level', 'read_committed').split() == ['paid', 'pending']
+    with tab.broker.consumer('orders', 'billing', 'my-app', enable_auto_commit=False) as mine:
+        read(mine, 1)
+        mine.commit(offsets=[TopicPartition('orders', 0, 15)], asynchronous=False)
+    tab.open('groups')
+    expect(tab.rows('Groups').get_by_role('cell').last).to_have_text('105')
+    tab.follow('billing')
+    expect(tab.figure('Lag')).to_have_text('105')
+    expect(tab.page.get_by_role('img', name=re.compile('Lag: .* 105 now'))).to_be_visible()
+    tab.broker.command('topic', 'trim', 'orders', '--before', '20')
+    expect(tab.figure('Lag')).to_have_text('80')
 
 
-STORIES = [wrong_group_offset, wrong_topic_name, another_member_has_the_partition, ended_member, deleted_records, transactions]
+def group_without_offsets(tab: Tab) -> None:
+    tab.broker.fill('orders', ORDERS)
+    tab.broker.fill('returns', ['broken'])
+    with tab.broker.consumer('orders', 'billing', 'my-app', auto_offset_reset='latest') as mine:
+        tab.open('group', id='billing')
+        until(lambda: finding(tab, 'The group has skipped records').count(), mine)
+        expect(finding(tab, 'The group has skipped records')).to_contain_text('skipped 5 records')
+    tab.follow('Groups')
+    expect(tab.rows('Groups')).to_contain_text(re.compile('billing.*Empty.*orders', re.S))
+    tab.follow('billing')
+    for topic, cells in ('All topics of the group', ['orders-0', '–', '0', '5']), ('returns', ['returns-0', '–', '0', '1']):
+        tab.press('Reset offsets')
+        tab.input('Topic').select_option(label=topic)
+        tab.press('Dry run')
+        expect(tab.rows('Dry run').get_by_role('cell')).to_have_text(cells)
+        tab.confirm('Reset offsets')
+    for topic, values in ('orders', ORDERS), ('returns', ['broken']):
+        with tab.broker.consumer(topic, 'billing', 'my-app', auto_offset_reset='latest') as mine:
+            assert read(mine, len(values)) == values
+
+
+STORIES = [wrong_group_offset, wrong_topic_name, another_member_has_the_partition, ended_member, deleted_records, lag_counts_unread_records,
+           group_without_offsets]

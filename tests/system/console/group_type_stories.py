@@ -50,7 +50,7 @@ def streams_group(tab: Tab) -> None:
     tab.broker.fill('orders', ORDERS)
     until(lambda: member.heartbeat() == 0 and tab.rows('Members').filter(has_text='[0]').count())
     expect(finding(tab, 'The group has no committed offset')).to_contain_text('earliest')
-    expect(tab.main).not_to_contain_text('The line of the lag')  # there is no lag without an offset
+    expect(tab.figure('Lag')).to_have_text('5')
     tab.screenshot('streams-group')
     tab.press('Set the offsets…')
     member.leave()

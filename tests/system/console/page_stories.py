@@ -74,7 +74,10 @@ def phone_and_themes(tab: Tab) -> None:
     expect(body).to_have_css('background-color', 'rgb(17, 20, 23)')
     tab.screenshot('records-dark')
     tab.page.set_viewport_size({'width': 360, 'height': 740})
+    tab.page.evaluate('scrollTo(0, 0)')
     tab.screenshot('phone-records')
+    for link in tab.page.get_by_role('navigation', name='Sections').get_by_role('link').all():
+        expect(link).to_be_in_viewport(ratio=1)
     for links, text in ((['Partitions'], 'End offset'), (['Configs'], 'retention.ms'), (['Topics'], 'payments'), (['Groups'], 'billing'),
                         (['billing'], 'Committed'), (['Transactions'], 'No transaction'), (['Cluster'], 'leader'), (['Connect'], 'KafkaProducer')):
         tab.follow(*links)
@@ -96,15 +99,15 @@ def three_brokers(tab: Tab) -> None:
     tab.sees('all replicas are in sync')
     expect(tab.rows('Brokers').filter(has_text='running')).to_have_count(3)
     expect(tab.rows('Quorum').filter(has_text='follower')).to_have_count(2)
-    tab.broker.command('up', 'stop', '3', '--port', str(tab.broker.port))
-    expect(tab.rows('Unhealthy partitions').filter(has_text='3: out of sync')).to_have_count(3)
+    tab.broker.node('stop', 3)
+    expect(tab.rows('Unhealthy partitions').filter(has_text='3: down')).to_have_count(3)
     tab.screenshot('cluster')
     tab.follow('Topics')
     expect(tab.rows('Topics')).to_contain_text('3 under-replicated')
 
     def add_damage(route: Route) -> None:  # these brokers have no files to damage
         topic = route.fetch().json()
-        topic['problems'] = ['orders-0 on broker 3 is suspect']
+        topic.update(problems=['orders-0 on broker 3 is suspect'], problem_count=1)
         topic['partitions'][0]['suspect'] = [3]
         route.fulfill(json=topic)
     tab.page.route(re.compile(r'/api/v1/topic\?'), add_damage)

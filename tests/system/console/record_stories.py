@@ -76,6 +76,16 @@ def browse_search_and_follow(tab: Tab) -> None:
     tab.sees('it has left some out')
 
 
+def search_counts_each_record_once(tab: Tab) -> None:
+    tab.broker.fill('events', ['needle' if number % 100 == 99 else 'hay' for number in range(20_002)])
+    for start, searched in ({}, '5,002'), ({'from': 'start'}, '5,099'):  # up to the next match
+        tab.open('topic', name='events', text='needle', **start)
+        tab.sees(f'Searched {searched} of 20,002 records: 50 found')
+    for found in 100, 150, 200:
+        tab.press('Search further')
+        tab.sees(re.compile(f'(of 20,002 records|to the end): {found} found'))
+
+
 def produce_and_delete(tab: Tab) -> None:
     tab.open('topics')
     tab.sees('No topics yet')
@@ -200,7 +210,7 @@ def ten_million_records(tab: Tab) -> None:
         expect(tab.records.first).to_contain_text(first)
         print(f'  the records from {first} on: {time.monotonic() - started:.2f} s')
     tab.open('topic', name='numbers', text='not there')
-    tab.sees(re.compile(r'Searched [\d,]+ of 10,0\d\d,\d+ records: 0 found'))
+    tab.sees(re.compile(r'Searched [\d,]+ of 10,000,000 records: 0 found'))
     expect(tab.button('Search further')).to_be_visible()  # it stops by itself
     tab.screenshot('records-search')
     tab.press('Search further')
@@ -229,8 +239,19 @@ def compact_configure_and_export(tab: Tab) -> None:
     tab.press('Change segment.ms')
     tab.dialog.get_by_role('textbox').fill('123456')
     tab.confirm('Save')
+    expect(tab.rows('Configs').filter(has_text='123456')).to_be_in_viewport()
     configs = tab.broker.command('kafka-configs', '--describe', '--topic', 'state', '--bootstrap-server', tab.broker.bootstrap)
     assert 'cleanup.policy=compact' in configs and 'segment.ms=123456' in configs, configs
+    tab.press('Delete records')
+    expect(tab.dialog).to_contain_text('Its cleanup.policy is compact')
+    tab.press('Change cleanup.policy…')
+    tab.dialog.get_by_role('textbox').fill('compact,delete')
+    tab.confirm('Save')
+    expect(tab.rows('Configs').first).to_contain_text('compact,delete')
+    tab.press('Delete records')
+    expect(tab.dialog).to_contain_text('This deletes up to 6 records')
+    tab.confirm('Delete records')
+    expect(tab.figure('Records')).to_have_text('0')
 
 
 def read_and_write_by_schemas(tab: Tab) -> None:
@@ -238,7 +259,7 @@ def read_and_write_by_schemas(tab: Tab) -> None:
     fields = [{'name': 'item', 'type': 'string'}, {'name': 'count', 'type': 'int', 'default': 1, 'doc': MARKUP}]
     for count in 1, 2:
         schema = json.dumps({'type': 'record', 'name': 'Order', 'fields': fields[:count]})
-        broker.command('schema', 'register', 'orders-value', '-', '--type', 'avro', '--schema-registry', broker.registry_url, lines=schema)
+        broker.register('orders-value', 'avro', schema)
     broker.command('produce', 'orders', '--encode', '--schema-registry', broker.registry_url, lines='{"item": "pizza", "count": 4711}\n')
     broker.command('produce', 'orders', lines='\0\0\0\0\x09unknown\n')
     tab.open('topic', name='orders')
@@ -261,5 +282,5 @@ def read_and_write_by_schemas(tab: Tab) -> None:
 
 
 STORIES = [browse_search_and_follow, read_and_write_by_schemas, produce_and_delete, topic_is_created_again, what_users_wrote_stays_text, record_of_ten_megabytes,
-           compact_configure_and_export]
+           compact_configure_and_export, search_counts_each_record_once]
 LONG_STORIES = [ten_million_records]
