@@ -513,7 +513,7 @@ Examples:
           "--partitioner", options->partitioner,
           "How keys choose partitions: murmur2 as in Java, crc32 as in librdkafka, or fnv1a "
           "as in Sarama (default: as the topic's keys show, or else murmur2)")
-      ->check(CLI::IsMember({"murmur2", "crc32", "fnv1a"}))
+      ->check(one_of({"murmur2", "crc32", "fnv1a"}))
       ->excludes("--partition");
   command->add_flag("--json", options->json, "Lines are JSON, as `consume -f json` prints them")
       ->excludes(separator);
