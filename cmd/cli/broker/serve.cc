@@ -34,6 +34,7 @@
 #include "cmd/cli/kafka_home/log_lines.h"
 #include "cmd/cli/terminal/standard_streams.h"
 #include "cmd/platform/os/allocator.h"
+#include "cmd/platform/os/free_memory_guard.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/os/machine_memory.h"
 #include "cmd/platform/os/own_image.h"
@@ -236,6 +237,7 @@ int run_node(const BrokerRun& run, Properties properties, KafkaLines kafka_lines
 
   server::Shard shard;
   keep_returning_memory(shard);
+  const os::FreeMemoryGuard free_memory(static_cast<size_t>(config->memory().total));
   server::HostMachine machine(shard, *config);
   // Outlives the node, whose destructor waits for the disks, too.
   std::optional<server::StopWatchdog> watchdog;

@@ -67,7 +67,7 @@ http::ServerResponse with_claim(http::ServerResponse response, MemoryClaim claim
   size_t bytes = 0;
   for (const std::string& piece : response.body) bytes += piece.size();
   // The server joins several pieces into a copy.
-  claim->shrink_to(response.body.size() > 1 ? 2 * bytes : bytes);
+  claim->resize(response.body.size() > 1 ? 2 * bytes : bytes);
   response.receipt =
       std::make_shared<http::Receipt>([claim = std::move(claim)](bool /*is_written*/) {});
   return response;

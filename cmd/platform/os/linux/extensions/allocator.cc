@@ -1,8 +1,11 @@
 #include "cmd/platform/os/allocator.h"
 
 #include <cstddef>
+#include <fstream>
+#include <string>
 
 #include <malloc.h>
+#include <unistd.h>
 
 // A program has one of the two allocators.  A strong reference would link the other one, too.
 #pragma weak mallopt
@@ -26,6 +29,14 @@ bool has_jemalloc() {
   return &::mallctl != nullptr;
 }
 
+template <typename Value>
+Value read_option(const char* name) {
+  Value value = 0;
+  size_t size = sizeof(value);
+  ::mallctl(name, &value, &size, nullptr, 0);
+  return value;
+}
+
 }  // namespace
 
 void join_freed_blocks() {
@@ -38,6 +49,28 @@ void return_free_memory() {
 
 void return_unused_memory() {
   if (has_jemalloc()) ::mallctl(kDecayAllArenas, nullptr, nullptr, nullptr, 0);
+}
+
+void set_keeps_free_memory(bool keeps) {
+  if (!has_jemalloc()) {
+    if (!keeps) return_free_memory();
+    return;
+  }
+  ssize_t decay_ms = keeps ? read_option<ssize_t>("opt.dirty_decay_ms") : 0;
+  // This fails for an arena that no thread has used, which has nothing to return.
+  for (auto arena = read_option<unsigned>("opt.narenas"); arena-- > 0;) {
+    const std::string name = "arena." + std::to_string(arena) + ".dirty_decay_ms";
+    ::mallctl(name.c_str(), nullptr, nullptr, &decay_ms, sizeof(decay_ms));
+  }
+}
+
+size_t anonymous_bytes() {
+  size_t mapped = 0;
+  size_t resident = 0;
+  size_t of_files = 0;
+  std::ifstream pages("/proc/self/statm");
+  if (!(pages >> mapped >> resident >> of_files)) return 0;
+  return (resident - of_files) * static_cast<size_t>(::sysconf(_SC_PAGESIZE));
 }
 
 }  // namespace os
