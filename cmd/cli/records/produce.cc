@@ -106,8 +106,9 @@ class RecordEdits {
         return client::wrong("a header is name=value, not \"" + header + "\"");
       headers.emplace_back(header.substr(0, equals), header.substr(equals + 1));
     }
-    auto encoding = ProduceEncoding::create(options.encoding, options.topic,
-                                            options.may_have_keys(), properties);
+    auto encoding =
+        ProduceEncoding::create(options.encoding, options.topic,
+                                options.may_have_keys() && !options.allows_plain, properties);
     if (!encoding.ok()) return encoding.error();
     RecordEdits records(options, *std::move(encoding));
     records.headers_ = std::move(headers);

@@ -1,7 +1,10 @@
 #include "cmd/client/records/topic_sample.h"
 
 #include <algorithm>
+#include <cmath>
+#include <functional>
 #include <set>
+#include <string_view>
 #include <tuple>
 #include <vector>
 
@@ -74,18 +77,23 @@ std::optional<Partitioner> partitioner_of_topic(Client& client, const std::strin
   const SampledTopic found = describe_sampled_topic(client, topic);
   if (found.partition_count < 2) return std::nullopt;
   std::vector<Partitioner> fitting(kPartitioners.begin(), kPartitioners.end());
-  bool has_keys = false;
+  std::set<size_t> key_hashes;
   sample_partitions(client, found.led_partitions, [&](const FetchedRecord& fetched) {
     // librdkafka sends an empty key to any partition.
     const std::string_view key = fetched.record.key.value_or("");
     if (key.empty()) return;
-    has_keys = true;
+    key_hashes.insert(std::hash<std::string_view>()(key));
     std::erase_if(fitting, [&](Partitioner partitioner) {
       return partition_of_key(partitioner, key, found.partition_count) !=
              fetched.partition.partition;
     });
   });
-  if (!has_keys || fitting.empty()) return std::nullopt;
+  // A few keys fit some partitioner by chance, also if their producer has chosen the partitions itself.
+  constexpr size_t kKeysMin = 3;
+  constexpr double kPlacementsMin = 16;
+  const double placements = std::pow(found.partition_count, key_hashes.size());
+  if (key_hashes.size() < kKeysMin || placements < kPlacementsMin || fitting.empty())
+    return std::nullopt;
   return fitting.front();
 }
 

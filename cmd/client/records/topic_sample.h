@@ -18,7 +18,7 @@ void sample_topic(Client& client, const std::string& topic,
                   absl::FunctionRef<void(const FetchedRecord&)> visit);
 
 // Returns the partitioner that puts each of the newest keys where it is.  If several do, the most
-// common one wins.  Returns nothing if the topic has one partition or no keys, or if none fits.
+// common one wins.  Returns nothing if the topic has one partition or few keys, or if none fits.
 std::optional<Partitioner> partitioner_of_topic(Client& client, const std::string& topic);
 
 }  // namespace client

@@ -32,9 +32,11 @@ std::optional<RecordText> RecordTexts::of(const wire::RecordView& record, Part p
   text.note.suffix = data.substr(data.size() - readable->window_size);
   data.resize(data.size() - readable->window_size);
   text.note.message = schema->message_of(data);
-  // Some producers write what their schema does not allow.  Then the patch is for the JSON itself.
   const auto again = schema->encode(text.json, text.note.message);
-  if (!again || *again != data) text.note.patch = make_patch(again ? *again : text.json, data);
+  // The patch is for the JSON itself if the producer has not kept to its schema.  So is that of a JSON
+  // Schema, whose encoder drops escapes: the patch would have a copy of each escaped text.
+  const bool is_of_json = !again || schema->type() == schema::Type::kJson;
+  if (!again || *again != data) text.note.patch = make_patch(is_of_json ? text.json : *again, data);
   return text;
 }
 

@@ -119,7 +119,11 @@ wire::Result<std::string> TopicEncoder::encode_noted(FileRecord& record, Part pa
   if (!note.patch.empty() && !bytes) {
     bytes = restore_misfit(note, json, bytes.error());
   } else if (!note.patch.empty()) {
-    const auto original = apply_patch(std::string_view(*bytes).substr(kIdPrefixBytes), note.patch);
+    const auto found = parsed(*schemas_.find(*note.name));
+    const bool is_of_json = found && (*found)->type() == schema::Type::kJson;
+    const auto original = apply_patch(
+        is_of_json ? std::string_view(json) : std::string_view(*bytes).substr(kIdPrefixBytes),
+        note.patch);
     if (!original) return original.error();
     if (*original) bytes->replace(kIdPrefixBytes, std::string::npos, **original);
   }

@@ -13,7 +13,8 @@ bool is_still_registered(const registry::RegistryClient& registry, const ChosenS
   const auto object = registry.call({.target = fmt::format("/schemas/ids/{}?subject={}", chosen.id,
                                                            wire::percent_encoded(chosen.subject))});
   return object.ok() && (*object)["subject"].text() == chosen.subject &&
-         (*object)["version"].integer() == chosen.version && !(*object)["deleted"].is_true();
+         (*object)["version"].integer() == chosen.version &&
+         (*object)["ts"].integer() == chosen.registered_ms && !(*object)["deleted"].is_true();
 }
 
 }  // namespace

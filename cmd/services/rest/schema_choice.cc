@@ -127,13 +127,14 @@ Result<ChosenSchema> fetch_schema(const RegistryClient& registry, const SchemaCh
   const auto object = object_of(registry, *subject, choice);
   if (!object) return object.error();
   ChosenSchema chosen{*subject, number_in((*object)["id"]), number_in((*object)["version"]),
-                      (*object)["schema"].text()};
+                      (*object)["schema"].text(), (*object)["ts"].integer()};
   // A field that they would encrypt must not be written in the clear.
   if (registry::has_data_rules((*object)["ruleSet"])) {
     return Problem{Code::kBadSchema,
                    chosen.name() + " has rules, which only Confluent's serializers run"};
   }
-  if (earlier != nullptr && earlier->id == chosen.id && earlier->text == chosen.text) {
+  if (earlier != nullptr && earlier->id == chosen.id && earlier->text == chosen.text &&
+      earlier->registered_ms == chosen.registered_ms) {
     chosen.parsed = earlier->parsed;
     chosen.import_bytes = earlier->import_bytes;
   } else if (auto parsed = parse_with_imports(registry, *object, chosen); !parsed) {

@@ -29,6 +29,8 @@ struct ChosenSchema {
   int32_t id = 0;
   int32_t version = 0;
   std::string text;
+  // After a reset, an id may come back with the same text and with other imports.
+  std::optional<int64_t> registered_ms = std::nullopt;
   schema::SchemaPtr parsed = nullptr;
   size_t import_bytes = 0;  // of the texts that it refers to
 

@@ -17,7 +17,7 @@ SECRET = b'anna@example.com'
 # The schema, and the data as Go's hamba/avro, a Protobuf library with another order of fields, and Python's json.dumps() write it.
 FOREIGN = {'AVRO': (json.dumps(PARCEL), b'\2\1\x22\x20' + SECRET + b'\0'),
            'PROTOBUF': ('syntax = "proto3"; message Parcel { int32 day = 1; string tag = 2; }', b'\0\x12\x10' + SECRET + b'\x18\7\x08\1'),
-           'JSON': ('{"type": "object"}', b'{"day": 1, "tag": "' + SECRET + b'"}')}
+           'JSON': ('{"type": "object"}', b'{"day": 1, "city": "\\u041a\\u0438", "tag": "' + SECRET + b'"}')}
 
 
 def export_of_other_producers() -> Local:
@@ -39,11 +39,11 @@ def only_edited_records_are_encoded_anew() -> None:
     for kind in FOREIGN:
         path = Path(f'seed/records/{kind}.jsonl')
         kept, masked = (json.loads(line) for line in path.read_bytes().splitlines())
-        assert b'anna' not in base64.b64decode(masked['value_patch'])
+        assert not any(text in base64.b64decode(masked['value_patch']) for text in (b'anna', b'u041a'))
         # Another layout of a line is no edit.
         path.write_text(json.dumps(kept) + '\n' + json.dumps(masked).replace(SECRET.decode(), 'x'))
     seeded = Local(START)
-    for kind, anew in {'AVRO': b'\2\2\2x\0', 'PROTOBUF': b'\0\x08\1\x12\1x', 'JSON': b'{"day":1,"tag":"x"}'}.items():
+    for kind, anew in {'AVRO': b'\2\2\2x\0', 'PROTOBUF': b'\0\x08\1\x12\1x', 'JSON': b'{"day":1,"city":"\xd0\x9a\xd0\xb8","tag":"x"}'}.items():
         original = values(source.bootstrap, kind)[0]
         equal(values(seeded.bootstrap, kind), [original, original[:5] + anew])
 

@@ -83,6 +83,17 @@ def writers_follow_the_keys_of_a_topic() -> None:
         equal((len(found), len({(record[0], record[2]) for record in found})), (3 * len(KEYS), len(KEYS)))
 
 
+def one_key_in_a_chosen_partition_shows_no_partitioner() -> None:
+    at = Local().bootstrap
+    for partition in range(3):
+        topic = f'chosen-{partition}'
+        odradek(at, f'topic create {topic} -p 3')
+        odradek(at, f'produce {topic} -K : -p {partition}', given='first:value\n')
+        odradek(at, f'produce {topic} -K :', given=''.join(f'{key}:value\n' for key in KEYS))
+    homes = {(record[0], record[2]) for partition in range(3) for record in records(at, f'chosen-{partition}')}
+    equal(len(homes), 3 + len(KEYS))
+
+
 def a_new_topic_gets_the_named_partitioner() -> None:
     save({'seed/users.json': [{'id': key} for key in KEYS], 'seed/odradek.json': {'topics': {'users': {'key': 'id', 'partitioner': 'crc32'}}}})
     at = Local(f'dev --memory --set num.partitions=6 {SEED}').bootstrap
@@ -92,4 +103,4 @@ def a_new_topic_gets_the_named_partitioner() -> None:
 
 
 STORIES = [edited_keys_go_to_their_own_partitions, chosen_partitions_come_back, another_number_of_partitions, writers_follow_the_keys_of_a_topic,
-           a_new_topic_gets_the_named_partitioner]
+           one_key_in_a_chosen_partition_shows_no_partitioner, a_new_topic_gets_the_named_partitioner]

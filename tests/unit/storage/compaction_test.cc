@@ -52,8 +52,9 @@ TEST_F(CompactionTest, HoldsNoSegmentOpenAtItsEnd) {
 // If the batch stayed and the tombstone went, its key would come back.
 TEST_F(CompactionTest, ABatchThatInflatesTooFarEndsItAndIsNotDamaged) {
   const auto log = open();
-  append_keyed(*log, {{"a", std::string(20'000, 'x')}},
-               {.compression = {.type = wire::CompressionType::kZstd, .level = std::nullopt}});
+  wire::BatchOptions compressed;
+  compressed.compression.type = wire::CompressionType::kZstd;
+  append_keyed(*log, {{"a", std::string(20'000, 'x')}}, compressed);
   append_keyed(*log, {{"a", std::nullopt}});
   seal(*log);
   const auto done = compact(*log, {.inflate_limit = 10'000});

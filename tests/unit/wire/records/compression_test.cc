@@ -297,7 +297,9 @@ class LittleMemory : public EveryCodec {
 
   // Returns the number of records that have come back as they were.
   static Result<int> build_and_walk(int count, const std::string& value) {
-    RecordBatchBuilder builder({.compression = {.type = GetParam(), .level = std::nullopt}});
+    BatchOptions options;
+    options.compression.type = GetParam();
+    RecordBatchBuilder builder(options);
     for (int i = 0; i < count; ++i) builder.append(i, "key", value);
     EXPECT_GT(builder.plain_size(), static_cast<size_t>(count) * value.size());
     int equal = 0;

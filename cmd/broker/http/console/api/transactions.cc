@@ -244,7 +244,8 @@ http::ServerResponse abort_by_id(Call& call) {
   // Its producer may have been quicker.
   const auto after = client::describe_transaction(call.client, id);
   if (!after.ok()) return error_response(after.error());
-  if (after->state == "PrepareAbort" || after->state == "CompleteAbort") return json_response("{}");
+  const bool is_aborted = after->state == "PrepareAbort" || after->state == "CompleteAbort";
+  if (is_aborted && after->start_ms == open->start_ms) return json_response("{}");
   return error_response(
       409, "INVALID_TXN_STATE",
       fmt::format("A producer has used the transactional id meanwhile, and its state is now {}. "
