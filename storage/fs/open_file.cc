@@ -105,7 +105,11 @@ wire::Status OpenFile::make_writes(WriteMark last, Caching caching, WriteQueue& 
     if (run.count == 0) break;
     const auto file = get();
     failure_ = file ? make(**file, run.joined, caching) : file.error();
-    if (!failure_) break;
+    if (!failure_) {
+      // A reader may have made the write.  The directory must not stay online until the next sync.
+      queue.add([failure = failure_](FileSystem&) { return failure; });
+      break;
+    }
     if (run.joined.deferred) queue.note_deferred(-run.joined.size);
     const std::lock_guard lock(mutex_);
     writes_.erase(writes_.begin(), writes_.begin() + static_cast<ptrdiff_t>(run.count));

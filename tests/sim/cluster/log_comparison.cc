@@ -22,6 +22,11 @@ wire::Result<storage::FetchedRecords> read_now(storage::Log& log,
   log.directory().stop_queuing();
   auto read = log.read(request);
   log.directory().start_queuing();
+  // The read may have made a deferred write, whose failure then waits in the queue.
+  if (!read) {
+    log.directory().stop_queuing();
+    log.directory().start_queuing();
+  }
   return read;
 }
 

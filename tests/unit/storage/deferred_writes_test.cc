@@ -251,6 +251,16 @@ TEST_F(DeferredWritesTest, AFailedWriteFailsItsSyncAndTheDirectory) {
   EXPECT_FALSE(node_->ok());
 }
 
+TEST_F(DeferredWritesTest, AFailedWriteThatNoSyncAwaitsFailsTheDirectory) {
+  ASSERT_TRUE(log().append_as_leader(make_batch({.tag = "a", .value_size = kLarge}), 0).ok());
+  const std::shared_ptr<File> file = log().segments()[0].file().value();
+  files_.plan(Fault::kFail, 1);
+  ASSERT_FALSE(file->make_writes(file->last_write(), Caching::kKeep).ok());
+  log().directory().watch();
+  node_->disk.run_all();
+  EXPECT_FALSE(node_->ok());
+}
+
 TEST_F(DeferredWritesTest, WhileTheDiskHangsAppendsCountAgainstTheLimitOfTheQueue) {
   append(0, "a", kLarge);
   node_->clock.advance(1'000);
