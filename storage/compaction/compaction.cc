@@ -6,8 +6,8 @@
 #include <fmt/core.h>
 
 #include "storage/log/checked_scanner.h"
-#include "wire/records/message_set.h"
 #include "wire/records/compression.h"
+#include "wire/records/message_set.h"
 
 namespace storage {
 

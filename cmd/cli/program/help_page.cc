@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -62,7 +61,7 @@ std::string names_with_value(const CLI::Option& option) {
   return std::string(wire::trim(wire::join(names, ", ") + " " + value_name(option)));
 }
 
-std::vector<std::string> sorted_names(const std::set<CLI::Option*>& options) {
+std::vector<std::string> sorted_names(const auto& options) {
   std::vector<std::string> names;
   names.reserve(options.size());
   for (const CLI::Option* option : options)

@@ -363,7 +363,13 @@ wire::Status RecordReader::show(const TopicPartition& name,
             partition.next = record.offset + 1;
             return go_on;
           });
-      if (!walked.ok()) return walked;
+      if (!walked.ok()) {
+        return wire::Error{
+            walked.error().code,
+            fmt::format("{} cannot be read at the offsets {} to {}: {}. Read from a later offset",
+                        name.to_string(), batch.base_offset(), batch.last_offset(),
+                        walked.error().detail)};
+      }
     }
     if (go_on) partition.next = std::max(partition.next, batch.next_offset());
   }

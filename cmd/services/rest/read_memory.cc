@@ -20,6 +20,9 @@ bool ReadClaim::admit(size_t fetched_bytes) {
   constexpr std::chrono::seconds kPatience{5};
   constexpr size_t kUnclaimedBytesMax = size_t{8} << 10;
   if (fetched_bytes <= kUnclaimedBytesMax) return true;
+  // One record takes five times its size on its way, and the share is a twentieth of the memory.
+  is_too_large_ = fetched_bytes > 2 * std::max(memory_.share_->limit_bytes(), size_t{1} << 20);
+  if (is_too_large_) return false;
   // The JSON grows by doubling.  Compressed records may fill a whole page.
   const auto page_bytes = static_cast<size_t>(memory_.page_bytes());
   const size_t bytes = std::max(3 * fetched_bytes, std::min(16 * fetched_bytes, 2 * page_bytes));
@@ -40,6 +43,11 @@ bool ReadClaim::admit(size_t fetched_bytes) {
 }
 
 Problem ReadClaim::problem_of(const wire::Error& error) const {
+  if (is_too_large_) {
+    return {Code::kKafkaError,
+            "the next batch is too large for this broker's memory. Read it with a Kafka client, or "
+            "give the broker more memory"};
+  }
   if (!is_refused_) return error;
   return {Code::kUnavailable,
           "other reads take all memory that this broker has for them. Try again, or give it more "

@@ -51,6 +51,7 @@ class ReadClaim {
   std::unique_ptr<http::MemoryShare::Claim> claim_;
   size_t claimed_bytes_ = 0;
   bool is_refused_ = false;
+  bool is_too_large_ = false;
 };
 
 }  // namespace rest

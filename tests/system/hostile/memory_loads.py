@@ -198,6 +198,11 @@ def rest_consumers(ports, factor):
         expect(offsets == list(range(count)), f'a consumer has read {offsets}')
         call(ports.rest, 'DELETE', path)
     in_parallel(60, 60 * factor, consume)
+    client.create_topic('large', max_message_bytes='50000000')
+    write(client, 'large', produce_request('large', record_batch(bytes(13 << 20))))
+    status, text = call(ports.rest, 'GET', '/topics/large/partitions/0/records?offset=0')
+    expect(status == 200 or b"too large for this broker's memory" in text, f'a large record got {status}: {text[:200]}')
+    delete_topic(client, 'large')
     return f'{60 * factor} consumers of 4 MB'
 
 

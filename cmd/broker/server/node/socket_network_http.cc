@@ -168,6 +168,9 @@ wire::Status SocketNetwork::open_service(const HttpService& service, HttpPorts& 
     http::ServerOptions& limits = options->limits;
     limits.connections_setting = service.connections_setting;
     limits.connections_max = static_cast<size_t>(config_.get_int(service.connections_setting));
+    // Idle connections are closed only at that limit, which must come before that of the process.
+    if (!config_.given().contains(service.connections_setting))
+      limits.connections_max = std::min(limits.connections_max, descriptor_limit() / 8);
     service.set_limits(limits);
     auto serve = [serve = service.serve, names = http_ports::OwnNames(names_of(*options))](
                      http::ServerRequest&& request, wire::Reply<http::ServerResponse> reply) {
