@@ -9,7 +9,7 @@ from pathlib import Path
 
 SHELL = re.compile(rb'#!.*\b(ba)?sh\b')
 # Tests need no annotations. The shared library and the other system tests have them, and keep them.
-UNTYPED = re.compile(r'^tests/(?!lib/|system/)|^tests/system/(chaos|hostile|platforms|startup|three-nodes)/|^compat/apache/(oracle|releases)/|_test\.py$')
+UNTYPED = re.compile(r'^tests/(?!lib/|system/)|^tests/system/(chaos|hostile|platforms|startup|three-nodes)/|^compat/apache/(oracle|releases)/|_test\.py$|^examples/billing/test_')
 PACKAGES = ['tests/lib/harness', 'packaging/python/odradek']
 
 

@@ -78,7 +78,8 @@ ProducerState PackedProducer::state() const {
   state.coordinator_epoch = static_cast<wire::Epoch>(next());
   state.last_timestamp = next();
   state.open_transaction_offset = next();
-  for (ProducedBatch batch = before_first_batch(state); at != end;) {
+  ProducedBatch batch = before_first_batch(state);
+  while (at != end) {
     batch.offset_delta = static_cast<int32_t>(next());
     batch.last_sequence = static_cast<int32_t>(next() + batch.last_sequence + batch.offset_delta);
     batch.last_offset = wrapping_sum(batch.last_offset, next());

@@ -72,6 +72,8 @@ def literals(source: str) -> Iterator[str]:
 def wrong_in_command(line: str) -> str:
     """What the program does not have of these words behind `odradek`; empty if it has all."""
     words = [word.strip('.,:"\'') for word in line.split()]
+    if words[:1] == ['help']:
+        words = words[1:]
     if not words or words[0] in PROSE or words[0] in tools() or not WORD.fullmatch(words[0]):
         return ''
     verbs: tuple[str, ...] = ()

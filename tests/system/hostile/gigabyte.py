@@ -19,8 +19,8 @@ MEMORY_BYTES_MAX = 100 * MIB
 WRITERS = (
     'produce in {home}/records.jsonl -b {at}',
     'produce in {home}/records.jsonl --format jsonl --key-field id -b {at}',
-    'produce in {home}/records.json -b {at}',
-    'produce in {home}/records.csv -b {at}',
+    'produce in {home}/records.json --format json -b {at}',
+    'produce in {home}/records.csv --format csv -b {at}',
     'import {home}/export --rename big=in -b {at}',
     'kafka-console-producer --topic in --bootstrap-server {at}',
     'kcat -P -t in -b {at}',

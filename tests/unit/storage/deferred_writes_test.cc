@@ -254,6 +254,9 @@ TEST_F(DeferredWritesTest, AFailedWriteFailsItsSyncAndTheDirectory) {
 TEST_F(DeferredWritesTest, AFailedWriteThatNoSyncAwaitsFailsTheDirectory) {
   ASSERT_TRUE(log().append_as_leader(make_batch({.tag = "a", .value_size = kLarge}), 0).ok());
   const std::shared_ptr<File> file = log().segments()[0].file().value();
+  const std::shared_ptr<WriteQueue> queue = log().directory().write_queue();
+  ASSERT_TRUE(queue->finish(queue->last()).ok());
+  ASSERT_GT(queue->deferred_bytes(), 0);
   files_.plan(Fault::kFail, 1);
   ASSERT_FALSE(file->make_writes(file->last_write(), Caching::kKeep).ok());
   log().directory().watch();
