@@ -1,4 +1,5 @@
 """rpk's ACLs, users, configs and version, tools that delete or abort, and the image's scripts for secured brokers of the years with ZooKeeper."""
+import errno
 import json
 import os
 import pathlib
@@ -88,7 +89,13 @@ def typed_in_a_terminal(broker: str, *passwords: str) -> str:
             while not shown.endswith(prompt):
                 shown += os.read(keyboard, 1)
             os.write(keyboard, password.encode() + b'\n')
-    shown += os.read(keyboard, 4096)
+    # The terminal hands on its output in pieces, and reports EIO after the last one.
+    try:
+        while piece := os.read(keyboard, 4096):
+            shown += piece
+    except OSError as error:
+        if error.errno != errno.EIO:
+            raise
     os.close(keyboard)
     return shown.decode()
 
