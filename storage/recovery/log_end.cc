@@ -147,14 +147,14 @@ void note_unconfirmed_batch(LoadingLog& log, const EpochRecovery& epochs, const 
 wire::Status find_log_end(LoadingLog& log, SegmentRecovery& recovery) {
   const auto& segments = log.segments.all();
   if (segments.empty()) return prepare_active_segment(log);
-  auto end = segments.back()->read_next_offset();
+  auto end = segments.back()->resume_at_end();
   if (!end && end.error().code == wire::ErrorCode::kCorruptMessage) {
     auto cut = recovery.recover(segments.size() - 1);
     // Only padding counts as a torn end here.
     if (!cut || *cut != SegmentRecovery::Cut::kTorn)
       wire::log::warn("after a clean shutdown: {}", end.error().detail);
     if (!cut) return cut.error();
-    end = segments.back()->read_next_offset();
+    end = segments.back()->resume_at_end();
   }
   if (!end) return end.error();
   log.segments.end_offset = *end;

@@ -260,22 +260,34 @@ wire::Result<std::optional<LogEntry>> Segment::find_by_timestamp(wire::Timestamp
   }
 }
 
-wire::Result<wire::Offset> Segment::read_next_offset() {
+wire::Result<Segment::LastBatch> Segment::read_last_batch() {
   const auto from = scan_start(INT64_MAX);
   if (!from) return from.error();
   const auto open = file();
   if (!open) return open.error();
   SegmentScanner scanner(**open, *from, size_, SegmentScanner::Read::kHeaders);
-  wire::Offset next = base_offset_;
+  LastBatch last{.last_offset = base_offset_ - 1};
   for (;;) {
     const auto more = scanner.next();
     if (!more) return more.error();
     if (!*more) break;
-    next = scanner.entry().last_offset + 1;
+    last = {scanner.entry().last_offset, scanner.entry().size};
   }
   if (scanner.invalid()) return corrupt(scanner);
-  last_batch_ = {next - 1, scanner.entry().size};
-  return next;
+  return last;
+}
+
+wire::Result<wire::Offset> Segment::read_next_offset() {
+  const auto last = read_last_batch();
+  if (!last) return last.error();
+  return last->last_offset + 1;
+}
+
+wire::Result<wire::Offset> Segment::resume_at_end() {
+  const auto last = read_last_batch();
+  if (!last) return last.error();
+  last_batch_ = *last;
+  return last->last_offset + 1;
 }
 
 wire::Result<wire::TimestampMs> Segment::first_timestamp() {

@@ -140,6 +140,8 @@ class Segment {
   wire::Result<IndexedOffsets> indexed_offsets();
   // Where the records end: one past the last offset, the base offset if there are none.
   wire::Result<wire::Offset> read_next_offset();
+  // Does the same for the active segment, and notes its last batch for index_last_batch().
+  wire::Result<wire::Offset> resume_at_end();
   // What the time index says, as Kafka does: of a sealed segment that is the truth.
   wire::Result<MaxTimestamp> max_timestamp();
   // Has a job read what that needs, also if the directory is not queuing.  False until the job has ended.
@@ -277,6 +279,9 @@ class Segment {
     wire::Offset last_offset = 0;
     int64_t size = 0;  // 0: there is none, or it has not been read
   };
+
+  // No checksum covers the offset, which may be damaged.
+  wire::Result<LastBatch> read_last_batch();
 
   struct LastTimeEntry {
     bool is_read = false;  // set on the shard

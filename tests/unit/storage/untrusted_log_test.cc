@@ -363,6 +363,26 @@ TEST_F(UntrustedLogTest, ARecoveryThatEndsTheLogAfterARaisedBatchCutsThatToo) {
   EXPECT_TRUE(is_marked(Cause::kLostEnd));
 }
 
+TEST_F(UntrustedLogTest, ARaisedBatchThatEndsASegmentNewerThanTheManifestIsLeftToARead) {
+  const std::string manifest = content("/a/tweets-0/manifest");
+  const auto raised = static_cast<size_t>(log_->segments().active().size());
+  append(*log_, {.count = 4});
+  ASSERT_TRUE(log_->roll().ok());
+  append(*log_);
+  settle();
+  put("/a/tweets-0/manifest", manifest);
+  std::string bytes = content(path(12, kLogSuffix));
+  bytes[raised + kLastByteOfOffset] = 16 + 4;
+  put(path(12, kLogSuffix), bytes);
+  start();
+  expect_invariants(log_->check_invariants());
+  EXPECT_EQ(log_->log_end_offset(), 21);
+  Offset damage = wire::kNoOffset;
+  log_->checks().set_listener([&damage](Offset offset) { damage = offset; });
+  EXPECT_FALSE(read(16).ok());
+  EXPECT_EQ(damage, 16);
+}
+
 TEST_F(UntrustedLogTest, ATruncationEndsTheLogBeforeARaisedBatchThatHasAnIndexEntry) {
   append(*log_, {.value_size = 5'000});
   const auto indexed = static_cast<size_t>(log_->segments().active().size());
