@@ -55,6 +55,8 @@ struct StorageServices {
   bool checks_on_threads = true;
   // Each log directory's journal may have so many blocks of 1 MiB, and four times as many at a high rate.
   size_t journal_blocks_max = 64;
+  // A snapshot of more producers is written in slices. One of these takes about half a millisecond.
+  size_t producers_per_slice = 5'000;
   wire::DurationMs lag_time_max_ms = INT64_MAX;  // replica.lag.time.max.ms
 };
 

@@ -11,8 +11,6 @@ namespace {
 
 // A recovery replays the producers of at most so many bytes below the recovery point.
 constexpr int64_t kBytesPerSnapshot = int64_t{64} << 20;
-// So many are encoded and written in about half a millisecond.
-constexpr size_t kProducersPerSlice = 5'000;
 // A start removes it.
 constexpr std::string_view kSlicedSnapshotFile = "producers.snapshot.tmp";
 
@@ -46,6 +44,10 @@ int64_t LogProducers::snapshot_bytes() const {
   return static_cast<int64_t>(states_.size() * kSnapshotEntrySize);
 }
 
+bool LogProducers::fits_one_slice() const {
+  return states_.size() <= folder_.directory().services().producers_per_slice;
+}
+
 // A write that finds no room takes the directory offline.
 bool LogProducers::has_room_for_snapshot() const {
   const auto space = folder_.directory().space();
@@ -76,7 +78,7 @@ wire::Status LogProducers::take_snapshot() {
   auto file = create_file(folder_.path_of(offset, kSnapshotSuffix));
   if (!file) return folder_.fail(file.error());
   wire::Status status;
-  if (states_.size() <= kProducersPerSlice) {
+  if (fits_one_slice()) {
     status = (*file)->write(0, encode_producer_snapshot(states_));
   } else {
     SlicedSnapshot snapshot{offset, SnapshotEncoder(states_.table()), *file};
@@ -91,7 +93,7 @@ wire::Status LogProducers::begin_snapshot() {
   const LogDirectory& directory = folder_.directory();
   // Another thread than the shard loads and closes the logs.
   const bool has_turns = directory.is_queuing() || !directory.services().queues_calls;
-  if (states_.size() <= kProducersPerSlice || !has_turns || has_snapshot_at(segments_.end_offset))
+  if (fits_one_slice() || !has_turns || has_snapshot_at(segments_.end_offset))
     return take_snapshot();
   is_snapshot_owed_ = sliced_ != nullptr || !has_room_for_snapshot();
   if (is_snapshot_owed_) return {};
@@ -107,13 +109,14 @@ wire::Status LogProducers::begin_snapshot() {
 wire::Status LogProducers::prepare_deletion_below(wire::Offset offset) {
   const bool is_missing = sliced_ != nullptr || is_snapshot_owed_;
   if (!is_missing || (!snapshots_.empty() && snapshots_.back() > offset)) return {};
+  // On a full disk the deletion goes first, because it makes the room. The snapshot stays owed.
   return has_room_for_snapshot() ? take_snapshot() : wire::Status();
 }
 
 wire::Status LogProducers::write_slice(SlicedSnapshot& snapshot) {
   const int64_t position = snapshot.encoder.position();
-  wire::Status status =
-      snapshot.file->write(position, snapshot.encoder.next_entries(kProducersPerSlice));
+  const size_t count = folder_.directory().services().producers_per_slice;
+  wire::Status status = snapshot.file->write(position, snapshot.encoder.next_entries(count));
   if (!status || !snapshot.encoder.is_done()) return status;
   return snapshot.file->write(0, snapshot.encoder.header());
 }

@@ -80,6 +80,7 @@ class LogProducers {
   };
 
   int64_t snapshot_bytes() const;
+  bool fits_one_slice() const;
   bool has_room_for_snapshot() const;
   wire::Result<std::shared_ptr<File>> create_file(const std::string& path);
   wire::Status write_slice(SlicedSnapshot& snapshot);

@@ -92,6 +92,7 @@ SimSettings draw_settings(uint64_t seed, const RunOptions& options) {
   if (drawn.one_by_one || random.below(2) == 0) drawn.transaction_timeout_ms = 60'000;
   if (drawn.one_by_one) drawn.peer_timeout_ms = 30'000;
   if (random.below(100) < 60) drawn.uncached_bytes_min = random.below(2) == 0 ? 1 : 200;
+  if (random.below(100) < 25) drawn.producers_per_slice = 1 + random.below(2);
   return drawn;
 }
 

@@ -200,6 +200,7 @@ void SimNode::on_ready() {
   if (node().broker() == nullptr) return;
   storage::LogDirectory& directory = services().quorum.raft->log().directory();
   directory.services().journal_blocks_max = world_.settings.journal_blocks_max;
+  directory.services().producers_per_slice = world_.settings.producers_per_slice;
   world_.trace("node {} is unfenced, epoch {}", address_, node().broker()->lifecycle().epoch());
   node().quorum().loader().add_listener(process_->meddler);
 }
