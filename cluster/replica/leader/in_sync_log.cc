@@ -20,8 +20,8 @@ std::string explain_cause(const InSyncEvent& event) {
       return "it has caught up";
     case Cause::kNotFetching:
       return fmt::format(
-          "it has not fetched for replica.lag.time.max.ms={}. Check that broker, its disk and the "
-          "network",
+          "it has not fetched lately, nor caught up for replica.lag.time.max.ms={}. Check that "
+          "broker, its disk and the network",
           event.lag_time_max_ms);
     case Cause::kBehind:
       return fmt::format(

@@ -83,8 +83,9 @@ InSyncEvent InSyncReplicas::describe_lag(NodeId follower, Offset leader_end) con
                     .cause = InSyncEvent::Cause::kNotFetching,
                     .lag_time_max_ms = services_.replica_lag_time_max_ms};
   const FollowerState* const state = followers_.find(follower);
+  // A follower that stops while it is behind has fetched at the beginning of the lag time.
   if (state != nullptr && state->log_end_offset != wire::kNoOffset &&
-      services_.clock.monotonic_ms() - state->last_fetch_ms <= event.lag_time_max_ms) {
+      services_.clock.monotonic_ms() - state->last_fetch_ms <= event.lag_time_max_ms / 2) {
     event.cause = InSyncEvent::Cause::kBehind;
     event.missing_records = leader_end - state->log_end_offset;
   }

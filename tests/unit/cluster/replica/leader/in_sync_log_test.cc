@@ -40,7 +40,7 @@ TEST_F(InSyncLogTest, WarnsOfAFollowerThatDoesNotFetch) {
   broker(1).partition->as_leader()->remove_lagging_followers();
   EXPECT_THAT(logged_within(),
               HasSubstr("warning broker 2 has left the in-sync replicas of tweets-0: it has not "
-                        "fetched for replica.lag.time.max.ms=30000"));
+                        "fetched lately, nor caught up for replica.lag.time.max.ms=30000"));
 }
 
 TEST_F(InSyncLogTest, WarnsOfAFollowerThatFetchesTooSlowly) {
@@ -55,6 +55,20 @@ TEST_F(InSyncLogTest, WarnsOfAFollowerThatFetchesTooSlowly) {
   ASSERT_EQ(broker(1).partition->read(behind, limits).error_code, wire::ErrorCode::kNone);
   broker(1).partition->as_leader()->remove_lagging_followers();
   EXPECT_THAT(logged_within(), HasSubstr("lacks up to 2 records"));
+}
+
+TEST_F(InSyncLogTest, DoesNotSayThatAFollowerFetchesIfItHasStoppedWhileItWasBehind) {
+  append(1);
+  cut_ = {2};
+  append(1);
+  clock_.advance(2'000);
+  ReadLimits limits{.max_bytes = 1 << 20, .replica_id = 2};
+  FetchPartition behind;
+  behind.fetch_offset = 1;
+  ASSERT_EQ(broker(1).partition->read(behind, limits).error_code, wire::ErrorCode::kNone);
+  clock_.advance(29'000);
+  broker(1).partition->as_leader()->remove_lagging_followers();
+  EXPECT_THAT(logged_within(), HasSubstr("tweets-0: it has not fetched"));
 }
 
 TEST_F(InSyncLogTest, WarnsOfAFencedFollower) {
