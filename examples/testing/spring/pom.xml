@@ -21,6 +21,6 @@
   <dependencies>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-kafka</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.odradek</groupId><artifactId>odradek-spring</artifactId><version>0.4.0</version><scope>test</scope></dependency>
+    <dependency><groupId>io.odradek</groupId><artifactId>odradek-spring</artifactId><version>0.5.0</version><scope>test</scope></dependency>
   </dependencies>
 </project>
