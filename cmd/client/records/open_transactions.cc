@@ -32,10 +32,11 @@ wire::Result<Positions> await_transactions(Client& client, const Positions& wate
 }
 
 // Whether these offsets have more than the records of the transaction that begins at the first.
-wire::Result<bool> has_other_producers(Client& client, const TopicPartition& partition,
-                                       wire::Offset first, wire::Offset end,
+wire::Result<bool> has_other_producers(Client& client, RecordReader& reader,
+                                       const TopicPartition& partition, wire::Offset first,
+                                       wire::Offset end,
                                        absl::FunctionRef<bool(const wire::RecordView&)> is_wanted) {
-  RecordReader reader(client, {.may_reset = false, .is_bounded = true});
+  reader.watch_only({partition.topic});
   reader.assign({{partition, first}});
   std::optional<wire::ProducerId> owner;
   bool has_other = false;
@@ -60,9 +61,11 @@ wire::Result<std::vector<OpenTransaction>> find_open_transactions(
   const auto stable_offsets = await_transactions(client, high_watermarks);
   if (!stable_offsets.ok()) return stable_offsets.error();
   std::vector<OpenTransaction> open;
+  RecordReader reader(client, {.may_reset = false, .is_bounded = true});
   for (const auto& [partition, stable] : *stable_offsets) {
     const wire::Offset watermark = high_watermarks.at(partition);
-    const auto hides_records = has_other_producers(client, partition, stable, watermark, is_wanted);
+    const auto hides_records =
+        has_other_producers(client, reader, partition, stable, watermark, is_wanted);
     if (!hides_records.ok()) return hides_records.error();
     open.push_back({partition, stable, watermark, *hides_records});
   }

@@ -52,11 +52,25 @@ wire::Error no_committed_offset(const std::string& group, const TopicPartition& 
 
 void RecordReader::assign(const Positions& positions, const StartPosition& start) {
   late_start_ = start;
+  // A leader that has failed since the last metadata is not tried again.
+  if (lacks_leader()) leaders_.clear();
   partitions_.clear();
   for (const auto& [name, offset] : positions) {
-    partitions_[name].next = offset;
+    partitions_[name] = {.next = offset, .leader = known_leader(name)};
     layouts_.try_emplace(name.topic);
   }
+}
+
+bool RecordReader::lacks_leader() const {
+  return std::ranges::any_of(
+      partitions_, [](const auto& entry) { return entry.second.leader == wire::kNoNode; });
+}
+
+wire::NodeId RecordReader::known_leader(const TopicPartition& name) const {
+  const auto topic = leaders_.find(name.topic);
+  const auto index = static_cast<size_t>(name.partition);
+  return topic != leaders_.end() && index < topic->second.size() ? topic->second[index]
+                                                                 : wire::kNoNode;
 }
 
 void RecordReader::watch(const std::vector<std::string>& topics) {
@@ -66,6 +80,7 @@ void RecordReader::watch(const std::vector<std::string>& topics) {
 void RecordReader::watch_only(const std::vector<std::string>& topics) {
   const std::set<std::string> kept(topics.begin(), topics.end());
   std::erase_if(layouts_, [&](const auto& entry) { return !kept.contains(entry.first); });
+  std::erase_if(leaders_, [&](const auto& entry) { return !kept.contains(entry.first); });
   std::erase_if(partitions_, [&](const auto& entry) { return !kept.contains(entry.first.topic); });
   watch(topics);
 }
@@ -95,6 +110,7 @@ wire::Status RecordReader::refresh_metadata() {
   const auto metadata = client_.metadata(names);
   if (!metadata.ok()) return metadata.error();
   metadata_due_ = std::chrono::steady_clock::now() + kMetadataAge;
+  leaders_.clear();
   for (const auto& topic : metadata->topics) {
     const std::string name = topic.name.value_or("");
     if (!layouts_.contains(name)) continue;
@@ -134,7 +150,11 @@ wire::Status RecordReader::apply_metadata(const std::string& name, const TopicMe
     entry =
         follows && entry->first.partition >= count ? partitions_.erase(entry) : std::next(entry);
   }
+  std::vector<wire::NodeId>& leaders = leaders_[name];
+  leaders.assign(topic.partitions.size(), wire::kNoNode);
   for (const auto& found : topic.partitions) {
+    if (const auto index = static_cast<size_t>(found.partition_index); index < leaders.size())
+      leaders[index] = found.leader_id;
     const TopicPartition partition{name, found.partition_index};
     if (follows || partitions_.contains(partition)) partitions_[partition].leader = found.leader_id;
   }
@@ -192,10 +212,7 @@ std::vector<std::pair<wire::NodeId, std::vector<TopicPartition>>> RecordReader::
 }
 
 wire::Status RecordReader::poll(absl::FunctionRef<bool(const FetchedRecord&)> visit) {
-  const bool lacks_leader =
-      std::any_of(partitions_.begin(), partitions_.end(),
-                  [](const auto& entry) { return entry.second.leader == wire::kNoNode; });
-  if (lacks_leader || std::chrono::steady_clock::now() >= metadata_due_) {
+  if (lacks_leader() || std::chrono::steady_clock::now() >= metadata_due_) {
     if (auto refreshed = refresh_metadata(); !refreshed.ok()) return refreshed;
   }
   if (auto found = find_late_starts(); !found.ok()) return found;

@@ -99,6 +99,7 @@ class RecordReader final : public RecordSource {
   RecordReader(Client& client, ReaderOptions options) : client_(client), options_(options) {}
 
   // Replaces what was assigned. A partition at kNoOffset begins at `start` when it has a leader.
+  // Another partition of a watched topic needs no new metadata.
   void assign(const Positions& positions, const StartPosition& start = {});
   void set_max_wait(int32_t max_wait_ms) { options_.max_wait_ms = max_wait_ms; }
   // Asks each leader once and shows what has come; waits at most max_wait_ms if there is nothing.
@@ -128,6 +129,8 @@ class RecordReader final : public RecordSource {
   };
   using TopicMetadata = decltype(wire::MetadataResponse::topics)::value_type;
 
+  bool lacks_leader() const;
+  wire::NodeId known_leader(const TopicPartition& name) const;
   wire::Status apply_metadata(const std::string& name, const TopicMetadata& topic);
   // Finds the offsets of the partitions that had no leader when they were assigned.
   wire::Status find_late_starts();
@@ -156,6 +159,8 @@ class RecordReader final : public RecordSource {
   std::map<TopicPartition, Partition> partitions_;
   StartPosition late_start_;
   TopicLayouts layouts_;
+  // The last metadata named these leaders, by topic and partition.
+  std::map<std::string, std::vector<wire::NodeId>> leaders_;
   TopicFinder finder_;
   std::chrono::steady_clock::time_point metadata_due_;
   std::optional<wire::Error> stall_;  // why this poll could not read a partition

@@ -45,6 +45,7 @@ class Export {
       : client_(client),
         options_(options),
         progress_(progress),
+        reader_(client, options.selection, progress),
         warn_([&client](const std::string& text) { client.caller().warn(text); }),
         writer_(options.folder,
                 options.overwrites ? FolderWriter::Losses::kAccept : FolderWriter::Losses::kRefuse,
@@ -247,8 +248,7 @@ class Export {
       if (auto added = add_line(partition, record, notes); !added) return added;
       return lines_.size() < kExportBufferBytes ? wire::Status() : flush(partition.topic);
     };
-    auto read = read_selection(client_, {partition, begins_.at(partition), ends_.at(partition)},
-                               options_.selection, progress_, write);
+    auto read = reader_.read({partition, begins_.at(partition), ends_.at(partition)}, write);
     for (; commit != commits.end(); ++commit)
       groups[commit->second][partition.partition] = kEndPosition;
     summary_.records[partition.topic] += count;
@@ -321,6 +321,7 @@ class Export {
   client::Client& client_;
   const ExportOptions& options_;
   Progress& progress_;
+  SelectionReader reader_;
   const Warn warn_;
   FolderWriter writer_;
   std::optional<SchemaExport> schemas_;

@@ -1,4 +1,4 @@
-// Reads the committed records of one partition that an export has chosen.
+// Reads the committed records that an export has chosen.
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include "absl/functional/function_ref.h"
 #include "cmd/client/admin/topic_partition.h"
 #include "cmd/client/client.h"
+#include "cmd/client/records/reader.h"
 #include "cmd/dataset/progress.h"
 #include "wire/records/record.h"
 
@@ -30,7 +31,22 @@ struct OffsetRange {
 
 using VisitRecord = absl::FunctionRef<wire::Status(const wire::RecordView&)>;
 
-wire::Status read_selection(client::Client& client, OffsetRange range, const Selection& selection,
-                            Progress& progress, VisitRecord visit);
+// Reads one partition after another.  Those of one topic share a request for metadata.
+class SelectionReader {
+ public:
+  // REQUIRES: the arguments outlive this.
+  SelectionReader(client::Client& client, const Selection& selection, Progress& progress);
+
+  wire::Status read(OffsetRange range, VisitRecord visit);
+
+ private:
+  wire::Status read_all(const OffsetRange& range, VisitRecord visit);
+  wire::Status read_within_times(const OffsetRange& range, VisitRecord visit);
+
+  client::Client& client_;
+  const Selection& selection_;
+  Progress& progress_;
+  client::RecordReader reader_;
+};
 
 }  // namespace dataset

@@ -13,6 +13,11 @@ from data_steps import LAST_YEAR, SECONDS, SMALL, Local, equal, files_of, http, 
 from seeds import SEED
 
 
+def count_of_requests(address: str, api: str) -> int:
+    with urllib.request.urlopen(f'http://{address}/metrics', timeout=SECONDS) as page:
+        return sum(map(int, re.findall(rf'(?m)^kafka_network_requestmetrics_requests_total.*"{api}".* (\d+)$', page.read().decode())))
+
+
 def what_kafka_3_allows_can_be_seeded() -> None:
     source = Local('dev --memory --as-version 3.9').bootstrap
     odradek(source, 'topic create prices -c segment.bytes=102400')
@@ -68,9 +73,22 @@ def many_groups_are_read_together() -> None:
     reader.close()
     odradek(at, 'export data -t wanted', says='1 group')
     equal(json.loads(files_of('data')['odradek.json'])['topics']['wanted']['groups'], {'reader': {'0': 1}})
-    with urllib.request.urlopen(f'http://{address}/metrics', timeout=SECONDS) as page:
-        counts = re.findall(r'(?m)^kafka_network_requestmetrics_requests_total.*"OffsetFetch".* (\d+)$', page.read().decode())
-    equal(sum(map(int, counts)), 2)
+    equal(count_of_requests(address, 'OffsetFetch'), 2)
+
+
+def partitions_share_their_metadata() -> None:
+    address = f'127.0.0.1:{harness.free_ports(1)[0]}'
+    at = Local(f'dev --memory --set odradek.http.listener={address}').bootstrap
+    partitions = 300
+    lines = ''.join(f'{{"partition":{index},"value":"{value}"}}\n' for index in range(partitions) for value in 'ab')
+    save({'wide/odradek.json': {'topics': {'wide': {'partitions': partitions}}}, 'wide/records/wide.jsonl': lines.encode()})
+    odradek(at, 'import wide')
+    for words, count in ('export all', 2 * partitions), ('export last --last 1', partitions):
+        before = count_of_requests(address, 'Metadata')
+        odradek(at, words, says=f'{count} records')
+        # A reader also renews its metadata every 2 s, so this is above what the longest run of a command takes.
+        requests = count_of_requests(address, 'Metadata') - before
+        assert 0 < requests < partitions / 3, requests
 
 
 def quotas_only_slow_commands_down() -> None:
@@ -146,4 +164,4 @@ def configs_of_an_existing_topic_do_not_undo_an_import() -> None:
 
 STORIES = [what_kafka_3_allows_can_be_seeded, keys_do_not_get_another_id_unasked, an_export_without_its_schemas_fails, many_groups_are_read_together,
            quotas_only_slow_commands_down, a_registry_that_denies_or_is_away, a_broker_that_is_down_gets_its_replicas,
-           configs_of_an_existing_topic_do_not_undo_an_import]
+           configs_of_an_existing_topic_do_not_undo_an_import, partitions_share_their_metadata]
