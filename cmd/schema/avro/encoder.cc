@@ -1,12 +1,12 @@
 // JSON as Avro's binary data.
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstdlib>
 
 #include <fmt/core.h>
 
 #include "absl/strings/numbers.h"
+#include "cmd/schema/avro/binary_writer.h"
 #include "cmd/schema/avro/decimal.h"
 #include "cmd/schema/avro/times.h"
 #include "cmd/schema/avro/types.h"
@@ -85,6 +85,38 @@ class Encoder {
     return invalid(path.empty() ? why : path + ": " + why);
   }
 
+  // These four are the ScalarRules.
+  std::optional<bool> boolean(const Json& json) const {
+    const bool is_word = json.text() == "true" || json.text() == "false";
+    if (!json.is_boolean() && !(converts_ && is_word)) return std::nullopt;
+    return json.text() == "true";
+  }
+
+  std::optional<int64_t> integer(const Node& type, const Json& json) const {
+    auto number = json.integer();
+    if (!number && converts_) number = converted_integer(type, json);
+    if (number && type.kind == Kind::kInt && !std::in_range<int32_t>(*number)) return std::nullopt;
+    return number;
+  }
+
+  template <typename Real>
+  std::optional<Real> real(const Json& json) const {
+    const std::string& text = json.text();
+    const bool is_number = json.is_number() || (converts_ && is_json_number(text));
+    if (!is_number && text != "NaN" && text != "Infinity" && text != "-Infinity")
+      return std::nullopt;
+    const auto value = static_cast<Real>(std::strtod(text.c_str(), nullptr));
+    if (is_number && !std::isfinite(value)) return std::nullopt;
+    return value;
+  }
+
+  std::optional<std::string> bytes(const Node& type, const Json& json) {
+    // Only a default has the bytes of a decimal: "12.34" of a user is a number.
+    if (scale_of(type) && (json.is_number() || (json.is_string() && !is_default_)))
+      return decimal(type, json);
+    return json.is_string() ? bytes_of_text(json.text()) : std::nullopt;
+  }
+
  private:
   // Unions try their branches, and defaults have defaults.
   static constexpr size_t kStepsMax = 10 * wire::kJsonValuesMax;
@@ -103,30 +135,6 @@ class Encoder {
     return false;
   }
 
-  void sized(std::string_view bytes) {
-    append_varint(std::ssize(bytes), data_);
-    data_ += bytes;
-  }
-
-  template <typename Real, typename Bits>
-  bool real(const Json& json) {
-    const std::string& text = json.text();
-    const bool is_number = json.is_number() || (converts_ && is_json_number(text));
-    if (!is_number && text != "NaN" && text != "Infinity" && text != "-Infinity") return false;
-    const auto value = static_cast<Real>(std::strtod(text.c_str(), nullptr));
-    if (is_number && !std::isfinite(value)) return false;
-    const auto bits = std::bit_cast<Bits>(value);
-    for (size_t at = 0; at < sizeof(Bits); ++at) data_ += static_cast<char>(bits >> (8 * at));
-    return true;
-  }
-
-  bool integer(const Node& type, const Json& json) {
-    auto number = json.integer();
-    if (!number && converts_) number = converted_integer(type, json);
-    append_varint(number.value_or(0), data_);
-    return number && (type.kind == Kind::kLong || std::in_range<int32_t>(*number));
-  }
-
   std::optional<std::string> decimal(const Node& type, const Json& json) {
     const std::string& text = json.text();
     if (!converts_ && text.find_first_of("eE") != std::string::npos) return std::nullopt;
@@ -135,48 +143,6 @@ class Encoder {
     if (!is_json_number(text)) return std::nullopt;
     has_doubtful_decimal_ = true;
     return bytes;
-  }
-
-  bool bytes(const Node& type, const Json& json) {
-    std::optional<std::string> bytes;
-    // Only a default has the bytes of a decimal: "12.34" of a user is a number.
-    const bool is_number =
-        scale_of(type) && (json.is_number() || (json.is_string() && !is_default_));
-    if (is_number) bytes = decimal(type, json);
-    if (!is_number && json.is_string()) bytes = bytes_of_text(json.text());
-    if (!bytes || (type.kind == Kind::kFixed && bytes->size() != type.size)) return false;
-    type.kind == Kind::kFixed ? void(data_ += *bytes) : sized(*bytes);
-    return true;
-  }
-
-  bool scalar(const Node& type, const Json& json) {
-    switch (type.kind) {
-      case Kind::kBoolean:
-        data_ += json.text() == "true" ? '\1' : '\0';
-        return json.is_boolean() ||
-               (converts_ && (json.text() == "true" || json.text() == "false"));
-      case Kind::kInt:
-      case Kind::kLong:
-        return integer(type, json);
-      case Kind::kFloat:
-        return real<float, uint32_t>(json);
-      case Kind::kDouble:
-        return real<double, uint64_t>(json);
-      case Kind::kString:
-        sized(json.text());
-        return json.is_string();
-      case Kind::kBytes:
-      case Kind::kFixed:
-        return bytes(type, json);
-      case Kind::kEnum: {
-        const auto symbol = type.positions.find(json.text());
-        if (!json.is_string() || symbol == type.positions.end()) return false;
-        append_varint(static_cast<int64_t>(symbol->second), data_);
-        return true;
-      }
-      default:
-        return json.is_null();
-    }
   }
 
   bool record(const Node& type, const Json& json, size_t depth) {
@@ -202,15 +168,10 @@ class Encoder {
   }
 
   bool block(const Node& type, const Json& json, size_t depth) {
-    const bool is_map = type.kind == Kind::kMap;
-    if (is_map ? !json.is_object() : !json.is_array()) return mismatch(type, json);
-    if (!json.items().empty()) append_varint(std::ssize(json.items()), data_);
-    for (const Json& item : json.items()) {
-      if (is_map) sized(item.name());
-      if (!value(*type.parts.front(), item, depth + 1)) return false;
-    }
-    data_ += '\0';
-    return true;
+    if (!is_block_of(type, json)) return mismatch(type, json);
+    return append_block(type, json, data_, [&](const Node& item_type, const Json& item) {
+      return value(item_type, item, depth + 1);
+    });
   }
 
   // A number takes the branch that rounds it least, and a default the first.
@@ -278,7 +239,7 @@ class Encoder {
     if (type.kind == Kind::kRecord) return record(type, json, depth);
     if (type.kind == Kind::kUnion) return union_value(type, json, depth);
     if (!type.parts.empty()) return block(type, json, depth);
-    return scalar(type, json) || mismatch(type, json);
+    return append_scalar(type, json, *this, data_) || mismatch(type, json);
   }
 
   std::string data_;

@@ -2,15 +2,16 @@
 //
 // Unlike encoder.cc it guesses nothing: a union names its branch, and a default is not used.
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <cstdlib>
+#include <functional>
 #include <limits>
 #include <span>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "cmd/schema/avro/binary_writer.h"
 #include "cmd/schema/avro/decimal.h"
 #include "cmd/schema/avro/types.h"
 #include "cmd/schema/varint.h"
@@ -48,22 +49,39 @@ std::optional<int64_t> whole_in(const Json& json) {
   return static_cast<int64_t>(real);
 }
 
-template <typename Real>
-std::optional<Real> real_in(const Json& json) {
-  const std::string& text = json.text();
-  if (json.is_number()) return nearest_real<Real>(text);
-  if (text == "NaN") return std::numeric_limits<Real>::quiet_NaN();
-  if (text == "Infinity" || text == "INF") return std::numeric_limits<Real>::infinity();
-  if (text == "-Infinity" || text == "-INF") return -std::numeric_limits<Real>::infinity();
-  return std::nullopt;
-}
-
 // Java stores any bytes as a decimal.  But "12.34" is then 2,112,956,137.48, which nobody means.
 bool has_too_many_digits(const Node& type, std::string_view bytes) {
   const auto precision = (*type.source)["precision"].integer();
   const auto digits = precision && scale_of(type) ? decimal_text(bytes, 0) : std::nullopt;
   return digits && std::ssize(wire::trim(*digits, "-")) > *precision;
 }
+
+struct JavaScalars {
+  static std::optional<bool> boolean(const Json& json) {
+    return json.is_boolean() ? std::optional(json.is_true()) : std::nullopt;
+  }
+
+  static std::optional<int64_t> integer(const Node& type, const Json& json) {
+    return type.kind == Kind::kInt ? whole_in<int32_t, float>(json)
+                                   : whole_in<int64_t, double>(json);
+  }
+
+  template <typename Real>
+  static std::optional<Real> real(const Json& json) {
+    const std::string& text = json.text();
+    if (json.is_number()) return nearest_real<Real>(text);
+    if (text == "NaN") return std::numeric_limits<Real>::quiet_NaN();
+    if (text == "Infinity" || text == "INF") return std::numeric_limits<Real>::infinity();
+    if (text == "-Infinity" || text == "-INF") return -std::numeric_limits<Real>::infinity();
+    return std::nullopt;
+  }
+
+  static std::optional<std::string> bytes(const Node& type, const Json& json) {
+    std::string bytes = latin1_bytes(json.text());
+    if (!json.is_string() || has_too_many_digits(type, bytes)) return std::nullopt;
+    return bytes;
+  }
+};
 
 const Json* member_for(const Field& field, const Json& record) {
   if (const Json* const member = record.find(field.name)) return member;
@@ -102,62 +120,6 @@ class JavaEncoder {
   }
   bool reads_on() const { return problem_.empty(); }
 
-  void sized(std::string_view bytes) {
-    append_varint(std::ssize(bytes), data_);
-    data_ += bytes;
-  }
-
-  bool whole(std::optional<int64_t> number) {
-    append_varint(number.value_or(0), data_);
-    return number.has_value();
-  }
-
-  template <typename Real, typename Bits>
-  bool real(const Json& json) {
-    const auto number = real_in<Real>(json);
-    const auto bits = std::bit_cast<Bits>(number.value_or(0));
-    for (size_t at = 0; at < sizeof(Bits); ++at) data_ += static_cast<char>(bits >> (8 * at));
-    return number.has_value();
-  }
-
-  bool bytes(const Node& type, const Json& json) {
-    const std::string bytes = latin1_bytes(json.text());
-    if (!json.is_string() || (type.kind == Kind::kFixed && bytes.size() != type.size) ||
-        has_too_many_digits(type, bytes))
-      return false;
-    type.kind == Kind::kFixed ? void(data_ += bytes) : sized(bytes);
-    return true;
-  }
-
-  bool scalar(const Node& type, const Json& json) {
-    switch (type.kind) {
-      case Kind::kBoolean:
-        data_ += json.is_true() ? '\1' : '\0';
-        return json.is_boolean();
-      case Kind::kInt:
-        return whole(whole_in<int32_t, float>(json));
-      case Kind::kLong:
-        return whole(whole_in<int64_t, double>(json));
-      case Kind::kFloat:
-        return real<float, uint32_t>(json);
-      case Kind::kDouble:
-        return real<double, uint64_t>(json);
-      case Kind::kString:
-        sized(json.text());
-        return json.is_string();
-      case Kind::kBytes:
-      case Kind::kFixed:
-        return bytes(type, json);
-      case Kind::kEnum: {
-        const auto symbol = type.positions.find(json.text());
-        return json.is_string() && symbol != type.positions.end() &&
-               whole(static_cast<int64_t>(symbol->second));
-      }
-      default:
-        return json.is_null();
-    }
-  }
-
   bool mismatch(const Node& type, const Json& json) {
     const std::string shown = excerpt(json);
     if (!scale_of(type)) return refuse(fmt::format("{} is no {}", shown, type.label()));
@@ -188,15 +150,9 @@ class JavaEncoder {
   }
 
   bool block(const Node& type, const Json& json) {
-    const bool is_map = type.kind == Kind::kMap;
-    if (is_map ? !json.is_object() : !json.is_array()) return mismatch(type, json);
-    if (!json.items().empty()) append_varint(std::ssize(json.items()), data_);
-    for (const Json& item : json.items()) {
-      if (is_map) sized(item.name());
-      if (!value(*type.parts.front(), item)) return false;
-    }
-    data_ += '\0';
-    return reads_on();
+    if (!is_block_of(type, json)) return mismatch(type, json);
+    return append_block(type, json, data_, std::bind_front(&JavaEncoder::value, this)) &&
+           reads_on();
   }
 
   bool branch(const Node& type, const Json& json) {
@@ -225,7 +181,7 @@ class JavaEncoder {
     if (type.kind == Kind::kRecord) return record(type, json);
     if (type.kind == Kind::kUnion) return branch(type, json);
     if (!type.parts.empty()) return block(type, json);
-    return scalar(type, json) || mismatch(type, json);
+    return append_scalar(type, json, JavaScalars(), data_) || mismatch(type, json);
   }
 
   std::string data_;
