@@ -54,9 +54,10 @@ void check_tree(std::string_view input) {
 void check_patches(std::string_view input) {
   const std::string_view base = input.substr(0, input.size() / 2);
   const std::string_view rest = input.substr(base.size());
-  CHECK(*dataset::apply_patch(base, dataset::make_patch(base, rest)) == rest);
-  // The patch for an empty target has only the checksum, behind which any bytes are read as steps.
-  (void)dataset::apply_patch(base, dataset::make_patch(base, "").append(rest));
+  constexpr auto kFits = dataset::Fit::kFits;
+  CHECK(*dataset::apply_patch(base, kFits, dataset::make_patch(base, kFits, rest)) == rest);
+  // The patch for an empty target has only its header, behind which any bytes are read as steps.
+  (void)dataset::apply_patch(base, kFits, dataset::make_patch(base, kFits, "").append(rest));
 }
 
 }  // namespace

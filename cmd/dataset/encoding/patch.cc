@@ -8,8 +8,6 @@
 
 #include "cmd/schema/schema.h"
 #include "cmd/schema/varint.h"
-#include "wire/base/big_endian.h"
-#include "wire/base/crc32c.h"
 
 namespace dataset {
 namespace {
@@ -17,12 +15,8 @@ namespace {
 constexpr size_t kPatchCopyBytesMin = 3;  // a step takes as many
 constexpr size_t kPatchedBytesMax = size_t{256} << 20;
 
-std::string checksum_of_base(std::string_view base) {
-  std::string bytes(sizeof(uint32_t), '\0');
-  wire::store_big_endian(
-      reinterpret_cast<uint8_t*>(bytes.data()),
-      wire::crc32c({reinterpret_cast<const uint8_t*>(base.data()), base.size()}));
-  return bytes;
+uint64_t header_of_patch(std::string_view base, Fit fit) {
+  return 2 * uint64_t{base.size()} + (fit == Fit::kMisfit ? 1 : 0);
 }
 
 struct BaseRange {
@@ -75,9 +69,10 @@ wire::Error malformed_patch() {
 
 }  // namespace
 
-std::string make_patch(std::string_view base, std::string_view target) {
+std::string make_patch(std::string_view base, Fit fit, std::string_view target) {
   const BaseIndex index(base);
-  std::string patch = checksum_of_base(base);
+  std::string patch;
+  schema::append_unsigned_varint(header_of_patch(base, fit), patch);
   size_t copied_to = 0;
   while (!target.empty()) {
     size_t new_bytes = 0;
@@ -96,11 +91,11 @@ std::string make_patch(std::string_view base, std::string_view target) {
   return patch;
 }
 
-wire::Result<std::optional<std::string>> apply_patch(std::string_view base,
+wire::Result<std::optional<std::string>> apply_patch(std::string_view base, Fit fit,
                                                      std::string_view patch) {
-  if (patch.size() < sizeof(uint32_t)) return malformed_patch();
-  if (!patch.starts_with(checksum_of_base(base))) return std::optional<std::string>();
-  patch.remove_prefix(sizeof(uint32_t));
+  const auto header = schema::take_unsigned_varint(patch);
+  if (!header) return malformed_patch();
+  if (*header != header_of_patch(base, fit)) return std::optional<std::string>();
   std::string target;
   for (size_t copied_to = 0; !patch.empty();) {
     const auto new_bytes = schema::take_unsigned_varint(patch);

@@ -2,8 +2,10 @@
 //
 // Many bytes stand for one value: producers order fields, cut arrays into blocks and space JSON as
 // they like.  A patch has only the differences, so it keeps no copy of a text that is masked later.
+// Nor has it a checksum of the base, which would confirm a guess of such a text.  So it also applies to
+// another base of the same size, and the caller must check that the result has the value of the base.
 //
-//   4 bytes  the CRC-32C of the base, big-endian.  An edit changes it, and then the patch is void.
+//   varint   twice the size of the base, plus 1 for a misfit
 //   then any number of steps:
 //   varint   the number of new bytes, and these bytes
 //   varint   the number of bytes to copy from the base
@@ -18,9 +20,13 @@
 
 namespace dataset {
 
+// A misfit is a value that its schema decodes, but would not encode.
+enum class Fit : bool { kFits, kMisfit };
+
 // Takes linear time.
-std::string make_patch(std::string_view base, std::string_view target);
-// Returns nothing if the patch is for another base.  Fails if it is malformed.
-wire::Result<std::optional<std::string>> apply_patch(std::string_view base, std::string_view patch);
+std::string make_patch(std::string_view base, Fit fit, std::string_view target);
+// Returns nothing if the patch is for a base of another size or fit.  Fails if it is malformed.
+wire::Result<std::optional<std::string>> apply_patch(std::string_view base, Fit fit,
+                                                     std::string_view patch);
 
 }  // namespace dataset

@@ -4,7 +4,6 @@
 
 #include "cmd/dataset/encoding/patch.h"
 #include "cmd/dataset/encoding/stored_part.h"
-#include "wire/json/json_scan.h"
 
 namespace dataset {
 
@@ -22,21 +21,22 @@ std::optional<RecordText> RecordTexts::of(const wire::RecordView& record, Part p
       indexes_in_header(header).empty())
     return std::nullopt;
   auto readable = read_stored_part(*schema, data, part);
-  if (!readable ||
-      wire::scan_json(readable->json += '\n').state != wire::JsonScan::State::kComplete)
-    return std::nullopt;
-  RecordText text{.json = {}, .note = {.name = name.text(), .is_decoded = true}};
-  wire::append_compact(readable->json, text.json);
+  if (!readable) return std::nullopt;
+  const size_t window_size = readable->window_size;
+  auto json = exported_json(*std::move(readable));
   // In a file, null is a tombstone.
-  if (text.json == "null") return std::nullopt;
-  text.note.suffix = data.substr(data.size() - readable->window_size);
-  data.resize(data.size() - readable->window_size);
+  if (!json || *json == "null") return std::nullopt;
+  RecordText text{.json = *std::move(json), .note = {.name = name.text(), .is_decoded = true}};
+  text.note.suffix = data.substr(data.size() - window_size);
+  data.resize(data.size() - window_size);
   text.note.message = schema->message_of(data);
   const auto again = schema->encode(text.json, text.note.message);
   // The patch is for the JSON itself if the producer has not kept to its schema.  So is that of a JSON
   // Schema, whose encoder drops escapes: the patch would have a copy of each escaped text.
   const bool is_of_json = !again || schema->type() == schema::Type::kJson;
-  if (!again || *again != data) text.note.patch = make_patch(is_of_json ? text.json : *again, data);
+  if (again && *again == data) return text;
+  text.note.patch =
+      make_patch(is_of_json ? text.json : *again, again ? Fit::kFits : Fit::kMisfit, data);
   return text;
 }
 

@@ -116,16 +116,10 @@ wire::Result<std::string> TopicEncoder::encode_noted(FileRecord& record, Part pa
   }
   const std::string& json = *bytes_of(record, part);
   auto bytes = known->second.encode_json(json);
-  if (!note.patch.empty() && !bytes) {
-    bytes = restore_misfit(note, json, bytes.error());
-  } else if (!note.patch.empty()) {
-    const auto found = parsed(*schemas_.find(*note.name));
-    const bool is_of_json = found && (*found)->type() == schema::Type::kJson;
-    const auto original = apply_patch(
-        is_of_json ? std::string_view(json) : std::string_view(*bytes).substr(kIdPrefixBytes),
-        note.patch);
+  if (!note.patch.empty()) {
+    auto original = restore_original(note, part, json, bytes, known->second);
     if (!original) return original.error();
-    if (*original) bytes->replace(kIdPrefixBytes, std::string::npos, **original);
+    if (*original) bytes = **std::move(original);
   }
   if (!bytes) return bytes;
   *bytes += note.suffix;
@@ -133,19 +127,31 @@ wire::Result<std::string> TopicEncoder::encode_noted(FileRecord& record, Part pa
 }
 
 // An unedited record comes back even if its producer has not kept to the schema.
-wire::Result<std::string> TopicEncoder::restore_misfit(const SchemaNote& note,
-                                                       std::string_view json,
-                                                       const wire::Error& misfit) {
-  const auto original = apply_patch(json, note.patch);
-  if (!original) return original.error();
+wire::Result<std::optional<std::string>> TopicEncoder::restore_original(
+    const SchemaNote& note, Part part, std::string_view json,
+    const wire::Result<std::string>& encoded, PartEncoder& encoder) {
   const SchemaVersion name = *schemas_.find(*note.name);
   const auto found = parsed(name);
-  // The schema may be edited, too.
-  if (!*original || !found || !(*found)->decode(**original)) return misfit;
+  if (!found) return found.error();
+  const schema::Schema& schema = **found;
+  const bool is_of_json = !encoded || schema.type() == schema::Type::kJson;
+  auto data = apply_patch(is_of_json ? json : std::string_view(*encoded).substr(kIdPrefixBytes),
+                          encoded ? Fit::kFits : Fit::kMisfit, note.patch);
+  if (!data || !*data) return data;
+  // The value or the schema may be edited, so the result counts only if it reads as this value.
+  auto readable = read_stored_part(schema, **data, part);
+  const bool is_whole = readable && readable->window_size == 0;
+  const auto text = is_whole ? exported_json(*std::move(readable)) : std::nullopt;
+  const auto encodes_alike = [&] {
+    const auto again = encoder.encode_json(*text);
+    return again && encoded && *again == *encoded;
+  };
+  if (!text || schema.message_of(**data) != note.message || (*text != json && !encodes_alike()))
+    return std::optional<std::string>();
   std::string bytes(kIdPrefixBytes, '\0');
   wire::store_big_endian(reinterpret_cast<uint8_t*>(bytes.data()) + 1,
                          schemas_.all().versions.at(name).id.value_or(0));
-  return bytes + **original;
+  return std::optional(bytes + **data);
 }
 
 void TopicEncoder::check_stored_bytes(FileRecord& record, const RecordFile& file) {

@@ -46,8 +46,10 @@ class TopicEncoder {
   // Returns the schema of a version that a record names.
   wire::Result<schema::SchemaPtr> parsed(const SchemaVersion& name);
   wire::Result<std::string> encode_noted(FileRecord& record, Part part);
-  wire::Result<std::string> restore_misfit(const SchemaNote& note, std::string_view json,
-                                           const wire::Error& misfit);
+  // Returns the producer's bytes, or nothing if an edit has made the note's patch void.
+  wire::Result<std::optional<std::string>> restore_original(
+      const SchemaNote& note, Part part, std::string_view json,
+      const wire::Result<std::string>& encoded, PartEncoder& encoder);
 
   const FolderSchemas& schemas_;
   EncodingMemo& memo_;
