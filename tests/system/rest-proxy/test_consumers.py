@@ -1,5 +1,7 @@
 """v2: consumer instances, their groups, positions and commits."""
+import json
 import socket
+from contextlib import closing
 
 import pytest
 from confluent_kafka import Consumer, Producer
@@ -201,6 +203,15 @@ def test_a_commit_does_not_cover_the_response_to_a_client_that_has_left(broker: 
     instance.http.post('/offsets')
     assert committed(broker, 'orders') in (None, 0)
     assert instance.values(2) == [1, 2]
+
+
+def test_a_timeout_of_0_is_the_full_wait(broker: Broker, proxy: Http) -> None:
+    instance = Instance(proxy, options={'consumer.request.timeout.ms': SECONDS * 1000}).assign('orders', 0)
+    with broker.tap(api='fetch') as tap, closing(instance.http.send('GET', '/records?timeout=0', headers=instance.accept)) as connection:
+        # The second fetch shows that the first one has found nothing.
+        assert poll(lambda: len(tap.requests) > 1, SECONDS)
+        proxy.fill('orders', [1])
+        assert [record['value'] for record in json.load(connection.getresponse())] == [1]
 
 
 def test_two_instances_share_the_partitions_and_one_takes_over(proxy: Http) -> None:
