@@ -1,11 +1,14 @@
 #include "wire/json/json_scan.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 #include <utility>
 
+#include "wire/base/check.h"
 #include "wire/base/number.h"
+#include "wire/base/text.h"
 #include "wire/base/utf8.h"
 
 namespace wire {
@@ -14,20 +17,20 @@ namespace {
 constexpr std::string_view kEscapeLetters = "\"\\/bfnrt";
 constexpr std::string_view kEscapedCharacters = "\"\\/\b\f\n\r\t";
 constexpr size_t kUnitDigits = 4;
+constexpr size_t kFoundItemsMax = 64;
 
 // The first quote, backslash or control character from `at` on, or the end.  Most of a file of
-// records is inside strings, so this tests 8 bytes at once.
+// records is inside strings, so this tests 16 bytes at once.
 [[gnu::always_inline]] inline size_t find_special(std::string_view text, size_t at) {
-  constexpr uint64_t kOnes = 0x0101010101010101;
+  using Block [[gnu::vector_size(16)]] = uint8_t;
   static_assert(std::endian::native == std::endian::little);
-  // The lowest byte that is below the limit gets its high bit.
-  const auto below = [](uint64_t word, uint64_t limit) { return (word - kOnes * limit) & ~word; };
-  for (uint64_t word = 0; at + sizeof(word) <= text.size(); at += sizeof(word)) {
-    std::memcpy(&word, text.data() + at, sizeof(word));
-    const uint64_t hits =
-        (below(word, ' ') | below(word ^ (kOnes * '"'), 1) | below(word ^ (kOnes * '\\'), 1)) &
-        (kOnes << 7);
-    if (hits != 0) return at + static_cast<size_t>(std::countr_zero(hits)) / 8;
+  for (Block block = {}; at + sizeof(block) <= text.size(); at += sizeof(block)) {
+    std::memcpy(&block, text.data() + at, sizeof(block));
+    const auto [low, high] =
+        std::bit_cast<std::array<uint64_t, 2>>((block < ' ') | (block == '"') | (block == '\\'));
+    if ((low | high) == 0) continue;
+    const int bit = low != 0 ? std::countr_zero(low) : 64 + std::countr_zero(high);
+    return at + static_cast<size_t>(bit) / 8;
   }
   while (at < text.size() && text[at] != '"' && text[at] != '\\' &&
          static_cast<uint8_t>(text[at]) >= ' ')
@@ -38,9 +41,10 @@ constexpr size_t kUnitDigits = 4;
 // Each step returns false at a fault, and leaves the position there.
 class JsonScanner {
  public:
-  // `items` may be null.
-  JsonScanner(std::string_view text, std::vector<std::string_view>* items)
-      : text_(text), items_(items) {}
+  JsonScanner(std::string_view text, size_t levels, VisitJsonItem visit)
+      : text_(text), levels_(levels), visit_(visit) {
+    CHECK(levels <= kJsonLevelsVisitedMax);
+  }
 
   JsonScan scan() {
     bool is_valid = descend() && ascend();
@@ -69,25 +73,20 @@ class JsonScanner {
     for (; is_json_blank(peek()); ++at_) scan_.has_blanks = true;
   }
 
-  // The name or value that ends here, if it is one of the outermost object.
-  void end_item() {
-    constexpr size_t kItemsMax = 64;
-    if (items_ == nullptr || closers_.size() != 1) return;
-    if (items_->size() < kItemsMax) {
-      items_->push_back(text_.substr(item_begin_, at_ - item_begin_));
-    } else {
-      std::exchange(items_, nullptr)->clear();
-    }
-  }
   void begin_item() {
     skip_blanks();
-    if (closers_.size() == 1) item_begin_ = at_;
+    if (closers_.size() <= levels_) item_begins_[closers_.size()] = at_;
+  }
+  void end_item() {
+    const size_t level = closers_.size();
+    if (level > levels_) return;
+    visit_(level, text_.substr(item_begins_[level], at_ - item_begins_[level]));
   }
 
   // Opens arrays and objects, up to the first value that has no items.
   bool descend() {
     for (;;) {
-      skip_blanks();
+      begin_item();
       const bool is_object = take('{');
       if (!is_object && !take('[')) return scalar();
       const char closer = is_object ? '}' : ']';
@@ -103,7 +102,7 @@ class JsonScanner {
   bool ascend() {
     for (; !closers_.empty(); closers_.pop_back()) {
       const bool is_object = closers_.back() == '}';
-      if (is_object) end_item();
+      end_item();
       skip_blanks();
       if (take(',')) return !is_object || name();
       if (!take(closers_.back())) return fault(is_object ? "a comma or }" : "a comma or ]");
@@ -117,9 +116,7 @@ class JsonScanner {
     if (!rest_of_string()) return false;
     end_item();
     skip_blanks();
-    if (!take(':')) return fault("a colon");
-    begin_item();
-    return true;
+    return take(':') || fault("a colon");
   }
 
   bool scalar() {
@@ -168,9 +165,10 @@ class JsonScanner {
   }
 
   const std::string_view text_;
-  std::vector<std::string_view>* items_;
+  const size_t levels_;
+  const VisitJsonItem visit_;
   size_t at_ = 0;
-  size_t item_begin_ = 0;
+  std::array<size_t, kJsonLevelsVisitedMax + 1> item_begins_ = {};  // by their level
   std::string closers_;
   JsonScan scan_;
 };
@@ -216,12 +214,22 @@ bool separates_items(char c) {
 }  // namespace
 
 JsonScan scan_json(std::string_view text) {
-  return JsonScanner(text, nullptr).scan();
+  return scan_json(text, 0, [](size_t /*level*/, std::string_view /*item*/) {});
 }
 
 JsonScan scan_json(std::string_view text, std::vector<std::string_view>& items) {
   items.clear();
-  return JsonScanner(text, &items).scan();
+  const bool is_object = trim_start(text).starts_with('{');
+  const JsonScan scan =
+      scan_json(text, is_object ? 1 : 0, [&items](size_t /*level*/, std::string_view item) {
+        if (items.size() <= kFoundItemsMax) items.push_back(item);
+      });
+  if (items.size() > kFoundItemsMax) items.clear();
+  return scan;
+}
+
+JsonScan scan_json(std::string_view text, size_t levels, VisitJsonItem visit) {
+  return JsonScanner(text, levels, visit).scan();
 }
 
 std::string_view JsonItems::next() {

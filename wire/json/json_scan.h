@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
+
 namespace wire {
 
 struct JsonScan {
@@ -31,6 +33,12 @@ JsonScan scan_json(std::string_view text);
 // Also finds what JsonItems would give for a complete object, which saves a second pass over it.
 // `items` is left empty for any other value, and for an object with more members than a record has.
 JsonScan scan_json(std::string_view text, std::vector<std::string_view>& items);
+
+// An item is an element, a name or a value.  Those of the outermost array or object are at level 1.
+using VisitJsonItem = absl::FunctionRef<void(size_t level, std::string_view item)>;
+inline constexpr size_t kJsonLevelsVisitedMax = 3;
+// Also visits each item of the first `levels` when it ends, and so after the items within it.
+JsonScan scan_json(std::string_view text, size_t levels, VisitJsonItem visit);
 
 // The elements of an array, or the names and values of an object in turn, each as JSON text.
 class JsonItems {

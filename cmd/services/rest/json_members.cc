@@ -13,13 +13,13 @@
 namespace rest {
 
 Result<std::string_view> take_json(std::string_view& text) {
-  std::vector<std::string_view> items;
-  return take_json(text, items);
+  return take_json(text, 0, [](size_t /*level*/, std::string_view /*item*/) {});
 }
 
-Result<std::string_view> take_json(std::string_view& text, std::vector<std::string_view>& items) {
+Result<std::string_view> take_json(std::string_view& text, size_t levels,
+                                   wire::VisitJsonItem visit) {
   text = wire::trim_start(text);
-  const wire::JsonScan scan = wire::scan_json(text, items);
+  const wire::JsonScan scan = wire::scan_json(text, levels, visit);
   if (scan.state == wire::JsonScan::State::kIncomplete)
     return Problem{Code::kBadRequest, "the JSON of the body ends too early"};
   if (scan.state == wire::JsonScan::State::kInvalid) {

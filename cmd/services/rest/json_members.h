@@ -6,16 +6,17 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "cmd/services/rest/problem.h"
+#include "wire/json/json_scan.h"
 
 namespace rest {
 
 // Takes the first JSON value off `text`, with the blanks behind it.
 Result<std::string_view> take_json(std::string_view& text);
-// With `items`, read_members() need not pass over the text again.
-Result<std::string_view> take_json(std::string_view& text, std::vector<std::string_view>& items);
+// Also visits the items of the first `levels`, so that read_members() need not pass over them again.
+Result<std::string_view> take_json(std::string_view& text, size_t levels,
+                                   wire::VisitJsonItem visit);
 
 struct WantedMember {
   std::string_view name;

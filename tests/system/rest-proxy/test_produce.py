@@ -69,6 +69,15 @@ def test_the_partition_of_a_record_wins_over_that_of_the_path(proxy: Http) -> No
     assert [(each['partition'], each['offset']) for each in written] == [(1, 0), (2, 0), (1, 1)]
 
 
+@pytest.mark.parametrize('body', [
+    b' { "key_schema" : "records" , "rec\\u006frds" : [ { "value" : [ {"value": 1} ] } ] } ',
+    b'{"records": [{"valeu": 2}], "records": [{"value": [{"value": 1}]}], "records": null}',
+    b'{' + b'"key_schema": null, ' * 20 + b'"records": [{' + b'"key": null, ' * 20 + b'"value": [{"value": 1}]}]}'])
+def test_a_body_may_have_blanks_escapes_and_repeated_members(broker: Broker, proxy: Http, body: bytes) -> None:
+    assert len(proxy.call('POST', '/topics/orders', body, {'Content-Type': media_type('json')}).json['offsets']) == 1
+    assert consumed(broker, 'orders', 1)[0].value() == b'[{"value":1}]'
+
+
 def test_a_key_gets_the_partition_that_murmur2_gives_it(broker: Broker, proxy: Http) -> None:
     keys = [f'key-{number}'.encode() for number in range(30)]
     expected = {}

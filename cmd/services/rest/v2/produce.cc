@@ -1,5 +1,7 @@
 // v2: POST /topics/T, and POST /topics/T/partitions/N.
 #include <algorithm>
+#include <array>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -15,37 +17,84 @@ namespace {
 
 using Record = ProduceBody::Record;
 
-Result<std::vector<Record>> parse_records(std::string_view list) {
-  if (!list.empty() && !list.starts_with('['))
-    return Problem{Code::kBadRequest, "records must be a JSON array"};
-  std::vector<Record> records;
-  std::vector<std::string_view> members;
-  // The scanner finds the end of a record and its members in one pass.
-  for (list.remove_prefix(list.empty() ? 0 : 1); !list.empty();) {
-    list.remove_prefix(list.find_first_not_of(", \t\r\n"));
-    if (list.front() == ']') break;
-    const std::string_view json = list.substr(0, wire::scan_json(list, members).size);
-    list.remove_prefix(json.size());
-    if (records.size() == kRecordsMax) {
+// The names and values of an object.  It keeps few: read_members() finds those of a larger object again.
+class FoundMembers {
+ public:
+  void add(std::string_view item) {
+    if (count_ < items_.size()) items_[count_] = item;
+    ++count_;
+  }
+  bool expects_name() const { return count_ % 2 == 0; }
+  // The result is valid until the next add().
+  std::span<const std::string_view> take() {
+    const size_t count = std::exchange(count_, 0);
+    return std::span(items_).first(count <= items_.size() ? count : 0);
+  }
+
+ private:
+  std::array<std::string_view, 16> items_;
+  size_t count_ = 0;
+};
+
+// Gathers the records while the scanner checks the body, so that one pass does both.
+class RecordGatherer {
+ public:
+  enum Level : uint8_t { kOfBody = 1, kOfList, kOfRecord };
+
+  void visit(size_t level, std::string_view item) {
+    if (level == kOfBody) return visit_member_of_body(item);
+    if (!is_in_list_ || !list_) return;
+    if (level == kOfRecord) return of_record_.add(item);
+    if (auto added = add_record(item); !added) list_ = added.error();
+  }
+  std::span<const std::string_view> take_members_of_body() { return of_body_.take(); }
+
+  // `json` is the value of the body's member `records`.
+  Result<std::vector<Record>> take_records(std::string_view json) {
+    if (!json.empty() && !json.starts_with('['))
+      return Problem{Code::kBadRequest, "records must be a JSON array"};
+    if (records_ && records_->empty()) {
+      return Problem{Code::kUnprocessable,
+                     R"(the body has no records. It looks like {"records": [{"value": ...}]})"};
+    }
+    return std::move(records_);
+  }
+
+ private:
+  void visit_member_of_body(std::string_view item) {
+    // As in read_members(), the last member of this name counts, unless it is null.
+    if (is_in_list_ && item != "null") records_ = std::exchange(list_, std::vector<Record>());
+    std::optional<std::string> buffer;
+    is_in_list_ = of_body_.expects_name() && item.starts_with('"') &&
+                  wire::json_member_name(item, buffer) == "records";
+    of_body_.add(item);
+    of_record_.take();
+  }
+
+  Result<> add_record(std::string_view json) {
+    if (list_->size() == kRecordsMax) {
       return Problem{Code::kTooLarge,
                      fmt::format("a request takes at most {} records: send several", kRecordsMax)};
     }
-    Record& record = records.emplace_back();
+    Record& record = list_->emplace_back();
     std::string_view partition;
-    const auto read = read_members(
-        json, "a record",
-        {{"value", &record.value}, {"key", &record.key}, {"partition", &partition}}, members);
-    if (!read) return read.error();
+    auto read =
+        read_members(json, "a record",
+                     {{"value", &record.value}, {"key", &record.key}, {"partition", &partition}},
+                     of_record_.take());
+    if (!read || partition.empty()) return read;
     const auto index = read_count("partition", partition);
     if (!index) return index.error();
     record.partition = *index;
+    return {};
   }
-  if (records.empty()) {
-    return Problem{Code::kUnprocessable,
-                   R"(the body has no records. It looks like {"records": [{"value": ...}]})"};
-  }
-  return records;
-}
+
+  FoundMembers of_body_;
+  FoundMembers of_record_;
+  bool is_in_list_ = false;
+  Result<std::vector<Record>> list_ = std::vector<Record>();     // the one that is being scanned
+  Result<std::vector<Record>> records_ = std::vector<Record>();  // the last complete one
+};
 
 Result<SchemaChoice> parse_schema_choice(const std::string& name, std::string_view text_json,
                                          std::string_view id_json) {
@@ -147,8 +196,12 @@ int write_offsets(const std::vector<WrittenRecord>& results, wire::JsonWriter& j
 }  // namespace
 
 Result<ProduceBody> parse_produce_body(std::string_view text) {
-  std::vector<std::string_view> items;
-  const auto object = text.empty() ? Result<std::string_view>("{}") : take_json(text, items);
+  RecordGatherer gatherer;
+  const auto visit = [&gatherer](size_t level, std::string_view item) {
+    gatherer.visit(level, item);
+  };
+  const auto object = text.empty() ? Result<std::string_view>("{}")
+                                   : take_json(text, RecordGatherer::kOfRecord, visit);
   if (!object) return object.error();
   if (!text.empty()) return Problem{Code::kBadRequest, "the body has more than one JSON value"};
   std::string_view list;
@@ -162,9 +215,9 @@ Result<ProduceBody> parse_produce_body(std::string_view text) {
                                   {"key_schema_id", &key_id},
                                   {"value_schema", &value_text},
                                   {"value_schema_id", &value_id}},
-                                 items);
+                                 gatherer.take_members_of_body());
   if (!read) return read.error();
-  auto records = parse_records(list);
+  auto records = gatherer.take_records(list);
   if (!records) return records.error();
   auto key_schema = parse_schema_choice("key_schema", key_text, key_id);
   if (!key_schema) return key_schema.error();

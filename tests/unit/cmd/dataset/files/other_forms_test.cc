@@ -203,6 +203,24 @@ TEST(Tsv, HasTabsAndLinesInAQuotedCell) {
             R"({"id":"1","note":"first line\nsecond\tline"} {"id":"2","note":"ok"} )");
 }
 
+TEST(JsonScan, VisitsItemsAfterThoseWithinThem) {
+  std::string visited;
+  wire::scan_json(R"({"a": [ 1 ,{"b":2}, [] ]})", 2, [&](size_t level, std::string_view item) {
+    visited.append(std::to_string(level)).append("=").append(item).append(";");
+  });
+  EXPECT_EQ(visited, R"(1="a";2=1;2={"b":2};2=[];1=[ 1 ,{"b":2}, [] ];)");
+}
+
+TEST(JsonScan, FindsTheEndOfAStringAtEachPosition) {
+  for (size_t size = 0; size < 40; ++size) {
+    const std::string start = '"' + std::string(size, '\xE9');
+    const std::string rest(20, ' ');
+    EXPECT_EQ(wire::scan_json(start + '"' + rest).size, size + 2);
+    EXPECT_EQ(wire::scan_json(start + R"(\"")" + rest).size, size + 4);
+    EXPECT_EQ(wire::scan_json(start + '\x1F' + rest).size, size + 1);
+  }
+}
+
 TEST(JsonScan, FindsTheItemsOfTheOutermostObject) {
   std::vector<std::string_view> items;
   wire::scan_json(R"({"a" : {"b":[1,{}]} ,"c":-2,"d":{}})", items);
