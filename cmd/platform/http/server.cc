@@ -24,6 +24,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "cmd/platform/http/growing_body.h"
 #include "cmd/platform/http/memory_share.h"
 #include "cmd/platform/http/server_rules.h"
 #include "cmd/platform/os/ip_address.h"
@@ -37,23 +38,10 @@
 // Asio returns the same error that it writes to its last argument.
 // NOLINTBEGIN(bugprone-unused-return-value)
 namespace http {
-
-namespace beast = boost::beast;
-
-// A string that grows with the bytes that arrive.  Beast's own reserves all that a client announces.
-struct GrowingBody : beast::http::string_body {
-  // NOLINTNEXTLINE(readability-identifier-naming): Beast asks for this name
-  struct reader : beast::http::string_body::reader {
-    using beast::http::string_body::reader::reader;
-    static void init(const boost::optional<uint64_t>& /*size*/, beast::error_code& error) {
-      error = {};
-    }
-  };
-};
-
 namespace {
 
 namespace asio = boost::asio;
+namespace beast = boost::beast;
 using beast::http::field;
 using beast::http::status;
 using beast::http::verb;
@@ -194,7 +182,7 @@ class Server::Loop : public std::enable_shared_from_this<Loop> {
 class Server::Connection : public std::enable_shared_from_this<Connection> {
  public:
   Connection(Loop& loop, uint64_t id, Socket socket, std::shared_ptr<const tls::TlsContext> keys)
-      : loop_(loop), id_(id), socket_(std::move(socket)), timeout_(loop.context_) {
+      : loop_(loop), id_(id), socket_(std::move(socket)), timer_(loop.context_) {
     // One read takes all of a small request: a close with unread bytes resets the connection.
     received_.reserve(kHeaderBytesMax);
     if (keys != nullptr)
@@ -230,7 +218,8 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     if (tls_ && socket_.is_open()) tls_->finish();
     beast::error_code ignored;
     socket_.close(ignored);
-    timeout_.cancel();
+    deadline_.reset();
+    timer_.cancel();
     receipt_.reset();
     claim_.reset();
     loop_.connections_.erase(id_);
@@ -250,11 +239,21 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     };
   }
 
+  // A deadline only moves on, so a timer that runs is left alone.  That saves two system calls a request.
   void arm_timeout() {
-    timeout_.expires_after(std::chrono::milliseconds(loop_.options_.timeout_ms));
-    timeout_.async_wait([self = shared_from_this()](beast::error_code error) {
-      // A timer that has expired cannot be cancelled any more, only set again.
-      if (!error && self->timeout_.expiry() <= std::chrono::steady_clock::now()) self->time_out();
+    deadline_ =
+        std::chrono::steady_clock::now() + std::chrono::milliseconds(loop_.options_.timeout_ms);
+    if (!is_timer_running_) start_timer(*deadline_);
+  }
+
+  void start_timer(SteadyTime deadline) {
+    is_timer_running_ = true;
+    timer_.expires_at(deadline);
+    timer_.async_wait([self = shared_from_this()](beast::error_code error) {
+      self->is_timer_running_ = false;
+      if (error || !self->deadline_) return;
+      if (*self->deadline_ <= std::chrono::steady_clock::now()) return self->time_out();
+      self->start_timer(*self->deadline_);
     });
   }
 
@@ -429,7 +428,7 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
     request_.body = std::move(parser_->get().body());
     if (claim_) claim_->resize(loop_.options_.memory_for_body(request_.body.size(), request_.body));
     // The connection keeps its place until the handler responds, which bounds the handler's queue.
-    timeout_.expires_at(asio::steady_timer::time_point::max());
+    deadline_.reset();
     loop_.handler_(std::move(request_),
                    wire::Reply<ServerResponse>([weak = loop_.weak_from_this(),
                                                 id = id_](std::optional<ServerResponse> response) {
@@ -482,7 +481,9 @@ class Server::Connection : public std::enable_shared_from_this<Connection> {
   const std::string peer_ip_ = os::peer_address(socket_.native_handle()).ip.text();
   const std::string local_ip_ = os::local_address(socket_.native_handle()).ip.text();
   std::optional<tls::TlsStream> tls_;
-  asio::steady_timer timeout_;
+  asio::steady_timer timer_;
+  bool is_timer_running_ = false;
+  std::optional<SteadyTime> deadline_;
   beast::flat_buffer received_{kHeaderBytesMax + kReadBytesMax};
   std::optional<RequestParser> parser_;
   size_t parsed_bytes_ = 0;  // of this request

@@ -4,6 +4,7 @@
 #include <span>
 #include <utility>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include "cmd/services/rest/json_members.h"
@@ -151,7 +152,9 @@ Result<std::optional<int32_t>> serialize(const Call& call, Format format, const 
   const auto serializer = choice.type ? Serializer::of_schema(call, choice) : Serializer(format);
   if (!serializer) return serializer.error();
   for (size_t at = 0; at < records.size(); ++at) {
-    auto bytes = serializer->serialize(body.records[at].*part.json);
+    const std::string_view json = body.records[at].*part.json;
+    if (json.empty()) continue;
+    auto bytes = serializer->serialize(json);
     if (!bytes) {
       return Problem{bytes.error().code,
                      fmt::format("the {} of record {}: {}", part.name, at, bytes.error().message)};
@@ -161,23 +164,19 @@ Result<std::optional<int32_t>> serialize(const Call& call, Format format, const 
   return serializer->schema() != nullptr ? std::optional(serializer->schema()->id) : std::nullopt;
 }
 
-std::string_view text_of(const fmt::format_int& number) {
-  return {number.data(), number.size()};
-}
-
 // Returns the status of the response.
 int write_offsets(const std::vector<WrittenRecord>& results, wire::JsonWriter& json) {
   int status = 200;
-  std::string entry = R"({"partition":)";
+  std::array<char, 128> entry = {};  // The longest has 86 bytes.
   json.array("offsets");
   for (const WrittenRecord& result : results) {
     if (!result.error) {
       // Member by member, the response would cost as much as the reading of the request.
-      entry.resize(entry.find(':') + 1);
-      entry += text_of(fmt::format_int(result.partition));
-      entry += R"(,"offset":)";
-      entry += text_of(fmt::format_int(result.offset));
-      json.raw(entry += R"(,"error_code":null,"error":null})");
+      const char* const end = fmt::format_to(
+          entry.data(),
+          FMT_COMPILE(R"({{"partition":{},"offset":{},"error_code":null,"error":null}})"),
+          result.partition, result.offset);
+      json.raw({entry.data(), end});
       continue;
     }
     const Problem problem(*result.error);
