@@ -130,7 +130,9 @@ TEST(RecordTexts, AreEncodedAnewOnlyIfEdited) {
 TEST(RecordTexts, ComeBackIfTheirProducerHasBrokenTheSchema) {
   const std::string line = exported_line("json", "\0\0\0\0\4{\"a\": \"one\"}"s);
   EXPECT_EQ(edited(line, R"("one")", "1"), "none|\0\0\0\0\4{\"a\":1}"s);
-  EXPECT_THAT(edited(line, "one", "two"), testing::HasSubstr("does not fit"));
+  EXPECT_THAT(edited(line, "one", "three"), testing::HasSubstr("does not fit"));
+  // Only a checksum could tell this edit from the original, and that would confirm a guess.
+  EXPECT_EQ(edited(line, "one", "two"), "none|\0\0\0\0\4{\"a\": \"two\"}"s);
 }
 
 TEST(RecordTexts, KeepTheWindowOfAnEditedKey) {
