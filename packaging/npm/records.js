@@ -8,6 +8,9 @@ const { decodedRecords, encodedBy } = require('./schemas')
 const { setTimeout } = require('timers')
 const now = Date.now
 
+// A step costs the broker time for each partition, so it takes as many records as the broker allows.
+const STEP_RECORDS = 10000
+
 function encoded (name, data, what = name) {
   if (data === null) return { [name]: null }
   if (typeof data !== 'string' && !types.isUint8Array(data)) refuse(what, 'a string, a Buffer or null', data)
@@ -74,7 +77,7 @@ function recordsOf (post, readPart, timedOut) {
     const deadline = now() + millisecondsOf(timeout)
     const records = []
     for (let position = { from: 'start' }; ;) {
-      const step = await read({ topic, isolation: 'read_committed', limit: 500, whole: true, ...position }).catch(async error => {
+      const step = await read({ topic, isolation: 'read_committed', limit: STEP_RECORDS, whole: true, ...position }).catch(async error => {
         // The application may be about to create it.
         if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error
         if (now() > deadline) throw Object.assign(await timedOut(error.message), { code: error.code })

@@ -12,6 +12,8 @@ Headers = Union[None, Mapping[str, Data], Iterable[Tuple[str, Data]]]
 Timestamp = Union[None, int, datetime.datetime]  # a number is milliseconds since 1970
 
 UNKNOWN_TOPIC = 'UNKNOWN_TOPIC_OR_PARTITION'
+# A step costs the broker time for each partition, so it takes as many records as the broker allows.
+STEP_RECORDS = 10_000
 
 
 class Sent(NamedTuple):
@@ -123,7 +125,7 @@ class Reading:
 
     def step(self) -> bool:
         """True when `records` is complete."""
-        query = {'topic': self._topic, 'isolation': 'read_committed', 'limit': 500, 'whole': True, **self._position}
+        query = {'topic': self._topic, 'isolation': 'read_committed', 'limit': STEP_RECORDS, 'whole': True, **self._position}
         try:
             step = self._ports.call(self._ports.nodes()[0], 'POST', 'records', query)
         except _Refused as refusal:
