@@ -137,6 +137,22 @@ class Reading {
     return finish();
   }
 
+  wire::Result<IgnoredSecurity> read_ignored() {
+    if (std::string value = client_auth_of("KAFKA_TLS_CLIENT_AUTH"); !value.empty())
+      properties_["ssl.client.auth"] = std::move(value);
+    read_client_auth_of_listeners();
+    const bool creates_users = wants_bootstrap_users();
+    if (failure_) return *failure_;
+    IgnoredSecurity security{.variables = {}, .client_auth = std::move(properties_)};
+    for (const auto& [variable, value] : environment_) {
+      // Without its value, a variable that names the JAAS file does not count.
+      if (value.empty() || variable == kExtraFlags || !is_of_image_security(variable, {})) continue;
+      if (!creates_users || !names(kLoginVariables, variable))
+        security.variables.push_back(variable);
+    }
+    return security;
+  }
+
   const std::vector<IgnoredVariable>& ignored() const { return ignored_; }
 
  private:
@@ -458,10 +474,14 @@ class Reading {
     }
   }
 
+  bool wants_bootstrap_users() {
+    const std::string wanted = wire::to_lower(value_of("KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
+    return wanted == "true" || wanted == "yes" || wanted == "1";
+  }
+
   // Bitnami's chart asks for them.  A controller creates the users of listeners that it does not have.
   void read_bootstrap_users() {
-    const std::string wanted = wire::to_lower(value_of("KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
-    if (wanted != "true" && wanted != "yes" && wanted != "1") return;
+    if (!wants_bootstrap_users()) return;
     const auto add = [this](const std::string& mechanism, const User& user) {
       const std::string name = wire::to_upper(wire::trim(mechanism));
       if (name.starts_with("SCRAM-")) add_scram_user(name, user);
@@ -554,6 +574,11 @@ wire::Result<Properties> read_security_beside_file(const Environment& environmen
                                                    const ReadFile& read_file,
                                                    const Properties& file) {
   return Reading(environment, read_file, {}).read_beside(file);
+}
+
+wire::Result<IgnoredSecurity> read_ignored_security(const Environment& environment,
+                                                    const ReadFile& read_file) {
+  return Reading(environment, read_file, {}).read_ignored();
 }
 
 }  // namespace cli::container

@@ -38,6 +38,15 @@ wire::Result<cluster::config::Properties> read_security_beside_file(
     const cluster::config::Environment& environment, const cluster::config::ReadFile& read_file,
     const cluster::config::Properties& file);
 
+// The variables of this file that Bitnami's image does not apply beside a mounted server.properties.
+struct IgnoredSecurity {
+  std::vector<std::string> variables;
+  // What they say of client certificates, as ssl.client.auth of the node and of single listeners.
+  cluster::config::Properties client_auth;
+};
+wire::Result<IgnoredSecurity> read_ignored_security(const cluster::config::Environment& environment,
+                                                    const cluster::config::ReadFile& read_file);
+
 // As the value of an option in JAAS.
 std::string quote_jaas(std::string_view text);
 

@@ -1,5 +1,7 @@
 #include "cmd/cli/container/variables.h"
 
+#include <algorithm>
+
 #include <fmt/core.h>
 
 #include "cluster/config/config_def.h"
@@ -40,11 +42,11 @@ void listen_as_advertised(const EnvironmentReading& reading, ConfigSources& conf
   config.set("listeners", wire::join(listeners, ","), advertised->variable);
 }
 
-// Those whose protocol has `part` in its name: "SSL" or "SASL".
-size_t listeners_with(const ConfigSources& config, std::string_view part) {
+// Returns the names of the listeners whose protocol has `part` in its name: "SSL" or "SASL".
+std::vector<std::string> listener_names_with(const ConfigSources& config, std::string_view part) {
   const auto map =
       cluster::config::parse_protocol_map(config.value("listener.security.protocol.map"));
-  size_t count = 0;
+  std::vector<std::string> names;
   const char* const property =
       config.value("listeners").empty() ? "advertised.listeners" : "listeners";
   for (const std::string& listener : cluster::config::split_list(config.value(property))) {
@@ -53,22 +55,50 @@ size_t listeners_with(const ConfigSources& config, std::string_view part) {
     if (map.ok() && map->contains(name)) protocol = map->at(name);
     if (protocol &&
         cluster::config::security_protocol_name(*protocol).find(part) != std::string::npos)
-      ++count;
+      names.push_back(name);
   }
-  return count;
+  return names;
+}
+
+size_t listeners_with(const ConfigSources& config, std::string_view part) {
+  return listener_names_with(config, part).size();
+}
+
+// As in Kafka, a listener with SASL_SSL heeds only its own ssl.client.auth.
+bool requires_certificates(const ConfigSources& config, const std::string& listener) {
+  std::string value =
+      config.value(fmt::format("listener.name.{}.ssl.client.auth", wire::to_lower(listener)));
+  if (value.empty() && std::ranges::count(listener_names_with(config, "SASL"), listener) == 0)
+    value = config.value("ssl.client.auth");
+  return wire::equals_ignore_case(wire::trim(value), "required");
 }
 
 // What would be lost with the variables that a node must not silently do without; empty if nothing.
-std::string_view loss_without(const EnvironmentReading& reading, const ConfigFile& file,
-                              const ConfigSources& config) {
+std::string loss_without(const EnvironmentReading& reading, const IgnoredSecurity& security,
+                         const ConfigFile& file, const ConfigSources& config) {
   ConfigSources with = config;
   with.add_environment(reading);
-  // No image has ever applied the variables to a complete file there, so nobody relies on them.
+  for (const auto& entry : security.client_auth) {
+    // The variable of the property itself wins, as it does without a file.
+    const auto is_told = [&](const EnvironmentSetting& setting) {
+      return setting.property == entry.first && setting.variable.starts_with("KAFKA_");
+    };
+    if (std::ranges::none_of(reading.settings, is_told))
+      with.set(entry.first, entry.second, "the image's variables");
+  }
+  // No image has ever applied the variables to a complete file there, so its controllers are meant.
   const bool is_complete =
       !config.value("process.roles").empty() || !config.value("zookeeper.connect").empty();
-  if (file.was_read_earlier && is_complete) return {};
-  if (has_other_nodes(with) && !has_other_nodes(config)) return "the controllers";
-  return file.was_read_earlier ? "" : guard_lost_from(with, config);
+  const bool keeps_controllers = file.was_read_earlier && is_complete;
+  if (!keeps_controllers && has_other_nodes(with) && !has_other_nodes(config))
+    return "the controllers";
+  if (const std::string_view guard = guard_lost_from(with, config); !guard.empty())
+    return std::string(guard);
+  for (const std::string& listener : listener_names_with(with, "SSL")) {
+    if (requires_certificates(with, listener) && !requires_certificates(config, listener))
+      return fmt::format("ssl.client.auth=required for the listener {}", listener);
+  }
+  return {};
 }
 
 wire::Status add_security_beside_file(const Container& container, ConfigSources& config) {
@@ -92,13 +122,15 @@ wire::Status apply_beside_file(const Container& container, const ConfigFile& fil
                 [](const auto& entry) { return is_of_image_security(entry.first, entry.second); });
   const auto reading = read_all_variables(others, container.read_file);
   if (!reading.ok()) return reading.error();
-  if (const std::string_view loss = loss_without(*reading, file, config); !loss.empty()) {
+  const auto security = read_ignored_security(container.environment, container.read_file);
+  if (!security.ok()) return security.error();
+  if (const std::string loss = loss_without(*reading, *security, file, config); !loss.empty()) {
     return cluster::config::invalid_config(fmt::format(
         "{0} is the whole configuration, but only the variables have {1}: put that into the "
         "file, or remove those variables",
         file.path, loss));
   }
-  std::vector<std::string> ignored;
+  std::vector<std::string> ignored = security->variables;
   for (const EnvironmentSetting& setting : reading->settings) {
     const bool is_variable = others.contains(setting.variable);
     if (!is_variable || setting.value == config.value(setting.property)) continue;

@@ -76,6 +76,63 @@ TEST(ContainerConfigFile, LoginsOfVariablesAreNotDroppedForAFileThatOldImagesWou
   EXPECT_THAT(container.refusal(), HasSubstr("listeners with TLS"));
 }
 
+constexpr const char* kMountedBitnamiFile = "/bitnami/kafka/config/server.properties";
+constexpr const char* kWithTls = "zookeeper.connect=localhost:2181\nlisteners=SSL://:9092\n";
+
+TEST(ContainerConfigFile, GuardsThatOnlyVariablesHaveStopTheStartBesideBitnamis) {
+  struct Case {
+    const char* variable;
+    const char* value;
+    const char* lost;
+    const char* remedy;
+  };
+  constexpr Case kCases[] = {
+      {"KAFKA_CFG_LISTENERS", "SASL_SSL://:9092", "listeners with TLS or logins",
+       "listeners=SASL_SSL://:9092"},
+      {"KAFKA_CFG_AUTHORIZER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer", "ACLs",
+       "authorizer.class.name=kafka.security.authorizer.AclAuthorizer"},
+      {"KAFKA_CFG_SSL_CLIENT_AUTH", "required", "ssl.client.auth=required",
+       "ssl.client.auth=required"},
+      {"KAFKA_TLS_CLIENT_AUTH", "required", "ssl.client.auth=required", "ssl.client.auth=required"},
+      {"KAFKA_TLS_SSL_CLIENT_AUTH", "required", "for the listener SSL", "ssl.client.auth=required"},
+      {"KAFKA_CFG_LISTENER_NAME_SSL_SSL_CLIENT_AUTH", "required", "for the listener SSL",
+       "listener.name.ssl.ssl.client.auth=required"},
+  };
+  for (const char* path : {kBitnamiFile, kMountedBitnamiFile}) {
+    for (const Case& each : kCases) {
+      SCOPED_TRACE(fmt::format("{} beside {}", each.variable, path));
+      FakeContainer container;
+      container.files[path] = kWithTls;
+      container.environment = {{each.variable, each.value}};
+      EXPECT_THAT(container.refusal(), HasSubstr(each.lost));
+      container.files[path] += each.remedy;
+      EXPECT_EQ(container.refusal(), "");
+    }
+  }
+}
+
+TEST(ContainerConfigFile, APartialOneOfBitnamiDoesNotOpenTheListenersOfVariables) {
+  FakeContainer container;
+  container.files[kMountedBitnamiFile] = "num.partitions=2\n";
+  container.environment = {{"KAFKA_CFG_LISTENERS", "SASL_PLAINTEXT://:9092"}};
+  EXPECT_THAT(container.refusal(), HasSubstr("listeners with TLS or logins"));
+}
+
+TEST(ContainerConfigFile, IgnoredVariablesForUsersAndStoresAreNamed) {
+  FakeContainer container;
+  container.files[kMountedBitnamiFile] = kWithLogins;
+  container.environment = {{"KAFKA_CLIENT_USERS", "anna"},
+                           {"KAFKA_CLIENT_PASSWORDS", "secret"},
+                           {"KAFKA_EXTRA_FLAGS", "--override num.partitions=5"},
+                           {"KAFKA_OPTS", "-Djava.security.auth.login.config=/jaas.conf"},
+                           {"KAFKA_TLS_TYPE", "PEM"}};
+  EXPECT_THAT(container.warnings(),
+              Contains(testing::EndsWith(
+                  "no effect: KAFKA_CLIENT_PASSWORDS, KAFKA_CLIENT_USERS, KAFKA_TLS_TYPE")));
+  container.environment["KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"] = "true";
+  EXPECT_THAT(container.warnings(), Contains(testing::EndsWith("no effect: KAFKA_TLS_TYPE")));
+}
+
 TEST(ContainerConfigFile, ControllersOfVariablesAreNotDroppedForAPartialFile) {
   FakeContainer container;
   container.files["/bitnami/kafka/config/server.properties"] = "num.partitions=2\n";
