@@ -58,6 +58,14 @@ enum class Need : uint8_t {
   kAlterCluster,
 };
 
+// What GET /api/v1/routes says of one request. The manual's page of routes is made from that.
+struct Usage {
+  std::string_view method;
+  std::string_view pattern;
+  std::string_view parameters;  // with their defaults in parentheses
+  std::string_view response;
+};
+
 struct Route {
   std::string_view path;         // also of all below it; the longest that matches is taken
   std::string_view config = {};  // the boolean that turns it on; empty: it is always on

@@ -30,6 +30,12 @@ std::optional<http::ServerResponse> refuse_foreign(const http::ServerRequest& re
   return error_response(415, "UNSUPPORTED_MEDIA_TYPE", "send Content-Type: application/json");
 }
 
+std::string_view name_of(Need need) {
+  if (need == Need::kNothing) return "nothing";
+  if (need == Need::kLogin) return "login";
+  return need == Need::kDescribeCluster ? "Describe on the cluster" : "Alter on the cluster";
+}
+
 void serve_on_shard(const Route& route, const http::ServerRequest& request,
                     wire::Reply<http::ServerResponse> reply) {
   // The handler's Reply is dropped if it throws, and then this one is still there.
@@ -77,6 +83,25 @@ void Router::add(Route route) {
   const auto shorter = std::ranges::find_if(
       mounts_, [&](const Mount& other) { return other.pattern.size() < mount.pattern.size(); });
   mounts_.insert(shorter, std::move(mount));
+}
+
+void Router::describe(const Usage& usage) {
+  usages_.push_back(usage);
+}
+
+std::string Router::usages_json() const {
+  JsonWriter json;
+  json.object().array("routes");
+  for (const Usage& usage : usages_) {
+    const auto match = http::find_route(mounts_, {}, http::literal_segments(usage.pattern));
+    const Route& route = match->route->route;
+    std::string path(usage.pattern);
+    std::erase(path, '*');
+    json.object().field("method", usage.method).field("path", path);
+    json.field("parameters", usage.parameters).field("response", usage.response);
+    json.field("property", route.config).field("needs", name_of(route.need)).end();
+  }
+  return json.take();
 }
 
 void Router::open(std::unique_ptr<http_ports::Host> host) {

@@ -36,6 +36,10 @@ class Router {
 
   // REQUIRES: no request has come yet.
   void add(Route route);
+  // Lists a request. REQUIRES: the route of its path is added, and no request has come yet.
+  void describe(const Usage& usage);
+  // Returns each listed request with the guards of its route, as JSON. Any thread may call it.
+  std::string usages_json() const;
   void open(std::unique_ptr<http_ports::Host> host);
   void serve(const http::ServerRequest& request, wire::Reply<http::ServerResponse> reply);
 
@@ -68,6 +72,7 @@ class Router {
 
   api::Services& services_;
   std::vector<Mount> mounts_;  // the longest pattern first
+  std::vector<Usage> usages_;
   std::unique_ptr<http_ports::Host> host_;
   std::shared_ptr<http::MemoryShare> record_memory_;
   cluster::Timer expiry_timer_;

@@ -73,6 +73,10 @@ void Routes::add(Route route) {
   router_->add(std::move(route));
 }
 
+void Routes::describe(const Usage& usage) {
+  router_->describe(usage);
+}
+
 void Routes::open(std::unique_ptr<http_ports::Host> host) {
   router_->open(std::move(host));
   add_console_api(*router_);

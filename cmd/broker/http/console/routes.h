@@ -50,6 +50,8 @@ class Routes {
   ~Routes();
 
   void add(Route route);
+  // See Router::describe().
+  void describe(const Usage& usage);
   // The HTTP port is about to open.  Until then there is nothing under /api/.
   void open(std::unique_ptr<http_ports::Host> host);
 

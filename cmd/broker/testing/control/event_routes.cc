@@ -182,9 +182,15 @@ wire::Status stage(Call& call, const std::string& group_id, std::optional<int64_
   }
 }
 
+constexpr Usage kEventUsages[] = {
+    {"POST", kEventsPath, "`event` (`rebalance` or `redeliver`), `group`, `records` (1)",
+     "`{}` once the event has begun"},
+};
+
 http::ServerResponse serve_event(Call& call) {
-  if (call.request.path != kEventsPath) return no_route({}, "");
-  if (call.request.method != "POST") return no_route({.methods = {"POST"}}, "use POST");
+  const auto match = http::find_route(kEventUsages, call.request.method,
+                                      http::literal_segments(call.request.path));
+  if (!match) return no_route(match.error(), "use POST");
   const std::string event = call.required("event");
   const std::string group_id = call.required("group");
   std::optional<int64_t> redelivered;
@@ -210,6 +216,7 @@ void add_event_routes(Routes& routes) {
               .config = "odradek.test.faults",
               .option = "`odradek dev` or `odradek up`",
               .on_worker = serve_event});
+  for (const Usage& usage : kEventUsages) routes.describe(usage);
 }
 
 }  // namespace console

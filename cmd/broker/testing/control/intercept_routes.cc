@@ -210,8 +210,40 @@ std::string_view id_in_path(const http::ServerRequest& request, std::string_view
   return std::string_view(request.path).substr(std::min(request.path.size(), route.size() + 1));
 }
 
-http::ServerResponse wrong_control_method(std::vector<std::string_view> methods) {
-  return no_route({std::move(methods)}, "POST adds one, GET reads, DELETE removes");
+constexpr Usage kInterceptUsages[] = {
+    {"GET", "/api/v1/faults", "", "the list of `faults`"},
+    {"POST", "/api/v1/faults", "`api`, and the options of `odradek fault add`",
+     "the new fault, with `id`, `active`, and `struck`: how many requests it has failed"},
+    {"DELETE", "/api/v1/faults", "", "removes all faults; `cleared` is their number"},
+    {"GET", "/api/v1/faults/*ID", "", "one fault"},
+    {"DELETE", "/api/v1/faults/*ID", "", "removes one fault"},
+    {"POST", "/api/v1/tap",
+     "`client_id`, `api`, `topic`, `partition`, `group`, `transactional_id`, `internal`, `idle_ms` "
+     "(a minute)",
+     "the `id` of a new tap, which closes if nobody reads it for `idle_ms`"},
+    {"GET", "/api/v1/tap/*ID", "`wait_ms` (0)",
+     "the `events`, each once, and how many were `dropped`"},
+    {"DELETE", "/api/v1/tap/*ID", "", "closes the tap"},
+    {"GET", "/api/v1/report", "", "the client report"},
+    {"POST", "/api/v1/report", "`recording`",
+     "turns recording on or off, keeps what is recorded, and returns the report"},
+    {"DELETE", "/api/v1/report", "", "forgets what is recorded, and returns the report"},
+    {"GET", "/api/v1/report/evidence", "", "what `odradek report` judges, in an internal format"},
+    {"GET", "/api/v1/node", "",
+     "`cluster_id`, `node_id`, and the ids of all `brokers`; it is also on with "
+     "`odradek.test.control`"},
+};
+
+// Lets only the requests of the table above reach a handler.
+template <typename Serve>
+auto only_listed(Serve serve) {
+  return [serve = std::move(serve)](const http::ServerRequest& request,
+                                    wire::Reply<http::ServerResponse> reply) {
+    const auto match =
+        http::find_route(kInterceptUsages, request.method, http::literal_segments(request.path));
+    if (!match) return reply(no_route(match.error(), "this path takes " + match.error().allow()));
+    serve(request, std::move(reply));
+  };
 }
 
 http::ServerResponse serve_faults(api::Faults& faults, const api::Services& services,
@@ -228,7 +260,7 @@ http::ServerResponse serve_faults(api::Faults& faults, const api::Services& serv
   JsonWriter json;
   if (request.method == "DELETE")
     return json_response(json.object().field("cleared", faults.clear(id)).take());
-  if (request.method == "POST" && id.empty()) {
+  if (request.method == "POST") {
     const wire::Status added = add_fault(faults, services.config->release(), request);
     if (!added.ok()) {
       http::ServerResponse refusal = error_response(added.error());
@@ -236,9 +268,6 @@ http::ServerResponse serve_faults(api::Faults& faults, const api::Services& serv
       return refusal;
     }
     one = &faults.all().back();
-  } else if (request.method != "GET") {
-    return id.empty() ? wrong_control_method({"GET", "POST", "DELETE"})
-                      : wrong_control_method({"GET", "DELETE"});
   }
   if (one != nullptr) {
     write_fault(*one, json);
@@ -273,9 +302,7 @@ int64_t whole_number_of(std::string_view text) {
 void serve_tap(api::Taps& taps, const http::ServerRequest& request,
                wire::Reply<http::ServerResponse> reply) {
   const std::string_view name = id_in_path(request, kTapPath);
-  if (name.empty())
-    return reply(request.method == "POST" ? open_tap(taps, request)
-                                          : wrong_control_method({"POST"}));
+  if (request.method == "POST") return reply(open_tap(taps, request));
   const int64_t id = whole_number_of(name);
   if (!taps.has(id)) {
     return reply(error_response(
@@ -285,7 +312,6 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
     taps.close(id);
     return reply(json_response("{}"));
   }
-  if (request.method != "GET") return reply(wrong_control_method({"GET", "DELETE"}));
   const std::string* const wait = request.parameter("wait_ms");
   const int64_t wait_ms = wait == nullptr ? 0 : whole_number_of(*wait);
   if (wait_ms < 0 || wait_ms > kTapWaitMaxMs) {
@@ -299,18 +325,14 @@ void serve_tap(api::Taps& taps, const http::ServerRequest& request,
 
 http::ServerResponse serve_report(api::ClientRecorder& recorder, const api::Services& services,
                                   const http::ServerRequest& request) {
-  if (request.path == kEvidencePath && request.method == "GET")
+  if (request.path == kEvidencePath)
     return {.content_type = "application/octet-stream", .body = {recorder.evidence().bytes()}};
-  if (request.path != kReportPath) return no_route({}, "");
   if (request.method == "POST") {
     ControlBody body(request);
     body.require("recording");
     const bool records = body.flag("recording");
     if (auto status = body.status(); !status.ok()) return error_response(status.error());
     records ? recorder.start() : recorder.stop();
-  } else if (request.method != "GET" && request.method != "DELETE") {
-    return no_route({.methods = {"GET", "POST", "DELETE"}},
-                    "GET reads, POST turns recording on or off, DELETE clears");
   } else if (!request.query.empty() || !request.body.empty()) {
     return error_response(400, "INVALID_REQUEST", "GET and DELETE take no parameters");
   } else if (request.method == "DELETE") {
@@ -372,31 +394,32 @@ wire::Status add_intercept_routes(Routes& routes, api::Services& services) {
   routes.add({.path = kFaultsPath,
               .config = kConfig,
               .option = kOption,
-              .on_shard = [&services, faults = std::make_shared<api::Faults>(services)](
-                              const http::ServerRequest& request, Reply reply) {
+              .on_shard = only_listed([&services, faults = std::make_shared<api::Faults>(services)](
+                                          const http::ServerRequest& request, Reply reply) {
                 reply(serve_faults(*faults, services, request));
-              }});
+              })});
   routes.add({.path = kTapPath,
               .config = kConfig,
               .option = kOption,
-              .on_shard = [taps = std::make_shared<api::Taps>(services)](
-                              const http::ServerRequest& request, Reply reply) {
+              .on_shard = only_listed([taps = std::make_shared<api::Taps>(services)](
+                                          const http::ServerRequest& request, Reply reply) {
                 serve_tap(*taps, request, std::move(reply));
-              }});
+              })});
   const auto recorder = std::make_shared<api::ClientRecorder>(services);
   routes.add({.path = kReportPath,
               .config = kConfig,
               .option = kOption,
-              .on_shard = [&services, recorder](const http::ServerRequest& request, Reply reply) {
-                reply(serve_report(*recorder, services, request));
-              }});
+              .on_shard = only_listed(
+                  [&services, recorder](const http::ServerRequest& request, Reply reply) {
+                    reply(serve_report(*recorder, services, request));
+                  })});
   // Only the controls need it.
   constexpr std::string_view kControl = "odradek.test.control";
   routes.add({.path = "/api/v1/node",
               .config = services.config->get_bool(kControl) ? kControl : kConfig,
               .option = "`odradek dev` (for clock and reset: `odradek dev --test`)",
               .need = Need::kNothing,
-              .on_shard = [&services](const http::ServerRequest&, Reply reply) {
+              .on_shard = only_listed([&services](const http::ServerRequest&, Reply reply) {
                 JsonWriter json;
                 json.object().field("cluster_id", services.cluster_id);
                 json.field("node_id", services.node_id).array("brokers");
@@ -405,7 +428,8 @@ wire::Status add_intercept_routes(Routes& routes, api::Services& services) {
                     json.value(broker.first);
                 }
                 reply(json_response(json.take()));
-              }});
+              })});
+  for (const Usage& usage : kInterceptUsages) routes.describe(usage);
   keep_journal_if_configured(*recorder, *services.config);
   return record_if_configured(*recorder, *services.config);
 }

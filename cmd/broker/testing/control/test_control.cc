@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -46,17 +47,36 @@ class TestControl : public std::enable_shared_from_this<TestControl> {
   TestControl(const TestControl&) = delete;
   TestControl& operator=(const TestControl&) = delete;
 
-  void serve(const http::ServerRequest& request, Reply reply) {
-    using Action = void (TestControl::*)(const http::ServerRequest&, Reply);
-    static constexpr http::Route<Action> kRoutes[] = {
-        {"GET", "/api/v1/clock", &TestControl::read_clock},
-        {"POST", "/api/v1/clock", &TestControl::advance_clock},
-        {"POST", "/api/v1/empty", &TestControl::empty},
-        {"POST", "/api/v1/reset", &TestControl::reset},
-        {"GET", "/api/v1/reset/topics", &TestControl::list_topics},
+  using Action = void (TestControl::*)(const http::ServerRequest&, Reply);
+  struct Row {
+    std::string_view method;
+    std::string_view pattern;
+    Action handler;
+    std::string_view parameters;
+    std::string_view response;
+  };
+
+  static std::span<const Row> rows() {
+    static constexpr Row kRows[] = {
+        {"GET", "/api/v1/clock", &TestControl::read_clock, "",
+         "the skipped time, as `advanced_ms`"},
+        {"POST", "/api/v1/clock", &TestControl::advance_clock, "`advance_ms`",
+         "skips time on this broker"},
+        {"POST", "/api/v1/empty", &TestControl::empty, "",
+         "deletes all records on this broker, and removes its faults"},
+        {"POST", "/api/v1/reset", &TestControl::reset,
+         "`topics`, `keep_schemas`, `fixture`; or `offset`",
+         "resets the cluster, and returns an `offset`. With that `offset`, another broker waits "
+         "until it has applied the reset"},
+        {"GET", "/api/v1/reset/topics", &TestControl::list_topics, "",
+         "the body of a reset that keeps the present topics"},
     };
+    return kRows;
+  }
+
+  void serve(const http::ServerRequest& request, Reply reply) {
     const auto match =
-        http::find_route(kRoutes, request.method, http::literal_segments(request.path));
+        http::find_route(rows(), request.method, http::literal_segments(request.path));
     if (!match) {
       const auto& methods = match.error().methods;
       return reply(
@@ -387,6 +407,8 @@ void add_test_control(Routes& routes, api::Services& services, FindSeeder seeder
                 .option = "`odradek dev --test` or `odradek up --test`",
                 .on_shard = std::bind_front(&TestControl::serve, control)});
   }
+  for (const TestControl::Row& row : TestControl::rows())
+    routes.describe({row.method, row.pattern, row.parameters, row.response});
 }
 
 }  // namespace console
