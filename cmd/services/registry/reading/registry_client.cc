@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
+#include <cstring>
 #include <memory>
 
 #include <fmt/core.h>
@@ -113,6 +115,21 @@ class Failover {
   std::atomic<size_t> current_ = 0;
 };
 
+// Tells the user of a command how to get a registry if nothing listens at the address.
+RegistryClient::Send with_advice(RegistryClient::Send send) {
+  return [send = std::move(send)](
+             const RegistryClient::Request& request) -> wire::Result<http::Response> {
+    auto response = send(request);
+    if (response || !response.error().detail.ends_with(std::strerror(ECONNREFUSED)))
+      return response;
+    return wire::Error{
+        response.error().code,
+        response.error().detail +
+            ". No registry runs there. A broker's own registry is off until you start it with "
+            "`odradek dev --schema-registry`, or set odradek.schema.registry.listener"};
+  };
+}
+
 }  // namespace
 
 wire::Result<RegistryClient> RegistryClient::at(const Address& address) {
@@ -134,7 +151,7 @@ wire::Result<RegistryClient> RegistryClient::at(const Address& address) {
   const auto failover =
       std::make_shared<Failover>(*std::move(servers), std::move(options), address.bearer_token);
   Send send = [failover](const Request& request) { return failover->send(request); };
-  if (address.caller != nullptr) send = with_retries(std::move(send), *address.caller);
+  if (address.caller != nullptr) send = with_advice(with_retries(std::move(send), *address.caller));
   return RegistryClient(std::move(send));
 }
 
