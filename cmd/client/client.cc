@@ -6,6 +6,7 @@
 
 #include "cmd/client/advice.h"
 #include "cmd/client/errors.h"
+#include "cmd/client/missing_topic.h"
 #include "cmd/client/response_error.h"
 #include "wire/api/describe_cluster.h"
 #include "wire/api/find_coordinator.h"
@@ -294,11 +295,7 @@ wire::Result<std::vector<PartitionPlace>> Client::partitions(const std::string& 
                            error == wire::ErrorCode::kUnknownTopicOrPartition);
     if (!may_come) break;
   } while (wait.again(fmt::format("topic \"{}\": {}", topic, wire::error_name(error))));
-  if (error == wire::ErrorCode::kUnknownTopicOrPartition) {
-    return wire::Error{
-        error,
-        fmt::format("there is no topic \"{0}\": create it with `odradek topic create {0}`", topic)};
-  }
+  if (error == wire::ErrorCode::kUnknownTopicOrPartition) return missing_topic(*this, topic);
   return wire::Error{error, fmt::format("topic \"{}\": {}", topic, describe(error))};
 }
 

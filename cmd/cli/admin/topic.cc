@@ -18,6 +18,7 @@
 #include "cmd/client/admin/configs.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/topics.h"
+#include "cmd/client/missing_topic.h"
 #include "cmd/client/records/reader.h"
 #include "cmd/client/wait.h"
 #include "wire/base/text.h"
@@ -60,9 +61,19 @@ wire::Result<TopicOptions> with_configs_apart(TopicOptions options) {
   return options;
 }
 
+// Prints why a topic was not changed, and returns the exit code.
+int fail_for_topic(client::Client& client, const std::string& name, const wire::Error& error) {
+  if (error.code == wire::ErrorCode::kUnknownTopicOrPartition) {
+    const std::string meant = client::similar_topic(name, client::topic_names(client));
+    if (!meant.empty()) return fail(client::misspelt_topic(name, meant));
+  }
+  return fail(wire::Error{error.code, name + ": " + error.detail});
+}
+
 // Prints what became of each; the exit code is that of the last failure.
-int report(const TopicOptions& options, const std::vector<client::Outcome>& outcomes,
-           const std::string& done, wire::ErrorCode tolerated = wire::ErrorCode::kNone) {
+int report(client::Client& client, const TopicOptions& options,
+           const std::vector<client::Outcome>& outcomes, const std::string& done,
+           wire::ErrorCode tolerated = wire::ErrorCode::kNone) {
   int exit_code = kDone;
   Json document = Json::array();
   for (const client::Outcome& outcome : outcomes) {
@@ -72,7 +83,7 @@ int report(const TopicOptions& options, const std::vector<client::Outcome>& outc
     } else if (outcome.code != tolerated) {
       const std::string error = client::describe(outcome.code, outcome.message);
       document.back()["error"] = error;
-      exit_code = fail(wire::Error{outcome.code, outcome.name + ": " + error});
+      exit_code = fail_for_topic(client, outcome.name, {outcome.code, error});
     }
   }
   if (options.surface.json()) print_json(document);
@@ -121,7 +132,7 @@ int create(client::Client& client, const TopicOptions& given) {
   const auto outcomes = create_topics(client, topics);
   if (!outcomes.ok()) return fail(outcomes.error());
   return report(
-      *options, *outcomes, "created",
+      client, *options, *outcomes, "created",
       options->if_not_exists ? wire::ErrorCode::kTopicAlreadyExists : wire::ErrorCode::kNone);
 }
 
@@ -279,7 +290,7 @@ int alter(client::Client& client, const TopicOptions& given) {
     document.push_back({{"name", name}, {"changed", altered.ok()}});
     if (!altered.ok()) {
       document.back()["error"] = altered.error().detail;
-      exit_code = fail(wire::Error{altered.error().code, name + ": " + altered.error().detail});
+      exit_code = fail_for_topic(client, name, altered.error());
       break;
     }
     if (!options.surface.json()) std::printf("altered %s\n", name.c_str());
@@ -297,14 +308,14 @@ int add_more(client::Client& client, const TopicOptions& options) {
   }
   const auto outcomes = add_partitions(client, increases);
   if (!outcomes.ok()) return fail(outcomes.error());
-  return report(options, *outcomes, fmt::format("now {} partitions:", options.partitions));
+  return report(client, options, *outcomes, fmt::format("now {} partitions:", options.partitions));
 }
 
 int remove_topics(client::Client& client, const TopicOptions& options) {
   const auto outcomes = delete_topics(client, options.topics);
   if (!outcomes.ok()) return fail(outcomes.error());
   return report(
-      options, *outcomes, "deleted",
+      client, options, *outcomes, "deleted",
       options.if_exists ? wire::ErrorCode::kUnknownTopicOrPartition : wire::ErrorCode::kNone);
 }
 

@@ -5,6 +5,7 @@
 
 #include <fmt/core.h>
 
+#include "cmd/client/missing_topic.h"
 #include "cmd/client/response_error.h"
 #include "cmd/client/wait.h"
 #include "wire/api/create_partitions.h"
@@ -195,11 +196,8 @@ wire::Result<std::vector<TopicDescription>> find_topics(Client& client,
     if (bad == topics->end()) return topics;
     if (bad->error != wire::ErrorCode::kUnknownTopicOrPartition)
       return wire::Error{bad->error, bad->name + ": " + describe(bad->error)};
-    const std::string missing = "there is no topic \"" + bad->name + "\"";
-    if (!wait.again(missing)) {
-      return wire::Error{bad->error,
-                         missing + ": create it with `odradek topic create " + bad->name + "`"};
-    }
+    if (!wait.again("there is no topic \"" + bad->name + "\""))
+      return missing_topic(client, bad->name);
   }
 }
 

@@ -9,6 +9,7 @@ import resource
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -586,6 +587,20 @@ def numbers_without_a_meaning_are_refused(broker: Broker) -> None:
     assert broker.run(f'consume {topic} -p -1 -n -1 -o start -e') == b'any\n'
 
 
+def a_misspelt_topic_gets_the_nearest_name(broker: Broker) -> None:
+    broker.run('topic create letters -p 1')
+    for line in ('consume leters', 'consume leters -e', 'topic describe leters', 'topic delete leters', 'topic alter leters -c retention.ms=1',
+                 'topic add-partitions leters -p 2'):
+        broker.run(line, code=4, says=b'there is no topic "leters"; did you mean "letters"?')
+    broker.run('consume unlike-any-other', code=4, says=b'odradek topic create unlike-any-other')
+
+
+def a_registry_that_is_off_is_explained(broker: Broker) -> None:
+    with socket.socket() as unused:
+        unused.bind(('127.0.0.1', 0))
+        broker.run(f'schema list --schema-registry http://127.0.0.1:{unused.getsockname()[1]}', code=3, says=b'`odradek dev --schema-registry`')
+
+
 def kcat_reports_options_of_other_modes(broker: Broker) -> None:
     kcat = f'kcat -b {{b}} -t {broker.topic()}'
     broker.run(f'{kcat} -e', says=b'-e has no effect in mode -P')
@@ -729,6 +744,7 @@ CHECKS: list[Callable[[Broker], None]] = [
     clients_start_while_a_partition_has_no_leader, a_producer_tells_of_lost_records, an_empty_key_has_one_partition, a_consumer_that_may_not_reset_fails,
     kcat_commits_its_stored_offsets, console_tools_report_properties_without_effect, consumers_reset_by_a_duration,
     numbers_without_a_meaning_are_refused, kcat_reports_options_of_other_modes, a_read_to_the_end_fails_when_its_topic_is_deleted,
+    a_misspelt_topic_gets_the_nearest_name, a_registry_that_is_off_is_explained,
     tools_fail_when_they_are_denied, commands_refuse_another_cluster_at_an_advertised_address, a_producer_says_that_it_waits_for_its_id,
     a_closed_pipe_or_a_signal_leaves_no_member, members_go_on_after_a_sleep,
     consumers_follow_a_topic_that_is_created_again, consumers_find_new_topics_of_a_pattern, members_commit_only_what_they_have_written,

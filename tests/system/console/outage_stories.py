@@ -1,4 +1,5 @@
 """Brokers die. The pages say so, and go on showing what is left."""
+import json
 import re
 
 from confluent_kafka import TopicPartition
@@ -92,4 +93,30 @@ def offline_partition(tab: Tab) -> None:
     expect(problems(tab)).to_have_count(0)
 
 
-STORIES = [lost_quorum, offline_partition]
+def transactions_beside_a_dead_broker(tab: Tab) -> None:
+    """The broker is not fenced, so the cluster names it as a coordinator and a leader until it is unregistered."""
+    settings = ('odradek.fast.fencing.enable=false', 'broker.session.timeout.ms=600000', 'odradek.create.topics=orders:3:1',
+                'transaction.state.log.num.partitions=3')
+    broker = tab.broker = Broker('silent', *(word for setting in settings for word in ('--set', setting)), verb=('up', '3'))
+    # These ids hash to the three partitions of __transaction_state, so each broker coordinates one of them.
+    producers = [broker.producer(transactional_id=f'till-{number}', transaction_timeout_ms=600_000) for number in range(3)]
+    for producer in producers:
+        producer.init_transactions(SECONDS)
+        producer.begin_transaction()
+        for partition in range(3):
+            producer.produce('orders', 'pending', partition=partition)
+        assert producer.flush(SECONDS) == 0
+    coordinators = {row['id']: row['coordinator'] for row in json.loads(broker.command('txn', 'list', '-o', 'json'))}
+    left = sorted(name for name, coordinator in coordinators.items() if coordinator != 2)
+    assert 0 < len(left) < 3, coordinators
+    broker.node('kill', 2)
+    tab.open('transactions')
+    tab.sees('Broker 2 does not respond')
+    # The transaction of the dead coordinator still holds records back, but it does not hang.
+    expect(tab.rows('Transactions')).to_have_text([re.compile(f'{name}.*Ongoing', re.S) for name in left])
+    tab.screenshot('transactions-without-a-broker')
+    broker.command('kafka-cluster', 'unregister', '--bootstrap-server', broker.bootstrap, '--id', '2')
+    expect(tab.main).not_to_contain_text('does not respond')
+
+
+STORIES = [lost_quorum, offline_partition, transactions_beside_a_dead_broker]

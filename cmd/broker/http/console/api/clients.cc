@@ -14,6 +14,7 @@
 #include "cmd/broker/http/console/api/schemas.h"
 #include "cmd/broker/http/console/router.h"
 #include "cmd/client/admin/groups.h"
+#include "cmd/client/missing_topic.h"
 #include "cmd/platform/os/ip_address.h"
 #include "cmd/platform/version/version.h"
 #include "wire/base/clock.h"
@@ -98,7 +99,7 @@ wire::Status write_missing(client::Client& client, const std::vector<MissingTopi
   for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
   auto extents = extents_of(client, partitions);
   if (!extents.ok()) return extents.error();
-  if (!asked.empty()) names = topic_names(client);
+  if (!asked.empty()) names = client::topic_names(client);
   size_t left = kMissingShownMax;
   for (size_t i = asked.size(); i-- > 0 && left > 0;) {
     const MissingTopic& missing = asked[i];
@@ -107,7 +108,7 @@ wire::Status write_missing(client::Client& client, const std::vector<MissingTopi
     if (exists ? !missing.may_be_created : topic.error != wire::ErrorCode::kUnknownTopicOrPartition)
       continue;
     --left;
-    const std::string similar = similar_topic(missing.topic, names);
+    const std::string similar = client::similar_topic(missing.topic, names);
     if (similar.empty() && has_had_records(topic, *extents)) continue;
     json.object().field("topic", missing.topic).field("client_id", missing.client_id);
     json.field("host", missing.host).field("count", missing.count).field("last", missing.last_ms);

@@ -7,25 +7,18 @@
 #include <fmt/core.h>
 
 #include "cluster/metadata/topic_name.h"
+#include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/cluster.h"
 #include "cmd/client/admin/offsets.h"
-#include "wire/base/spelling.h"
+#include "cmd/client/missing_topic.h"
+#include "wire/api/list_transactions.h"
 #include "wire/base/text.h"
 
 namespace console {
 namespace {
 
-// The edit distance is slow, so it is taken of few topics.
-constexpr size_t kSimilarCandidatesMax = 100;
-constexpr int kLettersApartMax = 4;
-
-// Letters that only one of the two has.
-int letters_apart(std::string_view a, std::string_view b) {
-  int16_t surplus[256] = {};
-  int shared = 0;
-  for (const char c : a) ++surplus[static_cast<uint8_t>(c)];
-  for (const char c : b) shared += surplus[static_cast<uint8_t>(c)]-- > 0 ? 1 : 0;
-  return static_cast<int>(a.size() + b.size()) - 2 * shared;
+std::vector<std::string> open_transaction_states() {
+  return {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
 }
 
 std::string brokers_text(const std::vector<wire::NodeId>& ids) {
@@ -144,7 +137,7 @@ wire::Result<client::TopicDescription> find_topic(client::Client& client, const 
   const wire::ErrorCode error = topics->front().error;
   if (error == wire::ErrorCode::kNone) return std::move(topics->front());
   if (error != wire::ErrorCode::kUnknownTopicOrPartition) return wire::Error{error, {}};
-  const std::string meant = similar_topic(name, topic_names(client));
+  const std::string meant = client::similar_topic(name, client::topic_names(client));
   return wire::Error{error, fmt::format("There is no topic \"{}\".{}", name,
                                         meant.empty() ? "" : " Did you mean \"" + meant + "\"?")};
 }
@@ -174,37 +167,40 @@ wire::Result<Partitions> find_partitions(client::Client& client, const std::stri
   return partitions;
 }
 
-std::vector<std::string> topic_names(client::Client& client) {
-  std::vector<std::string> names;
-  const auto metadata = client.metadata(std::nullopt);
-  if (!metadata.ok()) return names;
-  for (const auto& topic : metadata->topics) {
-    if (!topic.is_internal) names.push_back(topic.name.value_or(""));
-  }
-  return names;
-}
-
-std::string similar_topic(const std::string& name, const std::vector<std::string>& topics) {
-  std::vector<std::string> by_distance[kLettersApartMax + 1];
-  for (const std::string& topic : topics) {
-    if (topic == name) continue;
-    if (wire::equals_ignore_case(topic, name)) return topic;
-    const int apart = topic.starts_with(name) ? kLettersApartMax : letters_apart(topic, name);
-    if (apart <= kLettersApartMax) by_distance[apart].push_back(topic);
-  }
-  std::vector<std::string> candidates;
-  for (const auto& near : by_distance)
-    candidates.insert(candidates.end(), near.begin(), near.end());
-  candidates.resize(std::min(candidates.size(), kSimilarCandidatesMax));
-  return wire::nearest(name, candidates).value_or("");
-}
-
 wire::Result<std::vector<client::TransactionListing>> list_open_transactions(
     client::Client& client, std::vector<wire::ProducerId> producers) {
   client::TransactionFilter filter;
-  filter.states = {"Ongoing", "PrepareCommit", "PrepareAbort", "PrepareEpochFence"};
+  filter.states = open_transaction_states();
   filter.producer_ids = std::move(producers);
   return client::list_transactions(client, filter);
+}
+
+wire::Result<ListedTransactions> list_reachable_transactions(client::Client& client) {
+  ListedTransactions listed;
+  // This waits a moment for a broker that restarts or loads.
+  auto all = list_open_transactions(client, {});
+  if (!all.ok() && !client::is_outage(all.error())) return all.error();
+  if (all.ok()) {
+    listed.transactions = *std::move(all);
+    return listed;
+  }
+  const auto brokers = client.brokers();
+  if (!brokers.ok()) return brokers.error();
+  wire::ListTransactionsRequest request;
+  request.state_filters = open_transaction_states();
+  for (const wire::NodeId id : *brokers) {
+    const auto response = client.call_node<wire::ListTransactionsResponse>(id, request);
+    if (!response.ok() || response->error_code != wire::ErrorCode::kNone) {
+      listed.silent_brokers.insert(id);
+      continue;
+    }
+    for (const auto& state : response->transaction_states) {
+      listed.transactions.push_back(
+          {state.transactional_id, id, state.producer_id, state.transaction_state});
+    }
+  }
+  std::ranges::sort(listed.transactions, {}, &client::TransactionListing::transactional_id);
+  return listed;
 }
 
 bool has_text(std::string_view text, std::string_view part) {

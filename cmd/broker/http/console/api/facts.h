@@ -50,14 +50,15 @@ wire::Result<wire::Uuid> check_topic_id(client::Client& client, const std::strin
 wire::Result<Partitions> find_partitions(client::Client& client, const std::string& topic,
                                          int64_t index);
 
-// The names of the topics that clients have made.  Empty if they cannot be listed.
-std::vector<std::string> topic_names(client::Client& client);
-// The other topic that was probably meant; empty if there is none.
-std::string similar_topic(const std::string& name, const std::vector<std::string>& topics);
-
 // Of these producers, or of all.
 wire::Result<std::vector<client::TransactionListing>> list_open_transactions(
     client::Client& client, std::vector<wire::ProducerId> producers);
+struct ListedTransactions {
+  std::vector<client::TransactionListing> transactions;
+  std::set<wire::NodeId> silent_brokers;  // they are down, or still load their transactions
+};
+// Returns the open transactions of those brokers that respond.
+wire::Result<ListedTransactions> list_reachable_transactions(client::Client& client);
 
 // Ignores the case of ASCII letters.  REQUIRES: `part` is in lower case.
 bool has_text(std::string_view text, std::string_view part);

@@ -9,6 +9,7 @@
 #include "cmd/broker/http/console/api/record_scan.h"
 #include "cmd/client/admin/active_controller.h"
 #include "cmd/client/admin/group_members.h"
+#include "cmd/client/missing_topic.h"
 #include "cmd/dataset/progress.h"
 #include "wire/api/list_groups.h"
 
@@ -34,7 +35,7 @@ Finding wrong_name(const std::vector<std::string>& read, const client::TopicDesc
                   .text = exists ? "Nothing was ever written to the topic \"" + topic.name + "\"."
                                  : "The topic \"" + topic.name + "\" does not exist.",
                   .topic = topic.name,
-                  .similar = similar_topic(topic.name, all_topics)};
+                  .similar = client::similar_topic(topic.name, all_topics)};
   if (std::ranges::binary_search(read, finding.similar)) finding.similar.clear();
   if (finding.similar.empty()) return finding;
   if (exists) finding.text += " The broker may have created it when a consumer asked for it.";
@@ -446,7 +447,7 @@ std::vector<Finding> findings_of(client::Client& client, const GroupView& view) 
     if (has_had_records(topic, view.extents)) {
       check_deleted(topic, view.extents, findings);
     } else {
-      if (!all_topics) all_topics = topic_names(client);
+      if (!all_topics) all_topics = client::topic_names(client);
       findings.push_back(wrong_name(view.facts.topics, topic, *all_topics));
     }
     check_partitions(view, topic, findings);
@@ -469,7 +470,7 @@ std::vector<Finding> findings_without_group(client::Client& client, const GroupV
   }
   if (readers.empty()) return {};
   std::vector<Finding> findings;
-  const std::vector<std::string> all_topics = topic_names(client);
+  const std::vector<std::string> all_topics = client::topic_names(client);
   for (const client::TopicDescription& topic : view.topics) {
     if (!readers.contains(topic.name)) continue;
     if (has_had_records(topic, view.extents)) {

@@ -17,6 +17,7 @@
 #include "cmd/broker/http/console/router.h"
 #include "cmd/client/admin/offsets.h"
 #include "cmd/client/admin/transactions.h"
+#include "cmd/client/missing_topic.h"
 #include "cmd/dataset/progress.h"
 #include "cmd/services/registry/state/records.h"
 #include "wire/base/ci_commands.h"
@@ -153,7 +154,7 @@ void Summary::write_missing_topics(
   for (auto missing = asked_for.rbegin(); missing != asked_for.rend(); ++missing) {
     if (missing->topic.starts_with('_') || !seen.insert(missing->topic).second) continue;
     if (++count > kDetailsMax) continue;
-    const std::string similar = similar_topic(missing->topic, topic_names_);
+    const std::string similar = client::similar_topic(missing->topic, topic_names_);
     line(fmt::format("topic {}: does not exist, but \"{}\" has asked for it.{}",
                      printable(missing->topic), printable(missing->client_id),
                      similar.empty() ? "" : " Did you mean \"" + similar + "\"?"));

@@ -2,6 +2,7 @@
 #include "cmd/client/admin/transactions.h"
 
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -31,13 +32,14 @@ struct OpenPart {
   bool hangs = false;
 };
 
-wire::Result<std::vector<client::TransactionDescription>> open_transactions(
-    client::Client& client, std::vector<wire::ProducerId> producers) {
-  const auto listed = list_open_transactions(client, std::move(producers));
-  if (!listed.ok()) return listed.error();
+// Whether all coordinators have listed their transactions. If not, none is known to hang.
+enum class Listing : bool { kPartial, kComplete };
+
+wire::Result<std::vector<client::TransactionDescription>> describe_listed(
+    client::Client& client, const std::vector<client::TransactionListing>& listed) {
   std::vector<client::TransactionDescription> open;
-  for (size_t i = 0; i < std::min(listed->size(), kOpenShownMax); ++i) {
-    auto described = client::describe_transaction(client, (*listed)[i].transactional_id);
+  for (size_t i = 0; i < std::min(listed.size(), kOpenShownMax); ++i) {
+    auto described = client::describe_transaction(client, listed[i].transactional_id);
     if (!described.ok()) return described.error();
     open.push_back(*std::move(described));
   }
@@ -129,7 +131,9 @@ bool is_among(const OpenPart& part, const std::vector<client::TransactionDescrip
 }
 
 wire::Result<bool> is_unlisted(client::Client& client, const OpenPart& part) {
-  const auto known = open_transactions(client, {part.producer.producer_id});
+  const auto listed = list_open_transactions(client, {part.producer.producer_id});
+  if (!listed.ok()) return listed.error();
+  const auto known = describe_listed(client, *listed);
   if (!known.ok()) return known.error();
   return !is_among(part, *known);
 }
@@ -161,7 +165,7 @@ wire::Result<bool> hangs(Call& call, const OpenPart& part) {
 // The parts of the `known` transactions do not hang, so their coordinators are not asked again.
 wire::Result<std::vector<OpenPart>> open_parts(
     Call& call, const Partitions& partitions,
-    const std::vector<client::TransactionDescription>& known) {
+    const std::vector<client::TransactionDescription>& known, Listing listing) {
   client::Client& client = call.client;
   const auto extents = extents_of(client, partitions);
   if (!extents.ok()) return extents.error();
@@ -176,7 +180,8 @@ wire::Result<std::vector<OpenPart>> open_parts(
       if (producer.current_txn_start_offset < 0) continue;
       OpenPart part{name, producer,
                     std::max<int64_t>(extent.end - producer.current_txn_start_offset, 0)};
-      const auto is_hanging = is_among(part, known) ? wire::Result<bool>(false) : hangs(call, part);
+      const bool may_hang = listing == Listing::kComplete && !is_among(part, known);
+      const auto is_hanging = may_hang ? hangs(call, part) : wire::Result<bool>(false);
       if (!is_hanging.ok()) return is_hanging.error();
       part.hangs = *is_hanging;
       parts.push_back(std::move(part));
@@ -186,17 +191,35 @@ wire::Result<std::vector<OpenPart>> open_parts(
   return parts;
 }
 
+// A request for the other partitions would wait for a silent broker once more.
+Partitions partitions_not_led_by(const std::set<wire::NodeId>& brokers,
+                                 const std::vector<client::TopicDescription>& topics) {
+  Partitions partitions;
+  for (const client::TopicDescription& topic : topics) {
+    for (const client::PartitionState& partition : topic.partitions) {
+      if (!brokers.contains(partition.leader)) partitions.insert({topic.name, partition.index});
+    }
+  }
+  return partitions;
+}
+
 // Why there may be more open transactions than are listed.
 wire::Result<std::vector<std::string>> why_incomplete(
-    Call& call, const std::vector<client::TopicDescription>& topics, size_t listed) {
+    Call& call, const std::vector<client::TopicDescription>& topics,
+    const std::set<wire::NodeId>& silent_brokers, size_t listed) {
   std::vector<std::string> reasons;
+  reasons.reserve(silent_brokers.size());
+  for (const wire::NodeId id : silent_brokers)
+    reasons.push_back(
+        fmt::format("Broker {} does not respond, or still loads its transactions.", id));
   const auto sees_all = may_describe_all_transactions(call);
   if (!sees_all.ok()) return sees_all.error();
   if (!*sees_all) reasons.emplace_back("You may not describe all transactional ids.");
   const auto epochs = coordinator_epochs(call);
   if (!epochs.ok()) return epochs.error();
-  const auto have_loaded =
-      *epochs >= 0 && *sees_all ? coordinators_have_loaded(call) : *epochs >= 0;
+  const auto have_loaded = *epochs >= 0 && *sees_all && silent_brokers.empty()
+                               ? coordinators_have_loaded(call)
+                               : *epochs >= 0;
   if (!have_loaded.ok()) return have_loaded.error();
   if (!*have_loaded) reasons.emplace_back("A transaction coordinator is down, or still loading.");
   const auto is_offline = [](const client::TopicDescription& topic) {
@@ -258,13 +281,15 @@ http::ServerResponse abort_by_id(Call& call) {
 http::ServerResponse get_transactions(Call& call, History&) {
   const auto topics = client::list_topics(call.client);
   if (!topics.ok()) return error_response(topics.error());
-  Partitions partitions;
-  for (const client::TopicDescription& topic : *topics) add_partitions(topic, partitions);
-  const auto open = open_transactions(call.client, {});
+  const auto listed = list_reachable_transactions(call.client);
+  if (!listed.ok()) return error_response(listed.error());
+  const std::set<wire::NodeId>& silent = listed->silent_brokers;
+  const auto open = describe_listed(call.client, listed->transactions);
   if (!open.ok()) return error_response(open.error());
-  const auto parts = open_parts(call, partitions, *open);
+  const auto parts = open_parts(call, partitions_not_led_by(silent, *topics), *open,
+                                silent.empty() ? Listing::kComplete : Listing::kPartial);
   if (!parts.ok()) return error_response(parts.error());
-  const auto reasons = why_incomplete(call, *topics, std::max(open->size(), parts->size()));
+  const auto reasons = why_incomplete(call, *topics, silent, std::max(open->size(), parts->size()));
   if (!reasons.ok()) return error_response(reasons.error());
   JsonWriter json;
   json.object().field("incomplete", *reasons).array("transactions");
@@ -304,7 +329,7 @@ http::ServerResponse post_abort(Call& call, History&) {
   if (!call.status.ok()) return error_response(call.status.error());
   const auto partitions = find_partitions(call.client, topic, index);
   if (!partitions.ok()) return error_response(partitions.error());
-  const auto parts = open_parts(call, *partitions, {});
+  const auto parts = open_parts(call, *partitions, {}, Listing::kComplete);
   if (!parts.ok()) return error_response(parts.error());
   for (const OpenPart& part : *parts) {
     if (!part.hangs || part.producer.producer_id != producer_id) continue;
