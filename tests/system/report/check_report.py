@@ -170,7 +170,7 @@ def guards() -> None:
         requests = [('', 'POST', b'{}'), ('', 'POST', b'{"recording": 1}'), ('?client=a', 'DELETE', None), ('/a', 'DELETE', None), ('', 'GET', None),
                     ('/evidence', 'GET', None), ('/evidence', 'DELETE', None)]
         statuses = [status_of(f'{url}/api/v1/report{path}', method, body) for path, method, body in requests]
-        expect(statuses == [400, 400, 400, 404, 200, 200, 404], 'the statuses are %s', statuses)
+        expect(statuses == [400, 400, 400, 404, 200, 200, 405], 'the statuses are %s', statuses)
     for options, status in ((['--set', 'odradek.test.faults=false'], 403), (['--secure'], 401)):
         with started('dev', '--data', f'data-{status}', *options) as (_, url):
             for path in '/api/v1/report', '/api/v1/report/evidence':
