@@ -122,9 +122,19 @@ wire::Status EpochRecovery::verify_epochs(uint32_t listed_checksum) {
     if (!*batch || epochs_.epoch_of((*batch)->start_offset) == (*batch)->epoch) continue;
     wire::log::warn("{} does not fit the batch at offset {}, and is rebuilt from all segments",
                     log_.folder.path_of(kEpochsFile), offset);
-    return rebuild_epochs();
+    return replace_damaged_checkpoint();
   }
   return {};
+}
+
+// It does not wait for the next checkpoint.  After a crash before that, the log may have only one batch
+// left that contradicts the file, and a start could not tell which of the two is damaged.
+wire::Status EpochRecovery::replace_damaged_checkpoint() {
+  if (auto status = rebuild_epochs(); !status) return status;
+  // A suspect mark or the edits of a truncation must reach the disk first.
+  if (misleading_ != INT64_MAX || log_.markers.truncation() != nullptr) return {};
+  return replace_file(log_.files(), log_.folder.path_of(kEpochsFile),
+                      wire::Bytes::adopt(epochs_.to_text()));
 }
 
 // The manifest would not show it if it is older than that epoch.

@@ -38,6 +38,7 @@ class EpochRecovery {
   // Of the first record from `offset` on, if its segment has one.
   wire::Result<std::optional<EpochEntry>> read_epoch_from(wire::Offset offset) const;
   wire::Status rebuild_epochs();
+  wire::Status replace_damaged_checkpoint();
   // Adds the offsets of the batches to `contradicted` whose epoch the file contradicts; two at most.
   wire::Status read_epochs(Segment& segment, std::vector<wire::Offset>& contradicted);
 

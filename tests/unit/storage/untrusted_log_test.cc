@@ -339,6 +339,16 @@ TEST_F(UntrustedLogTest, ALogIsCopiedAgainIfOneBatchAndTheEpochsFileContradictEa
   EXPECT_EQ(log_->suspect_mark().value().first_offset, 16);
 }
 
+TEST_F(UntrustedLogTest, AStartReplacesAnEpochsFileThatSeveralBatchesContradict) {
+  stop();
+  const std::string file = "/a/tweets-0/leader-epoch-checkpoint";
+  const std::string whole = content(file);
+  put(file, "0\n1\n3 0\n");
+  start();
+  EXPECT_FALSE(log_->suspect_mark().has_value());
+  EXPECT_EQ(content(file), whole);
+}
+
 TEST_F(UntrustedLogTest, ABatchWhoseOffsetIsRaisedBeyondTheLogEndContradictsTheEpochsFile) {
   ASSERT_TRUE(log_->append_as_leader(make_batch(), 1).ok());
   stop();
