@@ -51,8 +51,10 @@ class PowerOutage final : public Operation {
     for (SimNode* node : world_.members) {
       if (!node->is_running()) continue;
       for (const auto& replica : node->services().records.replicas->all()) {
-        if (replica->leader() == node->id() && !replica->is_leader())
-          return fmt::format("{} is not served after the outage", replica->name().to_string());
+        if (replica->leader() != node->id() || replica->is_leader()) continue;
+        // The second replica may end a move between the election and its response to the leader.
+        const std::string name = replica->name().to_string();
+        if (!may_wait(name)) return fmt::format("{} is not served after the outage", name);
       }
     }
     return {};
