@@ -133,8 +133,11 @@ wire::Status EpochRecovery::replace_damaged_checkpoint() {
   if (auto status = rebuild_epochs(); !status) return status;
   // A suspect mark or the edits of a truncation must reach the disk first.
   if (misleading_ != INT64_MAX || log_.markers.truncation() != nullptr) return {};
-  return replace_file(log_.files(), log_.folder.path_of(kEpochsFile),
-                      wire::Bytes::adopt(epochs_.to_text()));
+  const wire::Status status = replace_file(log_.files(), log_.folder.path_of(kEpochsFile),
+                                           wire::Bytes::adopt(epochs_.to_text()));
+  // A full disk must not keep the broker from starting.
+  if (!status) wire::log::warn("{}. The next checkpoint writes it", status.error().detail);
+  return {};
 }
 
 // The manifest would not show it if it is older than that epoch.
