@@ -73,9 +73,30 @@ bool requires_certificates(const ConfigSources& config, const std::string& liste
   return wire::equals_ignore_case(wire::trim(value), "required");
 }
 
+bool has_value(const ConfigSources& config, const char* name, std::string_view value) {
+  return wire::equals_ignore_case(wire::trim(config.value(name)), value);
+}
+
+std::string_view listeners_or_acls_lost_from(const ConfigSources& had, const ConfigSources& has) {
+  for (const char* part : {"SSL", "SASL"}) {
+    if (listeners_with(had, part) > listeners_with(has, part))
+      return "listeners with TLS or logins";
+  }
+  if (has_value(had, "authorizer.class.name", "")) return {};
+  if (has_value(has, "authorizer.class.name", "")) return "ACLs";
+  constexpr const char* kAllowEveryone = "allow.everyone.if.no.acl.found";
+  const bool opens =
+      !has_value(had, kAllowEveryone, "true") && has_value(has, kAllowEveryone, "true");
+  return opens ? "allow.everyone.if.no.acl.found=false" : "";
+}
+
 // What would be lost with the variables that a node must not silently do without; empty if nothing.
-std::string loss_without(const EnvironmentReading& reading, const IgnoredSecurity& security,
+std::string loss_without(EnvironmentReading reading, const IgnoredSecurity& security,
                          const ConfigFile& file, const ConfigSources& config) {
+  // A mounted key store brings this setting as a default, which no variable has asked for.
+  std::erase_if(reading.settings, [](const EnvironmentSetting& setting) {
+    return setting.property == "ssl.client.auth" && !setting.variable.starts_with("KAFKA_");
+  });
   ConfigSources with = config;
   with.add_environment(reading);
   for (const auto& entry : security.client_auth) {
@@ -92,7 +113,7 @@ std::string loss_without(const EnvironmentReading& reading, const IgnoredSecurit
   const bool keeps_controllers = file.was_read_earlier && is_complete;
   if (!keeps_controllers && has_other_nodes(with) && !has_other_nodes(config))
     return "the controllers";
-  if (const std::string_view guard = guard_lost_from(with, config); !guard.empty())
+  if (const std::string_view guard = listeners_or_acls_lost_from(with, config); !guard.empty())
     return std::string(guard);
   for (const std::string& listener : listener_names_with(with, "SSL")) {
     if (requires_certificates(with, listener) && !requires_certificates(config, listener))
@@ -178,21 +199,10 @@ bool has_other_nodes(const ConfigSources& config) {
 }
 
 std::string_view guard_lost_from(const ConfigSources& had, const ConfigSources& has) {
-  const auto is = [](const ConfigSources& config, const char* name, std::string_view value) {
-    return wire::equals_ignore_case(wire::trim(config.value(name)), value);
-  };
-  for (const char* part : {"SSL", "SASL"}) {
-    if (listeners_with(had, part) > listeners_with(has, part))
-      return "listeners with TLS or logins";
-  }
-  if (!is(had, "authorizer.class.name", "")) {
-    constexpr const char* kAllowEveryone = "allow.everyone.if.no.acl.found";
-    if (is(has, "authorizer.class.name", "")) return "ACLs";
-    if (!is(had, kAllowEveryone, "true") && is(has, kAllowEveryone, "true"))
-      return "allow.everyone.if.no.acl.found=false";
-  }
-  const bool loses_certificates =
-      is(had, "ssl.client.auth", "required") && !is(has, "ssl.client.auth", "required");
+  if (const std::string_view guard = listeners_or_acls_lost_from(had, has); !guard.empty())
+    return guard;
+  const bool loses_certificates = has_value(had, "ssl.client.auth", "required") &&
+                                  !has_value(has, "ssl.client.auth", "required");
   return loses_certificates && listeners_with(had, "SSL") > 0 ? "ssl.client.auth=required" : "";
 }
 

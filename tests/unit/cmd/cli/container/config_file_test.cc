@@ -111,6 +111,22 @@ TEST(ContainerConfigFile, GuardsThatOnlyVariablesHaveStopTheStartBesideBitnamis)
   }
 }
 
+TEST(ContainerConfigFile, OneOfBitnamiMayRequireCertificatesForEachListener) {
+  FakeContainer container;
+  container.files[kMountedBitnamiFile] =
+      std::string(kWithTls) + "listener.name.ssl.ssl.client.auth=required";
+  container.environment = {{"KAFKA_TLS_CLIENT_AUTH", "required"}};
+  EXPECT_EQ(container.refusal(), "");
+}
+
+TEST(ContainerConfigFile, AKeyStoreBesideOneOfBitnamiDoesNotAskForClientCertificates) {
+  FakeContainer container;
+  container.files[kMountedBitnamiFile] = kWithTls;
+  container.files["/bitnami/kafka/config/certs/kafka.keystore.jks"] = "";
+  container.environment = {{"KAFKA_CFG_LISTENERS", "SSL://:9092"}};
+  EXPECT_EQ(container.refusal(), "");
+}
+
 TEST(ContainerConfigFile, APartialOneOfBitnamiDoesNotOpenTheListenersOfVariables) {
   FakeContainer container;
   container.files[kMountedBitnamiFile] = "num.partitions=2\n";
