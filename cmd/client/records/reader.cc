@@ -83,6 +83,8 @@ void RecordReader::watch_only(const std::vector<std::string>& topics) {
   std::erase_if(leaders_, [&](const auto& entry) { return !kept.contains(entry.first); });
   std::erase_if(partitions_, [&](const auto& entry) { return !kept.contains(entry.first.topic); });
   watch(topics);
+  // A stall of what was read before must not shorten the timeout for these.
+  stall_wait_.reset();
 }
 
 Positions RecordReader::positions() const {
