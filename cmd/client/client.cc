@@ -295,7 +295,7 @@ wire::Result<std::vector<PartitionPlace>> Client::partitions(const std::string& 
                            error == wire::ErrorCode::kUnknownTopicOrPartition);
     if (!may_come) break;
   } while (wait.again(fmt::format("topic \"{}\": {}", topic, wire::error_name(error))));
-  if (error == wire::ErrorCode::kUnknownTopicOrPartition) return missing_topic(*this, topic);
+  if (error == wire::ErrorCode::kUnknownTopicOrPartition) return absent_topic(topic);
   return wire::Error{error, fmt::format("topic \"{}\": {}", topic, describe(error))};
 }
 

@@ -58,12 +58,15 @@ wire::Error misspelt_topic(const std::string& name, const std::string& meant) {
           fmt::format(R"(there is no topic "{}"; did you mean "{}"?)", name, meant)};
 }
 
-wire::Error missing_topic(Client& client, const std::string& name) {
-  const std::string meant = similar_topic(name, topic_names(client));
-  if (!meant.empty()) return misspelt_topic(name, meant);
+wire::Error absent_topic(const std::string& name) {
   return {
       wire::ErrorCode::kUnknownTopicOrPartition,
       fmt::format(R"(there is no topic "{0}": create it with `odradek topic create {0}`)", name)};
+}
+
+wire::Error missing_topic(Client& client, const std::string& name) {
+  const std::string meant = similar_topic(name, topic_names(client));
+  return meant.empty() ? absent_topic(name) : misspelt_topic(name, meant);
 }
 
 }  // namespace client

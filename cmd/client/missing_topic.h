@@ -16,7 +16,9 @@ std::vector<std::string> topic_names(Client& client);
 std::string similar_topic(const std::string& name, const std::vector<std::string>& topics);
 // Returns the error that proposes the topic `meant`.
 wire::Error misspelt_topic(const std::string& name, const std::string& meant);
-// Returns the error for a command. It names a similar topic, or else says how to create this one.
+// Returns the error that says how to create the topic.
+wire::Error absent_topic(const std::string& name);
+// Returns one of these two errors. It lists all topics, which is too slow for a request to a server.
 wire::Error missing_topic(Client& client, const std::string& name);
 
 }  // namespace client

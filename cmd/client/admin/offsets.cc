@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "cmd/client/missing_topic.h"
 #include "wire/api/delete_records.h"
 #include "wire/api/list_offsets.h"
 
@@ -140,6 +141,8 @@ wire::Result<ListedOffsets> list_offsets(Client& client, const std::set<TopicPar
 wire::Result<std::set<TopicPartition>> partitions_of(Client& client, const std::string& topic,
                                                      Client::Leaders leaders) {
   const auto places = client.partitions(topic, Client::Create::kNo, leaders);
+  if (!places.ok() && places.error().code == wire::ErrorCode::kUnknownTopicOrPartition)
+    return missing_topic(client, topic);
   if (!places.ok()) return places.error();
   std::set<TopicPartition> partitions;
   for (const PartitionPlace& place : *places) partitions.insert({topic, place.index});
