@@ -1,9 +1,9 @@
 // A patch turns the bytes that our encoder writes for a key or value into those of its producer.
 //
 // Many bytes stand for one value: producers order fields, cut arrays into blocks and space JSON as
-// they like.  A patch has only the differences, so it keeps no copy of a text that is masked later.
-// Nor has it a checksum of the base, which would confirm a guess of such a text.  So it also applies to
-// another base of the same size, and the caller must check that the result has the value of the base.
+// they like.  A patch has only the differences, so it keeps at most short pieces of a text that is
+// masked later.  It has no checksum of the base, which would confirm a guess of such a text.  So it also
+// applies to another base of the same size, and the caller must check that the result has that value.
 //
 //   varint   twice the size of the base, plus 1 for a misfit
 //   then any number of steps:
