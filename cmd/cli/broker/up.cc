@@ -147,6 +147,7 @@ Topics get up to three replicas. `up` and `up 1` are `dev`.
 
 --set listeners=EXTERNAL://localhost:0 gives each broker listeners with these names and hosts.
 Write port 0 for all of them: the first gets the broker's port, and the others get free ones.
+Such a name also needs --set listener.security.protocol.map=EXTERNAL:PLAINTEXT.
 
 `start` returns when the node serves. Without a majority of the controllers it cannot serve: then
 `start` returns when the node is open, and the `start` that makes the majority waits for all.
