@@ -146,7 +146,10 @@ void SegmentDamage::look_at(SimNode& broker) {
     // For a second the broker may still have the damaged bytes in its memory.
     if (is_mended(broker)) {
       return after(1'500, [this, &broker] {
-        is_whole_replica(world_, broker, partition_.key) ? end_damage(broker) : look_at(broker);
+        // A paused broker has not saved its log start, so a kill would bring deleted damage back.
+        const bool is_whole =
+            !broker.is_paused() && is_whole_replica(world_, broker, partition_.key);
+        is_whole ? end_damage(broker) : look_at(broker);
       });
     }
   }
