@@ -103,7 +103,8 @@ order() {
 }
 
 attach() {
-  local wrapper=("$ODRADEK" run --env ODRADEK_FIXTURES=attach --set num.partitions=2 --set group.initial.rebalance.delay.ms=0 --)
+  local wrapper=("$ODRADEK" run --env ODRADEK_FIXTURES=attach --set num.partitions=2 --set group.initial.rebalance.delay.ms=0
+    --set offsets.topic.num.partitions=1 --set transaction.state.log.num.partitions=1 --set share.coordinator.state.topic.num.partitions=1 --)
   example
 }
 
