@@ -56,8 +56,8 @@ copy_example() {  # [RELEASE-OF-BOOT-3]
   echo "Spring Boot ${1:-4}"
   rm -rf "$project"
   cp -r examples/testing/spring "$project"
-  # Spring Boot 3 has no starter for Kafka.
-  [[ $# == 0 ]] || sed -i -e "/<parent>/,/<\/parent>/s/<version>[^<]*/<version>$1/; s/starter-kafka/starter/" \
+  # Spring Boot 3 has no starter for Kafka, and up to 3.3 it cannot read classes of Java 25.
+  [[ $# == 0 ]] || sed -i -e "/<parent>/,/<\/parent>/s/<version>[^<]*/<version>$1/; s/starter-kafka/starter/; s/<java.version>[^<]*/<java.version>17/" \
     -e "/<dependencies>/a <dependency>$spring_kafka<artifactId>spring-kafka</artifactId></dependency>" "$project/pom.xml"
 }
 
