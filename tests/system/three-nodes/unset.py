@@ -65,6 +65,8 @@ def three_copies() -> None:
     cluster.nodes[3].kill()
     cluster.until('both topics take records', lambda: cluster.write('payments') == cluster.write('pairs') == 0)
     cluster.nodes[4].kill()
+    # A record that the leader takes before it knows of the kill waits for its whole timeout, as on Apache Kafka.
+    cluster.until('one replica is in sync', lambda: cluster.replicas('payments', 'isrs') == [2])
     cluster.until('one copy is refused', lambda: cluster.write('payments') == KafkaError.NOT_ENOUGH_REPLICAS)
     expect_equal('the first record', cluster.command('consume', 'payments', '-o', 'start', '-n', '1'), 'first\n')
     cluster.stop_cleanly(1, 2)
