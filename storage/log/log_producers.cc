@@ -10,7 +10,7 @@ namespace storage {
 namespace {
 
 // A recovery replays the producers of at most so many bytes below the recovery point.
-constexpr int64_t kBytesPerSnapshot = int64_t{64} << 20;
+constexpr int64_t kBytesPerSnapshot = int64_t{8} << 20;
 // A start removes it.
 constexpr std::string_view kSlicedSnapshotFile = "producers.snapshot.tmp";
 

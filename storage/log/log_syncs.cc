@@ -10,8 +10,6 @@ namespace storage {
 
 namespace {
 
-// A recovery of a log that is checkpointed seldom reads about so many bytes.
-constexpr int64_t kBytesPerCheckpoint = int64_t{1} << 20;
 // A producer that fills one partition after the other is back sooner than this.
 constexpr wire::DurationMs kPaddingKeptMs = 10'000;
 
@@ -89,10 +87,6 @@ wire::Status LogSyncs::add_files(SyncWork& work) {
 
 bool LogSyncs::needs_checkpoint() const {
   return recovery_point_ != segments_.end_offset || epochs_.has_grown() || folder_.unsynced().any();
-}
-
-bool LogSyncs::has_grown_much() const {
-  return bytes_since_checkpoint_ >= kBytesPerCheckpoint;
 }
 
 bool LogSyncs::needs_checkpoint_soon() const {

@@ -60,8 +60,8 @@ class LogSyncs {
   bool needs_checkpoint() const;
   // And soon: files are held open for it, it was truncated or marked, or flush.ms is over.
   bool needs_checkpoint_soon() const;
-  // Since the last checkpoint.
-  bool has_grown_much() const;
+  // A start after a power cut would read about so many bytes.
+  int64_t bytes_since_checkpoint() const { return bytes_since_checkpoint_; }
   // Whether data or index files are kept open for the next sync.
   bool has_files_to_sync() const { return !folder_.unsynced().files.empty(); }
   // A file with unsynced data stays open: whoever opens it again may not be told that its write-back

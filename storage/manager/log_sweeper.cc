@@ -20,6 +20,10 @@ constexpr size_t kTurns = 5;
 constexpr size_t kFlushedLogsPerTurn = 8;
 constexpr size_t kFlushedTurnsMax = 64;
 constexpr size_t kFlushedTurnsOfLargeMax = 8;
+// A log counts as large when it has grown by so many bytes since its checkpoint.
+constexpr int64_t kLargeGrowthBytes = int64_t{1} << 20;
+// After so many it waits for no turn, because the next recovery would take long.
+constexpr int64_t kGrowthBytesMax = int64_t{8} << 20;
 
 }  // namespace
 
@@ -67,11 +71,14 @@ void LogSweeper::tend(Log& log) {
 }
 
 bool LogSweeper::has_its_turn(const Log& log) const {
-  size_t turns = dirty_before_ <= kDirtyLogsMax || log.syncs().has_grown_much() ? 1 : kTurns;
+  const int64_t growth_bytes = log.syncs().bytes_since_checkpoint();
+  if (growth_bytes >= kGrowthBytesMax) return true;
+  const bool is_large = growth_bytes >= kLargeGrowthBytes;
+  size_t turns = dirty_before_ <= kDirtyLogsMax || is_large ? 1 : kTurns;
   if (sync_queue_.uses_journals()) {
     // A power of two: a log keeps its turn while the number of dirty logs varies.
     turns = std::min(std::bit_ceil(dirty_before_ / kFlushedLogsPerTurn),
-                     log.syncs().has_grown_much() ? kFlushedTurnsOfLargeMax : kFlushedTurnsMax);
+                     is_large ? kFlushedTurnsOfLargeMax : kFlushedTurnsMax);
   }
   const size_t place = std::hash<std::string>()(log.name().topic) +
                        static_cast<size_t>(log.name().partition) + rounds_;

@@ -376,6 +376,24 @@ TEST_F(LogDirectoriesTest, OfManyDirtyLogsThoseWithLittleToSyncTakeTurns) {
   EXPECT_EQ(round(), kLogs);
 }
 
+TEST_F(LogDirectoriesTest, ALogThatGrowsFastWaitsForNoTurnEvenWithAJournal) {
+  constexpr int kLogs = 100;
+  auto directories = start();
+  directories->sync_queue().use_journals();
+  std::vector<Log*> logs;
+  logs.reserve(kLogs);
+  for (int i = 0; i < kLogs; ++i) logs.push_back(&create(*directories, {"tweets", i}));
+  for (int second = 0; second < 3; ++second) {
+    for (Log* log : logs) append(*log);
+    for (int i = 0; i < 8; ++i) append(*logs[0], {.count = 1, .value_size = 1 << 20});
+    directories->checkpoint();
+    disk_.run_all();
+    EXPECT_EQ(logs[0]->syncs().recovery_point(), logs[0]->log_end_offset()) << second;
+    EXPECT_TRUE(files_.exists(logs[0]->folder().path_of(logs[0]->log_end_offset(), kSnapshotSuffix)))
+        << "a start would read the older batches for their producers";
+  }
+}
+
 TEST_F(LogDirectoriesTest, GroupCommitAnswersInOrderOnceOnTheDisk) {
   auto directories = start();
   Log& log = create(*directories, {"tweets", 0});
