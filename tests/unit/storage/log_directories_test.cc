@@ -389,7 +389,8 @@ TEST_F(LogDirectoriesTest, ALogThatGrowsFastWaitsForNoTurnEvenWithAJournal) {
     directories->checkpoint();
     disk_.run_all();
     EXPECT_EQ(logs[0]->syncs().recovery_point(), logs[0]->log_end_offset()) << second;
-    EXPECT_TRUE(files_.exists(logs[0]->folder().path_of(logs[0]->log_end_offset(), kSnapshotSuffix)))
+    EXPECT_TRUE(
+        files_.exists(logs[0]->folder().path_of(logs[0]->log_end_offset(), kSnapshotSuffix)))
         << "a start would read the older batches for their producers";
   }
 }
