@@ -113,6 +113,10 @@ wire::Result<bool> Log::increment_log_start_offset(wire::Offset offset) {
                                    offset, name().to_string(), noted_high_watermark())};
   }
   if (offset <= log_start_offset()) return false;
+  // The producers of a suspect log may be wrong.
+  if (!suspect_mark()) {
+    if (auto status = producers_.prepare_start_at(offset); !status) return status.error();
+  }
   if (auto status = markers_.follow_log_start(offset); !status) return folder_.fail(status.error());
   segments_.start_offset = offset;
   epochs_.truncate_from_start(offset);
@@ -131,8 +135,8 @@ wire::Result<size_t> Log::apply_retention() {
     if (auto status = roller_.roll_to(log_end_offset()); !status) return status.error();
   }
   const wire::Offset start = log_start_offset();
-  const auto limit = producers_.retention_limit();
-  const size_t deleted = limit ? std::min(*count, segments_.index_of(*limit)) : *count;
+  const wire::Offset limit = producers_.limit_retention(segments_.end_of(*count - 1));
+  const size_t deleted = std::min(*count, segments_.index_of(limit));
   if (deleted == 0) return deleted;
   if (auto status = delete_first_segments(deleted); !status) return status.error();
   hint_at_retention(folder_, start, segments_[0].base_offset());

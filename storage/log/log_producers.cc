@@ -34,7 +34,7 @@ bool LogProducers::sweep() {
     checked_ms_ = now_ms;
     remove_expired();
   }
-  const ProducerRoom::Swept swept = room_.sweep(segments_.high_watermark);
+  const ProducerRoom::Swept swept = room_.sweep(segments_.high_watermark, holds_retention_);
   // Without a new snapshot, the next start would bring the forgotten producers back.  The flag of
   // the names makes a checkpoint due, which takes it.
   if (swept == ProducerRoom::Swept::kAll) is_snapshot_owed_ = folder_.unsynced().names = true;
@@ -51,6 +51,12 @@ int64_t LogProducers::snapshot_bytes() const {
 
 bool LogProducers::fits_one_slice() const {
   return states_.size() <= folder_.directory().services().producers_per_slice;
+}
+
+bool LogProducers::needs_batches_below(wire::Offset offset) const {
+  return folder_.directory().services().has_lasting_files &&
+         !(states_.empty() && states_.table().forgotten().empty()) &&
+         (snapshots_.empty() || snapshots_.back() < offset);
 }
 
 // A write that finds no room takes the directory offline.
@@ -112,20 +118,29 @@ wire::Status LogProducers::begin_snapshot() {
   return {};
 }
 
-wire::Status LogProducers::prepare_deletion_below(wire::Offset offset) {
-  const bool is_missing = sliced_ != nullptr || is_snapshot_owed_;
-  if (!is_missing || (!snapshots_.empty() && snapshots_.back() > offset)) return {};
-  // On a full disk the deletion goes first, because it makes the room. The snapshot stays owed.
-  return has_room_for_snapshot() ? take_snapshot() : wire::Status();
+// Whoever deletes records on a full disk needs the room, so neither of these two waits for it.
+wire::Status LogProducers::prepare_start_at(wire::Offset offset) {
+  return needs_batches_below(offset) && has_room_for_snapshot() ? begin_snapshot() : wire::Status();
 }
 
-std::optional<wire::Offset> LogProducers::retention_limit() const {
-  if ((sliced_ == nullptr && !is_snapshot_owed_) ||
-      !folder_.directory().services().has_lasting_files || has_room_for_snapshot())
-    return std::nullopt;
-  // A start reads nothing below the start offset, and uses only a snapshot above it.
-  return std::max({room_.idle_offset(), segments_.start_offset,
-                   snapshots_.empty() ? 0 : snapshots_.back() - 1});
+wire::Status LogProducers::prepare_deletion_below(wire::Offset offset) {
+  return needs_batches_below(offset) && has_room_for_snapshot() ? take_snapshot() : wire::Status();
+}
+
+wire::Offset LogProducers::limit_retention(wire::Offset wanted) {
+  const bool was_held = holds_retention_;
+  // A start reads nothing below the start offset anyway.
+  holds_retention_ =
+      wanted > segments_.start_offset && needs_batches_below(wanted) && !has_room_for_snapshot();
+  if (!holds_retention_) return wanted;
+  if (!was_held) {
+    wire::log::warn(
+        "{}: retention keeps the last segments, because the disk has no room for the snapshot of "
+        "their {} producers. Free {} KiB, or wait until they are idle and forgotten",
+        folder_.name().to_string(), states_.size(),
+        states_.size() * kSnapshotBytesOfProducerMax / 1024 + 1);
+  }
+  return std::max(segments_.start_offset, snapshots_.empty() ? 0 : snapshots_.back());
 }
 
 wire::Status LogProducers::write_slice(SlicedSnapshot& snapshot) {
@@ -168,6 +183,7 @@ void LogProducers::note_snapshot(wire::Offset offset, std::shared_ptr<File> file
     keep_snapshots(INT64_MIN, snapshots_.back() - 1);
   }
   snapshots_.push_back(offset);
+  holds_retention_ = false;
   folder_.unsynced().files.push_back(std::move(file));
   folder_.unsynced().names = true;
 }
@@ -213,7 +229,7 @@ ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last, int6
                           .expiration_ms = expiration_ms};
   for (const wire::Offset offset : snapshots_) {
     // A later snapshot does not know where the marker's transaction began.
-    if (offset > sources.start_offset && offset <= std::min(end_offset, first_marker))
+    if (offset >= sources.start_offset && offset <= std::min(end_offset, first_marker))
       sources.snapshots.push_back(offset);
   }
   for (size_t i = 0; i <= last; ++i) {
@@ -245,7 +261,7 @@ wire::Result<ReplayedProducers> LogProducers::replay(wire::Offset end_offset, si
 }
 
 void LogProducers::adopt(ReplayedProducers replayed) {
-  keep_snapshots(segments_.start_offset, segments_.end_offset);
+  keep_snapshots(segments_.start_offset - 1, segments_.end_offset);
   for (const wire::Error& error : replayed.unreadable_snapshots) {
     // A power cut tears the newest, and nothing is lost with any.
     wire::log::info("dropping a producer snapshot: {}", error.detail);

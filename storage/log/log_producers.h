@@ -50,11 +50,13 @@ class LogProducers {
   // The same, but many producers are written in slices on later turns, so that no client waits for
   // them.  That snapshot is left out if the disk lacks room for it, or the log changes below it.
   wire::Status begin_snapshot();
-  // Takes such a snapshot at once if no other would know the producers of the deleted segments.
+  // Begins a snapshot unless a start would know the producers without the batches below `offset`.
+  wire::Status prepare_start_at(wire::Offset offset);
+  // The same before segments are deleted, but it is written at once.
   wire::Status prepare_deletion_below(wire::Offset offset);
-  // If the disk has no room for that snapshot, retention deletes only below the returned offset.  So a
-  // kill forgets no producer that may still retry a batch.
-  std::optional<wire::Offset> retention_limit() const;
+  // Returns the offset, at most `wanted`, below which retention may delete without losing a producer to
+  // a kill.  If the disk has no room for the snapshot, sweeps forget idle producers until it has.
+  wire::Offset limit_retention(wire::Offset wanted);
   // Keeps only the snapshots in (above, up_to].
   void keep_snapshots(wire::Offset above, wire::Offset up_to);
   // Unless it is the newest.
@@ -93,6 +95,7 @@ class LogProducers {
 
   int64_t snapshot_bytes() const;
   bool fits_one_slice() const;
+  bool needs_batches_below(wire::Offset offset) const;
   bool has_room_for_snapshot() const;
   wire::Result<std::shared_ptr<File>> create_file(const std::string& path);
   wire::Status write_slice(SlicedSnapshot& snapshot);
@@ -114,6 +117,7 @@ class LogProducers {
   int64_t bytes_since_snapshot_ = 0;
   std::shared_ptr<SlicedSnapshot> sliced_;  // It is null unless one is being written.
   bool is_snapshot_owed_ = false;           // A sliced one was left out.
+  bool holds_retention_ = false;            // The disk has no room for a snapshot.
   wire::TimestampMs checked_ms_;            // monotonic: when sweep() last expired them
   std::map<wire::Offset, std::shared_ptr<Replay>> replays_;  // by their first marker
 };

@@ -16,8 +16,8 @@ wire::Error may_be_a_retry(wire::ProducerId id, wire::DurationMs age_ms) {
   return {wire::ErrorCode::kPolicyViolation,
           fmt::format("This batch of producer {} is {} minutes old, and may be stored already: the "
                       "partition has forgotten idle producers of that time to save memory. If a "
-                      "duplicate does no harm, send the records with the current time or in a "
-                      "transaction. Raise odradek.producer.ids.max.bytes to forget fewer",
+                      "duplicate does no harm, send the records with a new producer. "
+                      "Raise odradek.producer.ids.max.bytes to forget fewer",
                       id, age_ms / 60'000)};
 }
 
@@ -85,7 +85,7 @@ void ProducerRoom::restart_at(wire::Offset high_watermark) {
   count();
 }
 
-ProducerRoom::Swept ProducerRoom::sweep(wire::Offset high_watermark) {
+ProducerRoom::Swept ProducerRoom::sweep(wire::Offset high_watermark, bool lacks_disk_space) {
   // A slice takes about a millisecond.
   constexpr size_t kProducersPerSweep = 20'000;
   const wire::TimestampMs now_ms = folder_.clock().monotonic_ms();
@@ -94,7 +94,7 @@ ProducerRoom::Swept ProducerRoom::sweep(wire::Offset high_watermark) {
     idle_offset_ = std::exchange(marked_offset_, high_watermark);
     if (!unswept_) unswept_ = INT64_MIN;
   }
-  if (is_scarce()) {
+  if (is_scarce() || lacks_disk_space) {
     if (unswept_ || is_overfull()) forget_idle(kProducersPerSweep, is_overfull());
     if (unswept_) return Swept::kPart;
   }

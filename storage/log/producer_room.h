@@ -48,11 +48,8 @@ class ProducerRoom {
   // The log was loaded or truncated.
   void restart_at(wire::Offset high_watermark);
   enum class Swept : uint8_t { kNothing, kPart, kAll };
-  // Forgets one slice of the idle producers if memory is scarce.
-  Swept sweep(wire::Offset high_watermark);
-
-  // All batches below this offset were committed at least the budget's idle_ms ago.
-  wire::Offset idle_offset() const { return idle_offset_; }
+  // Forgets one slice of the idle producers if memory is scarce, or if the disk has no room for them.
+  Swept sweep(wire::Offset high_watermark, bool lacks_disk_space);
 
  private:
   bool is_uncrowded() const { return states_.size() < budget_.uncounted_per_log; }
@@ -71,6 +68,7 @@ class ProducerRoom {
   ProducerBudget& budget_;
   ProducerStates& states_;
   int64_t counted_bytes_ = 0;
+  // All batches below this offset were committed at least the budget's idle_ms ago.
   wire::Offset idle_offset_ = 0;
   wire::Offset marked_offset_ = 0;  // It was the high watermark at marked_ms_.
   wire::TimestampMs marked_ms_;

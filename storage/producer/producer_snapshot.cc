@@ -18,6 +18,7 @@ namespace {
 constexpr int16_t kVersion = 1;
 constexpr size_t kCrcAt = 2;
 constexpr size_t kBodyAt = 6;
+constexpr size_t kForgottenIdsAt = 24;
 
 void store_entry(uint8_t* at, wire::ProducerId id, const ProducerState& state) {
   const ProducedBatch batch = state.has_batches() ? state.last_batch() : ProducedBatch();
@@ -52,6 +53,34 @@ void load_earlier_batches(std::span<const uint8_t>& rows, wire::ProducerId id,
   }
 }
 
+size_t stored_size(const ForgottenProducers& forgotten) {
+  if (forgotten.empty() && forgotten.stamped_offset == wire::kNoOffset) return 0;
+  return kForgottenIdsAt + forgotten.ids.highest_of_blocks().size_bytes();
+}
+
+void store_forgotten(uint8_t* at, const ForgottenProducers& forgotten) {
+  wire::store_big_endian<int64_t>(at, wire::kNoProducerId);
+  wire::store_big_endian<int64_t>(at + 8, forgotten.latest_ms);
+  wire::store_big_endian<int64_t>(at + 16, forgotten.stamped_offset);
+  at += kForgottenIdsAt;
+  for (const wire::ProducerId id : forgotten.ids.highest_of_blocks()) {
+    wire::store_big_endian<int64_t>(at, id);
+    at += sizeof(id);
+  }
+}
+
+ForgottenProducers load_forgotten(std::span<const uint8_t> rest) {
+  ForgottenProducers forgotten;
+  if (rest.size() < kForgottenIdsAt ||
+      wire::load_big_endian<int64_t>(rest.data()) != wire::kNoProducerId)
+    return forgotten;
+  forgotten.latest_ms = wire::load_big_endian<int64_t>(rest.data() + 8);
+  forgotten.stamped_offset = wire::load_big_endian<int64_t>(rest.data() + 16);
+  for (size_t at = kForgottenIdsAt; at + sizeof(int64_t) <= rest.size(); at += sizeof(int64_t))
+    forgotten.ids.add(wire::load_big_endian<int64_t>(rest.data() + at));
+  return forgotten;
+}
+
 std::array<uint8_t, kSnapshotHeaderSize> snapshot_header(size_t count, uint32_t crc) {
   std::array<uint8_t, kSnapshotHeaderSize> header = {};
   wire::store_big_endian<int16_t>(header.data(), kVersion);
@@ -71,8 +100,9 @@ wire::Bytes SnapshotEncoder::next_entries(size_t count) {
   if (!next_id_) return {};
   const size_t bytes_each =
       has_all_entries_ ? kSnapshotBytesOfProducerMax - kSnapshotEntrySize : kSnapshotEntrySize;
+  const size_t forgotten_bytes = stored_size(producers_.forgotten());
   auto buffer = std::make_shared_for_overwrite<uint8_t[]>(
-      std::min(count, producers_.size()) * bytes_each + kSnapshotForgottenSize);
+      std::min(count, producers_.size()) * bytes_each + forgotten_bytes);
   uint8_t* const data = buffer.get();
   size_t size = 0;
   const auto add_entry = [&](wire::ProducerId id, const ProducerState& state) {
@@ -88,12 +118,9 @@ wire::Bytes SnapshotEncoder::next_entries(size_t count) {
                               : producers_.visit_from(*next_id_, count, add_entry);
   if (!next_id_ && !std::exchange(has_all_entries_, true) && has_earlier_batches_)
     next_id_ = INT64_MIN;
-  const ForgottenProducers& forgotten = producers_.forgotten();
-  if (!next_id_ && (!forgotten.empty() || forgotten.stamped_offset != wire::kNoOffset)) {
-    wire::store_big_endian<int64_t>(data + size, forgotten.highest_id);
-    wire::store_big_endian<int64_t>(data + size + 8, forgotten.latest_ms);
-    wire::store_big_endian<int64_t>(data + size + 16, forgotten.stamped_offset);
-    size += kSnapshotForgottenSize;
+  if (!next_id_ && forgotten_bytes > 0) {
+    store_forgotten(data + size, producers_.forgotten());
+    size += forgotten_bytes;
   }
   crc_ = wire::crc32c({data, size}, crc_);
   position_ += static_cast<int64_t>(size);
@@ -154,12 +181,9 @@ wire::Result<ProducerStates> decode_producer_snapshot(const wire::Bytes& bytes,
     }
     states.load(id, state);
   }
-  if (earlier.size() == kSnapshotForgottenSize) {
-    states.load({.highest_id = wire::load_big_endian<int64_t>(earlier.data()),
-                 .latest_ms = wire::load_big_endian<int64_t>(earlier.data() + 8),
-                 .expired_ms = now_ms - expiration_ms,
-                 .stamped_offset = wire::load_big_endian<int64_t>(earlier.data() + 16)});
-  }
+  ForgottenProducers forgotten = load_forgotten(earlier);
+  forgotten.expire_until(now_ms - expiration_ms);
+  states.load(forgotten);
   return states;
 }
 

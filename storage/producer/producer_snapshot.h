@@ -20,10 +20,11 @@
 //                  12  8  last offset
 //                  20  4  offset delta
 //                  24  8  timestamp
-//             24  then the bounds of forgotten_producers.h, if there are any:
-//                   0  8  highest id
+//                 then the bounds of forgotten_producers.h, if there are any:
+//                   0  8  -1, which is no producer's id
 //                   8  8  latest timestamp
 //                  16  8  last offset with LogAppendTime, -1 for none
+//                  24  8  the highest id of each block, until the end of the file
 //
 // An entry has only the producer's last batch, but a client may retry any of its last five.  Apache Kafka
 // writes nothing behind the entries, and ignores it when it reads the file.
@@ -43,7 +44,6 @@ inline constexpr size_t kSnapshotHeaderSize = 10;
 inline constexpr size_t kSnapshotEntrySize = 46;
 static_assert(8 + 2 + 4 + 8 + 4 + 8 + 4 + 8 == kSnapshotEntrySize);
 inline constexpr size_t kSnapshotBatchSize = 32;
-inline constexpr size_t kSnapshotForgottenSize = 24;
 inline constexpr size_t kSnapshotBytesOfProducerMax =
     kSnapshotEntrySize + (ProducerState::kBatchesKept - 1) * kSnapshotBatchSize;
 

@@ -85,7 +85,7 @@ void ProducerTable::erase_expired(wire::TimestampMs now_ms, wire::DurationMs exp
   const auto has_expired = [&](wire::ProducerId, const ProducerState& state) {
     return is_old(state.last_timestamp);
   };
-  forgotten_.expired_ms = now_ms - expiration_ms;
+  forgotten_.expire_until(now_ms - expiration_ms);
   absl::erase_if(plain_, [&](const auto& entry) {
     return entry.second.open_transaction_offset == wire::kNoOffset &&
            has_expired(entry.first, entry.second);

@@ -9,19 +9,20 @@ import socketserver
 import struct
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
 import confluent_kafka
 import harness
 import kafka
 from harness import expect, expect_equal, wait_until
-from raw_client import RawClient, array, compact, compact_array, crc32c, int32, int64, produce_request, record_batch, string
+from raw_client import RawClient, array, compact, compact_array, crc32c, frame, int32, int64, produce_request, record_batch, string
 
 HOME = Path(harness.ROOT, 'build/compat/producer-ids')
 TOPIC = 'audit'
 MIB = 1 << 20
 PRODUCERS_IN_ONE_MIB = 256 + MIB // 64
+POLICY_VIOLATION = 44
 LOSE_THE_RESPONSE = b'lose the response'
 
 # It takes a value and its timestamp. The result is the offset, or the client's text of the error.
@@ -92,13 +93,30 @@ def new_producer_id(client: RawClient) -> int:
     return wait_until('a producer id', ask, fits=lambda response: response[0] == 0)[1]
 
 
-def add_producers(broker: harness.Node, count: int, timestamp: int) -> None:
-    client, model = RawClient(broker.port), record_batch(b'v', 0, 0)
-    for ids in itertools.batched((new_producer_id(client) for _ in range(count)), 1_000, strict=False):
+def new_producer_ids(broker: harness.Node, count: int) -> Iterator[int]:
+    client = RawClient(broker.port)
+    yield new_producer_id(client)
+    for batch in itertools.batched(range(count - 1), 1_000, strict=False):
+        client.socket.sendall(frame(22, 0, 1, string(None) + int32(1_000)) * len(batch))
+        for _ in batch:
+            _throttle_ms, code, number = struct.unpack_from('>ihq', client.receive())
+            expect_equal('the error of InitProducerId', code, 0)
+            yield number
+
+
+def write_one_record_each(leader: harness.Node, producer_ids: Iterable[int], timestamp: int) -> set[int]:
+    """Returns the error codes."""
+    client, model = RawClient(leader.port), record_batch(b'v', 0, 0)
+    codes: set[int] = set()
+    for ids in itertools.batched(producer_ids, 1_000, strict=False):
         bodies = (struct.pack('>hiqqq', 0, 0, timestamp, timestamp, number) + model[51:] for number in ids)
         client.socket.sendall(b''.join(produce_request(TOPIC, model[:17] + crc32c(body).to_bytes(4) + body) for body in bodies))
-        for _ in ids:
-            client.receive()
+        codes.update(struct.unpack_from('>h', client.receive(), 14 + len(TOPIC))[0] for _ in ids)
+    return codes
+
+
+def add_producers(broker: harness.Node, count: int, timestamp: int) -> None:
+    write_one_record_each(broker, new_producer_ids(broker, count), timestamp)
 
 
 def end_offset(broker: harness.Node) -> int:
@@ -152,11 +170,36 @@ def check_late_retry(client: Client) -> None:
         relay.shutdown()
 
 
+def check_backfills_in_a_cluster() -> None:
+    """Each broker counts in its own block of ids. The crowd has its ids from two of them, and the third keeps a block of long ago."""
+    cluster, long_ago = harness.Cluster(harness.Odradek, str(HOME), {'odradek.producer.ids.max.bytes': 16 * MIB}), minutes_ago(20)
+    cluster.start()
+    quiet, busy, leader = cluster.nodes.values()
+    admin = kafka.KafkaAdminClient(bootstrap_servers=cluster.bootstrap)
+    admin.create_topics({TOPIC: {'assignments': {0: [cluster.brokers[-1]]}}})
+    admin.close()
+    wait_until('the leader', lambda: write_one_record_each(leader, new_producer_ids(quiet, 1), long_ago) == {0})
+    crowd = [*itertools.islice(new_producer_ids(busy, 300_500), 0, None, 20), *new_producer_ids(leader, 20_000)]
+    expect_equal('the errors of the crowd', write_one_record_each(leader, crowd, long_ago), {0})
+    expect(leader.stop(), 'no clean stop')
+    leader.configure({'odradek.producer.ids.max.bytes': MIB})
+    leader.start()
+    wait_until('the leader to forget', lambda: 0 < producer_count(leader) < PRODUCERS_IN_ONE_MIB)
+    expect_equal('the errors of late retries', write_one_record_each(leader, crowd[100:18_000:7], long_ago), {POLICY_VIOLATION})
+    for name, broker in ('quiet', quiet), ('busy', busy):
+        expect_equal(f'the errors of a producer from the {name} broker', write_one_record_each(leader, new_producer_ids(broker, 1), long_ago), {0})
+    for offset, client in enumerate(4 * (kafka_python, librdkafka), end_offset(leader)):
+        with client(cluster.bootstrap) as send:
+            expect_equal(f'the offset of a backfill with {client.__name__}', send(b'old', long_ago), offset)
+    expect(cluster.stop(), 'no clean stop')
+
+
 def main() -> int:
     harness.end_all_on_signals()
     tally = harness.Tally()
     for check, client in itertools.product((check_full_share, check_late_retry), (kafka_python, librdkafka)):
         tally.run(functools.partial(check, client), name=f'{check.__name__} with {client.__name__}')
+    tally.run(check_backfills_in_a_cluster)
     return tally.close()
 
 

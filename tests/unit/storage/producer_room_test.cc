@@ -180,6 +180,17 @@ TEST_F(ProducerRoomTest, TakesWhatCannotBeSuchARetry) {
   EXPECT_TRUE(begin_transaction(501, 0).ok());
 }
 
+TEST_F(ProducerRoomTest, TakesOldRecordsOfANewProducerFromEachBrokersBlock) {
+  for (const wire::ProducerId block : {0, 2'000, 3'000}) add_producers(block, block + 250);
+  let_idle_time_pass();
+  let_idle_time_pass();
+  sync(*log_);
+  log_ = open();
+  for (const wire::ProducerId id : {249, 2'249, 3'249}) expect_refused_retry(id);
+  for (const wire::ProducerId id : {250, 1'000, 2'250, 3'250})
+    EXPECT_TRUE(write_at(began_ms_, id).ok()) << id;
+}
+
 TEST_F(ProducerRoomTest, RefusesTheLateRetryAfterAKillAndATruncation) {
   services_.producers_per_slice = 7;
   forget_a_crowd();
@@ -303,9 +314,51 @@ TEST_F(ProducerRoomTest, RetentionOnAFullDiskDeletesIdleAndUnwantedBatches) {
   expire_on_a_full_disk();
   ASSERT_TRUE(log_->increment_log_start_offset(600).value());
   EXPECT_EQ(log_->apply_retention().value(), 2U);
+  EXPECT_EQ(log_->apply_retention().value(), 0U);
   let_idle_time_pass();
   let_idle_time_pass();
+  sync(*log_);
   EXPECT_EQ(log_->apply_retention().value(), 1U);
+}
+
+TEST_F(ProducerRoomTest, AKillAfterRetentionOfIdleBatchesOnAFullDiskLetsNoRetryIn) {
+  services_.producers.limit_bytes = INT64_MAX;
+  expire_on_a_full_disk();
+  ASSERT_EQ(log_->apply_retention().value(), 1U);
+  let_idle_time_pass();
+  let_idle_time_pass();
+  sync(*log_);
+  ASSERT_EQ(log_->apply_retention().value(), 2U);
+  log_ = open();
+  expect_refused_retry(899);
+}
+
+TEST_F(ProducerRoomTest, RetentionOnAFullDiskAlsoWaitsAfterAKill) {
+  expire_on_a_full_disk();
+  log_ = open();
+  log_->note_high_watermark(log_->log_end_offset());
+  EXPECT_EQ(log_->apply_retention().value(), 1U);
+  log_ = open();
+  EXPECT_EQ(log_->producers().size(), 901U);
+}
+
+TEST_F(ProducerRoomTest, AStartRecognisesARetryAfterAllRecordsHaveExpired) {
+  options_.retention_ms = 1'000;
+  log_ = open();
+  add_producers(0, 3);
+  clock_.advance(2 * options_.retention_ms);
+  ASSERT_EQ(log_->apply_retention().value(), 1U);
+  for (int start = 0; start < 2; ++start) log_ = open();
+  EXPECT_EQ(write_at(began_ms_, 2).value().first_offset, 2);
+}
+
+TEST_F(ProducerRoomTest, AKillAfterDeleteRecordsLosesNoProducer) {
+  add_producers(0, 3);
+  ASSERT_TRUE(log_->increment_log_start_offset(2).value());
+  LogOpen restart = how();
+  restart.log_start_offset = 2;
+  log_ = Log::open(*directory_, restart).value();
+  EXPECT_EQ(write_at(began_ms_, 1).value().first_offset, 1);
 }
 
 TEST_F(ProducerRoomTest, RetentionGoesOnWhenTheSnapshotHasRoom) {

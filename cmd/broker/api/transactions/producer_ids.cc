@@ -2,20 +2,33 @@
 
 #include <utility>
 
-namespace api {
+#include "cluster/metadata/producer_ids.h"
+#include "storage/producer/forgotten_producers.h"
 
+namespace api {
+namespace {
+
+using storage::ForgottenIds;
 using wire::ErrorCode;
+
+static_assert(ForgottenIds::kBlockSize == cluster::metadata::kProducerIdBlockSize);
+// The other half is the time that a new producer has for its first batch.
+constexpr wire::ProducerId kIdsBehindMax = ForgottenIds::kBlocksMax / 2 * ForgottenIds::kBlockSize;
+
+}  // namespace
 
 ProducerIds::ProducerIds(cluster::Transport& transport, wire::NodeId node_id,
                          wire::Callback<wire::NodeId()> controller,
-                         wire::Callback<int64_t()> broker_epoch)
+                         wire::Callback<int64_t()> broker_epoch,
+                         wire::Callback<wire::ProducerId()> next_block)
     : transport_(transport),
       node_id_(node_id),
       controller_(std::move(controller)),
-      broker_epoch_(std::move(broker_epoch)) {}
+      broker_epoch_(std::move(broker_epoch)),
+      next_block_(std::move(next_block)) {}
 
 void ProducerIds::next(wire::Callback<void(wire::Result<wire::ProducerId>)> done) {
-  if (next_ < block_end_) return done(next_++);
+  if (next_ < block_end_ && next_block_() - next_ <= kIdsBehindMax) return done(next_++);
   waiting_.push_back(std::move(done));
   if (!asking_) ask_for_block();
 }

@@ -128,7 +128,8 @@ NodeBroker::NodeBroker(Ports ports)
                  transport_, timers_),
       producer_ids_(std::make_unique<api::ProducerIds>(
           transport_, config_.node_id(), [this] { return ports_.quorum.active_controller(); },
-          [this] { return lifecycle_.epoch(); })) {
+          [this] { return lifecycle_.epoch(); },
+          [this] { return ports_.quorum.loader().image()->producer_ids().next_producer_id; })) {
   lifecycle_.on_failure([this](wire::Error error) { ports_.on_failure(std::move(error)); });
   lifecycle_.on_heartbeat_accepted([this](const wire::BrokerHeartbeatResponse& response) {
     session_.on_heartbeat({.at_ms = ports_.machine.clock().monotonic_ms(),

@@ -26,7 +26,9 @@ class ProducerCrowd final : public Operation {
 
  private:
   void add_producer(const ChosenPartition& chosen) {
-    const int producer = next_producer_++;
+    // Three brokers take turns, each with a block of its own.  The controller gives out lower ids.
+    const int producer = 1'000'000 + producer_count_ % 3 * 100'000 + producer_count_ / 3;
+    ++producer_count_;
     ProducedBatch batch{.partition = chosen.key,
                         .topic = chosen.topic,
                         .records = {},
@@ -55,7 +57,7 @@ class ProducerCrowd final : public Operation {
   }
 
   std::optional<ChosenPartition> crowded_;
-  int next_producer_ = 1'000'000;  // The controller gives out lower ids.
+  int producer_count_ = 0;
   uint64_t& doubted_ = counter("refuse the retry of a forgotten producer");
   uint64_t& refused_ = counter("refuse a producer for lack of room");
 };

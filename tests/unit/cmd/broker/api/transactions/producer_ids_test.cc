@@ -31,7 +31,9 @@ class ProducerIdsTest : public ::testing::Test, private cluster::Transport {
   }
 
   std::deque<wire::Callback<void(wire::Result<cluster::PeerResponse>)>> waiting_;
-  ProducerIds ids_{*this, 1, [] { return wire::NodeId{2}; }, [] { return int64_t{3}; }};
+  wire::ProducerId next_block_ = 0;
+  ProducerIds ids_{*this, 1, [] { return wire::NodeId{2}; }, [] { return int64_t{3}; },
+                   [this] { return next_block_; }};
 
  private:
   void send(cluster::Peer, cluster::PeerRequest,
@@ -58,6 +60,26 @@ TEST_F(ProducerIdsTest, ARefusalIsToldAlsoAfterABlock) {
   ASSERT_TRUE(second->has_value());
   EXPECT_EQ((**second).error().code, ErrorCode::kCoordinatorLoadInProgress);
   EXPECT_TRUE(waiting_.empty()) << "it must not ask again and again";
+}
+
+TEST_F(ProducerIdsTest, LeavesABlockThatOtherBrokersHavePassedByFar) {
+  ask();
+  answer(ErrorCode::kNone, 0, 1'000);
+  next_block_ = 100'000;
+  EXPECT_EQ(***ask(), 1);
+  next_block_ = 200'000;
+  const auto late = ask();
+  answer(ErrorCode::kNone, next_block_, 1'000);
+  EXPECT_EQ(***late, 200'000);
+}
+
+TEST_F(ProducerIdsTest, KeepsSuchABlockWhileNoControllerResponds) {
+  ask();
+  answer(ErrorCode::kNone, 0, 1'000);
+  next_block_ = 200'000;
+  const auto late = ask();
+  answer(ErrorCode::kNotController);
+  EXPECT_EQ(***late, 1);
 }
 
 }  // namespace
