@@ -208,8 +208,8 @@ void write_schema_entry(const SchemaEntry& entry, wire::JsonWriter& json) {
   if (entry.id) json.field("id", *entry.id);
   json.field("file", entry.file).field("schemaType", schema::name_of(content.type));
   if (entry.is_deleted) json.field("deleted", true);
-  if (!content.metadata.empty()) json.key("metadata").raw(content.metadata);
-  if (!content.rule_set.empty()) json.key("ruleSet").raw(content.rule_set);
+  if (!content.contract.metadata().empty()) json.key("metadata").raw(content.contract.metadata());
+  if (!content.contract.rule_set().empty()) json.key("ruleSet").raw(content.contract.rule_set());
   if (content.references.empty()) return;
   json.array("references");
   for (const registry::Reference& each : content.references) {

@@ -61,7 +61,7 @@ const schema::Schema* RecordTexts::find(const SchemaVersion& name) {
   if (const auto known = parsed_.find(name); known != parsed_.end()) return known->second.get();
   if (parsed_.size() == kParsedMax) parsed_.clear();
   // An edit would put plain text into a field that a rule encrypts.
-  const auto rules = wire::Json::parse(schemas_.versions.at(name).content.rule_set);
+  const auto rules = wire::Json::parse(schemas_.versions.at(name).content.contract.rule_set());
   const auto parsed = schemas_.parse(name);
   const bool is_usable = parsed && !(rules && registry::has_data_rules(*rules));
   return parsed_.emplace(name, is_usable ? *parsed : nullptr).first->second.get();

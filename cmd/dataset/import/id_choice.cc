@@ -97,7 +97,7 @@ bool IdChoice::is_same(const wire::Json& stored, const SchemaVersion& name,
                        const registry::Content& content) const {
   const auto other = registry::Content::read(stored);
   if (!other || other->type != content.type || other->references != content.references ||
-      other->metadata != content.metadata || other->rule_set != content.rule_set)
+      other->contract != content.contract)
     return false;
   const auto theirs = registry_.parse(stored);
   const auto ours = schemas_.parse(name);

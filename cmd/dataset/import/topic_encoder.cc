@@ -38,7 +38,7 @@ wire::Result<PartEncoder> TopicEncoder::encoder_of(const SchemaVersion& name, Pa
   const SchemaEntry& entry = schemas_.all().versions.at(name);
   const std::string shown = wire::log::printable(name.text());
   // A field that they would encrypt must not be written in the clear.
-  if (const auto rules = wire::Json::parse(entry.content.rule_set);
+  if (const auto rules = wire::Json::parse(entry.content.contract.rule_set());
       rules && registry::has_data_rules(*rules)) {
     return schema::invalid(
         fmt::format("the schema {} has rules, which only Confluent's serializers run", shown));

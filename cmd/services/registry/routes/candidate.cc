@@ -57,7 +57,7 @@ Result<Candidate> Candidate::read(const Call& call, schema::Origin origin) {
     return Refusal{Code::kSchemaTooLarge,
                    fmt::format("a schema has at most {} bytes", kSchemaRecordBytesMax)};
   }
-  if (auto valid = check_rule_set(content.rule_set); !valid) return valid.error();
+  if (auto valid = check_rule_set(content.contract.rule_set()); !valid) return valid.error();
   if (wire::trim(content.text).empty()) {
     const Version* const latest =
         call.store.find(call.subject.text(), kLatestVersion, Deleted::kHide);
@@ -146,9 +146,8 @@ const Version* Candidate::find_in(const Subject& subject, Deleted deleted, Purpo
 // A serializer knows only the schema that its code was generated from: without the metadata and the rules
 // that the registry has added, and for Avro with its references inside.
 bool Candidate::has_same_surroundings(const Content& stored) const {
-  const bool has_contracts = !content_.metadata.empty() || !content_.rule_set.empty();
-  if (stored.type != content_.type || (has_contracts && (stored.metadata != content_.metadata ||
-                                                         stored.rule_set != content_.rule_set)))
+  if (stored.type != content_.type ||
+      (!content_.contract.empty() && stored.contract != content_.contract))
     return false;
   return (content_.type == schema::Type::kAvro && content_.references.empty()) ||
          std::ranges::is_permutation(stored.references, content_.references);
@@ -173,10 +172,10 @@ schema::Match Candidate::match(const Version& version, const Subject& subject) c
 void Candidate::complete(int32_t version) {
   const Version* const latest =
       call_->store.find(call_->subject.text(), kLatestVersion, Deleted::kHide);
-  std::string& metadata = content_.metadata;
-  std::string& rules = content_.rule_set;
-  if (latest != nullptr && metadata.empty()) metadata = latest->content->metadata;
-  if (latest != nullptr && rules.empty()) rules = latest->content->rule_set;
+  std::string metadata(content_.contract.metadata());
+  std::string rules(content_.contract.rule_set());
+  if (latest != nullptr && metadata.empty()) metadata = latest->content->contract.metadata();
+  if (latest != nullptr && rules.empty()) rules = latest->content->contract.rule_set();
   metadata = merge_metadata(merge_metadata(contract_of(config_, "defaultMetadata"), metadata),
                             contract_of(config_, "overrideMetadata"));
   rules = merge_rule_sets(merge_rule_sets(contract_of(config_, "defaultRuleSet"), rules),
@@ -185,6 +184,7 @@ void Candidate::complete(int32_t version) {
     metadata = merge_metadata(
         metadata, fmt::format(R"({{"properties":{{"{}":"{}"}}}})", kVersionProperty, version));
   }
+  content_.contract = Contract(std::move(metadata), std::move(rules));
   choose_text();
 }
 
@@ -219,12 +219,13 @@ Result<std::vector<std::string>> Candidate::problems_with(const Version& version
 Result<std::vector<std::string>> Candidate::problems_with_subject() const {
   const auto level = Compatibility::parse(config_["compatibilityLevel"].text());
   const std::string& group = config_["compatibilityGroup"].text();
-  const auto own_group = group.empty() ? std::nullopt : property_of(content_.metadata, group);
+  const auto own_group =
+      group.empty() ? std::nullopt : property_of(content_.contract.metadata(), group);
   const auto& versions = call_->store.versions(call_->subject.text());
   size_t bytes = 0;
   for (auto version = versions.rbegin(); version != versions.rend(); ++version) {
     if (version->is_deleted ||
-        (!group.empty() && property_of(version->content->metadata, group) != own_group))
+        (!group.empty() && property_of(version->content->contract.metadata(), group) != own_group))
       continue;
     bytes += version->content->text.size();
     if (bytes > kComparedBytesMax) {

@@ -159,7 +159,8 @@ Body list_schemas(Call& call) {
     for (const Version& version : versions) {
       if ((version.is_deleted && !call.flag("deleted")) ||
           (call.flag("latestOnly") && &version != latest) ||
-          (!rule_type.empty() && !has_rule_of_type(version.content->rule_set, rule_type)) ||
+          (!rule_type.empty() &&
+           !has_rule_of_type(version.content->contract.rule_set(), rule_type)) ||
           !page.takes_next())
         continue;
       written = write_version(call, subject, version, page.json.object());

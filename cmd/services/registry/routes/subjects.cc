@@ -85,7 +85,7 @@ Body get_by_metadata(Call& call) {
   const auto& versions = call.store.versions(subject);
   for (auto version = versions.rbegin(); version != versions.rend(); ++version) {
     const auto has = [&](std::string_view key, std::string_view value) {
-      return property_of(version->content->metadata, key) == value;
+      return property_of(version->content->contract.metadata(), key) == value;
     };
     if ((!version->is_deleted || call.flag("deleted")) && std::ranges::equal(keys, values, has))
       return version_body(call, subject, *version);

@@ -1,6 +1,7 @@
 #include "cmd/services/registry/state/content.h"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/core.h>
 #include <openssl/evp.h>
@@ -61,6 +62,11 @@ std::optional<Fingerprint> parse_guid(std::string_view text) {
   return fingerprint;
 }
 
+Contract::Contract(std::string metadata, std::string rule_set) {
+  if (!metadata.empty() || !rule_set.empty())
+    texts_ = std::make_shared<const Texts>(std::move(metadata), std::move(rule_set));
+}
+
 Result<Content> Content::read(const wire::Json& object) {
   Content content;
   if (const wire::Json& name = object["schemaType"]; !name.is_null() && !name.text().empty()) {
@@ -85,10 +91,9 @@ Result<Content> Content::read(const wire::Json& object) {
   content.references = std::move(*references);
   auto metadata = read_metadata(object["metadata"]);
   if (!metadata) return metadata.error();
-  content.metadata = std::move(*metadata);
   auto rule_set = read_rule_set(object["ruleSet"]);
   if (!rule_set) return rule_set.error();
-  content.rule_set = std::move(*rule_set);
+  content.contract = Contract(std::move(*metadata), std::move(*rule_set));
   content.update_fingerprint();
   return content;
 }
@@ -100,8 +105,8 @@ void Content::update_fingerprint() {
     for (int shift = 24; shift >= 0; shift -= 8)
       bytes += static_cast<char>(reference.version >> shift);
   }
-  append_for_fingerprint(metadata, bytes);
-  append_for_fingerprint(rule_set, bytes);
+  append_for_fingerprint(contract.metadata(), bytes);
+  append_for_fingerprint(contract.rule_set(), bytes);
   // It is a name and protects nothing, so it is also for systems that allow only FIPS.
   static const EVP_MD* const kMd5 = EVP_MD_fetch(nullptr, "MD5", "-fips");
   CHECK(EVP_Digest(bytes.data(), bytes.size(), fingerprint.data(), nullptr, kMd5, nullptr) == 1);
@@ -117,8 +122,8 @@ void Content::write(wire::JsonWriter& json) const {
     }
     json.end();
   }
-  if (!metadata.empty()) json.key("metadata").raw(metadata);
-  if (!rule_set.empty()) json.key("ruleSet").raw(rule_set);
+  if (!contract.metadata().empty()) json.key("metadata").raw(contract.metadata());
+  if (!contract.rule_set().empty()) json.key("ruleSet").raw(contract.rule_set());
   json.field("schema", text);
 }
 

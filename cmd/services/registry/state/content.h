@@ -34,14 +34,35 @@ using Fingerprint = std::array<uint8_t, 16>;
 std::string guid_text(const Fingerprint& fingerprint);
 std::optional<Fingerprint> parse_guid(std::string_view text);
 
+// The metadata and the rules of a schema are JSON in the form of contracts.h, or empty.  Few schemas have
+// any, so they are kept apart, and the registry needs less memory for all others.
+class Contract {
+ public:
+  Contract() = default;
+  Contract(std::string metadata, std::string rule_set);
+
+  bool empty() const { return texts_ == nullptr; }
+  std::string_view metadata() const { return empty() ? std::string_view() : texts_->metadata; }
+  std::string_view rule_set() const { return empty() ? std::string_view() : texts_->rule_set; }
+  bool operator==(const Contract& other) const {
+    return metadata() == other.metadata() && rule_set() == other.rule_set();
+  }
+
+ private:
+  struct Texts {
+    std::string metadata;
+    std::string rule_set;
+  };
+
+  std::shared_ptr<const Texts> texts_;
+};
+
 struct Content {
-  schema::Type type = schema::Type::kAvro;
   std::string text;
   std::vector<Reference> references;
-  // JSON in the form of contracts.h; empty: there is none.
-  std::string metadata;
-  std::string rule_set;
+  Contract contract;
   Fingerprint fingerprint = {};
+  schema::Type type = schema::Type::kAvro;
   // Protobuf that release 0.2.0 or another registry has printed.  Clients may have got its id for a schema
   // that is printed differently today.
   bool is_legacy = false;

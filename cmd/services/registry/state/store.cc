@@ -25,8 +25,8 @@ Use target_of(const Reference& reference, std::string_view context) {
 constexpr size_t kEntryBytes = 256;
 
 size_t memory_of(const Content& content) {
-  size_t bytes =
-      kEntryBytes + content.text.size() + content.metadata.size() + content.rule_set.size();
+  size_t bytes = kEntryBytes + content.text.size() + content.contract.metadata().size() +
+                 content.contract.rule_set().size();
   for (const Reference& reference : content.references)
     bytes += kEntryBytes + reference.name.size() + reference.subject.size();
   return bytes;
@@ -144,6 +144,8 @@ wire::Status Store::put_version(const std::string& subject, int32_t number, cons
   for (const Reference& reference : identity.content->references)
     references_.emplace(target_of(reference, context_name), identity.uses.back());
   Versions& all = subjects_[subject];
+  // Most subjects have few versions, so doubling would leave much of the memory unused.
+  if (all.size() == all.capacity()) all.reserve(all.size() + all.size() / 4 + 1);
   all.insert(std::ranges::lower_bound(all, number, {}, &Version::number),
              {.number = number,
               .id = *id,
