@@ -30,7 +30,7 @@ wire::Status EpochRecovery::read_checkpoint() {
     return {};
   }
   wire::log::warn("{} is damaged, and is ignored", path);
-  log_.folder.unsynced().epochs = true;
+  log_.folder.unsynced().epochs = is_file_damaged_ = true;
   return {};
 }
 
@@ -64,6 +64,7 @@ wire::Status EpochRecovery::finish(uint32_t listed_checksum) {
   log_.epochs.truncate_from_end(segments.end_offset);
   log_.epochs.truncate_from_start(segments.start_offset);
   if (auto status = verify_epochs(listed_checksum); !status) return status;
+  if (is_file_damaged_) replace_damaged_file();
   // After a truncation the file may name the epoch of records that were dropped.
   if (segments.start_offset == segments.end_offset && log_.markers.truncation() == nullptr)
     log_.epochs.note_empty(stored_.epoch_of(segments.end_offset));
@@ -122,22 +123,21 @@ wire::Status EpochRecovery::verify_epochs(uint32_t listed_checksum) {
     if (!*batch || epochs_.epoch_of((*batch)->start_offset) == (*batch)->epoch) continue;
     wire::log::warn("{} does not fit the batch at offset {}, and is rebuilt from all segments",
                     log_.folder.path_of(kEpochsFile), offset);
-    return replace_damaged_checkpoint();
+    return rebuild_epochs();
   }
   return {};
 }
 
 // It does not wait for the next checkpoint.  After a crash before that, the log may have only one batch
-// left that contradicts the file, and a start could not tell which of the two is damaged.
-wire::Status EpochRecovery::replace_damaged_checkpoint() {
-  if (auto status = rebuild_epochs(); !status) return status;
+// left that contradicts the file, and a start could not tell which of the two is damaged.  Or compaction
+// has removed the batch with which an epoch began.
+void EpochRecovery::replace_damaged_file() const {
   // A suspect mark or the edits of a truncation must reach the disk first.
-  if (misleading_ != INT64_MAX || log_.markers.truncation() != nullptr) return {};
+  if (misleading_ != INT64_MAX || log_.markers.truncation() != nullptr) return;
   const wire::Status status = replace_file(log_.files(), log_.folder.path_of(kEpochsFile),
                                            wire::Bytes::adopt(epochs_.to_text()));
   // A full disk must not keep the broker from starting.
   if (!status) wire::log::warn("{}. The next checkpoint writes it", status.error().detail);
-  return {};
 }
 
 // The manifest would not show it if it is older than that epoch.
@@ -198,7 +198,7 @@ wire::Result<std::optional<EpochEntry>> EpochRecovery::read_epoch_from(wire::Off
 
 wire::Status EpochRecovery::rebuild_epochs() {
   stored_ = std::exchange(epochs_, {});
-  log_.folder.unsynced().epochs = true;
+  log_.folder.unsynced().epochs = is_file_damaged_ = true;
   last_batch_end_ = log_.segments[0].base_offset();
   std::vector<wire::Offset> contradicted;
   for (const auto& segment : log_.segments.all()) {

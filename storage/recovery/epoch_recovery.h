@@ -38,7 +38,7 @@ class EpochRecovery {
   // Of the first record from `offset` on, if its segment has one.
   wire::Result<std::optional<EpochEntry>> read_epoch_from(wire::Offset offset) const;
   wire::Status rebuild_epochs();
-  wire::Status replace_damaged_checkpoint();
+  void replace_damaged_file() const;
   // Adds the offsets of the batches to `contradicted` whose epoch the file contradicts; two at most.
   wire::Status read_epochs(Segment& segment, std::vector<wire::Offset>& contradicted);
 
@@ -49,6 +49,7 @@ class EpochRecovery {
   EpochEntry last_batch_{wire::kNoEpoch, wire::kNoOffset};
   wire::Offset last_batch_end_ = 0;      // a gap may span empty segments
   wire::Offset misleading_ = INT64_MAX;  // the first damage that an epoch was taken from
+  bool is_file_damaged_ = false;
 };
 
 }  // namespace storage

@@ -349,6 +349,18 @@ TEST_F(UntrustedLogTest, AStartReplacesAnEpochsFileThatSeveralBatchesContradict)
   EXPECT_EQ(content(file), whole);
 }
 
+TEST_F(UntrustedLogTest, AStartReplacesAnEpochsFileThatCannotBeRead) {
+  options_.compact = true;
+  settle();
+  const std::string file = join_path("/a/tweets-0", kEpochsFile);
+  const std::string whole = content(file);
+  put(file, "?");
+  put("/a/recovery-point-offset-checkpoint", "0\n0\n");
+  start();
+  EXPECT_FALSE(log_->suspect_mark().has_value());
+  EXPECT_EQ(content(file), whole);
+}
+
 TEST_F(UntrustedLogTest, ABatchWhoseOffsetIsRaisedBeyondTheLogEndContradictsTheEpochsFile) {
   ASSERT_TRUE(log_->append_as_leader(make_batch(), 1).ok());
   stop();
