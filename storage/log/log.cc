@@ -113,10 +113,6 @@ wire::Result<bool> Log::increment_log_start_offset(wire::Offset offset) {
                                    offset, name().to_string(), noted_high_watermark())};
   }
   if (offset <= log_start_offset()) return false;
-  // The producers of a suspect log may be wrong.
-  if (!suspect_mark()) {
-    if (auto status = producers_.prepare_start_at(offset); !status) return status.error();
-  }
   if (auto status = markers_.follow_log_start(offset); !status) return folder_.fail(status.error());
   segments_.start_offset = offset;
   epochs_.truncate_from_start(offset);
@@ -136,11 +132,33 @@ wire::Result<size_t> Log::apply_retention() {
   }
   const wire::Offset start = log_start_offset();
   const wire::Offset limit = producers_.limit_retention(segments_.end_of(*count - 1));
-  const size_t deleted = std::min(*count, segments_.index_of(limit));
-  if (deleted == 0) return deleted;
-  if (auto status = delete_first_segments(deleted); !status) return status.error();
-  hint_at_retention(folder_, start, segments_[0].base_offset());
+  const size_t expired = std::min(*count, segments_.index_of(limit));
+  if (expired == 0) return expired;
+  const wire::Offset base = segments_[expired].base_offset();
+  if (auto status = producers_.prepare_deletion_below(base); !status) return status.error();
+  const auto deleted = delete_expired_below(base);
+  if (deleted) hint_at_retention(folder_, start, base);
   return deleted;
+}
+
+wire::Status Log::continue_retention() {
+  const wire::Offset expired_below = std::exchange(expired_below_, 0);
+  // The cleaner does this for compacted logs, between two compactions.
+  if (expired_below == 0 || options().compact || !folder_.check_appendable()) return {};
+  // A truncation may have lowered the start since.
+  const auto deleted = delete_expired_below(std::min(expired_below, log_start_offset()));
+  return deleted ? wire::Status() : deleted.error();
+}
+
+wire::Result<size_t> Log::delete_expired_below(wire::Offset offset) {
+  const wire::Offset synced = producers_.limit_to_synced(offset);
+  const size_t count = segments_.index_of(synced);
+  if (auto status = delete_first_segments(count); !status) return status.error();
+  if (synced == offset) return count;
+  if (!options().compact) expired_below_ = offset;
+  const auto moved = increment_log_start_offset(offset);
+  if (!moved) return moved.error();
+  return count;
 }
 
 wire::Status Log::delete_first_segments(size_t count) {

@@ -201,8 +201,11 @@ class Log {
   // high watermark noted. Files go with the next apply_retention().  True if it moved.
   wire::Result<bool> increment_log_start_offset(wire::Offset offset);
   // Deletes the head segments that are too old, too much, or below the log start offset, but none
-  // that holds a record at or above the high watermark noted.  Returns how many.
+  // that holds a record at or above the high watermark noted.  Returns how many.  Those whose producers
+  // are in no synced snapshot yet only fall below the log start offset.
   wire::Result<size_t> apply_retention();
+  // Deletes these, once that snapshot is synced.
+  wire::Status continue_retention();
 
   // --- Suspect logs: see suspect_mark.h.  A power cut before the next sync may undo a change of the mark,
   // but only together with all that followed it.
@@ -255,6 +258,7 @@ class Log {
 
   Log(LogDirectory& directory, LogOpen how);
 
+  wire::Result<size_t> delete_expired_below(wire::Offset offset);
   // REQUIRES: count < segments().size().
   wire::Status delete_first_segments(size_t count);
   // Raises the high watermark as far as that takes.
@@ -265,6 +269,7 @@ class Log {
   bool release_unused_files();
 
   std::optional<CheckpointedOffsets> checkpointed_;
+  wire::Offset expired_below_ = 0;  // The segments below it wait for continue_retention().
   LogFolder folder_;
   LogSegments segments_{folder_};
   LogEpochs epochs_{folder_};

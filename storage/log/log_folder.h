@@ -26,10 +26,11 @@ struct Unsynced {
   bool parent = false;  // the log's directory was created
   // partition.metadata, as a process wrote it that did not come to its sync.
   bool topic_id = false;
-  bool suspect_mark = false;         // is among `names`, and must not wait long
-  bool truncation = false;           // its marker; `edits` must wait for that
-  std::vector<FileEdit> edits;       // cut the segments that were truncated
-  std::optional<wire::Offset> swap;  // the segment that loses .swap after the sync
+  bool suspect_mark = false;                // is among `names`, and must not wait long
+  bool truncation = false;                  // its marker; `edits` must wait for that
+  std::vector<FileEdit> edits;              // cut the segments that were truncated
+  std::optional<wire::Offset> swap;         // the segment that loses .swap after the sync
+  wire::Offset first_snapshot = INT64_MAX;  // It is the lowest producer snapshot among `files`.
 
   bool any() const { return names || epochs || parent || topic_id || !files.empty(); }
   void add_files(std::vector<std::shared_ptr<File>> more) {

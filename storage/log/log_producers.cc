@@ -1,6 +1,7 @@
 #include "storage/log/log_producers.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "wire/base/log.h"
@@ -53,10 +54,13 @@ bool LogProducers::fits_one_slice() const {
   return states_.size() <= folder_.directory().services().producers_per_slice;
 }
 
-bool LogProducers::needs_batches_below(wire::Offset offset) const {
+bool LogProducers::has_state_to_keep() const {
   return folder_.directory().services().has_lasting_files &&
-         !(states_.empty() && states_.table().forgotten().empty()) &&
-         (snapshots_.empty() || snapshots_.back() < offset);
+         !(states_.empty() && states_.table().forgotten().empty());
+}
+
+bool LogProducers::needs_batches_below(wire::Offset offset) const {
+  return has_state_to_keep() && (snapshots_.empty() || snapshots_.back() < offset);
 }
 
 // A write that finds no room takes the directory offline.
@@ -102,6 +106,10 @@ wire::Status LogProducers::take_snapshot() {
 }
 
 wire::Status LogProducers::begin_snapshot() {
+  if (holds_retention_ && !has_room_for_snapshot()) {
+    is_snapshot_owed_ = true;
+    return {};
+  }
   const LogDirectory& directory = folder_.directory();
   // Another thread than the shard loads and closes the logs.
   const bool has_turns = directory.is_queuing() || !directory.services().queues_calls;
@@ -118,29 +126,31 @@ wire::Status LogProducers::begin_snapshot() {
   return {};
 }
 
-// Whoever deletes records on a full disk needs the room, so neither of these two waits for it.
-wire::Status LogProducers::prepare_start_at(wire::Offset offset) {
-  return needs_batches_below(offset) && has_room_for_snapshot() ? begin_snapshot() : wire::Status();
-}
-
 wire::Status LogProducers::prepare_deletion_below(wire::Offset offset) {
   return needs_batches_below(offset) && has_room_for_snapshot() ? take_snapshot() : wire::Status();
 }
 
 wire::Offset LogProducers::limit_retention(wire::Offset wanted) {
   const bool was_held = holds_retention_;
-  // A start reads nothing below the start offset anyway.
+  // Whoever deletes records on a full disk needs the room, so those do not wait.
   holds_retention_ =
       wanted > segments_.start_offset && needs_batches_below(wanted) && !has_room_for_snapshot();
   if (!holds_retention_) return wanted;
   if (!was_held) {
     wire::log::warn(
         "{}: retention keeps the last segments, because the disk has no room for the snapshot of "
-        "their {} producers. Free {} KiB, or wait until they are idle and forgotten",
+        "their {} producers. Free {} KiB, or delete these records with `odradek topic trim`",
         folder_.name().to_string(), states_.size(),
         states_.size() * kSnapshotBytesOfProducerMax / 1024 + 1);
   }
   return std::max(segments_.start_offset, snapshots_.empty() ? 0 : snapshots_.back());
+}
+
+wire::Offset LogProducers::limit_to_synced(wire::Offset wanted) const {
+  if (!has_state_to_keep() || needs_batches_below(wanted)) return wanted;
+  const auto unsynced = std::ranges::lower_bound(
+      snapshots_, std::min(folder_.unsynced().first_snapshot, folder_.syncing().first_snapshot));
+  return unsynced == snapshots_.begin() ? 0 : std::min(wanted, *std::prev(unsynced));
 }
 
 wire::Status LogProducers::write_slice(SlicedSnapshot& snapshot) {
@@ -178,14 +188,18 @@ void LogProducers::abandon_snapshot() {
 
 void LogProducers::note_snapshot(wire::Offset offset, std::shared_ptr<File> file) {
   // One that stands at no segment's base was for a checkpoint; this one replaces it.
-  if (!snapshots_.empty() &&
+  // The oldest stays if segments were deleted, because a power cut may tear this one.
+  const size_t kept = segments_[0].base_offset() > 0 ? 1 : 0;
+  if (snapshots_.size() > kept &&
       segments_[segments_.index_of(snapshots_.back())].base_offset() != snapshots_.back()) {
     keep_snapshots(INT64_MIN, snapshots_.back() - 1);
   }
   snapshots_.push_back(offset);
   holds_retention_ = false;
-  folder_.unsynced().files.push_back(std::move(file));
-  folder_.unsynced().names = true;
+  Unsynced& unsynced = folder_.unsynced();
+  unsynced.files.push_back(std::move(file));
+  unsynced.first_snapshot = std::min(unsynced.first_snapshot, offset);
+  unsynced.names = true;
 }
 
 void LogProducers::keep_snapshots(wire::Offset above, wire::Offset up_to) {
@@ -229,7 +243,7 @@ ProducerSources LogProducers::sources(wire::Offset end_offset, size_t last, int6
                           .expiration_ms = expiration_ms};
   for (const wire::Offset offset : snapshots_) {
     // A later snapshot does not know where the marker's transaction began.
-    if (offset >= sources.start_offset && offset <= std::min(end_offset, first_marker))
+    if (offset >= segments_[0].base_offset() && offset <= std::min(end_offset, first_marker))
       sources.snapshots.push_back(offset);
   }
   for (size_t i = 0; i <= last; ++i) {
@@ -261,7 +275,7 @@ wire::Result<ReplayedProducers> LogProducers::replay(wire::Offset end_offset, si
 }
 
 void LogProducers::adopt(ReplayedProducers replayed) {
-  keep_snapshots(segments_.start_offset - 1, segments_.end_offset);
+  keep_snapshots(segments_[0].base_offset() - 1, segments_.end_offset);
   for (const wire::Error& error : replayed.unreadable_snapshots) {
     // A power cut tears the newest, and nothing is lost with any.
     wire::log::info("dropping a producer snapshot: {}", error.detail);

@@ -50,13 +50,13 @@ class LogProducers {
   // The same, but many producers are written in slices on later turns, so that no client waits for
   // them.  That snapshot is left out if the disk lacks room for it, or the log changes below it.
   wire::Status begin_snapshot();
-  // Begins a snapshot unless a start would know the producers without the batches below `offset`.
-  wire::Status prepare_start_at(wire::Offset offset);
-  // The same before segments are deleted, but it is written at once.
+  // Takes a snapshot unless a start would know the producers without the batches below `offset`.
   wire::Status prepare_deletion_below(wire::Offset offset);
   // Returns the offset, at most `wanted`, below which retention may delete without losing a producer to
   // a kill.  If the disk has no room for the snapshot, sweeps forget idle producers until it has.
   wire::Offset limit_retention(wire::Offset wanted);
+  // The same for a power cut: it is below `wanted` until the snapshot that stands in for those batches is synced.
+  wire::Offset limit_to_synced(wire::Offset wanted) const;
   // Keeps only the snapshots in (above, up_to].
   void keep_snapshots(wire::Offset above, wire::Offset up_to);
   // Unless it is the newest.
@@ -95,6 +95,7 @@ class LogProducers {
 
   int64_t snapshot_bytes() const;
   bool fits_one_slice() const;
+  bool has_state_to_keep() const;
   bool needs_batches_below(wire::Offset offset) const;
   bool has_room_for_snapshot() const;
   wire::Result<std::shared_ptr<File>> create_file(const std::string& path);

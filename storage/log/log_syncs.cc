@@ -18,6 +18,7 @@ void take_back(const Unsynced& syncing, Unsynced& unsynced) {
   unsynced.add_files(syncing.files);
   unsynced.edits.insert(unsynced.edits.begin(), syncing.edits.begin(), syncing.edits.end());
   if (syncing.swap) unsynced.swap = syncing.swap;
+  unsynced.first_snapshot = std::min(unsynced.first_snapshot, syncing.first_snapshot);
   unsynced.truncation |= syncing.truncation;
   unsynced.epochs |= syncing.epochs;
   unsynced.names |= syncing.names;

@@ -89,6 +89,7 @@ wire::Status replay_batches(SegmentScanner& scanner, const ReplayedRange& range,
     follows_producer = has_producer;
     if (entry.last_offset < range.from) continue;
     replayed.bytes += entry.size;
+    if (entry.base_offset <= replayed.first_gap) replayed.first_gap = entry.last_offset + 1;
     const auto is_valid = replay_batch(scanner, offset >= recovered_from, replayed);
     if (!is_valid) return is_valid.error();
     if (!*is_valid) note_damage(offset, replayed);
@@ -113,7 +114,30 @@ wire::Status replay_segment(FileSystem& files, const ProducerSources& sources,
   const auto file = files.open(path(kLogSuffix), OpenMode::kRead);
   if (!file) return file.error();
   SegmentScanner scanner(**file, position, segment.size, SegmentScanner::Read::kHeaders);
-  return replay_batches(scanner, range, sources.recovered_from, replayed);
+  return replay_batches(scanner, range, std::max(sources.recovered_from, sources.start_offset),
+                        replayed);
+}
+
+wire::Status replay_segments(FileSystem& files, const ProducerSources& sources, wire::Offset from,
+                             ReplayedProducers& replayed) {
+  replayed.first_gap = from;
+  if (from >= sources.end_offset) return {};
+  const auto& segments = sources.segments;
+  for (size_t i = 0; i < segments.size(); ++i) {
+    const ReplayedRange range{
+        .segment_base = segments[i].base_offset,
+        .from = std::max(from, segments[i].base_offset),
+        .end = i + 1 < segments.size() ? segments[i + 1].base_offset : sources.end_offset};
+    if (range.from >= range.end || segments[i].size == 0) continue;
+    if (auto status = replay_segment(files, sources, segments[i], range, replayed); !status)
+      return status;
+  }
+  return {};
+}
+
+bool is_whole_below(wire::Offset offset, const ReplayedProducers& replayed) {
+  return replayed.first_gap >= offset &&
+         (replayed.first_damage == wire::kNoOffset || replayed.first_damage >= offset);
 }
 
 }  // namespace
@@ -130,18 +154,15 @@ wire::Result<ReplayedProducers> replay_producers(FileSystem& files,
   ReplayedProducers replayed;
   // Also after a clean stop: a log without a snapshot may have lost it.
   const wire::Offset from =
-      restore_snapshot(files, sources, replayed).value_or(sources.start_offset);
-  if (from >= sources.end_offset) return replayed;
-  const auto& segments = sources.segments;
-  for (size_t i = 0; i < segments.size(); ++i) {
-    const ReplayedRange range{
-        .segment_base = segments[i].base_offset,
-        .from = std::max(from, segments[i].base_offset),
-        .end = i + 1 < segments.size() ? segments[i + 1].base_offset : sources.end_offset};
-    if (range.from >= range.end || segments[i].size == 0) continue;
-    if (auto status = replay_segment(files, sources, segments[i], range, replayed); !status)
-      return status.error();
+      restore_snapshot(files, sources, replayed).value_or(sources.segments.front().base_offset);
+  const wire::Offset start = sources.start_offset;
+  wire::Status status = replay_segments(files, sources, from, replayed);
+  if (status && from < start && !is_whole_below(start, replayed)) {
+    replayed = {.states = {}, .unreadable_snapshots = std::move(replayed.unreadable_snapshots)};
+    status = replay_segments(files, sources, start, replayed);
   }
+  if (!status) return status.error();
+  std::erase_if(replayed.aborted, [start](const auto& each) { return each.last_offset < start; });
   return replayed;
 }
 

@@ -1,5 +1,8 @@
 // Finds the producers of a log as they were at an offset: the newest snapshot below it, and the batches
 // behind that.  It opens the files by their paths, so it may run on any thread.
+//
+// A producer may still retry a batch below the log start offset, so those that the segments have are read,
+// too.  They are no part of the log, though: if one is damaged or missing, all of them are left out.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +23,7 @@ struct ProducerSources {
   };
 
   std::string folder;
-  std::vector<wire::Offset> snapshots = {};  // within the offsets below, rising
+  std::vector<wire::Offset> snapshots = {};  // from the first segment to the end, rising
   std::vector<SegmentFiles> segments = {};
   wire::Offset start_offset = 0;
   wire::Offset end_offset = 0;
@@ -38,6 +41,7 @@ struct ReplayedProducers {
   // Of those batches that say something of a producer, or of their headers.
   wire::Offset first_damage = wire::kNoOffset;
   wire::Offset last_damage = wire::kNoOffset;
+  wire::Offset first_gap = 0;  // Those batches have every offset below it.
 };
 
 AbortedTransaction to_index_entry(const CompletedTransaction& aborted);

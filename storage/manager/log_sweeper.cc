@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "wire/base/log.h"
+
 namespace storage {
 
 namespace {
@@ -64,6 +66,8 @@ bool LogSweeper::continue_round(size_t logs_max) {
 }
 
 void LogSweeper::tend(Log& log) {
+  if (auto status = log.continue_retention(); !status)
+    wire::log::error("retention of {}: {}", log.name().to_string(), status.error().detail);
   log.sweep();
   if (!log.syncs().needs_checkpoint()) return;
   ++dirty_;

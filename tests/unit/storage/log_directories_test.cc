@@ -256,6 +256,18 @@ TEST_F(LogDirectoriesTest, EachDirectoryRemovesItsFilesInItsOwnQueue) {
   EXPECT_THAT(names("/a"), Not(Contains(HasSubstr("-delete"))));
 }
 
+TEST_F(LogDirectoriesTest, RetentionThatWaitsForASnapshotNeedsNoSecondPass) {
+  options_.retention_bytes = 0;
+  auto directories = start();
+  Log& log = create(*directories, {"tweets", 0});
+  append(log, {.producer_id = 1, .producer_epoch = 0, .base_sequence = 0});
+  log.note_high_watermark(1);
+  directories->apply_retention();
+  ASSERT_EQ(log.segments().size(), 2U);
+  for (int second = 0; second < 2; ++second) tick(*directories);
+  EXPECT_EQ(log.segments().size(), 1U);
+}
+
 TEST_F(LogDirectoriesTest, ALogOfTheSameNameInheritsNothing) {
   auto directories = start();
   Log& log = create(*directories, {"tweets", 0});

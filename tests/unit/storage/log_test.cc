@@ -287,6 +287,7 @@ TEST_F(LogTest, A7_ARetryIsAnsweredThoughItsFirstWasDeletedMeanwhile) {
   for (int i = 0; i < 8; ++i) append(*log, {.value_size = 300});
   log->note_high_watermark(log->log_end_offset());
   ASSERT_TRUE(*log->increment_log_start_offset(9));
+  sync(*log);
   ASSERT_GT(*log->apply_retention(), 0U);
   ASSERT_GT(log->log_start_offset(), 1);
   EXPECT_TRUE(append(*log, first).duplicate);

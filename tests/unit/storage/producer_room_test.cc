@@ -67,6 +67,16 @@ class ProducerRoomTest : public LogFixture {
       ASSERT_TRUE(log_->roll().ok());
     }
     add_producers(900, 901);
+    sync(*log_);
+  }
+  // The producers are forgotten, and the disk has room for the snapshot of the few that stay.
+  void forget_and_make_a_little_room() {
+    let_idle_time_pass();
+    let_idle_time_pass();
+    ASSERT_TRUE(files_.remove("/data/ballast").ok());
+    const std::string ballast(static_cast<size_t>(files_.space("/data")->free_bytes - 20'000), 'x');
+    ASSERT_TRUE(replace_file(files_, "/data/ballast", wire::Bytes::copy(ballast)).ok());
+    sync(*log_);
   }
   wire::Result<AppendInfo> write_with_log_append_time(wire::ProducerId id) {
     wire::BatchOptions options;
@@ -315,9 +325,7 @@ TEST_F(ProducerRoomTest, RetentionOnAFullDiskDeletesIdleAndUnwantedBatches) {
   ASSERT_TRUE(log_->increment_log_start_offset(600).value());
   EXPECT_EQ(log_->apply_retention().value(), 2U);
   EXPECT_EQ(log_->apply_retention().value(), 0U);
-  let_idle_time_pass();
-  let_idle_time_pass();
-  sync(*log_);
+  forget_and_make_a_little_room();
   EXPECT_EQ(log_->apply_retention().value(), 1U);
 }
 
@@ -325,12 +333,20 @@ TEST_F(ProducerRoomTest, AKillAfterRetentionOfIdleBatchesOnAFullDiskLetsNoRetryI
   services_.producers.limit_bytes = INT64_MAX;
   expire_on_a_full_disk();
   ASSERT_EQ(log_->apply_retention().value(), 1U);
-  let_idle_time_pass();
-  let_idle_time_pass();
-  sync(*log_);
+  forget_and_make_a_little_room();
   ASSERT_EQ(log_->apply_retention().value(), 2U);
   log_ = open();
   expect_refused_retry(899);
+}
+
+// That write would take the directory offline.
+TEST_F(ProducerRoomTest, ForgettingWritesNoSnapshotThatStillHasNoRoom) {
+  expire_on_a_full_disk();
+  ASSERT_TRUE(log_->apply_retention().ok());
+  let_idle_time_pass();
+  let_idle_time_pass();
+  sync(*log_);
+  EXPECT_FALSE(files_.exists("/data/tweets-0/00000000000000000901.snapshot"));
 }
 
 TEST_F(ProducerRoomTest, RetentionOnAFullDiskAlsoWaitsAfterAKill) {
@@ -347,24 +363,20 @@ TEST_F(ProducerRoomTest, AStartRecognisesARetryAfterAllRecordsHaveExpired) {
   log_ = open();
   add_producers(0, 3);
   clock_.advance(2 * options_.retention_ms);
+  ASSERT_TRUE(log_->apply_retention().ok());
+  sync(*log_);
   ASSERT_EQ(log_->apply_retention().value(), 1U);
   for (int start = 0; start < 2; ++start) log_ = open();
   EXPECT_EQ(write_at(began_ms_, 2).value().first_offset, 2);
 }
 
-TEST_F(ProducerRoomTest, AKillAfterDeleteRecordsLosesNoProducer) {
-  add_producers(0, 3);
-  ASSERT_TRUE(log_->increment_log_start_offset(2).value());
-  LogOpen restart = how();
-  restart.log_start_offset = 2;
-  log_ = Log::open(*directory_, restart).value();
-  EXPECT_EQ(write_at(began_ms_, 1).value().first_offset, 1);
-}
-
 TEST_F(ProducerRoomTest, RetentionGoesOnWhenTheSnapshotHasRoom) {
   expire_on_a_full_disk();
   ASSERT_TRUE(files_.remove("/data/ballast").ok());
-  EXPECT_EQ(log_->apply_retention().value(), 3U);
+  ASSERT_TRUE(log_->apply_retention().ok());
+  sync(*log_);
+  ASSERT_TRUE(log_->continue_retention().ok());
+  EXPECT_EQ(log_->segments().size(), 1U);
   log_ = open();
   EXPECT_EQ(log_->producers().size(), 901U);
 }

@@ -73,6 +73,8 @@ TEST_F(SlicedSnapshotTest, AKillAfterTheDeletionOfTheirBatchesLosesNoProducer) {
   add_producer(kProducers);
   log_->note_high_watermark(log_->log_end_offset());
   ASSERT_TRUE(log_->increment_log_start_offset(kProducers).value());
+  ASSERT_EQ(log_->apply_retention().value(), 0U);
+  sync(*log_);
   ASSERT_EQ(log_->apply_retention().value(), 1U);
   log_ = open();
   EXPECT_EQ(log_->producers().size(), kProducers + 1);
