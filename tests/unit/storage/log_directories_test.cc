@@ -260,6 +260,7 @@ TEST_F(LogDirectoriesTest, RetentionThatWaitsForASnapshotNeedsNoSecondPass) {
   options_.retention_bytes = 0;
   auto directories = start();
   Log& log = create(*directories, {"tweets", 0});
+  log.expiry().set_role(LogRole::kLeader);
   append(log, {.producer_id = 1, .producer_epoch = 0, .base_sequence = 0});
   log.note_high_watermark(1);
   directories->apply_retention();
