@@ -19,10 +19,14 @@ DirectoryHealth::JobId DirectoryHealth::begin_job(wire::TimestampMs now_ms) {
 }
 
 void DirectoryHealth::end_job(JobId job, wire::TimestampMs now_ms) {
-  const wire::DurationMs duration_ms = now_ms - jobs_.extract(job).mapped();
+  const wire::TimestampMs began_ms = jobs_.extract(job).mapped();
+  const wire::DurationMs duration_ms = now_ms - began_ms;
   if (duration_ms >= kOverdueMs)
     slow_until_ms_ = std::max(slow_until_ms_, now_ms + std::min(2 * duration_ms, kSlowMsMax));
-  if (duration_ms >= lag_time_max_ms_) begin_probation(now_ms);
+  // A stall holds several jobs, and a probe may pass before the last of them ends. The time before
+  // a release belongs to the probation that it has ended.
+  const wire::TimestampMs counts_from_ms = std::max(began_ms, released_ms_.value_or(began_ms));
+  if (now_ms - counts_from_ms >= lag_time_max_ms_) begin_probation(now_ms);
 }
 
 Health DirectoryHealth::at(wire::TimestampMs now_ms) const {

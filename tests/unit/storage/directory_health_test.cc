@@ -61,5 +61,22 @@ TEST_F(DirectoryHealthTest, EachRelapseDoublesTheProbationUntilTheDiskHasWorkedF
   EXPECT_EQ(quick_probes_until_release(), 0);
 }
 
+// The jobs that a stall has held end one after the other, and a probe may pass between them.
+TEST_F(DirectoryHealthTest, OneStallIsOneProbationHoweverManyJobsItHasHeld) {
+  const auto held = health_.begin_job(now_ms_);
+  run_job(2 * kLagMs);
+  EXPECT_EQ(quick_probes_until_release(), 0);
+  health_.end_job(held, now_ms_ += 2);
+  EXPECT_FALSE(health_.is_on_probation());
+}
+
+TEST_F(DirectoryHealthTest, AJobThatOutlastsAProbationByTheLagIsARelapse) {
+  const auto held = health_.begin_job(now_ms_);
+  run_job(kLagMs);
+  EXPECT_EQ(quick_probes_until_release(), 0);
+  health_.end_job(held, now_ms_ += kLagMs);
+  EXPECT_EQ(quick_probes_until_release(), kLagMs);
+}
+
 }  // namespace
 }  // namespace storage::testing
