@@ -7,6 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/core.h>
 
+#include "cluster/config/sources/properties.h"
 #include "wire/base/text.h"
 
 namespace cli {
@@ -57,6 +58,16 @@ CLI::Validator existing_folder() {
 CLI::Validator port_from(int min) {
   return worded(CLI::Range(0, 0) | CLI::Range(min, UINT16_MAX),
                 fmt::format("0 or a port from {} to {}", min, UINT16_MAX), "19092");
+}
+
+CLI::Validator name_and_value() {
+  return {[](const std::string& value) {
+            return cluster::config::parse_assignment(value).ok()
+                       ? ""
+                       : "it takes NAME=VALUE, such as num.partitions=3. Your value is not shown, "
+                         "because it may be a secret";
+          },
+          ""};
 }
 
 ValueKind value_kind_of(const CLI::Option& option) {

@@ -23,6 +23,8 @@ CLI::Validator any_case_of(std::initializer_list<std::string> choices);
 CLI::Validator existing_folder();
 // 0 asks for any free port.
 CLI::Validator port_from(int min);
+// Its error does not show the value, which may be a password.
+CLI::Validator name_and_value();
 
 struct ValueKind {
   std::string type_name;  // It is the parser's, such as INT, unless the option has one of its own.

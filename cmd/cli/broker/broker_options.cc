@@ -8,6 +8,7 @@
 #include "cmd/cli/container/image_security.h"
 #include "cmd/cli/container/this_container.h"
 #include "cmd/cli/container/written_file.h"
+#include "cmd/cli/value_rules.h"
 #include "cmd/platform/os/application_container.h"
 #include "cmd/platform/os/text_file.h"
 #include "wire/base/log.h"
@@ -24,6 +25,7 @@ void add_broker_options(CLI::App& command, BrokerOptions& options) {
       .add_option("--set", options.settings,
                   "key=value, over files and environment; may be given again")
       ->type_name("NAME=VALUE")
+      ->check(name_and_value())
       ->take_all();
   command.add_flag("!--no-environment", options.environment, "Take nothing from KAFKA_* variables");
 }

@@ -417,6 +417,7 @@ void add_dev_options(CLI::App& command, DevOptions& options) {
   add_report_options(command, options.report);
   command.add_option("--set", options.settings, "key=value, over the defaults; may be given again")
       ->type_name("NAME=VALUE")
+      ->check(name_and_value())
       ->take_all();
   command.add_option("--log-level", options.log_level, "trace, debug, info, warn, error or off")
       ->capture_default_str();

@@ -66,5 +66,13 @@ TEST_F(HelpPageTest, AWrongValueGetsTheRuleAndAnExample) {
   EXPECT_THAT(output_of("dev --data"), StartsWith("error: --data needs a value\n"));
 }
 
+TEST_F(HelpPageTest, AWrongSettingGetsTheRuleAndIsNotShown) {
+  for (const std::string command : {"dev", "serve", "config print"}) {
+    const std::string output = output_of(command + " --set a=b --set hunter2");
+    EXPECT_THAT(output, StartsWith("error: --set: it takes NAME=VALUE, such as num.partitions=3."));
+    EXPECT_THAT(output, Not(HasSubstr("hunter2")));
+  }
+}
+
 }  // namespace
 }  // namespace cli
