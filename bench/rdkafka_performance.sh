@@ -12,6 +12,6 @@ if [[ ! -x $program ]]; then
   library=$(tests/lib/librdkafka.sh)
   read -ra libraries < <(sed -n 's/^LIBS+=//p' "$library/Makefile.config")
   mkdir -p build/bench
-  cc -O2 -w -I "$library/src" -o "$program" "$source" "$library/src/librdkafka.a" "${libraries[@]}"
+  "${CC:-cc}" -O2 -w -I "$library/src" -o "$program" "$source" "$library/src/librdkafka.a" "${libraries[@]}"
 fi
 echo "$program"

@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterator, Sequence
 
 SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'slow_disk.c')
+COMPILER = os.environ.get('CC', 'cc')
 MIB = 1 << 20
 SYNC_PERIOD_SECONDS = 0.001
 OVERWRITTEN_PAGES = 256
@@ -28,7 +29,7 @@ class SlowDisk:
         self.folder = folder
         library, shared = os.path.join(folder, 'slow_disk.so'), os.path.join(folder, 'slow_disk.shared')
         if not os.path.exists(library) or os.path.getmtime(library) < os.path.getmtime(SOURCE):
-            subprocess.run(['cc', '-O1', '-Wall', '-shared', '-fPIC', '-Wl,-Bsymbolic', '-o', library, SOURCE, '-ldl'], check=True)
+            subprocess.run([COMPILER, '-O1', '-Wall', '-shared', '-fPIC', '-Wl,-Bsymbolic', '-o', library, SOURCE, '-ldl'], check=True)
         with open(shared, 'w+b') as file:
             file.truncate(16)
             self._shared = memoryview(mmap.mmap(file.fileno(), 0)).cast('q')

@@ -51,7 +51,8 @@ install_debian_packages() {  # GROUP...
     "${root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"
 }
 
-use_recent_compiler() { ! needs_clang || export CXX=clang++-22; }
+# The benchmarks and their tests compile C, and the package clang-22 brings no `cc`.
+use_recent_compiler() { ! needs_clang || export CXX=clang++-22 CC=${CC:-clang-22}; }
 
 use_recent_cmake() {
   has_recent_cmake && return

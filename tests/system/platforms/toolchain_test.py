@@ -35,7 +35,7 @@ TOOLCHAIN = {
         [ "$CMAKE_PREFIX_PATH" ] || [ -e "$FAKE/libraries" ] || exit
         folder=build/$2
         for argument; do [ "$last" != -B ] || folder=$argument; last=$argument; done
-        mkdir -p "$folder"; touch "$folder/build.ninja"
+        mkdir -p "$folder"; touch "$folder/build.ninja"; echo "${CC:-cc}" >"$FAKE/c-compiler"
         printf 'CMAKE_HOME_DIRECTORY:INTERNAL=%s\\nCMAKE_CXX_COMPILER:FILEPATH=%s\\n' "$PWD" "${CXX:-c++}" >"$folder/CMakeCache.txt"''',
 }
 
@@ -132,6 +132,7 @@ class Decision(FakeSystem):
         self.passes()
         self.assertIn(' clang-22', self.calls('apt-get install')[0])
         self.assertIn('=clang++-22', (self.clone / 'build/release/CMakeCache.txt').read_text())
+        self.assertEqual((self.root / 'c-compiler').read_text(), 'clang-22\n')
 
     def test_debian_with_gcc_16_takes_no_clang(self):
         self.debian(sudo='free')
