@@ -131,6 +131,9 @@ target_link_libraries(deps_spdlog INTERFACE spdlog::spdlog_header_only fmt::fmt)
 # From fmt 12.2 on, <fmt/core.h> declares fmt::format only with this.  In older versions it is the header that compiles faster.
 target_compile_definitions(deps_spdlog INTERFACE FMT_DEPRECATED_HEAVY_CORE)
 # Checking each format string while compiling takes about 7 % of the build. Like -Werror, that is for contributors and CI.
-if(NOT ODRADEK_WERROR AND fmt_VERSION VERSION_LESS 11)
-  target_compile_definitions(deps_spdlog INTERFACE FMT_CONSTEVAL=)
+# With fmt 10, as on Debian 13, clang cannot check them at all: it rejects the strings of fmt and spdlog themselves.
+set(fmt_definitions "")
+if(fmt_VERSION VERSION_LESS 11 AND (NOT ODRADEK_WERROR OR (fmt_VERSION VERSION_GREATER_EQUAL 10 AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")))
+  set(fmt_definitions FMT_CONSTEVAL=)
 endif()
+target_compile_definitions(deps_spdlog INTERFACE ${fmt_definitions})
