@@ -267,7 +267,8 @@ wire::Result<ReplayedProducers> LogProducers::replay(wire::Offset end_offset, si
     job = std::make_shared<Replay>(Replay{end_offset, segments_.renames()});
     segments_.active().queue_deferred_writes();
     directory.jobs(LogDirectory::Job::kRead)
-        .run([job, &files, all = std::move(all)] { job->result = replay_producers(files, all); },
+        .run([job, &files,
+              all = std::move(all)] { job->result.emplace(replay_producers(files, all)); },
              [job] { job->is_done = true; });
   }
   if (!job->is_done) return being_read(folder_.path());
