@@ -43,7 +43,7 @@ cmake "${options[@]}" || die_of_configuration
 target=odradek
 [[ $(cmake_cache_value "$build" ODRADEK_HAS_STATIC_LIBRARIES) =~ ^(ON|TRUE)$ ]] && target=odradek_static
 [[ $target == odradek_static || $toolchain == conda ]] || say "There are no static libraries here, so the program will need the shared ones."
-say "Compiling takes 5 to 15 minutes on 2 cores; pip install -v shows the progress."
+say "Compiling takes 5 to 25 minutes on 2 cores; pip install -v shows the progress."
 cmake --build "$build" --target "$target"
 
 rm -rf "$out"
