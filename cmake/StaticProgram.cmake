@@ -22,6 +22,11 @@ if(NOT can_link)
   return()
 endif()
 
+# The usual program takes RocksDB's archive, too. Loading the shared library would be a third of the time of a short command.
+if(NOT ODRADEK_SANITIZE)
+  target_link_libraries(odradek PRIVATE -l:librocksdb.a ${rocksdb_STATIC_LIBRARIES} bz2)
+endif()
+
 # Debian has no archive of fmt.  Its header-only form becomes one when the compiler keeps the inline functions.
 # clang has no option for that when it optimises.  It keeps all that fmt would export by an attribute, and each form of a destructor by an option.
 file(CONFIGURE OUTPUT fmt_archive.cc CONTENT "#include <fmt/format.h>\n")

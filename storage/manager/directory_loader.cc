@@ -36,6 +36,12 @@ bool remove_if_empty(FileSystem& files, const std::string& folder) {
   return entries && entries->empty() && files.remove_directory(folder).ok();
 }
 
+// A sync only waits for the disk, which serves several at once. So it needs no core of its own.
+Helpers for_syncs(Helpers helpers) {
+  constexpr size_t kSyncsAtOnce = 8;
+  return {.disk = helpers.disk, .count = std::max(helpers.count, kSyncsAtOnce - 1)};
+}
+
 }  // namespace
 
 wire::Result<DirectoryDamage> DirectoryLoader::load() {
@@ -291,7 +297,7 @@ void DirectoryLoader::sync_recovered(size_t count) {
   }
   recovered_.erase(recovered_.begin(), recovered_.begin() + static_cast<ptrdiff_t>(count));
   do_side_by_side(
-      syncs.size(), [&](size_t i) { syncs[i].second.run(); }, options_.helpers);
+      syncs.size(), [&](size_t i) { syncs[i].second.run(); }, for_syncs(options_.helpers));
   // An error is the directory's, which complete_sync() has told.
   for (auto& [log, work] : syncs) {
     if (log->syncs().complete_sync(work)) log->syncs().release_synced_file();
@@ -303,7 +309,7 @@ void DirectoryLoader::replay_journals() {
     const std::vector<Log*> logs = logs_for_journal_of(*directory);
     // Logs may have been rescued from a disk that can still be read.
     if (!directory->online() && logs.empty()) continue;
-    const auto replayed = replay_journal(*directory, logs, options_.helpers);
+    const auto replayed = replay_journal(*directory, logs, for_syncs(options_.helpers));
     if (!replayed) directory->fail(replayed.error());
     damage_.may_lack_records |= replayed && replayed->may_have_lost_records;
   }

@@ -179,17 +179,28 @@ Properties describe_use(const HostFolders& host, const std::filesystem::path& di
   return use;
 }
 
-void forget_old_uses(const HostFolders& host, const StateFolder& state) {
-  enum class Worth : uint8_t { kDeleted, kLost, kInUse };
-  std::vector<std::tuple<Worth, std::filesystem::file_time_type, std::filesystem::path>> uses;
+// Each start on a new directory comes here, so it reads only the names.
+std::vector<std::string> use_file_names(const StateFolder& state) {
+  std::vector<std::string> names;
   std::error_code error;
   for (std::filesystem::directory_iterator entry(state.path, error); !error && entry != end(entry);
        entry.increment(error)) {
-    std::error_code vanished;
-    if (entry->path().filename().string().starts_with(kUseFilePrefix))
-      uses.emplace_back(Worth::kInUse, entry->last_write_time(vanished), entry->path());
+    std::string name = entry->path().filename();
+    if (name.starts_with(kUseFilePrefix)) names.push_back(std::move(name));
   }
-  if (uses.size() <= kUsedDirectoriesMax) return;
+  return names;
+}
+
+void forget_old_uses(const HostFolders& host, const StateFolder& state) {
+  enum class Worth : uint8_t { kDeleted, kLost, kInUse };
+  const auto names = use_file_names(state);
+  if (names.size() <= kUsedDirectoriesMax) return;
+  std::error_code error;
+  std::vector<std::tuple<Worth, std::filesystem::file_time_type, std::filesystem::path>> uses;
+  for (const std::string& name : names) {
+    const std::filesystem::path file = state.path / name;
+    uses.emplace_back(Worth::kInUse, std::filesystem::last_write_time(file, error), file);
+  }
   for (auto& [worth, time, file] : uses) {
     auto use = read_use(file);
     if (!use.ok() || (*use)["machine"] != host.machine_id) continue;

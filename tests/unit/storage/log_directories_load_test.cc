@@ -60,6 +60,13 @@ TEST_F(LogDirectoriesLoadTest, OfTooManyLogsTheFirstAreSyncedAtOnce) {
   }
 }
 
+TEST_F(LogDirectoriesLoadTest, EightLogsAreSyncedAtATimeEvenIfOneThreadReadsThem) {
+  ManualDiskExecutor helpers;
+  const auto directories = start(20, {.disk = &helpers, .count = 0});
+  // One round syncs the first twenty logs, on the caller's thread and on seven others.
+  EXPECT_EQ(helpers.jobs(), 7U);
+}
+
 TEST_F(LogDirectoriesLoadTest, ANewLogKnowsNothingOfOneThatWasDeletedBeforeAKill) {
   const auto options = std::make_shared<LogOptions>(options_);
   const auto create = [&](LogDirectories& in, uint64_t topic) {

@@ -21,7 +21,7 @@ namespace {
 constexpr wire::DurationMs kWatchIntervalMs = 250;
 constexpr size_t kLogsPerSlice = 500;
 // The upper limit of num.recovery.threads.per.data.dir, for all directories together.
-constexpr int64_t kRecoveryThreadsMax = 256;
+constexpr int kRecoveryThreadsMax = 256;
 
 }  // namespace
 
@@ -106,12 +106,14 @@ int NodeStorage::recovery_threads() const {
   const int64_t of_each_directory = cluster::config::to_long(
       cluster::config::broker_value("num.recovery.threads.per.data.dir", layers()));
   const auto count = static_cast<int64_t>(directories_->all().size());
-  return static_cast<int>(std::min(of_each_directory * count, kRecoveryThreadsMax));
+  return static_cast<int>(std::min<int64_t>(of_each_directory * count, kRecoveryThreadsMax));
 }
 
 void NodeStorage::load_logs(wire::Callback<void(wire::Status)> done) {
   const int helping = recovery_threads() - 1;
-  recovery_ = ports_.machine.make_pool("recovery", helping, ThreadPool::Priority::kNormal);
+  // A thread starts only when it is needed, and syncs take more of them than reads.
+  recovery_ =
+      ports_.machine.make_pool("recovery", kRecoveryThreadsMax, ThreadPool::Priority::kNormal);
   loading_ = ports_.machine.make_pool("loading", 1, ThreadPool::Priority::kNormal);
   ports_.services.records.log_directories = nullptr;
   auto options_of = [image = ports_.services.image, &config = config_](const std::string& topic) {
