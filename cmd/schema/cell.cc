@@ -2,8 +2,7 @@
 
 #include <algorithm>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/escaping.h"
+#include "wire/base/hex.h"
 #include "wire/base/text.h"
 #include "wire/json/json_scan.h"
 #include "wire/json/tree/json.h"
@@ -84,11 +83,8 @@ std::string cell_as_array(std::string_view cell,
 }
 
 std::optional<std::string> bytes_in_cell(std::string_view cell) {
-  const auto is_digit = [](unsigned char c) { return absl::ascii_isxdigit(c); };
-  if (!cell.starts_with("\\x") || cell.size() % 2 != 0) return std::nullopt;
-  cell.remove_prefix(2);
-  if (!std::ranges::all_of(cell, is_digit)) return std::nullopt;
-  return absl::HexStringToBytes({cell.data(), cell.size()});
+  if (!cell.starts_with("\\x")) return std::nullopt;
+  return wire::decode_hex(cell.substr(2));
 }
 
 }  // namespace schema

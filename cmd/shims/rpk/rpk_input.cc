@@ -15,6 +15,7 @@
 #include "cmd/cli/terminal/interrupt.h"
 #include "cmd/platform/os/polling.h"
 #include "wire/base/base64.h"
+#include "wire/base/hex.h"
 #include "wire/base/number.h"
 #include "wire/json/json_text.h"
 
@@ -28,13 +29,9 @@ wire::Error cut_short() {
 }
 
 wire::Result<std::string> from_hex(const std::string& text) {
-  std::string bytes;
-  for (size_t i = 0; i < text.size(); i += 2) {
-    const auto byte = wire::parse_number<uint8_t>(text.substr(i, 2), 16);
-    if (!byte || i + 2 > text.size()) return client::wrong("\"" + text + "\" is not hex");
-    bytes += static_cast<char>(*byte);
-  }
-  return bytes;
+  std::optional<std::string> bytes = wire::decode_hex(text);
+  if (!bytes) return client::wrong("\"" + text + "\" is not hex");
+  return *std::move(bytes);
 }
 
 wire::Result<std::string> from_base64(std::string text) {
