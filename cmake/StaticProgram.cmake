@@ -22,11 +22,6 @@ if(NOT can_link)
   return()
 endif()
 
-# The usual program takes RocksDB's archive, too. Loading the shared library would be a third of the time of a short command.
-if(NOT ODRADEK_SANITIZE)
-  target_link_libraries(odradek PRIVATE -l:librocksdb.a ${rocksdb_STATIC_LIBRARIES} bz2)
-endif()
-
 # Debian has no archive of fmt.  Its header-only form becomes one when the compiler keeps the inline functions.
 # clang has no option for that when it optimises.  It keeps all that fmt would export by an attribute, and each form of a destructor by an option.
 file(CONFIGURE OUTPUT fmt_archive.cc CONTENT "#include <fmt/format.h>\n")
@@ -52,6 +47,15 @@ target_link_libraries(odradek_static PRIVATE deps_allocator "$<LINK_GROUP:RESCAN
 link_optimized_first(odradek_static cmd)
 target_link_options(odradek_static PRIVATE -static -pthread -Wl,--gc-sections -s)
 add_dependencies(odradek_static odradek)
+
+# The usual program takes the archives too, because loading some thirty shared libraries would be most of the time of a short command.
+# The C library and OpenSSL stay shared, so that it gets the system's name services and security updates.
+if(NOT ODRADEK_SANITIZE)
+  list(FILTER archives EXCLUDE REGEX "^-l(atomic|crypto|dl|m|pthread|resolv|rt|ssl)$")
+  list(TRANSFORM archives REPLACE "^-l(.+)" "-l:lib\\1.a")
+  target_link_libraries(odradek PRIVATE "$<LINK_GROUP:RESCAN,${archives}>")
+  target_link_options(odradek PRIVATE -static-libgcc -static-libstdc++)
+endif()
 
 # It goes into the same packages, and needs only the C library and Kerberos there.
 target_link_options(odradek_kerberos PRIVATE -static-libgcc -static-libstdc++ -s)
