@@ -52,7 +52,9 @@ add_dependencies(odradek_static odradek)
 # The C library and OpenSSL stay shared, so that it gets the system's name services and security updates.
 if(NOT ODRADEK_SANITIZE)
   list(FILTER archives EXCLUDE REGEX "^-l(atomic|crypto|dl|m|pthread|resolv|rt|ssl)$")
-  list(TRANSFORM archives REPLACE "^-l(.+)" "-l:lib\\1.a")
+  list(REMOVE_DUPLICATES archives)
+  # Debian 13's libuv already names its archive, as -l:libuv.a.
+  list(TRANSFORM archives REPLACE "^-l([^:].*)" "-l:lib\\1.a")
   target_link_libraries(odradek PRIVATE "$<LINK_GROUP:RESCAN,${archives}>")
   target_link_options(odradek PRIVATE -static-libgcc -static-libstdc++)
 endif()
