@@ -47,8 +47,11 @@ install_debian_packages() {  # GROUP...
     root=(sudo env)  # sudo drops the caller's variables
   fi
   say "Installing the system's packages with apt: ${missing[*]}"
-  "${root[@]}" apt-get update -q &&
-    "${root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}"
+  "${root[@]}" apt-get update -q || return
+  "${root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "${missing[@]}" && return
+  [[ " ${missing[*]} " != *" clang-22 "* ]] ||
+    say "If apt did not find clang-22: Debian 12 has it in the suite bookworm-security. Add that suite to apt's sources."
+  return 1
 }
 
 # The benchmarks and their tests compile C, and the package clang-22 brings no `cc`.

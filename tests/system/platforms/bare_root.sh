@@ -1,6 +1,7 @@
 # Sourced by the checks: a bare Debian root with a fresh clone of HEAD, and the README's commands in it.
 #
 # The root gets two things that a bare one lacks: this machine's certificate authorities, and ccache unless CCACHE_DISABLE is set.
+source tests/lib/debian_root.sh
 source tests/lib/venv.sh
 
 ((EUID == 0)) || { echo "the platforms are tried in a chroot, which needs root: sudo ./dev platforms" >&2; exit 1; }
@@ -16,10 +17,7 @@ fail() {
 }
 
 bootstrap() {  # RELEASE: writes root.tar
-  local mirror
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
-  debootstrap --variant=minbase "$1" root ${mirror:+"$mirror"} >&2 &&
-    rm -rf root/var/cache/apt/archives/*.deb root/var/lib/apt/lists/* && tar -C root -cf root.tar . && rm -rf root
+  bootstrap_debian "$1" "$(dpkg --print-architecture)" root && tar -C root -cf root.tar . && rm -rf root
 }
 
 name_root() {  # NAME ACCOUNT
@@ -32,7 +30,7 @@ name_root() {  # NAME ACCOUNT
 unpack_root() {  # RELEASE
   local bare
   rm -rf "$root"; mkdir -p "$root/ccache"
-  bare=$(install_once "root-$1" minbase bootstrap "$1" 2>>"$log") || fail "debootstrap has failed"
+  bare=$(install_once "root-$1" "minbase and security" bootstrap "$1" 2>>"$log") || fail "debootstrap has failed"
   tar -C "$root" -xf "$bare/root.tar"
 }
 

@@ -134,6 +134,11 @@ class Decision(FakeSystem):
         self.assertIn('=clang++-22', (self.clone / 'build/release/CMakeCache.txt').read_text())
         self.assertEqual((self.root / 'c-compiler').read_text(), 'clang-22\n')
 
+    def test_debian_without_security_updates_learns_where_clang_is(self):
+        self.debian(sudo='free')
+        self.fake('apt-get', '[ "$1" = update ]')
+        self.assertIn('bookworm-security', self.fails())
+
     def test_debian_with_gcc_16_takes_no_clang(self):
         self.debian(sudo='free')
         self.install_tools()
