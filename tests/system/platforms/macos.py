@@ -77,6 +77,8 @@ def link_library_headers(scratch: Path) -> list[str]:
     # Debian leaves out libuv's headers for other systems. This one adds only private fields.
     (scratch / 'missing/uv').mkdir(parents=True)
     (scratch / 'missing/uv/darwin.h').touch()
+    # macOS has this header, and zig's libSystem has its functions, but zig leaves the header out.
+    (scratch / 'missing/fstab.h').write_text('struct fstab { char* fs_file; };\nextern "C" { struct fstab* getfsent(); void endfsent(); }\n')
     return [*options, '-isystem', str(scratch / 'missing')]
 
 
