@@ -36,7 +36,7 @@ std::filesystem::perms mode_for_new_files(const std::filesystem::path& root, con
   };
   mode_t shared = mode_of(root / kManifestFile) & (S_IRGRP | S_IWGRP | S_IROTH);
   for (const auto& [topic, file] : last.files) shared &= mode_of(file.path);
-  return std::filesystem::perms{kOwnerReadsAndWrites | shared};
+  return static_cast<std::filesystem::perms>(kOwnerReadsAndWrites | shared);
 }
 
 std::error_code create_export_folder(const std::filesystem::path& path,
