@@ -79,7 +79,9 @@ def link_library_headers(scratch: Path) -> list[str]:
     (scratch / 'missing/uv/darwin.h').touch()
     # macOS has this header, and zig's libSystem has its functions, but zig leaves the header out.
     (scratch / 'missing/fstab.h').write_text('struct fstab { char* fs_file; };\nextern "C" { struct fstab* getfsent(); void endfsent(); }\n')
-    return [*options, '-isystem', str(scratch / 'missing')]
+    # Debian 12's Boost uses std::aligned_storage, which C++23 deprecates.
+    (scratch / 'warnings').write_text('[deprecated-declarations]\nsrc:*/boost/*\n')
+    return [*options, '-isystem', str(scratch / 'missing'), f'--warning-suppression-mappings={scratch}/warnings']
 
 
 @functools.cache
