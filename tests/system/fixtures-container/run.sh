@@ -20,7 +20,7 @@ run_part() {
     java) examples/testing/run.sh java && tests/system/jvm/run.sh brokers ;;
     node) examples/testing/run.sh node && run_node tests/system/packages/round_trip.js ;;
     # Without the tests that look at the broker's process or files, listen on 127.0.0.2, or need the installed wheel.
-    fixtures) tests/system/fixtures/run.sh -k 'not (nothing_grows or test_attach.py)' &&
+    fixtures) tests/system/fixtures/run.sh -k 'not (nothing_grows or broker_that_hangs or test_attach.py)' &&
       run_pytest tests/system/packages/python/test_lifecycle.py -k 'not (listeners_of_its_own or ram_disk or shows_the_log or of_the_readme)' ;;
     spring) tests/system/spring/run.sh example ;;
     scala) tests/system/scala/run.sh 2.13 example ;;
