@@ -110,7 +110,8 @@ class FetchSession {
         privileged(is_privileged),
         uses_topic_ids(by_topic_id),
         created_ms(now_ms),
-        last_used_ms(now_ms) {}
+        last_used_ms(now_ms),
+        partitions(is_privileged) {}
 
   const int32_t id;
   const bool privileged;

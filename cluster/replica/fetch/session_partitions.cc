@@ -32,6 +32,9 @@ void SessionPartitions::upsert(FetchPartition request) {
   if (Entry* const known = find(request.target)) {
     activate(*known);
     request.last = std::move(known->request.last);
+    // In each leader epoch a follower needs one response to know that its leader has taken over.
+    if (is_for_follower_ && request.current_leader_epoch != known->request.current_leader_epoch)
+      request.last.high_watermark = wire::kNoOffset;
     known->request = std::move(request);
     return;
   }

@@ -29,7 +29,7 @@ class SessionPartitions {
   // If more are idle, the looks at them are spread over the fetches of that time, which doubles it.
   static constexpr size_t kLooksAtOnce = 1'000;
 
-  SessionPartitions() = default;
+  explicit SessionPartitions(bool is_for_follower) : is_for_follower_(is_for_follower) {}
   SessionPartitions(const SessionPartitions&) = delete;
   SessionPartitions& operator=(const SessionPartitions&) = delete;
   ~SessionPartitions() { activate_all(); }
@@ -79,6 +79,7 @@ class SessionPartitions {
   void look_at_idle(wire::DurationMs since_last_fetch_ms);
   void activate_all();
 
+  const bool is_for_follower_;
   std::list<Entry> active_;
   std::list<Entry> idle_;
   std::unordered_map<FetchTarget, Entry*, FetchTargetHash> by_target_;

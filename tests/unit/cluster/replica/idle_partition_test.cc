@@ -136,7 +136,7 @@ class IdleSession : public IdlePartitionTest {
   }
   void produce() { append(1, outcome_); }
 
-  std::optional<SessionPartitions> session_{std::in_place};
+  std::optional<SessionPartitions> session_{std::in_place, /*is_for_follower=*/true};
   std::optional<AppendOutcome> outcome_;
   int woken_ = 0;
 };

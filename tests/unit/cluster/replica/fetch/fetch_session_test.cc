@@ -124,6 +124,25 @@ TEST_F(FetchSessions, AFollowerThatCutsItsLogIsToldTheHighWatermarkAgain) {
   EXPECT_TRUE(third.respond(results(third, 5)).responses.empty());
 }
 
+TEST_F(FetchSessions, OnlyAFollowerGetsAnIdlePartitionAgainInANewLeaderEpoch) {
+  for (const wire::NodeId reader : {2, wire::kNoNode}) {
+    int32_t session_id = 0;
+    int32_t session_epoch = 0;
+    const auto is_in_response = [&](wire::Epoch leader_epoch) {
+      wire::FetchRequest asking = request(session_id, session_epoch++, {{"a", 0}});
+      asking.replica_id = reader;
+      asking.topics[0].partitions[0].current_leader_epoch = leader_epoch;
+      FetchContext context = cache_.begin(asking, kByName);
+      const wire::FetchResponse response = context.respond(results(context, 5));
+      session_id = response.session_id;
+      return !response.responses.empty();
+    };
+    EXPECT_TRUE(is_in_response(7));
+    EXPECT_EQ(is_in_response(8), reader != wire::kNoNode);
+    EXPECT_FALSE(is_in_response(8));
+  }
+}
+
 TEST_F(FetchSessions, WrongEpochUnknownIdAndMixedIdsAreRefused) {
   const int32_t id = open_session({{"a", 0}});
   EXPECT_EQ(cache_.begin(request(id, 2, {}), kByName).error(),
